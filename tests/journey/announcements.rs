@@ -94,7 +94,7 @@ fn play(page: &Page, lesson: &Lesson) {
     page.click(CONNECT);
     page.await_prompt(lesson.instance);
     for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
-        page.run(&line, prompt);
+        page.run_by_keys(&line, prompt);
     }
     page.wait_for("the end of the lesson", || page.steps().iter().all(|(_, state)| state == "done").then_some(()));
 }

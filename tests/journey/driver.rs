@@ -20,8 +20,8 @@ use tempfile::TempDir;
 use thirtyfour::{Capabilities, WebDriver};
 use tokio::runtime::{Builder, Runtime};
 
-/// Browsers share the machine. There are as many as tests that run at once: one for each processor. What needs a quiet
-/// machine takes it alone.
+/// Browsers share the machine. There are as many as tests that run at once. What needs a quiet machine takes
+/// it alone.
 static MACHINE: RwLock<()> = RwLock::new(());
 
 /// Number of attempts to connect to a driver that does not report that it listens.

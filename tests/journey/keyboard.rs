@@ -29,7 +29,7 @@ fn a_learner_without_a_mouse_gets_to_the_instance_and_back_to_the_terminal() {
     page.press(Key::Enter);
     page.await_prompt(LINUX.instance);
     page.tab_to("Terminal input");
-    page.run("pwd", LINUX.instance);
+    page.run_by_keys("pwd", LINUX.instance);
     assert!(page.entry().focused, "the keyboard stays at the prompt after Enter");
     page.assert_quiet();
 }
@@ -58,8 +58,8 @@ fn tab_leaves_a_line_with_nothing_to_complete() {
 #[test]
 fn up_and_down_go_through_commands_and_back_to_the_draft() {
     let page = at_the_start();
-    page.run("pwd", LINUX.laptop);
-    page.run("ls", LINUX.laptop);
+    page.run_by_keys("pwd", LINUX.laptop);
+    page.run_by_keys("ls", LINUX.laptop);
     page.type_text("dra");
     for (key, line) in [
         (Key::Up, "ls"),
@@ -83,7 +83,7 @@ fn up_and_down_go_through_commands_and_back_to_the_draft() {
 #[test]
 fn hidden_entries_are_never_recalled() {
     let page = in_the_utility();
-    page.run("loginHSM PRECO admin -hpswd", HIDDEN);
+    page.run_by_keys("loginHSM PRECO admin -hpswd", HIDDEN);
     page.type_text("not-the-password");
     page.press(Key::Up);
     page.press(Key::Down);
@@ -112,7 +112,7 @@ fn control_keys_edit_the_line_and_clear_the_screen() {
         page.press_with(Key::Control, key);
         page.await_entry(line);
     }
-    page.run("pwd", LINUX.laptop);
+    page.run_by_keys("pwd", LINUX.laptop);
     page.type_text("kept");
     page.press_with(Key::Control, "l");
     page.await_output("");
@@ -124,7 +124,7 @@ fn control_keys_edit_the_line_and_clear_the_screen() {
 #[test]
 fn with_a_selection_control_c_copies_exactly_what_the_terminal_shows() {
     let page = in_the_utility();
-    page.run("listUsers", CMU);
+    page.run_by_keys("listUsers", CMU);
     page.execute(
         "const [log] = document.querySelectorAll('[role=log]');
         getSelection().selectAllChildren(log);",
@@ -150,7 +150,7 @@ fn drawn_text_has_the_same_lines_as_the_document() {
     page.await_prompt(WINDOWS.instance);
     // cmd ends each command with an empty line.
     for line in ["cd", "dir", "foo"] {
-        page.run(line, WINDOWS.instance);
+        page.run_by_keys(line, WINDOWS.instance);
     }
     let log = "document.querySelector('[role=log]')";
     let drawn: String = page.ask(&format!("{log}.innerText"));
@@ -172,6 +172,6 @@ fn in_the_utility() -> Page {
     let page = at_the_start();
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    page.run(LINUX.start, CMU);
+    page.run_by_keys(LINUX.start, CMU);
     page
 }

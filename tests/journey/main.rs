@@ -7,20 +7,18 @@
 //! There are two groups, and `HSM_DOJO_DIST` names the build for them:
 //!
 //! - The tests in `shipped/` need the build as it ships: its policy, its parts, offline use, the one file, packages.
-//! - All others need what the app does, and run on a plain build of Trunk, which takes much less time.
+//! - All others need what the app does, and also run on a plain build of Trunk, which is built in much less time.
 //!
-//! `make test-journey` and `make test-shipped` build what their group needs. Then, to run one test of each group:
+//! To build what a test needs and run it:
 //!
 //! ```text
-//! export CHROMEDRIVER=chromedriver
-//! HSM_DOJO_DIST=$PWD/target/plain cargo test --locked --test journey -- an_optional_step
-//! HSM_DOJO_DIST=$PWD/dist cargo test --locked --test journey -- shipped::policy
+//! make test-journey ONLY=an_optional_step
+//! make test-shipped ONLY=shipped::policy
 //! ```
 //!
 //! `HSM_DOJO_HEADED=1` shows the browser. `HSM_DOJO_BROWSER=firefox` or `webkit` selects another browser: the tests in
-//! `every_browser.rs` and `one_file.rs` run in each of them, and the others need Chromium. As many browsers run at once
-//! as there are processors. No test waits for a fixed time: every wait is a condition that is checked until the page
-//! stands still.
+//! `every_browser.rs` and `one_file.rs` run in each of them, and the others need Chromium. `BROWSERS=N` says how many
+//! run at once. No test waits for a fixed time: every wait is a condition that is checked until the page stands still.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod activation;
@@ -30,6 +28,9 @@ mod bad_input;
 mod circumstances;
 mod cloudhsm_cli;
 mod driver;
+#[allow(dead_code, reason = "no journey is a property test")]
+#[path = "../suite/effort.rs"]
+mod effort;
 mod keyboard;
 mod layout;
 mod lesson;

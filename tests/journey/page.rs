@@ -343,7 +343,7 @@ impl Page {
     #[track_caller]
     pub fn type_line(&self, line: &str) {
         let before = self.output();
-        self.type_text(line + Key::Enter);
+        self.submit(line);
         self.wait_for(&format!("an echo of {line:?}"), || (self.output() != before).then_some(()));
     }
 
@@ -353,16 +353,42 @@ impl Page {
         let before = self.output();
         self.tap_prompt();
         self.wait_for("the focus at the prompt", || self.entry().focused.then_some(()));
-        self.enter_text(line);
-        self.press(Key::Enter);
+        self.submit_at_focus(line);
         self.wait_for(&format!("an echo of {line:?}"), || (self.output() != before).then_some(()));
     }
 
-    /// Types a line and waits for the prompt that follows it.
+    /// Enters a line at once, and presses Enter. A browser needs as long for a few keys as for the whole line.
+    #[track_caller]
+    fn submit(&self, line: &str) {
+        self.focus_terminal();
+        self.submit_at_focus(line);
+    }
+
+    /// The same in the terminal that has the focus.
+    #[track_caller]
+    pub fn submit_at_focus(&self, line: &str) {
+        if !line.is_empty() {
+            self.enter_text(line);
+        }
+        self.press(Key::Enter);
+    }
+
+    /// Enters a line and waits for the prompt that follows it.
     #[track_caller]
     pub fn run(&self, line: &str, prompt: &str) {
+        self.await_answer(line, prompt, || self.submit(line));
+    }
+
+    /// The same with a real key for each character.
+    #[track_caller]
+    pub fn run_by_keys(&self, line: &str, prompt: &str) {
+        self.await_answer(line, prompt, || self.type_text(line + Key::Enter));
+    }
+
+    #[track_caller]
+    fn await_answer(&self, line: &str, prompt: &str, enter: impl FnOnce()) {
         let before = self.output();
-        self.type_text(line + Key::Enter);
+        enter();
         self.wait_for(&format!("the prompt {prompt:?} after {line:?}"), || {
             let (output, now): (String, Option<String>) = self.ask("[page.output() ?? '', page.prompt()]");
             (output.strip_suffix('\n').unwrap_or(&output) != before && now.as_deref() == Some(prompt)).then_some(())

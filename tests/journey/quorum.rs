@@ -1,8 +1,6 @@
 //! A whole round of quorum authentication and a login with a second factor, with keys from the lab's own OpenSSL: the
 //! utility in one terminal, the shell in another one.
 
-use thirtyfour::Key;
-
 use crate::{lesson::LINUX, page::Page};
 
 /// Opens the utility in a second terminal.
@@ -15,9 +13,9 @@ fn open_utility(page: &Page) {
 #[track_caller]
 fn utility(page: &Page, line: &str, expected: &str) {
     page.click("Terminal 2");
-    let keys = line + Key::Enter;
     let length: usize = page.ask("named('Terminal 2 output').textContent.length");
-    page.element("named('Terminal 2 input')", async move |input| input.send_keys(keys).await);
+    page.element("named('Terminal 2 input')", async |input| input.focus().await);
+    page.submit_at_focus(line);
     let has_printed = format!(
         "(named('Terminal 2').textContent.slice({length}).includes({expected:?}) && named('Terminal 2 input').checkVisibility())"
     );

@@ -61,3 +61,10 @@ pub fn select<T>(quick: T, usual: T, full: T) -> T {
         Effort::Full => full,
     }
 }
+
+/// The cases of one of several tests that have the same ones: a usual run divides them among `parts` tests.
+#[allow(dead_code, reason = "only the journeys, which have this file too, divide cases")]
+pub fn share<T>(cases: impl IntoIterator<Item = T>, part: usize, parts: usize) -> impl Iterator<Item = T> {
+    let step = stride(parts, parts);
+    cases.into_iter().skip(part % step).step_by(step)
+}

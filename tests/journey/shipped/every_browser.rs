@@ -64,7 +64,7 @@ fn by_keyboard(lesson: &Lesson) {
     page.tab_to("Terminal input");
     for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
         assert!(page.entry().focused, "the keyboard stays at the prompt, also before {line:?}");
-        page.run(&line, prompt);
+        page.run_by_keys(&line, prompt);
     }
     page.await_cluster("ACTIVE");
     assert_done(&page);

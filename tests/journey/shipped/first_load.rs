@@ -2,6 +2,7 @@
 //! says what is wrong. Afterwards, on a healthy host, the app starts and has what was saved.
 
 use crate::{
+    effort,
     lesson::LINUX,
     page::Page,
     site::{FAULTS, Fault},
@@ -22,42 +23,42 @@ const SETTINGS: &str = r#"{"format":1,"chosen":[["theme","dark"]]}"#;
 
 #[test]
 fn the_program_may_have_any_fault() {
-    visit_with_each_fault("_bg.wasm");
+    visit_with_each_fault("_bg.wasm", 0);
 }
 
 #[test]
 fn the_script_may_have_any_fault() {
-    visit_with_each_fault("hsm-dojo-");
+    visit_with_each_fault("hsm-dojo-", 1);
 }
 
 #[test]
 fn the_styles_may_have_any_fault() {
-    visit_with_each_fault("styles-");
+    visit_with_each_fault("styles-", 2);
 }
 
 #[test]
 fn the_lesson_may_have_any_fault() {
-    visit_with_each_fault("activate-linux-");
+    visit_with_each_fault("activate-linux-", 3);
 }
 
 #[test]
 fn the_icon_may_have_any_fault() {
-    visit_with_each_fault("icon.svg");
+    visit_with_each_fault("icon.svg", 0);
 }
 
 #[test]
 fn the_manifest_may_have_any_fault() {
-    visit_with_each_fault("manifest");
+    visit_with_each_fault("manifest", 1);
 }
 
 #[test]
 fn the_certificates_may_have_any_fault() {
-    visit_with_each_fault("assets.pem");
+    visit_with_each_fault("assets.pem", 2);
 }
 
 #[test]
 fn the_service_worker_may_have_any_fault() {
-    visit_with_each_fault("sw.js");
+    visit_with_each_fault("sw.js", 3);
 }
 
 #[test]
@@ -89,9 +90,10 @@ fn an_app_that_is_only_late_takes_the_place_of_the_message() {
 }
 
 /// Has the file with this part of its name arrive with each fault: the app works, or the page says why it does not.
-fn visit_with_each_fault(file: &str) {
+/// A usual run tries each fault with one of the four files that the app needs, and with one of the four others.
+fn visit_with_each_fault(file: &str, part: usize) {
     let page = Page::open_impatient();
-    FAULTS.into_iter().for_each(|fault| visit_with(&page, file, fault));
+    effort::share(FAULTS, part, 4).for_each(|fault| visit_with(&page, file, fault));
 }
 
 /// Visits the lesson for the first time while a file has a fault, and then without one.

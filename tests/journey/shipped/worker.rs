@@ -4,6 +4,7 @@
 use serde_json::json;
 
 use crate::{
+    effort,
     lesson::LINUX,
     page::Page,
     shipped::offline::{KEPT, await_b, next_version},
@@ -46,33 +47,34 @@ type Scene = fn(&Page, &dyn Fn());
 
 #[test]
 fn a_redirect_at_the_first_visit_never_makes_the_app_unreachable() {
-    redirect_during(first_visit);
+    redirect_during(first_visit, 0);
 }
 
 #[test]
 fn a_redirect_before_the_first_visit_never_makes_the_app_unreachable() {
-    redirect_during(always);
+    redirect_during(always, 1);
 }
 
 #[test]
 fn a_redirect_during_an_update_never_makes_the_app_unreachable() {
-    redirect_during(during_an_update);
+    redirect_during(during_an_update, 2);
 }
 
 #[test]
 fn a_redirect_and_an_empty_cache_never_make_the_app_unreachable() {
-    redirect_during(with_an_empty_cache);
+    redirect_during(with_an_empty_cache, 3);
 }
 
 /// Tries each redirect of the root in this scene. Afterwards the app is there again.
-fn redirect_during(scene: Scene) {
+fn redirect_during(scene: Scene, part: usize) {
     let page = Page::open_impatient();
-    for redirect in [
+    let redirects = [
         ("./index.html", Fault::RedirectToPortal),
         ("./index.html", Fault::RedirectToOtherName),
         // The other name of the page leads there too.
         ("index.html", Fault::RedirectToPortal),
-    ] {
+    ];
+    for redirect in effort::share(redirects, part, 3) {
         start_again(&page);
         scene(&page, &|| page.site().spoil(Some(redirect)));
         assert_recovers(&page);
@@ -139,26 +141,26 @@ const DAMAGES: [&str; 10] = [
 
 #[test]
 fn a_damaged_page_or_lesson_in_the_cache_is_mended_at_the_next_visit() {
-    damage(&["/", "/activate-linux-"]);
+    damage(&["/", "/activate-linux-"], 0);
 }
 
 #[test]
 fn a_damaged_program_in_the_cache_is_mended_at_the_next_visit() {
-    damage(&["_bg.wasm"]);
+    damage(&["_bg.wasm"], 2);
 }
 
 #[test]
 fn a_damaged_script_or_style_sheet_in_the_cache_is_mended_at_the_next_visit() {
-    damage(&[".js", ".css"]);
+    damage(&[".js", ".css"], 3);
 }
 
 /// Damages each of these files in the cache in every way. The next visit brings it back.
-fn damage(files: &[&str]) {
+fn damage(files: &[&str], first_part: usize) {
     let page = Page::open_impatient();
     start_again(&page);
     install(&page);
-    for file in files {
-        for damage in DAMAGES {
+    for (part, file) in (first_part..).zip(files) {
+        for damage in effort::share(DAMAGES, part, 5) {
             page.leave();
             let damaged: bool = page.ask(&format!(
                 "caches.keys().then(([name]) => caches.open(name)).then(async cache => {{
