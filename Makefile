@@ -10,7 +10,10 @@ unexport NO_COLOR
 
 # Tests in a browser find their driver by this variable.
 DRIVER = CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}"
-JOURNEY = cargo test --locked --test journey --
+LINTED = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/lint"
+# A browser waits for a part of its time, so there is one more than there are processors.
+BROWSERS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+JOURNEY = $(LINTED) cargo test --locked --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 
 # The component tests and the page that journeys drive have the same dependencies, so the app is compiled once for both.
@@ -18,8 +21,8 @@ COMPONENT_TESTS = --features component-tests
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help serve build single scorm dist test quick check test-native test-web test-journey test-shipped audit \
-	test-firefox test-webkit test-long oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools
+.PHONY: help serve build single scorm dist test quick check test-native test-web test-plain test-shipped audit \
+	test-journey test-firefox test-webkit test-long oracle bench fuzz mutants advisories reproducible picture renew clean clean-tools
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -48,8 +51,8 @@ single: build ## The app in one file, packages/hsm-dojo.html: open it in a brows
 
 # LESSON=activate-linux makes packages of that lesson alone.
 scorm: single ## Make packages for learning platforms, in packages/: SCORM 1.2, SCORM 2004 and cmi5
-	@scripts/setup rust python
-	cargo run --locked --quiet -- --list --json | scripts/scorm packages/hsm-dojo.html packages $(LESSON)
+	@scripts/setup python
+	scripts/scorm packages/hsm-dojo.html packages $(LESSON) <target/page/lessons.jsonl
 
 dist: single scorm ## A release in packages/: archives with digests, and a test of them
 	@scripts/setup rust static cargo-cyclonedx
@@ -57,41 +60,39 @@ dist: single scorm ## A release in packages/: archives with digests, and a test 
 
 test: ## Run all tests: everything below, from check to test-webkit
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny expect pexpect jq python browser firefox $(WEBKIT) audits platforms
-	@scripts/test check test-native test-web -- build single scorm -- test-journey test-shipped audit test-firefox $(WEBKIT:%=test-%)
+	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick
 quick: ## What needs no browser, with a share of the cases: for the time between two small changes
 	@scripts/setup rust openssl expect pexpect jq python
 	cargo fmt --check
-	cargo clippy --locked --all-targets -- -D warnings
-	cargo test --locked
+	$(LINTED) cargo test --locked
 
 check: ## Formatting, lints on both targets, licences and sources of the dependencies
 	@scripts/setup rust cargo-deny
 	cargo fmt --check
-	cargo clippy --locked --all-targets -- -D warnings
-	cargo clippy --locked --test journey --test oracle -- -D warnings
-	cargo clippy --locked --target $(WASM) --lib --bins --test browser $(COMPONENT_TESTS) -- -D warnings
+	$(LINTED) cargo build --locked --all-targets
+	$(LINTED) cargo build --locked --test journey --test oracle
+	$(LINTED) cargo build --locked --target $(WASM) --bins --test browser $(COMPONENT_TESTS)
 	cargo deny --locked check bans licenses sources
 
 test-native: ## The simulator and the native terminal; needs no browser
 	@scripts/setup rust openssl expect pexpect jq python
-	scripts/slowest --locked --lib --bins --test suite
-	cargo test --locked --doc
+	$(LINTED) scripts/slowest --locked --lib --bins --test suite
+	$(LINTED) cargo test --locked --doc
 
 test-web: ## The app's parts, in headless Chromium
 	@scripts/setup rust wasm-bindgen browser
 	$(DRIVER) CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner WASM_BINDGEN_TEST_TIMEOUT=300 \
-		cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS)
+		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS)
 
-test-journey: ## The whole page, driven in headless Chromium
-	@scripts/setup rust wasm-bindgen trunk browser
-	trunk build $(COMPONENT_TESTS) --dist target/plain
-	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/target/plain" $(JOURNEY) --skip shipped:: --skip page_audits::
+test-plain: ## The page as Trunk alone builds it: an activation and a signature, in headless Chromium
+	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux an_officer_logs_in_with_a_key'
 
-test-shipped: scorm ## What only the build that ships has: its parts, its policy, offline use, one file, platforms
+# The browser needs less time for the small build, so the journeys that any build passes run on it too.
+test-shipped: scorm ## The whole page as it ships, with offline use, one file and platforms, in headless Chromium
 	@scripts/setup browser platforms
-	$(DRIVER) $(SHIPPED) shipped:: --skip page_audits::
+	$(DRIVER) $(SHIPPED) --skip page_audits:: $(ONLY)
 
 audit: build ## axe-core on every page in every theme, and Lighthouse on the page as it ships
 	@scripts/setup browser audits
@@ -112,10 +113,13 @@ test-webkit: single ## The same in WebKit, on a virtual screen
 	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: one_file::
 endif
 
+test-journey: ## The journeys that need no release build, or those whose names have ONLY in them
+	@scripts/setup rust wasm-bindgen trunk browser
+	$(LINTED) trunk build $(COMPONENT_TESTS) --dist target/plain
+	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/target/plain" $(JOURNEY) --skip shipped:: --skip page_audits:: $(ONLY)
+
 test-long: export HSM_DOJO_TEST_EFFORT := full
-test-long: ## The native tests with all cases of the long searches, for the night
-	@scripts/setup rust openssl expect pexpect jq python
-	scripts/slowest --locked --lib --bins --test suite
+test-long: test-native test-shipped ## All cases of the long searches, and every fault of every file in a browser: for the night
 
 # The suite compares the lab with a record of these programs, and starts none of them. RENEW=1 records new lines.
 oracle: ## Compare the record of bash, jq, openssl and others with the programs of this machine

@@ -15,6 +15,7 @@ mod loader;
 use std::{env, error::Error, fmt::Write, fs, path::Path};
 
 use lesson::Lesson;
+use serde_json::json;
 use sha2::{Digest, Sha256};
 
 /// The lessons in the order in which they are offered.
@@ -60,7 +61,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     take_assets(&out.join("assets"))?;
     let texts = out.join("lessons");
     empty(&texts)?;
-    let (mut catalogue, mut list) = (String::new(), String::new());
+    let (mut catalogue, mut list, mut listed) = (String::new(), String::new(), String::new());
     for id in LESSONS {
         let lesson = load(id)?;
         let text = serde_json::to_string(&lesson)?;
@@ -71,7 +72,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         fs::write(&file, text)?;
         writeln!(list, "({name:?}, include_str!({file:?})),")?;
         writeln!(catalogue, "{},", entry(&lesson, &name, digest))?;
+        writeln!(
+            listed,
+            "{}",
+            json!({ "kind": "lesson", "id": id, "title": lesson.title, "minutes": lesson.minutes })
+        )?;
     }
+    // As `hsm-dojo --list --json` prints them, so that `make scorm` need not build the native program.
+    fs::write(texts.join("lessons.jsonl"), listed)?;
     fs::write(out.join("catalogue.rs"), format!("&[{catalogue}]\n"))?;
     fs::write(out.join("texts.rs"), format!("&[{list}]\n"))?;
     println!("cargo::rustc-check-cfg=cfg(in_parts)");

@@ -56,7 +56,7 @@ jobs:
           # Here the database can be fetched, so a skipped check is an error.
           if grep --quiet SKIPPED "$RUNNER_TEMP/advisories"; then exit 1; fi
 
-      - name: Run the long searches of the native tests
+      - name: Run all cases of the long tests
         if: env.WEEKLY == 'true' && !cancelled()
         run: make test-long
 
