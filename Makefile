@@ -13,7 +13,7 @@ DRIVER = CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}"
 LINTED = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/lint"
 # A browser waits for a part of its time, so there is one more than there are processors.
 BROWSERS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
-JOURNEY = $(LINTED) cargo test --locked --test journey -- --test-threads $(BROWSERS)
+JOURNEY = $(LINTED) scripts/slowest --locked --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 
 # The component tests and the page that journeys drive have the same dependencies, so the app is compiled once for both.
