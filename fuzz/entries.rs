@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use hsm_dojo::{
     assets::Certificates,
+    bytes::Bytes,
     clock::LabTime,
     cloud::Fault,
     course,
@@ -12,7 +13,6 @@ use hsm_dojo::{
     host::{Flavour, NodeChange, Preset, World},
     hsm::{Client, HsmError},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
-    masking::Bytes,
     program::FileFailure,
     saved, view,
 };

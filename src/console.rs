@@ -64,6 +64,8 @@ pub struct Editing {
     pub path: String,
     /// Its text; empty for a new file.
     pub text: String,
+    /// The text in the editor, once the learner has typed there.
+    pub draft: Option<String>,
 }
 
 /// A prompt that waits for a line.
@@ -121,18 +123,9 @@ impl Prompt {
 pub struct Console {
     effects: Vec<Effect>,
     events: Vec<ToolEvent>,
-    hidden: Vec<String>,
 }
 
 impl Console {
-    /// Takes a word that was typed and may be a password. Output that repeats it is marked there as a secret, so that
-    /// it is not kept. A word of one or two characters is none.
-    pub fn hide(&mut self, word: &str) {
-        if word.chars().nth(2).is_some() {
-            self.hidden.push(shown(word));
-        }
-    }
-
     /// Prints text. Control characters become visible; line breaks are the caller's.
     pub fn print(&mut self, text: &str) {
         self.ask(Effect::Print(output(text)));
@@ -161,12 +154,6 @@ impl Console {
 
     /// Asks the front end for something. Output joins the output before it.
     pub fn ask(&mut self, effect: Effect) {
-        let masked = |text: Text| self.hidden.iter().fold(text, |text, word| text.hiding(word));
-        let effect = match effect {
-            Effect::Print(text) => Effect::Print(masked(text)),
-            Effect::PrintError(text) => Effect::PrintError(masked(text)),
-            other => other,
-        };
         match (self.effects.last_mut(), effect) {
             (Some(Effect::Print(last)), Effect::Print(text)) => {
                 text.0.into_iter().for_each(|span| last.push(span.meaning, span.text));
@@ -215,6 +202,11 @@ fn output(text: &str) -> Text {
     Text::of(Meaning::Output, shown(text))
 }
 
+/// Returns the same for an error of a tool, which may repeat a password of the line that it is about.
+pub fn output_hiding<'a>(text: &str, passwords: impl IntoIterator<Item = &'a str>) -> Text {
+    passwords.into_iter().fold(output(text), |text, password| text.hiding(&shown(password)))
+}
+
 fn shown(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for part in text.split_inclusive(['\n', '\t']) {
@@ -238,12 +230,8 @@ mod tests {
     }
 
     #[test]
-    fn output_that_repeats_a_hidden_word_marks_it() {
-        let mut console = Console::default();
-        console.hide("hunter2\x1b");
-        console.hide("no");
-        console.line("hunter2\x1b: no such file");
-        let text = Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such file\n");
-        assert_eq!(console.into_effects(), [Effect::Print(text)]);
+    fn output_that_repeats_a_password_marks_it() {
+        let text = Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such command\n");
+        assert_eq!(output_hiding("hunter2\x1b: no such command\n", ["hunter2\x1b", ""]), text);
     }
 }

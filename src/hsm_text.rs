@@ -130,7 +130,7 @@ mod tests {
             reboot_counter: 0xd,
             opcode: Opcode::Login,
             response,
-            about: Some(("ahahah".to_owned().into(), UserType::Cu)),
+            about: Some(("ahahah".to_owned(), UserType::Cu)),
             ..device.audit_log()[0].clone()
         }
     }

@@ -36,6 +36,7 @@
 
 pub mod arguments;
 pub mod assets;
+pub mod bytes;
 pub mod client;
 pub mod clock;
 pub mod cloud;
@@ -51,7 +52,6 @@ pub mod hsm;
 pub mod hsm_text;
 pub mod inferred;
 pub mod lab;
-pub mod masking;
 pub mod platform;
 pub mod program;
 pub mod saved;

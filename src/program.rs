@@ -53,7 +53,7 @@ pub enum Waiting {
     /// The answer to a cryptographic job.
     Job(Job),
     /// The editor of the front end, for the file at this path. What is saved there comes as [`Event::File`]; a failure
-    /// means that the editor was left.
+    /// means that the editor was left. Until then its text comes as [`Event::Bytes`] after each change.
     Editor(String),
 }
 

@@ -1,14 +1,16 @@
-//! Secrets: a password exists as text only between the keyboard and [`Secret::new`].
+//! Secrets: an HSM tool has a password as text only between the keyboard and [`Secret::new`].
 //!
 //! A secret keeps a salted digest (so that equal passwords compare equal within one lab), a length and a few
 //! properties. A fast digest with a known salt does not protect a guessable password from somebody who has the saved
-//! state. It keeps passwords out of screens, logs and files.
+//! state.
 
 use std::fmt;
 
 use sha2::{Digest, Sha256};
 
 use serde::{Deserialize, Serialize};
+
+use crate::bytes::{from_hex, to_hex};
 
 /// The salt of a lab, derived from its seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,7 +97,7 @@ struct Hex([u8; 32]);
 
 impl From<Hex> for String {
     fn from(hex: Hex) -> Self {
-        hex.0.iter().map(|byte| format!("{byte:02x}")).collect()
+        to_hex(&hex.0)
     }
 }
 
@@ -103,18 +105,7 @@ impl TryFrom<String> for Hex {
     type Error = &'static str;
 
     fn try_from(digits: String) -> Result<Self, Self::Error> {
-        Self::parse(&digits).ok_or("a digest has 64 hexadecimal digits")
-    }
-}
-
-impl Hex {
-    fn parse(digits: &str) -> Option<Self> {
-        let mut bytes = [0; 32];
-        let mut digits = digits.chars().map(|digit| digit.to_digit(16));
-        for byte in &mut bytes {
-            *byte = (digits.next()?? * 16 + digits.next()??) as u8;
-        }
-        digits.next().is_none().then_some(Self(bytes))
+        from_hex(&digits).and_then(|bytes| bytes.try_into().ok()).map(Self).ok_or("a digest has 64 hexadecimal digits")
     }
 }
 

@@ -2,13 +2,9 @@
 //!
 //! Each front end maps a [`Meaning`] to a colour or a CSS class. Saving replaces [`Meaning::Secret`] by a mask.
 
-use std::{
-    borrow::Cow,
-    fmt,
-    ops::{Deref, Range},
-};
+use std::{borrow::Cow, ops::Range};
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize};
 
 /// Replaces a secret in everything that is saved, exported or shared. Its length is fixed, so it does not give the
 /// length of the secret away.
@@ -24,7 +20,7 @@ pub enum Meaning {
     Prompt,
     /// Input of the learner.
     Typed,
-    /// Input of the learner that is shown, but masked when it is saved.
+    /// A password at the prompt of an HSM tool. It is shown, and masked when it is saved.
     Secret,
 }
 
@@ -51,6 +47,17 @@ impl Text {
     /// Returns a text of one span.
     pub fn of(meaning: Meaning, text: impl Into<String>) -> Self {
         Self::default().with(meaning, text)
+    }
+
+    /// Returns a line that was typed, with secrets in these places, which are in order.
+    pub fn typed(line: &str, secrets: impl IntoIterator<Item = Range<usize>>) -> Self {
+        let (mut text, mut shown) = (Self::default(), 0);
+        for Range { start, end } in secrets {
+            text.push(Meaning::Typed, &line[shown..start]);
+            text.push(Meaning::Secret, &line[start..end]);
+            shown = end;
+        }
+        text.with(Meaning::Typed, &line[shown..])
     }
 
     /// Returns the text with one more span. An empty span is left out.
@@ -96,7 +103,8 @@ impl Text {
             let mut shown = 0;
             for (start, _) in text.match_indices(word).filter(|_| meaning == Meaning::Output) {
                 let end = start + word.len();
-                let is_within = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_alphanumeric);
+                let is_within =
+                    |byte: Option<&u8>| byte.is_some_and(|byte| byte.is_ascii_alphanumeric() || *byte == b'-');
                 if !is_within(text.as_bytes()[..start].last()) && !is_within(text.as_bytes().get(end)) {
                     hiding.push(meaning, &text[shown..start]);
                     hiding.push(Meaning::Secret, word);
@@ -114,55 +122,9 @@ impl Text {
     }
 }
 
-/// A word that a person typed. One that may be a password is saved as [`MASK`].
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(from = "String")]
-pub struct Word {
-    text: String,
-    may_be_secret: bool,
-}
-
-impl Word {
-    /// Returns a word, and whether it may be a password.
-    pub fn new(text: impl Into<String>, may_be_secret: bool) -> Self {
-        Self { text: text.into(), may_be_secret }
-    }
-
-    /// Returns true if it may be a password.
-    pub fn may_be_secret(&self) -> bool {
-        self.may_be_secret
-    }
-
-    /// Returns what is saved of it.
-    pub fn saved(&self) -> &str {
-        if self.may_be_secret { MASK } else { &self.text }
-    }
-}
-
-impl From<String> for Word {
-    fn from(text: String) -> Self {
-        Self::new(text, false)
-    }
-}
-
-impl Deref for Word {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.text
-    }
-}
-
-impl fmt::Display for Word {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
-}
-
-impl Serialize for Word {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.saved())
-    }
+/// Returns true if bytes have [`MASK`] in them. A longer row of stars is a rule, as in the CAUTION box.
+pub fn has_mask(bytes: &[u8]) -> bool {
+    bytes.split(|byte| *byte != b'*').any(|stars| stars == MASK.as_bytes())
 }
 
 /// Returns the text with control characters written as a terminal driver echoes them, such as `^[` for escape. So input
@@ -203,6 +165,16 @@ pub fn undirected(text: &str) -> Cow<'_, str> {
     Cow::Owned(shown)
 }
 
+/// Returns the words between white space of any kind, each with its offset.
+pub fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
+    let mut end = 0;
+    line.split_inclusive(char::is_whitespace).filter_map(move |piece| {
+        let (start, word) = (end, piece.trim_end());
+        end += piece.len();
+        (!word.is_empty()).then_some((start, word))
+    })
+}
+
 /// Returns the first part of a line in angle brackets, as manuals mark a placeholder.
 pub fn placeholder(line: &str) -> Option<Range<usize>> {
     let start = line.find('<')?;
@@ -228,13 +200,6 @@ mod tests {
     fn a_word_is_hidden_where_it_stands_alone_in_the_output() {
         let text = Text::of(Meaning::Output, "cat: at: no at (at) cat\n").with(Meaning::Typed, "at").hiding("at");
         assert_eq!(text.masked().plain(), "cat: ********: no ******** (********) cat\nat");
-    }
-
-    #[test]
-    fn a_word_that_may_be_a_password_is_saved_as_a_mask() {
-        let [name, slip] = [false, true].map(|may_be_secret| Word::new("hunter2", may_be_secret));
-        assert_eq!((saved::write(&name), saved::write(&slip)), ("\"hunter2\"".into(), "\"********\"".into()));
-        assert_eq!(saved::read::<Word>("\"hunter2\"").unwrap(), name);
     }
 
     #[test]

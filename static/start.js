@@ -77,7 +77,7 @@
             if (!kept.length) return [];
             const file = new Blob([JSON.stringify({ program: 'hsm-dojo', format: 1, records: Object.fromEntries(kept) })]);
             return [
-                make('p', 'What you did is not lost: this browser keeps it.'),
+                make('p', 'What you did is not lost: this browser keeps it. Whoever gets a saved lab can read the files in it.'),
                 link('Save your work as a file', URL.createObjectURL(file), 'hsm-dojo-everything.json'),
             ];
         } catch {

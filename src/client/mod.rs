@@ -29,14 +29,6 @@ pub struct Network<'a> {
     pub client: Client,
 }
 
-/// What a tool knows of users when it reads a line.
-pub struct Users<'a> {
-    /// Returns true for the name of a user that exists.
-    pub exists: &'a dyn Fn(&str) -> bool,
-    /// An officer is logged in.
-    pub can_be_created: bool,
-}
-
 impl Network<'_> {
     /// Moves lab time on.
     fn pass(&mut self, micros: u64) {

@@ -324,7 +324,7 @@ mod tests {
         assert_eq!((login(&mut cluster, handle), words(&cluster).as_str()), (Ok(Reply::Done), "healthy"));
         assert_eq!(log(&cluster), [(Opcode::Login, 0xd3), (Opcode::Login, 0)]);
         let refused = &cluster.at(IP).unwrap().audit_log()[5];
-        assert_eq!(refused.about, Some(("Admin".to_owned().into(), UserType::Co)));
+        assert_eq!(refused.about, Some(("Admin".to_owned(), UserType::Co)));
     }
 
     #[test]
@@ -359,7 +359,7 @@ mod tests {
             assert_eq!(cluster.perform(IP, AT, handle, &operation), Err(HsmError::UserBusy));
             let last = cluster.at(IP).unwrap().audit_log().last().unwrap();
             assert_eq!((last.opcode, last.response.code), (opcode, 0xd2));
-            assert_eq!(last.about, Some((crate::text::Word::new(name, name == "Nobody"), UserType::Co)));
+            assert_eq!(last.about, Some((name.to_owned(), UserType::Co)));
         }
     }
 

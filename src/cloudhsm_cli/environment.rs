@@ -7,16 +7,14 @@ use super::{Role, reply::Refusal};
 use crate::{
     inferred::{self, fill},
     secret::{Salt, Secret},
-    text::Word,
 };
 
 /// The variables that the tool reads. A password exists only as a [`Secret`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Environment {
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    role: Option<Word>,
-    /// It is not saved if its name may be a password. The tool then says that it is missing.
-    #[serde(default, skip_serializing_if = "may_be_secret")]
+    role: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pin: Option<Pin>,
 }
 
@@ -24,12 +22,8 @@ pub struct Environment {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Pin {
     /// Empty where there is no colon.
-    name: Word,
+    name: String,
     password: Secret,
-}
-
-fn may_be_secret(pin: &Option<Pin>) -> bool {
-    pin.as_ref().is_none_or(|pin| pin.name.may_be_secret())
 }
 
 /// The variable with the role.
@@ -45,14 +39,13 @@ pub(super) struct Credentials<'a> {
 }
 
 impl Environment {
-    /// Sets a variable, or removes it with an empty value. `exists` tells whether there is a user of a name; any other
-    /// name may be a password. Returns false for a variable that the tool does not read.
-    pub fn set(&mut self, name: &str, value: &str, salt: &Salt, exists: impl Fn(&str) -> bool) -> bool {
+    /// Sets a variable, or removes it with an empty value. Returns false for a variable that the tool does not read.
+    pub fn set(&mut self, name: &str, value: &str, salt: &Salt) -> bool {
         match name {
-            ROLE => self.role = Some(Word::new(value, Role::find(value).is_none())).filter(|_| !value.is_empty()),
+            ROLE => self.role = Some(value.to_owned()).filter(|_| !value.is_empty()),
             PIN => {
                 let (name, password) = value.split_once(':').unwrap_or(("", value));
-                let pin = Pin { name: Word::new(name, !exists(name)), password: Secret::new(salt, password) };
+                let pin = Pin { name: name.to_owned(), password: Secret::new(salt, password) };
                 self.pin = Some(pin).filter(|_| !value.is_empty());
             }
             _ => return false,

@@ -1,18 +1,15 @@
-//! The lines of interactive mode: their words, their completion, and which of their words may be passwords.
+//! The lines of interactive mode: their words, their completion, and where their passwords are.
 
 use std::{iter::Peekable, ops::Range, str::CharIndices};
 
-use super::{
-    request::PASSWORD_LENGTH,
-    table::{self, ROOT},
-};
+use super::table::{self, ROOT};
 use crate::{
-    arguments::{Command, Name, Opt, Value, parse},
-    client::Users,
-    hsm::is_user_name,
-    inferred,
-    text::{Meaning, Text},
+    arguments::{Command, Opt, Value},
+    inferred, text,
 };
+
+/// The options whose values are passwords.
+const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
 
 /// A word of a line, without its quotes, and where it is.
 struct Word {
@@ -27,25 +24,25 @@ struct Word {
 ///
 /// Returns what is printed for a quote that is not closed.
 pub fn words(line: &str) -> Result<Vec<String>, String> {
-    let words = split(line).ok_or(inferred::INVALID_QUOTING)?;
-    Ok(words.into_iter().map(|word| word.text).collect())
+    match split(line) {
+        (_, Some(rest)) if !rest.text.starts_with('#') => Err(inferred::INVALID_QUOTING.to_owned()),
+        (words, _) => Ok(words.into_iter().map(|word| word.text).collect()),
+    }
 }
 
-fn split(line: &str) -> Option<Vec<Word>> {
+/// Returns the words of a line, and the rest of it as it was typed: a comment, or a word whose quote is not closed.
+fn split(line: &str) -> (Vec<Word>, Option<Word>) {
     // A line of a Windows file may come with its carriage return.
     let line = line.strip_suffix('\r').unwrap_or(line);
     let (mut words, mut rest) = (Vec::new(), line.char_indices().peekable());
     loop {
         while rest.next_if(|(_, letter)| is_blank(*letter)).is_some() {}
-        match rest.peek() {
-            None | Some((_, '#')) => return Some(words),
-            Some((start, _)) => {
-                let start = *start;
-                let text = word(&mut rest)?;
-                let end = rest.peek().map_or(line.len(), |(end, _)| *end);
-                words.push(Word { text, range: start..end });
-            }
-        }
+        let Some(&(start, first)) = rest.peek() else { return (words, None) };
+        let Some(text) = word(&mut rest).filter(|_| first != '#') else {
+            return (words, Some(Word { text: line[start..].to_owned(), range: start..line.len() }));
+        };
+        let end = rest.peek().map_or(line.len(), |(end, _)| *end);
+        words.push(Word { text, range: start..end });
     }
 }
 
@@ -80,42 +77,29 @@ struct Position {
     option: Option<&'static Opt>,
 }
 
-/// What a word is at its position.
-enum Role<'a> {
-    /// The name of a command or an option.
-    Name,
-    /// The value of an option, also behind `--option=`.
-    Value(&'static Opt, &'a str),
-    /// Nothing that the table has there.
-    Unknown,
-}
-
 impl Position {
     fn command(&self) -> &'static Command {
         self.path.last().copied().unwrap_or(&ROOT)
     }
 
-    /// Returns what the next word is, and passes it.
-    fn pass<'a>(&mut self, word: &'a str) -> Role<'a> {
-        if let Some(option) = self.option.take() {
-            return Role::Value(option, word);
+    /// Passes the next word. Returns false if the table has nothing of its kind there.
+    fn pass(&mut self, word: &str) -> bool {
+        if self.option.take().is_some() {
+            return true;
         }
         if let Some(command) = self.command().find(word) {
             // The words behind `help` are those of a command.
             self.path.extend((!command.is_help()).then_some(command));
-            return Role::Name;
+            return true;
         }
-        let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
-        let mut options = self.command().options.iter();
-        match (options.find(|option| name.strip_prefix("--") == Some(option.name)), value) {
-            (Some(option), Some(value)) => Role::Value(option, value),
-            (Some(option), None) => {
-                self.option = (option.value != Value::None).then_some(option);
-                Role::Name
-            }
-            (None, _) if ["--help", "-h", "--version", "-V"].contains(&word) => Role::Name,
-            (None, _) => Role::Unknown,
-        }
+        let name = word.split_once('=').map_or(word, |(name, _)| name);
+        let option = self.command().options.iter().find(|option| name.strip_prefix("--") == Some(option.name));
+        self.option = option.filter(|option| option.value != Value::None && name == word);
+        option.is_some() || ["--help", "-h", "--version", "-V"].contains(&word)
+    }
+
+    fn takes_password(&self) -> bool {
+        self.command().options.iter().any(|option| PASSWORD_OPTIONS.contains(&option.name))
     }
 }
 
@@ -124,7 +108,7 @@ pub fn complete(line: &str) -> Vec<String> {
     let (before, last) = line.split_at(line.rfind(' ').map_or(0, |blank| blank + 1));
     let Ok(words) = words(before) else { return Vec::new() };
     let mut position = Position::default();
-    if words.iter().any(|word| matches!(position.pass(word), Role::Unknown)) {
+    if !words.iter().all(|word| position.pass(word)) {
         return Vec::new();
     }
     let candidates: Vec<String> = match position.option {
@@ -141,73 +125,52 @@ pub fn complete(line: &str) -> Vec<String> {
     candidates.into_iter().filter(|candidate| candidate.starts_with(last)).collect()
 }
 
-/// Returns how the terminal shows a typed line, with what may be a password marked; `None` if the line is no command of
-/// this tool.
-pub fn echo(line: &str, users: &Users) -> Option<Text> {
-    let words = split(line)?;
-    let Some(first) = words.first() else {
-        return line.trim().is_empty().then(|| Text::of(Meaning::Typed, line));
-    };
-    ROOT.find(&first.text)?;
-    let mut text = Text::default();
-    let mut shown = 0;
-    for (range, _) in secrets(line, &words, users) {
-        text.push(Meaning::Typed, &line[shown..range.start]);
-        text.push(Meaning::Secret, &line[range.clone()]);
-        shown = range.end;
+/// Returns true if a line begins with a command of the tool.
+pub fn is_command(line: &str) -> bool {
+    split(line).0.first().is_some_and(|first| ROOT.find(&first.text).is_some())
+}
+
+/// Returns the places of the passwords in a line.
+pub fn passwords(line: &str) -> Vec<Range<usize>> {
+    password_words(line).into_iter().map(|word| word.range).collect()
+}
+
+/// Returns the passwords of a line without their quotes, as errors repeat them.
+pub(super) fn password_texts(line: &str) -> Vec<String> {
+    password_words(line).into_iter().map(|word| word.text).collect()
+}
+
+/// Returns the value of `--password`, whatever the command. In a command that has this option, a value that belongs to
+/// no option counts too: the option was forgotten or misspelt, or the password has a blank.
+fn password_words(line: &str) -> Vec<Word> {
+    let (mut words, rest) = split(line);
+    // A quote that is not closed has no meaning, and a comment may have a password too.
+    if let Some(Word { text, range }) = rest {
+        let word = |(start, text): (usize, &str)| Word {
+            text: text.to_owned(),
+            range: range.start + start..range.start + start + text.len(),
+        };
+        words.extend(text::words(&text).map(word));
     }
-    // A comment is no word, but may be a password that begins with its sign.
-    let end = words.last().map_or(0, |word| word.range.end);
-    let comment = line[end..].find('#').map_or(line.len(), |start| end + start);
-    text.push(Meaning::Typed, &line[shown..comment]);
-    Some(text.with(Meaning::Secret, &line[comment..]))
-}
-
-/// Returns the words of a line that may be passwords, as errors repeat them.
-pub fn hidden(line: &str, users: &Users) -> Vec<String> {
-    let words = split(line).unwrap_or_default();
-    let mut hidden = Vec::new();
-    for (_, word) in secrets(line, &words, users) {
-        hidden.push(word.to_owned());
-        // Of `--name=value` an error repeats a part.
-        hidden.extend(word.split('=').map(str::to_owned));
+    let (mut passwords, mut position, mut follows) = (Vec::new(), Position::default(), false);
+    for word in words {
+        let is_stray = !position.pass(&word.text) && position.takes_password();
+        let is_value = std::mem::take(&mut follows);
+        let Some(option) = word.text.strip_prefix("--").filter(|_| !is_value) else {
+            passwords.extend((is_value || is_stray).then_some(word));
+            continue;
+        };
+        let behind = PASSWORD_OPTIONS.iter().find_map(|name| option.strip_prefix(name));
+        match (behind, option.split_once('=')) {
+            (Some(""), _) => follows = true,
+            // The blank is missing.
+            (Some(behind), _) if !behind.starts_with('=') => passwords.push(word),
+            (_, Some((_, value))) if is_stray || behind.is_some() => {
+                let start = word.range.start + line[word.range.clone()].find('=').map_or(0, |sign| sign + 1);
+                passwords.push(Word { text: value.to_owned(), range: start..word.range.end });
+            }
+            _ => {}
+        }
     }
-    hidden
-}
-
-/// Returns the places and the texts of what may be a password: all that is not a word of the table at its place, nor
-/// the name of a user.
-fn secrets<'a>(line: &str, words: &'a [Word], users: &Users) -> Vec<(Range<usize>, &'a str)> {
-    let new_user = new_user(words);
-    let mut position = Position::default();
-    let secret = |word: &'a Word| {
-        let (option, value) = match position.pass(&word.text) {
-            Role::Name => return None,
-            Role::Unknown => return Some((word.range.clone(), word.text.as_str())),
-            Role::Value(option, value) => (option, value),
-        };
-        let is_shown = match option.name {
-            "username" => (users.exists)(value) || users.can_be_created && new_user.as_deref() == Some(value),
-            "password" | "change-password" => false,
-            // Any other value is one of the table, a path or a number.
-            _ => option.possible.is_empty() || option.possible.contains(&value),
-        };
-        // The name of the option may stand before the value.
-        let name = match value.len() < word.text.len() {
-            true => line[word.range.clone()].find('=').map_or(0, |end| end + 1),
-            false => 0,
-        };
-        (!is_shown).then(|| (word.range.start + name..word.range.end, value))
-    };
-    words.iter().filter_map(secret).collect()
-}
-
-/// Returns the name of the user that a line creates, if the device can take the name and the password
-/// (`docs/reference/cloudhsm-cli.md` 6.7). It is kept anyway.
-fn new_user(words: &[Word]) -> Option<String> {
-    let words: Vec<String> = words.iter().map(|word| word.text.clone()).collect();
-    let matches = parse(&ROOT, &words, Name::Hidden).ok()?;
-    let creates = matches.path.iter().map(|command| command.name).eq(["user", "create"]);
-    let fits = matches.get("password").is_none_or(|password| PASSWORD_LENGTH.contains(&password.chars().count()));
-    matches.get("username").filter(|name| is_user_name(name)).filter(|_| creates && fits).map(str::to_owned)
+    passwords
 }

@@ -26,17 +26,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     arguments::{self, Answer, Command, Name},
-    client::{Connections, Network, Server, Users},
+    bytes::Bytes,
+    client::{Connections, Network, Server},
     clock::LabTime,
     cloud::Cluster,
-    console::{Console, Prompt},
+    console::{Console, Effect, Prompt, output_hiding},
     crypto,
     event::ToolEvent,
-    hsm::{Closing, User, is_user_name},
-    masking::Bytes,
+    hsm::{Closing, User},
     program::{Event, FileRequest, Outcome, Waiting},
     secret::{Salt, Secret},
-    text::{Meaning, Text},
 };
 use replay::{Given, Replay, Stop, Wants};
 use reply::Refusal;
@@ -151,24 +150,6 @@ impl CloudhsmCli {
         self.connections.servers().iter().filter(|server| server.is_connected(cluster)).map(login).collect()
     }
 
-    /// Returns how the terminal shows a line typed now, with its secrets marked; `None` for a line that is no command.
-    pub fn echo(&self, line: &str, cluster: &Cluster) -> Option<Text> {
-        match self.state {
-            State::Ready => {
-                let can_be_created = self.can_create(cluster);
-                line::echo(line, &Users { exists: &|name| cluster.has_user(name), can_be_created })
-            }
-            State::Replaying { .. } => Some(Text::of(Meaning::Typed, line)),
-            _ => Some(Text::default()),
-        }
-    }
-
-    /// Returns true if an admin is logged in, who can create users.
-    fn can_create(&self, cluster: &Cluster) -> bool {
-        let is_officer = |(_, user): (_, Option<&User>)| user.is_some_and(|user| user.user_type().is_officer());
-        self.logins(cluster).into_iter().any(is_officer)
-    }
-
     fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.command(line, context),
@@ -196,11 +177,7 @@ impl CloudhsmCli {
                 return Outcome::Running;
             }
         };
-        let cluster = &*context.network.cluster;
-        let can_create = self.can_create(cluster);
-        let users = Users { exists: &|name| cluster.has_user(name), can_be_created: can_create };
-        line::hidden(line, &users).iter().for_each(|word| context.console.hide(word));
-        match parse(&ROOT, &words, Name::Hidden, can_create, context) {
+        match parse(&ROOT, &words, Name::Hidden, &line::password_texts(line), context) {
             Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
             Ok(Some(request)) => self.ask(request, Vec::new(), context),
             Ok(None) | Err(_) => Outcome::Running,
@@ -309,20 +286,19 @@ impl CloudhsmCli {
 }
 
 /// Parses the words of a command, and prints what the parser answers by itself. Returns no request for interactive
-/// mode, and the exit status where there is nothing to do. Where nobody `can_create` users, the name of a new one may
-/// be a password.
+/// mode, and the exit status where there is nothing to do. An error may repeat one of the `passwords`.
 fn parse(
     root: &'static Command,
     words: &[String],
     name: Name,
-    can_create: bool,
+    passwords: &[String],
     context: &mut Context,
 ) -> Result<Option<Request>, i32> {
     let matches = arguments::parse(root, words, name).map_err(|Answer { text, status }| {
         if status == 0 {
             context.console.print(&text);
         } else {
-            context.console.error(&text);
+            context.console.ask(Effect::PrintError(output_hiding(&text, passwords.iter().map(String::as_str))));
             // No command of this tool has capitals. Most commands of CMU have.
             let has_capitals = words.first().is_some_and(|word| word.contains(char::is_uppercase));
             let reason = if has_capitals { "wrong-capitals" } else { "usage" };
@@ -333,10 +309,7 @@ fn parse(
     if matches.command() == "interactive" {
         return Ok(None);
     }
-    let cluster = &*context.network.cluster;
-    let is_new = |action, name: &str| can_create && action == Action::CreateUser && is_user_name(name);
-    let keeps = |action, name: &str| cluster.has_user(name) || is_new(action, name);
-    Request::new(&matches, context.salt, keeps).map(Some).map_err(|name| {
+    Request::new(&matches, context.salt).map(Some).map_err(|name| {
         let words = format!("The real tool knows {name}; HSM Dojo does not yet. Nothing was sent.");
         context.console.not_simulated(words);
         context.console.report(ToolEvent::refused(PROGRAM, &name, "not-yet"));

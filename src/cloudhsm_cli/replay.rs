@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use super::reply::Refusal;
 use crate::{
+    bytes::Bytes,
     crypto::{Answer, Job},
     hsm::HsmError,
     inferred::{self, fill},
-    masking::Bytes,
 };
 
 /// What a command waits for.

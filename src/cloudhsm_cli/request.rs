@@ -11,7 +11,6 @@ use crate::{
     event::ToolEvent,
     hsm::UserType,
     secret::{Salt, Secret},
-    text::Word,
 };
 
 /// The options that come later.
@@ -162,7 +161,7 @@ impl Role {
 pub(super) struct Request {
     pub action: Action,
     /// The name as typed; empty where the command has none.
-    pub username: Word,
+    pub username: String,
     pub role: Option<Role>,
     pub password: Option<Secret>,
     /// The other options with their values, which are empty for a flag.
@@ -171,12 +170,11 @@ pub(super) struct Request {
 }
 
 impl Request {
-    /// Returns the request of a parsed command. `keeps` tells whether a name may be saved; it may be a password
-    /// otherwise.
+    /// Returns the request of a parsed command.
     ///
     /// # Errors
     /// The words of the command or the option that is not here yet.
-    pub fn new(matches: &Matches, salt: &Salt, keeps: impl Fn(Action, &str) -> bool) -> Result<Self, String> {
+    pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
         let action = Action::find(&command).ok_or_else(|| command.clone())?;
         if let Some(later) = matches.given().find(|name| OPTIONS_LATER.contains(name)) {
@@ -188,7 +186,7 @@ impl Request {
         let option = |name: &str| (name.to_owned(), matches.get(name).unwrap_or_default().to_owned());
         Ok(Self {
             action,
-            username: Word::new(username, !username.is_empty() && !keeps(action, username)),
+            username: username.to_owned(),
             role: matches.get("role").and_then(Role::find),
             password: password.map(|text| Secret::new(salt, text)),
             options: others.map(option).collect(),

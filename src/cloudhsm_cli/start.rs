@@ -24,8 +24,7 @@ const NO_FILE: &str =
 impl CloudhsmCli {
     /// Reads the arguments, and asks for the configuration file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
-        // Who logs in is not known yet.
-        match super::parse(&table::PROGRAM, arguments, Name::Shown, true, context) {
+        match super::parse(&table::PROGRAM, arguments, Name::Shown, &[], context) {
             Err(status) => Outcome::Ended(status),
             Ok(then) => {
                 self.single = then.is_some();

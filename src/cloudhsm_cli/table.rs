@@ -22,16 +22,6 @@ pub fn is_here(path: &[&Command]) -> bool {
     here().any(|command| command == words(path))
 }
 
-/// Returns true for the name of a command, and for a value that an option names, such as a role.
-pub fn is_word(word: &str) -> bool {
-    fn is_in(command: &Command, word: &str) -> bool {
-        command.name == word
-            || command.options.iter().any(|option| option.possible.contains(&word))
-            || command.commands.iter().any(|sub| is_in(sub, word))
-    }
-    is_in(&PROGRAM, word)
-}
-
 /// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
 pub(super) fn leads_here(path: &[&Command]) -> bool {
     let words = words(path);

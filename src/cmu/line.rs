@@ -1,16 +1,17 @@
 //! The line syntax of CMU: words, abbreviations, requests, and which words of a line are secret
 //! (`docs/reference/cmu.md` 5).
 
+use std::ops::Range;
+
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
-use super::table::{self, Command, ParamKind};
+use super::table::{self, Command, Param, ParamKind};
 use crate::{
-    client::Users,
-    console::Console,
+    cloud::Cluster,
     hsm::CertificateKind,
     hsm_text::parse_user_type,
     secret::{Salt, Secret},
-    text::{Meaning, Text, Word},
+    text,
 };
 
 /// A command with its arguments, ready to run. Its password exists only as a [`Secret`].
@@ -20,7 +21,7 @@ pub struct Request {
     #[serde(serialize_with = "write_command", deserialize_with = "read_command")]
     pub command: &'static Command,
     /// The words in the order of the parameters, without the password.
-    pub words: Vec<Word>,
+    pub words: Vec<String>,
     /// The password, once it is known.
     pub secret: Option<Secret>,
     /// `-hpswd` stood in place of the password.
@@ -65,12 +66,7 @@ impl Request {
     pub fn authdata(&self) -> Option<&str> {
         let param = self.command.params.iter().position(|param| param.kind == ParamKind::TwoFactor)?;
         let earlier = self.command.params[..param].iter().filter(|param| param.kind.is_word());
-        self.words.get(earlier.count()).map(|word| &**word)
-    }
-
-    /// Marks the words that may be passwords wherever the console repeats them.
-    pub fn hide_words(&self, console: &mut Console) {
-        self.words.iter().filter(|word| word.may_be_secret()).for_each(|word| console.hide(word));
+        self.words.get(earlier.count()).map(String::as_str)
     }
 
     /// Returns true if the words fit the parameters of the command, as they do in a parsed line.
@@ -99,9 +95,10 @@ pub enum Parsed {
     Usage { command: &'static Command },
 }
 
-/// Parses a line. Some commands exist in server mode only. The names on it are judged by `users`.
-pub fn parse(line: &str, salt: &Salt, server_mode: bool, users: &Users) -> Parsed {
-    let words: Vec<&str> = words(line).map(|(_, word)| word).collect();
+/// Parses a line. Some commands exist in server mode only.
+pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
+    // There is no quoting. A tab is a character of its word.
+    let words: Vec<&str> = line.split([' ', '\r']).filter(|word| !word.is_empty()).collect();
     let Some((first, arguments)) = words.split_first() else {
         return Parsed::Empty;
     };
@@ -117,62 +114,41 @@ pub fn parse(line: &str, salt: &Salt, server_mode: bool, users: &Users) -> Parse
         return Parsed::NotImplemented { name };
     };
     match bind(command, arguments) {
-        Some(bound) => Parsed::Request(request(command, arguments, &bound, salt, users)),
+        Some(bound) => Parsed::Request(request(command, arguments, &bound, salt)),
         None => Parsed::Usage { command },
     }
 }
 
-/// Returns how a terminal shows a line that is a command with its arguments, with what may be a password marked; `None`
-/// for any other line.
-pub fn echo(line: &str, users: &Users) -> Option<Text> {
-    let words: Vec<(usize, &str)> = words(line).collect();
-    let Some(((_, first), _)) = words.split_first() else { return Some(Text::of(Meaning::Typed, line)) };
-    let arguments: Vec<&str> = words.iter().skip(1).map(|(_, word)| *word).collect();
-    let meant = table::meant(first);
-    let [name] = meant.as_slice() else { return None };
-    let bound = bind(table::find(name)?, &arguments)?;
-    let mut text = Text::default();
-    let mut shown = 0;
-    for (index, (start, word)) in words.iter().enumerate() {
-        text.push(Meaning::Typed, &line[shown..*start]);
-        let is_secret = index > 0 && may_be_secret(index - 1, &arguments, &bound, users);
-        text.push(if is_secret { Meaning::Secret } else { Meaning::Typed }, *word);
-        shown = start + word.len();
-    }
-    Some(text.with(Meaning::Typed, &line[shown..]))
+/// Returns the place of the password in a line, also behind a misspelt command. Where there are too many arguments, all
+/// from that place on count. Where there are too few, the last one does, unless it names a user of the cluster.
+pub fn passwords(line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
+    // The utility does not divide words at a tab, but who types one means that.
+    let (starts, words): (Vec<usize>, Vec<&str>) = text::words(line).unzip();
+    let Some((command, param)) = command_with_password(&words) else { return Vec::new() };
+    let end = if matches!(words[..], [.., "-2fa", _]) { words.len() - 2 } else { words.len() };
+    let first = match command + 1 + param {
+        own if own < end => own,
+        _ if end > command + 1 && !cluster.has_user(words[end - 1]) => end - 1,
+        _ => end,
+    };
+    let places = (first..end).filter(|index| words[*index] != "-hpswd");
+    places.map(|index| starts[index]..starts[index] + words[index].len()).collect()
 }
 
-/// Returns true for an argument that may be a password: it is one, or it is not what its parameter names. The name of a
-/// new user is one only where the device will refuse to create the user, because a name that it takes is kept anyway.
-fn may_be_secret(index: usize, arguments: &[&str], bound: &[ParamKind], users: &Users) -> bool {
-    let word = arguments[index];
-    match bound[index] {
-        ParamKind::Password => word != "-hpswd",
-        ParamKind::UserType => parse_user_type(&word.to_ascii_uppercase()).is_none(),
-        ParamKind::User => !(users.exists)(word),
-        ParamKind::NewUser => {
-            let is_password = |index: &usize| bound[*index] == ParamKind::Password;
-            let password = (0..bound.len()).find(is_password).map(|index| arguments[index]);
-            let fits = |password: &str| password == "-hpswd" || (7..=32).contains(&password.chars().count());
-            let is_name = word.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-            !((users.exists)(word) || users.can_be_created && is_name && password.is_some_and(fits))
-        }
-        // A long number is neither a server nor the id of a user.
-        ParamKind::Server | ParamKind::Number => number(word).is_none() || word.len() > 5,
-        ParamKind::OptionalWord => table::meant(word).is_empty(),
-        ParamKind::Word | ParamKind::Literal(_) | ParamKind::Certificate | ParamKind::TwoFactor => false,
+/// Returns which word is meant as a command with a password, and which of its parameters the password is.
+fn command_with_password(words: &[&str]) -> Option<(usize, usize)> {
+    let is_password = |param: &Param| param.kind == ParamKind::Password;
+    let meant = table::meant(words.first()?);
+    let param = meant.iter().find_map(|name| table::find(name)?.params.iter().position(is_password));
+    if param.is_none() && !meant.is_empty() {
+        return None;
     }
-}
-
-/// Returns the words of a line with their offsets. Blanks divide them, and there is no quoting. A tab is a character of
-/// its word.
-fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
-    let mut end = 0;
-    line.split([' ', '\r']).filter_map(move |word| {
-        let start = end;
-        end += word.len() + 1;
-        (!word.is_empty()).then_some((start, word))
-    })
+    // Every such command begins with a type, a name and the password, whatever has become of its own name.
+    let is_type = |word: &str| parse_user_type(&word.to_ascii_uppercase()).is_some();
+    match words[1..].windows(3).position(|arguments| is_type(arguments[0])) {
+        Some(command) => Some((command, 2)),
+        None => Some((0, param?)),
+    }
 }
 
 /// Parses a decimal number (`docs/reference/cmu.md` 5).
@@ -207,7 +183,7 @@ fn bind(command: &Command, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     (bound.len() == arguments.len()).then_some(bound)
 }
 
-fn request(command: &'static Command, arguments: &[&str], bound: &[ParamKind], salt: &Salt, users: &Users) -> Request {
+fn request(command: &'static Command, arguments: &[&str], bound: &[ParamKind], salt: &Salt) -> Request {
     let mut request = Request { command, words: Vec::new(), secret: None, hpswd: false };
     for (index, (argument, kind)) in arguments.iter().zip(bound).enumerate() {
         match kind {
@@ -215,7 +191,7 @@ fn request(command: &'static Command, arguments: &[&str], bound: &[ParamKind], s
             ParamKind::Password => request.secret = Some(Secret::new(salt, argument)),
             // The option itself. Its path follows.
             ParamKind::TwoFactor if bound[index - 1] != ParamKind::TwoFactor => {}
-            _ => request.words.push(Word::new(*argument, may_be_secret(index, arguments, bound, users))),
+            _ => request.words.push((*argument).to_owned()),
         }
     }
     request
@@ -224,72 +200,11 @@ fn request(command: &'static Command, arguments: &[&str], bound: &[ParamKind], s
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cmu::Param;
-
-    const USERS: Users = Users { exists: &|name| name == "admin", can_be_created: true };
-
-    fn masked(line: &str) -> String {
-        let text = echo(line, &USERS).unwrap_or_else(|| panic!("{line} is no command"));
-        assert_eq!(text.plain(), line, "the terminal shows what was typed");
-        text.masked().plain()
-    }
-
-    #[test]
-    fn passwords_of_commands_are_masked_and_nothing_else() {
-        assert_eq!(masked("loginHSM PRECO admin password"), "loginHSM PRECO admin ********");
-        assert_eq!(masked("changeP CO  admin secret12 "), "changeP CO  admin ******** ");
-        assert_eq!(masked("loginHMS co admin secret12"), "loginHMS co admin ********");
-        assert_eq!(masked("CREATEUSER CU bob secret12"), "CREATEUSER CU bob ********");
-        for line in
-            ["loginHSM CO admin -hpswd", "createUser CU bob -hpswd", "help loginHSM", "listUsers", "server 1", ""]
-        {
-            assert_eq!(masked(line), line);
-        }
-    }
-
-    #[test]
-    fn an_argument_that_is_not_what_its_parameter_names_is_masked() {
-        assert_eq!(masked("loginHSM CO secret12 admin"), "loginHSM CO ******** ********");
-        assert_eq!(masked("loginHSM secret12 admin CO"), "loginHSM ******** admin ********");
-        assert_eq!(masked("loginHSM CO admin secret12 -2fa authdata"), "loginHSM CO admin ******** -2fa authdata");
-        assert_eq!(masked("deleteUser CU secret12"), "deleteUser CU ********");
-        assert_eq!(masked("help secret12"), "help ********");
-        assert_eq!(masked("server secret12"), "server ********");
-    }
-
-    #[test]
-    fn the_name_of_a_new_user_is_masked_where_the_user_cannot_be_created() {
-        for line in ["createUser CU secret12 bob", "createUser CU secret-12 long-enough"] {
-            assert_eq!(masked(line), "createUser CU ******** ********");
-        }
-        assert_eq!(masked("createUser CU admin bob"), "createUser CU admin ********");
-        let nobody = Users { can_be_created: false, ..USERS };
-        let text = echo("createUser CU secret12 long-enough", &nobody).map(|text| text.masked().plain());
-        assert_eq!(text.as_deref(), Some("createUser CU ******** ********"));
-    }
-
-    #[test]
-    fn a_line_that_is_no_command_with_its_arguments_is_left_to_the_machine() {
-        for line in
-            ["hunter2", "ls", "loginHSM CO admin", "loginHSM CO admin a b", "listUsers a", "list", "shareKey 6 3 1"]
-        {
-            assert_eq!(echo(line, &USERS), None, "{line}");
-        }
-    }
-
-    #[test]
-    fn a_request_saves_no_word_that_may_be_a_password() {
-        let Parsed::Request(request) = parse("changePswd CO secret12 admin", &Salt::from_seed(1), false, &USERS) else {
-            panic!("not a request")
-        };
-        assert_eq!((request.word(0), request.word(1)), ("CO", "secret12"));
-        assert!(!crate::saved::write(&request).contains("secret12"));
-    }
 
     #[test]
     fn requests_bind_words_and_take_the_password_away() {
         let salt = Salt::from_seed(1);
-        let Parsed::Request(request) = parse(" loginH CO  admin co12345 ", &salt, false, &USERS) else {
+        let Parsed::Request(request) = parse(" loginH CO  admin co12345 ", &salt, false) else {
             panic!("not a request")
         };
         assert_eq!((request.command.name, request.word(0), request.word(1)), ("loginHSM", "CO", "admin"));
@@ -307,24 +222,22 @@ mod tests {
             ..Command::PLAIN
         };
         let Some(bound) = bind(&COPY, &["bob", "secret12", "1"]) else { panic!("it does not fit") };
-        let request = request(&COPY, &["bob", "secret12", "1"], &bound, &Salt::from_seed(1), &USERS);
+        let request = request(&COPY, &["bob", "secret12", "1"], &bound, &Salt::from_seed(1));
         assert_eq!((request.word(0), request.word(2), request.server_word()), ("bob", "1", Some("1")));
     }
 
     #[test]
     fn each_kind_of_line_is_recognized() {
         let salt = Salt::from_seed(1);
-        assert!(matches!(parse("  \r", &salt, false, &USERS), Parsed::Empty));
-        assert!(
-            matches!(parse("listUsers\t", &salt, false, &USERS), Parsed::Unknown { word, .. } if word == "listUsers\t")
-        );
-        assert!(matches!(parse("foo bar", &salt, false, &USERS), Parsed::Unknown { .. }));
-        assert!(matches!(parse("list", &salt, false, &USERS), Parsed::Ambiguous { .. }));
-        assert!(matches!(parse("shareK 6 3 1", &salt, false, &USERS), Parsed::NotImplemented { name: "shareKey" }));
+        assert!(matches!(parse("  \r", &salt, false), Parsed::Empty));
+        assert!(matches!(parse("listUsers\t", &salt, false), Parsed::Unknown { word, .. } if word == "listUsers\t"));
+        assert!(matches!(parse("foo bar", &salt, false), Parsed::Unknown { .. }));
+        assert!(matches!(parse("list", &salt, false), Parsed::Ambiguous { .. }));
+        assert!(matches!(parse("shareK 6 3 1", &salt, false), Parsed::NotImplemented { name: "shareKey" }));
         for line in
             ["listUsers 1", "loginHSM", "loginHSM CO admin a b", "help a b", "changePswd CO a b -2fa", "quit now"]
         {
-            assert!(matches!(parse(line, &salt, false, &USERS), Parsed::Usage { .. }), "{line}");
+            assert!(matches!(parse(line, &salt, false), Parsed::Usage { .. }), "{line}");
         }
     }
 }

@@ -18,13 +18,14 @@ mod wording;
 
 pub use config::{config_error, configured_hosts};
 pub use line::Request;
-pub use table::{ALL_NAMES, COMMANDS, Command, Param, ParamKind, complete, meant, takes_password};
+pub use line::passwords;
+pub use table::{ALL_NAMES, COMMANDS, Command, Param, ParamKind, complete};
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
     assets::Certificates,
-    client::{Connections, Network, Server, Users},
+    client::{Connections, Network, Server},
     clock::LabTime,
     cloud::Cluster,
     console::{Console, Prompt},
@@ -32,9 +33,8 @@ use crate::{
     hsm::{Closing, User},
     program::{Event, FileRequest, Outcome, Waiting},
     secret::Salt,
-    text::{Meaning, Text},
 };
-use task::{Answer, Bytes, ConfirmAnswer, Task, WaitsFor};
+use task::{Answer, Bytes, Task, WaitsFor};
 
 /// The name under which events speak of this program.
 pub const PROGRAM: &str = "cloudhsm_mgmt_util";
@@ -97,9 +97,6 @@ impl Cmu {
     /// [`Event::Bytes`] is such an event: the utility reads lines at prompts, so a shell hands over a pipe line by
     /// line.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
-        if let State::Running { task, .. } = &self.state {
-            task.request.hide_words(context.console);
-        }
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
             Event::Line(line) => self.line(&line, context),
@@ -167,12 +164,6 @@ impl Cmu {
         self.servers().iter().map(login).collect()
     }
 
-    /// Returns true if an officer is logged in on one of its servers.
-    fn has_officer(&self, cluster: &Cluster) -> bool {
-        let is_officer = |user: &User| user.user_type().is_officer();
-        self.servers().iter().any(|server| server.logged_in(cluster).is_some_and(is_officer))
-    }
-
     /// Returns the mode by a word: `limited` where a session is not encrypted, else `global` or `server`
     /// (`docs/reference/cmu.md` 4).
     pub fn mode(&self, cluster: &Cluster) -> &'static str {
@@ -181,21 +172,6 @@ impl Cmu {
             Some(_) => "server",
             None => "global",
         }
-    }
-
-    /// Returns how the terminal shows a line typed now, with its secrets marked; `None` for a line that is neither a
-    /// command with its arguments nor an answer.
-    pub fn echo(&self, line: &str, cluster: &Cluster) -> Option<Text> {
-        let exists = |name: &str| cluster.has_user(name);
-        let users = Users { exists: &exists, can_be_created: self.has_officer(cluster) };
-        let is_understood = match &self.state {
-            State::Ready => return line::echo(line, &users),
-            State::Running { waits_for: WaitsFor::Line { hidden: true, .. }, .. } => return Some(Text::default()),
-            State::Running { waits_for: WaitsFor::Confirm, .. } => ConfirmAnswer::parse(line) != ConfirmAnswer::Invalid,
-            State::Running { task, waits_for: WaitsFor::Failure } => task.failure_prompt().parse(line).is_some(),
-            _ => true,
-        };
-        is_understood.then(|| Text::of(Meaning::Typed, line))
     }
 
     /// Returns the servers of the configuration; empty until it has been read.

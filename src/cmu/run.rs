@@ -10,22 +10,12 @@ use super::{
     task::{Answer, Collected, ConfirmAnswer, FailureAnswer, Item, Next, Refusal, Stage, Target, Task, WaitsFor},
     wording,
 };
-use crate::{
-    client::{Server, Users},
-    event::ToolEvent,
-    hsm::Operation,
-    inferred,
-    program::Outcome,
-    secret::Secret,
-};
+use crate::{client::Server, event::ToolEvent, hsm::Operation, inferred, program::Outcome, secret::Secret};
 
 impl Cmu {
     /// Takes a line at the main prompt.
     pub(super) fn command(&mut self, line: &str, context: &mut Context) -> Outcome {
-        let cluster = &*context.network.cluster;
-        let exists = |name: &str| cluster.has_user(name);
-        let users = Users { exists: &exists, can_be_created: self.has_officer(cluster) };
-        match line::parse(line, context.salt, self.server_mode.is_some(), &users) {
+        match line::parse(line, context.salt, self.server_mode.is_some()) {
             Parsed::Empty => {}
             Parsed::Request(request) => return self.begin(request, context),
             Parsed::Unknown { word } => commands::unknown(&word, context),
@@ -38,7 +28,6 @@ impl Cmu {
 
     /// Begins a command, unless the utility refuses it by itself.
     pub(super) fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
-        request.hide_words(context.console);
         if let Err(refusal) = self.check(&request, context) {
             commands::stop(&request, &refusal, context);
             return Outcome::Running;

@@ -148,8 +148,7 @@ impl TryFrom<SavedForm> for Cmu {
             }
             SavedState::Saving { path, text: bytes, kind } => {
                 CertificateKind::from_number(kind).ok_or("there is no such certificate")?;
-                let request =
-                    Request { words: vec![path.clone().into(), kind.to_string().into()], ..Request::bare(&GET_CERT) };
+                let request = Request { words: vec![path.clone(), kind.to_string()], ..Request::bare(&GET_CERT) };
                 // It is a command of server mode. Records written by hand may lack that.
                 let task = Task { waited: true, ..on(request, alone.unwrap_or_default()) };
                 running(task, WaitsFor::Write { path, bytes })?
@@ -213,7 +212,7 @@ mod tests {
         ];
         let item = Item::Bytes(Bytes(b"text".to_vec()));
         let collected = vec![Collected { server: 1, item }];
-        let words = vec!["CU".to_owned().into(); command.params.iter().filter(|param| param.kind.is_word()).count()];
+        let words = vec!["CU".to_owned(); command.params.iter().filter(|param| param.kind.is_word()).count()];
         let request = Request { words, ..Request::bare(command) };
         Task { stage, answers, earlier_answers: 3, collected, failed: true, waited: true, ..Task::new(request) }
     }

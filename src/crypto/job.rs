@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::search::Search;
-use crate::masking::Bytes;
+use crate::bytes::Bytes;
 
 /// Something to compute.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,7 +15,7 @@ use rsa::{
 };
 
 use super::job::{Encryption, Form, KeyKind, Refusal};
-use crate::masking::{from_hex, to_hex};
+use crate::bytes::{from_hex, to_hex};
 
 /// Bytes that a private key may have. One of RSA with 8,192 bits has less, and a larger one could take minutes.
 const KEY_MAX: usize = 5_000;

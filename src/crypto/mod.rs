@@ -19,7 +19,7 @@ use rsa::{
     sha2::{Sha224, Sha256, Sha384, Sha512},
 };
 
-use crate::masking::Bytes;
+use crate::bytes::Bytes;
 use keys::{PrivateKey, PublicKey};
 use search::Part;
 

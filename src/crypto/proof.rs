@@ -4,7 +4,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::{Deserialize, Serialize};
 
 use super::job::{Answer, Job, KeyKind};
-use crate::masking::Bytes;
+use crate::bytes::Bytes;
 
 /// The bits of the only keys that an HSM registers (`docs/reference/hsm-model.md` 7.3 and 8).
 const KEY_BITS: u32 = 2_048;

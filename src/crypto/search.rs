@@ -10,7 +10,7 @@ use rsa::{BoxedUint, pkcs8::EncodePrivateKey};
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;
 
-use crate::masking::Bytes;
+use crate::bytes::Bytes;
 
 /// Candidates that one job tests. A test of 1,024 bits takes about a millisecond.
 const CANDIDATES: u32 = 8;

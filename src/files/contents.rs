@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::{
     assets,
-    masking::{from_hex, masked, to_hex},
+    bytes::{from_hex, to_hex},
 };
 
 /// What an entry of a file system holds.
@@ -71,14 +71,10 @@ impl Serialize for Contents {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let saved = match self {
             Self::Folder => Saved::Folder,
-            Self::Bytes(bytes) => {
-                let bytes = masked(bytes);
-                return match std::str::from_utf8(&bytes) {
-                    Ok(text) => Saved::Text(text.into()),
-                    Err(_) => Saved::Hex(to_hex(&bytes)),
-                }
-                .serialize(serializer);
-            }
+            Self::Bytes(bytes) => match std::str::from_utf8(bytes) {
+                Ok(text) => Saved::Text(text.into()),
+                Err(_) => Saved::Hex(to_hex(bytes)),
+            },
             Self::Asset(name) => Saved::Asset(name.into()),
             Self::Program { name, size } => Saved::Program { name: name.into(), size: *size },
         };

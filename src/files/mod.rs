@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub use contents::Contents;
 pub use path::{Path, PathStyle};
 
-use crate::{clock::LabTime, masking::masked};
+use crate::{clock::LabTime, text::has_mask};
 
 /// One entry of a machine's file system.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -295,25 +295,10 @@ impl Files {
         }
     }
 
-    /// Returns true if a file or folder has this name, or a blank divides its name and this is a part. Capitals do not
-    /// matter.
-    pub fn has_name(&self, part: &str) -> bool {
-        self.entries.values().flat_map(|entry| entry.name.split(' ')).any(|name| name.eq_ignore_ascii_case(part))
-    }
-
-    /// Takes the contents of an earlier state for files that have the same text, but for masks.
-    pub fn unmask(&mut self, earlier: &Self) {
-        let is_same = |own: &Contents, earlier: &Contents| own != earlier && *masked(earlier.bytes()) == *own.bytes();
-        let known = |(key, entry): (&String, &Entry)| {
-            let contents = &earlier.entries.get(key)?.contents;
-            is_same(&entry.contents, contents).then(|| (key.clone(), contents.clone()))
-        };
-        let known: Vec<(String, Contents)> = self.entries.iter().filter_map(known).collect();
-        for (key, contents) in known {
-            if let Some(entry) = Rc::make_mut(&mut self.entries).get_mut(&key) {
-                entry.contents = contents;
-            }
-        }
+    /// Returns the paths of the files that have a mask in them.
+    pub fn masked_paths(&self) -> Vec<String> {
+        let masked = self.entries.iter().filter(|(_, entry)| has_mask(entry.contents.bytes()));
+        masked.map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key)))).collect()
     }
 
     /// Returns true if a file has this text.

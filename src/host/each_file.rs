@@ -11,7 +11,6 @@ use super::{
 };
 use crate::{
     console::Prompt,
-    masking::Typed,
     program::{Event, Outcome, Waiting},
 };
 
@@ -53,9 +52,9 @@ pub(super) trait FileWork {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct EachFile<W> {
     work: W,
-    files: VecDeque<Typed>,
+    files: VecDeque<String>,
     /// What it asks about the first of them.
-    question: Typed,
+    question: String,
     status: i32,
 }
 
@@ -69,7 +68,7 @@ impl<W: FileWork> Run for EachFile<W> {
     fn handle(&mut self, event: Event, surroundings: &mut Surroundings) -> Outcome {
         match event {
             Event::Started(arguments) => match self.work.start(&arguments, surroundings) {
-                Ok(files) => self.files = files.into_iter().map(Typed).collect(),
+                Ok(files) => self.files = files.into(),
                 Err(status) => return Outcome::Ended(status),
             },
             Event::Line(answer) => {
@@ -82,7 +81,7 @@ impl<W: FileWork> Run for EachFile<W> {
         while let Some(file) = self.files.front() {
             let is_at_terminal = surroundings.streams.input == Source::Terminal;
             if let Some(question) = self.work.question(file, is_at_terminal, surroundings) {
-                self.question = Typed(question);
+                self.question = question;
                 return Outcome::Running;
             }
             self.answered(true, surroundings);

@@ -10,8 +10,8 @@ use super::{
     wording,
 };
 use crate::{
+    bytes::Bytes,
     files::FileError,
-    masking::Bytes,
     program::{Event, Outcome},
 };
 

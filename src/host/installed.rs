@@ -1,8 +1,6 @@
 //! Which names a machine knows: the programs that can be started, the commands that a shell carries out itself, and
 //! what a real machine has besides (`docs/reference/host.md` 4, 5 and 14.4).
 
-use std::{collections::BTreeSet, sync::LazyLock};
-
 use super::{flavour::Flavour, machine::MachineId, registry::ProgramId};
 
 /// How a program is found.
@@ -121,18 +119,8 @@ const WINDOWS: Names = Names {
            tar taskkill taskmgr tracert tree typeperf tzutil verify vssadmin w32tm wevtutil winrm wmic wscript xcopy",
 };
 
-/// What PowerShell knows. Its commands are found by the table in `programs::windows::cmdlets`.
-const POWERSHELL: Names = Names {
-    built_ins: "-replace .count .status ac add-content algorithm append backgroundcolor casesensitive cat clear \
-           clear-host cls copy copy-item cp cpi del descending destination dir directory displayname echo encoding \
-           erase file filepath filter first force foregroundcolor format gc gci get-childitem get-content get-date \
-           get-filehash get-item get-location get-service gi gl gsv head include inputobject itemtype last line ls \
-           md measure measure-object mi mkdir move move-item mv name new-item newname ni nonewline notmatch \
-           out-file out-null passthru path pattern pwd raw rd recurse remove-item ren rename-item restart-service \
-           ri rm rmdir rni sasv sc seconds select select-object select-string set-content set-location simplematch \
-           skip sl sleep sls sort sort-object spsv start-service start-sleep stop-service tail test-path totalcount \
-           type unique value width write write-host write-output",
-    missing: "add-type clc clear-content clear-variable compare compare-object convertfrom-csv convertfrom-json \
+/// Commands of a real PowerShell that the table in `programs::windows::cmdlets` lacks.
+const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare compare-object convertfrom-csv convertfrom-json \
            convertto-csv convertto-json copy-itemproperty curl diff enter-pssession epcsv expand-archive export-csv \
            fc find-module fl foreach foreach-object format-list format-table ft gal gcm get-acl get-alias \
            get-ciminstance get-clipboard get-command get-computerinfo get-credential get-disk get-eventlog \
@@ -148,18 +136,11 @@ const POWERSHELL: Names = Names {
            set-executionpolicy set-item set-itemproperty set-service set-variable split-path spps start \
            start-bitstransfer start-job start-process stop-computer stop-process tee tee-object test-connection \
            test-netconnection test-wsman unblock-file wget where where-object write-error write-verbose \
-           write-warning",
-};
-
-/// All words that a shell knows. Each word of each line that is typed is looked up here.
-static SHELL_WORDS: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
-    let lists = [LINUX, WINDOWS, POWERSHELL].into_iter().flat_map(|names| [names.built_ins, names.missing]);
-    lists.flat_map(str::split_ascii_whitespace).collect()
-});
+           write-warning";
 
 /// Returns true for a command that a real PowerShell has and this one does not.
 pub(super) fn is_missing_cmdlet(name: &str) -> bool {
-    POWERSHELL.missing.split_ascii_whitespace().any(|known| known.eq_ignore_ascii_case(name))
+    MISSING_CMDLETS.split_ascii_whitespace().any(|known| known.eq_ignore_ascii_case(name))
 }
 
 const fn names(flavour: Flavour) -> &'static Names {
@@ -215,12 +196,4 @@ pub(super) fn completions(installed: &'static [Installed], flavour: Flavour, beg
 /// Returns true for a command that a real machine has and this one does not.
 pub(super) fn is_real(flavour: Flavour, name: &str) -> bool {
     names(flavour).missing.split(' ').any(|missing| missing == name)
-}
-
-/// Returns true for the name of a program or command that a machine of either system has, in lower case.
-pub(super) fn is_known(installed: &[Installed], name: &str) -> bool {
-    let has_name = |program: &Installed| {
-        program.name() == name || Flavour::ALL.iter().any(|of| program.names(*of).contains(&name))
-    };
-    installed.iter().any(has_name) || SHELL_WORDS.contains(name)
 }

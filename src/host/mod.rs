@@ -47,7 +47,6 @@ mod software;
 mod streams;
 mod surroundings;
 mod target;
-mod typed;
 mod walk;
 mod wildcards;
 mod windows;

@@ -195,6 +195,7 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         laptop,
         instance,
         salt,
+        whole: true,
     }
 }
 

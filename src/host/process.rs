@@ -7,7 +7,6 @@ use super::{
     shell::Shell,
     streams::{PipeId, Source, Streams},
 };
-use crate::masking::Typed;
 
 /// The number of a process. Later ones have higher numbers.
 pub type ProcessId = u32;
@@ -23,7 +22,7 @@ pub struct Process {
     pub user: Option<String>,
     pub streams: Streams,
     /// Environment variables that it has apart from those of the program above it.
-    pub variables: Vec<(String, Typed)>,
+    pub variables: Vec<(String, String)>,
     /// It has no other variables: `sudo` has started it.
     pub is_apart: bool,
     /// What it will be told next.
@@ -37,7 +36,7 @@ pub struct Process {
 #[serde(rename_all = "lowercase")]
 pub enum News {
     /// It starts with these arguments.
-    Started(Vec<Typed>),
+    Started(Vec<String>),
     /// The programs that it has started have ended, once none of them is left.
     Ended(i32),
 }
@@ -127,7 +126,7 @@ pub struct Tie {
     #[serde(default)]
     streams: Streams,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    variables: Vec<(String, Typed)>,
+    variables: Vec<(String, String)>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_apart: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,6 +1,8 @@
 //! The registry of programs: one list, one line for each. A line names the variant and its type, the name under which
 //! it is saved, and how a shell finds it.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -11,7 +13,7 @@ use super::{
     run::{Interactive, Run, View},
     shell::Shell,
 };
-use crate::{clock::LabTime, cloud::Cluster, cloudhsm_cli as cli_tool, cmu, hsm::User, program::Waiting, text::Text};
+use crate::{clock::LabTime, cloud::Cluster, cloudhsm_cli as cli_tool, cmu, hsm::User, program::Waiting};
 
 macro_rules! registry {
     ($($variant:ident($type:ty) $name:tt: $found:ident($($how:expr),+)$(.$limit:ident())*;)+) => {
@@ -98,10 +100,17 @@ macro_rules! registry {
                 }
             }
 
-            fn echo(&self, line: &str, view: View) -> Text {
+            fn draft(&self) -> Option<&str> {
                 match self {
-                    Self::Shell(shell) => shell.echo(line, view),
-                    $(Self::$variant(program) => program.echo(line, view),)+
+                    Self::Shell(shell) => shell.draft(),
+                    $(Self::$variant(program) => program.draft(),)+
+                }
+            }
+
+            fn passwords(&self, line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
+                match self {
+                    Self::Shell(shell) => shell.passwords(line, cluster),
+                    $(Self::$variant(program) => program.passwords(line, cluster),)+
                 }
             }
 

@@ -5,13 +5,14 @@
 //! terminal asks it between two events ([`Interactive`]). The two are apart, because a page can show a program before
 //! the part that runs it has come.
 
+use std::ops::Range;
+
 use super::{installed::Installed, surroundings::Surroundings, world::World};
 use crate::{
     clock::LabTime,
     cloud::Cluster,
     hsm::User,
     program::{Event, Outcome, Waiting},
-    text::{Meaning, Text},
 };
 
 /// Exit status of a program that was ended by Ctrl-C.
@@ -50,9 +51,14 @@ pub(super) trait Interactive {
         Vec::new()
     }
 
-    /// Returns how the terminal shows a line that is typed now, with its secrets marked.
-    fn echo(&self, line: &str, _view: View) -> Text {
-        Text::of(Meaning::Typed, line)
+    /// Returns the places of passwords in a line that is typed now. Only an HSM tool names any.
+    fn passwords(&self, _line: &str, _cluster: &Cluster) -> Vec<Range<usize>> {
+        Vec::new()
+    }
+
+    /// Returns the text of an editor that is not in its file yet.
+    fn draft(&self) -> Option<&str> {
+        None
     }
 
     /// Returns the completions of a line that is typed now.

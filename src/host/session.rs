@@ -17,7 +17,6 @@ use super::{
     shell::Shell,
     streams::{Pipes, Sink, Source, Streams},
     surroundings::{Launch, Stage, Surroundings, Variables},
-    typed,
     world::World,
 };
 use crate::{
@@ -29,9 +28,8 @@ use crate::{
     event::ToolEvent,
     files::Path,
     hsm::{Client, User},
-    masking::Typed,
     program::{Event, FileFailure, Outcome, Waiting},
-    text::{Meaning, Text, placeholder},
+    text::{Text, placeholder},
 };
 
 /// Events that the programs of a session handle in all after an input. Then the front end has its turn.
@@ -220,7 +218,20 @@ impl Session {
         let (machine, ..) = self.location(self.processes.foreground()?.id, world);
         // A new file has no bytes yet.
         let text = String::from_utf8_lossy(world.machine(machine).bytes(&path).unwrap_or_default()).into_owned();
-        Some(Editing { path, text })
+        Some(Editing { path, text, draft: self.top()?.draft().map(str::to_owned) })
+    }
+
+    /// Hands the program that has opened the editor the present text there.
+    pub fn keep_draft(&mut self, text: String, world: &mut World) {
+        if let (Some(Waiting::Editor(_)), Some(editor)) = (self.waiting(world), self.processes.foreground()) {
+            self.step(editor.id, Event::Bytes(text.into_bytes()), world, None, &mut Console::default());
+        }
+    }
+
+    /// Returns the lines in the histories of its shells, oldest first, each with its machine.
+    pub fn history(&self) -> impl Iterator<Item = (MachineId, &str)> {
+        let shells = self.processes.0.iter().filter_map(|process| process.program.as_shell());
+        shells.flat_map(|shell| shell.history().map(|line| (shell.machine(), line)))
     }
 
     /// Returns the prompt at which a program waits; `None` while all are busy, or when there is none.
@@ -297,23 +308,6 @@ impl Session {
         shells.into_iter().any(|shell| shell.machine() == MachineId::Instance)
     }
 
-    /// Returns the words of a line that may be passwords, if the line goes to a shell or through a program that copies
-    /// it, and so may stay in the lab. A tool for HSMs keeps no password.
-    pub fn kept_secrets(&self, line: &str, world: &World) -> Vec<String> {
-        if !self.is_at_shell() && !self.reads_input(world) {
-            return Vec::new();
-        }
-        match self.prompt(world) {
-            Some(prompt) if !prompt.echoes() => {
-                [line.trim()].into_iter().chain(line.split_whitespace()).map(str::to_owned).collect()
-            }
-            _ => self.processes.foreground().map_or_else(Vec::new, |process| {
-                let commands = process.program.as_shell().filter(|shell| shell.prompt_kind() == "command");
-                typed::secret_words(line, commands, self.view(process, world))
-            }),
-        }
-    }
-
     /// Returns true if a program such as `cat` reads what is typed now.
     pub fn reads_input(&self, world: &World) -> bool {
         self.reader(world).is_some_and(|id| self.waiting_of(id, world) == Some(Waiting::Input))
@@ -321,13 +315,14 @@ impl Session {
 
     /// Returns how the terminal shows a line that is typed now, with its secrets marked.
     pub fn echo(&self, line: &str, world: &World) -> Text {
-        let Some(process) = self.processes.foreground() else { return Text::of(Meaning::Typed, line) };
-        let (program, view) = (&process.program, self.view(process, world));
-        match program.waiting(view) {
-            Waiting::Line(prompt) | Waiting::Keyboard(prompt) if !prompt.echoes() => Text::default(),
-            Waiting::Input => typed::echo(line, view),
-            _ => program.echo(line, view),
+        if self.prompt(world).is_some_and(|prompt| !prompt.echoes()) {
+            return Text::default();
         }
+        let reader = self.reader(world).and_then(|id| self.processes.index(id));
+        Text::typed(
+            line,
+            reader.into_iter().flat_map(|index| self.processes.0[index].program.passwords(line, &world.cluster)),
+        )
     }
 
     /// Returns the completions of a line that is typed now.
@@ -534,7 +529,7 @@ impl Session {
         };
         let event = match next {
             Next::News => match self.processes.0[index].news.take()? {
-                News::Started(arguments) => Event::Started(arguments.into_iter().map(|word| word.0).collect()),
+                News::Started(arguments) => Event::Started(arguments),
                 News::Ended(status) => Event::ProgramsEnded(status),
             },
             Next::Turn => Event::Time,
@@ -655,8 +650,8 @@ impl Session {
                 is_apart: own.is_some(),
                 user: own.or_else(|| user.clone()),
                 streams,
-                variables: variables.into_iter().map(|(name, value)| (name, value.into())).collect(),
-                news: Some(News::Started(arguments.into_iter().map(Typed).collect())),
+                variables,
+                news: Some(News::Started(arguments)),
                 decides: index + 1 == count,
             });
         }
@@ -716,8 +711,8 @@ impl Session {
             }
         }
         for (name, value) in added.into_iter().rev().flatten() {
-            environment.set(name, value, &world.salt, |user| world.cluster.has_user(user));
-            variables.insert(name.clone(), value.0.clone());
+            environment.set(name, value, &world.salt);
+            variables.insert(name.clone(), value.clone());
         }
         (variables, environment)
     }

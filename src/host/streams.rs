@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{files::Path, masking::Bytes};
+use crate::{bytes::Bytes, files::Path};
 
 /// The number of a pipe of a session.
 pub type PipeId = u32;
@@ -63,11 +63,17 @@ impl Streams {
 
 /// A pipe. What was read stays at the front of the bytes until it is more than half of them, so that reading line by
 /// line takes no longer than reading at once.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Eq, Serialize, Deserialize)]
 #[serde(from = "Bytes", into = "Bytes")]
 struct Pipe {
     bytes: Vec<u8>,
     read: usize,
+}
+
+impl PartialEq for Pipe {
+    fn eq(&self, other: &Self) -> bool {
+        self.unread() == other.unread()
+    }
 }
 
 impl From<Bytes> for Pipe {

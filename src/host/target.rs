@@ -3,13 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::{each_file::missing_operand, options::Options, surroundings::Surroundings};
-use crate::masking::Typed;
 
 /// The last operand of `cp` and `mv`, or the folder that an option names.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Target {
     /// As it was typed.
-    written: Typed,
+    written: String,
     /// It is a folder, into which the files go.
     is_folder: bool,
     /// It asks before it replaces a file.
@@ -47,7 +46,7 @@ impl Target {
             surroundings.error_line(&format!("{program}: target ‘{written}’ is not a directory"));
             return Err(1);
         }
-        self.written = Typed(written);
+        self.written = written;
         Ok(options.operands)
     }
 
@@ -55,10 +54,10 @@ impl Target {
     pub fn of(&self, file: &str) -> String {
         let name = file.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
         match self.is_folder {
-            true if name.is_empty() || name == "." => self.written.0.clone(),
-            true if self.written.ends_with('/') => format!("{}{name}", self.written.0),
-            true => format!("{}/{name}", self.written.0),
-            false => self.written.0.clone(),
+            true if name.is_empty() || name == "." => self.written.clone(),
+            true if self.written.ends_with('/') => format!("{}{name}", self.written),
+            true => format!("{}/{name}", self.written),
+            false => self.written.clone(),
         }
     }
 

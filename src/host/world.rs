@@ -26,6 +26,10 @@ pub struct World {
     pub laptop: Machine,
     /// The client instance.
     pub instance: Machine,
+    /// Its files are as they were written. Earlier versions, whose records lack this field, saved a mask in place of
+    /// what they took for a password.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub whole: bool,
 }
 
 impl World {
@@ -80,22 +84,6 @@ impl World {
         let is_right =
             |file| self.cluster.nodes().iter().all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right);
         self.instance.bytes(path).is_some_and(is_right)
-    }
-
-    /// Returns true if a file of a machine has this text.
-    pub fn has_text(&self, text: &str) -> bool {
-        [&self.laptop, &self.instance].iter().any(|machine| machine.files.has_text(text))
-    }
-
-    /// Returns true if a file or folder of one of the machines has this name.
-    pub fn has_name(&self, name: &str) -> bool {
-        [&self.laptop, &self.instance].iter().any(|machine| machine.files.has_name(name))
-    }
-
-    /// Takes files from an earlier state of the world where this one has the same text, but for masks.
-    pub fn unmask(&mut self, earlier: &Self) {
-        self.laptop.files.unmask(&earlier.laptop.files);
-        self.instance.files.unmask(&earlier.instance.files);
     }
 
     /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::{HsmError, SessionHandle, UserType};
-use crate::{clock::LabTime, text::Word};
+use crate::clock::LabTime;
 
 /// The operation of a record, as the log names it (`docs/reference/hsm-model.md` 10.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -167,8 +167,8 @@ pub struct AuditEvent {
     pub session: SessionHandle,
     /// How the device answered.
     pub response: AuditResponse,
-    /// The user the event is about: name and type. A name that was refused and that no user has may be a password.
-    pub about: Option<(Word, UserType)>,
+    /// The user the event is about: name and type.
+    pub about: Option<(String, UserType)>,
 }
 
 #[cfg(test)]

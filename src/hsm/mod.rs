@@ -25,14 +25,13 @@ pub use certificate::{Card, CertificateKind, Verdict};
 pub use error::HsmError;
 pub use operation::{Closing, MaskedUser, Operation, Reply};
 pub use quorum::{Approval, RECORD_LENGTH, Service, TOKENS_MAX, Token, TokenScope, VALIDITY};
-pub use rules::is_user_name;
 pub use user::{KeyChange, PublicKey, User, UserType};
 
 use perform::Subject;
 use quorum::MValues;
 use serde::{Deserialize, Serialize};
 
-use crate::{clock::LabTime, masking::Bytes, secret::Secret};
+use crate::{bytes::Bytes, clock::LabTime, secret::Secret};
 
 /// Names one session on one device, as the audit log prints it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

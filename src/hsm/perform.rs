@@ -7,7 +7,7 @@ use super::{
     AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX, Opcode, Operation,
     PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
 };
-use crate::{clock::LabTime, text::Word};
+use crate::clock::LabTime;
 
 /// What the audit log says of an operation: its name there, and the user that it is about.
 pub(super) struct Subject {
@@ -202,11 +202,7 @@ impl Hsm {
     pub(super) fn record(&mut self, at: LabTime, session: SessionHandle, subject: Subject, response: AuditResponse) {
         let (sequence, reboot_counter) = (self.log.len() as u64, self.reboot_counter);
         let Subject { opcode, about } = subject;
-        let is_refused = response.code != 0;
-        let about = about.map(|(name, user_type)| {
-            let is_unknown = !self.users.iter().any(|user| user.name().eq_ignore_ascii_case(&name));
-            (Word::new(name.chars().take(NAME_MAX).collect::<String>(), is_refused && is_unknown), user_type)
-        });
+        let about = about.map(|(name, user_type)| (name.chars().take(NAME_MAX).collect(), user_type));
         self.log.push(AuditEvent { at, sequence, reboot_counter, opcode, session, response, about });
     }
 }
@@ -316,7 +312,7 @@ mod tests {
         let officer = hsm.logged_in(handle).unwrap();
         assert_eq!((officer.id(), officer.user_type()), (1, UserType::Co));
         let last = hsm.audit_log().last().unwrap();
-        assert_eq!(last.about, Some(("admin".to_owned().into(), UserType::Preco)));
+        assert_eq!(last.about, Some(("admin".to_owned(), UserType::Preco)));
     }
 
     #[test]

@@ -6,9 +6,9 @@ use sha2::{Digest, Sha256};
 
 use super::{Hsm, HsmError, PublicKey, SessionHandle, User, UserType};
 use crate::{
+    bytes::Bytes,
     clock::LabTime,
     crypto::{Proof, Verdict},
-    masking::Bytes,
 };
 
 /// Tokens that a device holds at most (`docs/reference/hsm-model.md` 11).

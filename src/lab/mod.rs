@@ -30,7 +30,6 @@ use crate::{
     course::{Counter, Lesson, Tally},
     crypto::{self, Answer, Job},
     host::World,
-    masking::{self, Hidden},
 };
 pub use crate::{
     cloud::Fault,
@@ -57,8 +56,6 @@ pub struct Lab {
     certificates: Option<Rc<Certificates>>,
     /// Runs the cryptographic jobs of programs. Without it the front end does.
     run_job: Option<fn(&Job) -> Answer>,
-    /// Words that were typed into a shell and may be passwords. What is saved has a mask in their place.
-    hidden: Rc<Hidden>,
 }
 
 impl Lab {
@@ -83,16 +80,7 @@ impl Lab {
         start.assert_own(lesson.as_deref());
         let state = start.state(lesson.as_deref(), apply);
         let (history, tally) = (UndoHistory::default(), Tally::default());
-        Self {
-            start,
-            lesson,
-            state,
-            history,
-            tally,
-            certificates: None,
-            run_job: crypto::IN_PLACE,
-            hidden: Rc::default(),
-        }
+        Self { start, lesson, state, history, tally, certificates: None, run_job: crypto::IN_PLACE }
     }
 
     /// Hands the lab the texts of the devices' certificates. Without them `getCert` asks the learner to try again.
@@ -148,17 +136,6 @@ impl Lab {
     /// Returns the world.
     pub fn world(&self) -> &World {
         &self.state.world
-    }
-
-    /// Writes something that belongs to the lab, with a mask in place of what may be a password.
-    pub fn hiding<T>(&self, write: impl FnOnce() -> T) -> T {
-        masking::hiding(&self.hidden, write)
-    }
-
-    /// Returns a world that was read from where this lab had saved it, with the files that this lab still has in clear.
-    pub fn unmasked(&self, mut world: World) -> World {
-        self.hiding(|| world.unmask(self.world()));
-        world
     }
 
     /// Replaces the world by another state of it, which another process or the simulator has left. New audit events do

@@ -22,6 +22,7 @@ use super::{
     undo::UndoHistory,
 };
 use crate::{
+    bytes::to_hex,
     course::Tally,
     hsm::{AuditChunk, AuditEvent},
     saved,
@@ -39,7 +40,7 @@ impl ChunkKey {
     /// Returns the key of a text.
     pub fn of(text: &str) -> Self {
         let digest = Sha256::digest(text.as_bytes());
-        Self(digest[..KEY_BYTES].iter().map(|byte| format!("{byte:02x}")).collect())
+        Self(to_hex(&digest[..KEY_BYTES]))
     }
 
     /// Returns the digits.
@@ -163,7 +164,7 @@ impl Lab {
             tally: self.tally.clone(),
             sealed: vec![last_chunks],
         };
-        SavedParts { head: self.hiding(|| saved::write(&head)), chunks }
+        SavedParts { head: saved::write(&head), chunks }
     }
 
     /// Returns the undo history in parts: the next `steps_max` snapshots for undo and for redo.
@@ -185,7 +186,7 @@ impl Lab {
             tally: Tally::default(),
             sealed,
         };
-        SavedParts { head: self.hiding(|| saved::write(&head)), chunks }
+        SavedParts { head: saved::write(&head), chunks }
     }
 
     /// Replaces the undo history by one that was saved in parts. Logs share the chunks that they have in common, also

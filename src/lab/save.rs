@@ -1,4 +1,4 @@
-//! The saved form of a lab and of its undo history. Neither holds a secret in clear.
+//! The saved form of a lab and of its undo history.
 
 use std::{fmt, rc::Rc};
 
@@ -15,6 +15,7 @@ use crate::{
     host::World,
     hsm::Client,
     saved,
+    text::{MASK, has_mask},
 };
 
 /// Version of the saved form in one text.
@@ -168,29 +169,46 @@ impl SavedLab {
         let Self { start, state, tally } = self;
         start.assert_own(lesson.as_deref());
         let history = UndoHistory::default();
-        Lab {
-            start,
-            lesson,
-            state,
-            history,
-            tally,
-            certificates: None,
-            run_job: crypto::IN_PLACE,
-            hidden: Rc::default(),
-        }
+        Lab { start, lesson, state, history, tally, certificates: None, run_job: crypto::IN_PLACE }
     }
 }
 
 impl Lab {
     /// Returns the lab as text to be saved, without its undo history ([`Lab::save_undo_history`]).
     pub fn save(&self) -> String {
-        self.hiding(|| write(&self.start, &self.state, &self.tally))
+        write(&self.start, &self.state, &self.tally)
     }
 
     /// Returns the undo history as text to be saved beside the lab: the next `steps_max` snapshots for undo and for
     /// redo.
     pub fn save_undo_history(&self, steps_max: usize) -> String {
-        self.hiding(|| write(&self.start, &self.history.truncated(steps_max), &Tally::default()))
+        write(&self.start, &self.history.truncated(steps_max), &Tally::default())
+    }
+
+    /// Returns a notice that says where an earlier version may have saved a mask in place of a word. The
+    /// lab counts as whole from then on, so there is one notice at most.
+    pub fn take_mask_notice(&mut self) -> Option<String> {
+        for snapshot in self.history.snapshots_mut().filter(|snapshot| !snapshot.state.world.whole) {
+            Rc::make_mut(&mut snapshot.state).world.whole = true;
+        }
+        let World { whole, instance, laptop, .. } = &mut self.state.world;
+        if std::mem::replace(whole, true) {
+            return None;
+        }
+        let files = [instance.files.masked_paths(), laptop.files.masked_paths()].concat().join(", ");
+        let mut advice = String::new();
+        if !files.is_empty() {
+            advice += &format!(" Check these files, and write them again where a word is missing: {files}.");
+        }
+        if has_mask(saved::write(&self.state.sessions).as_bytes()) {
+            advice += " Check the variables and the history of your shell. Cancel an unfinished command with Ctrl-C.";
+        }
+        (!advice.is_empty()).then(|| {
+            format!(
+                "An earlier version of HSM Dojo saved this lab, and wrote {MASK} in place of words that it took for \
+                 passwords.{advice}"
+            )
+        })
     }
 
     /// Replaces the undo history by a saved one.

@@ -1,7 +1,5 @@
 //! The terminals of a lab: opening and closing them, and passing input to their programs.
 
-use std::rc::Rc;
-
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, state::State};
 use crate::{
     cloudhsm_cli::Environment,
@@ -37,6 +35,13 @@ impl Lab {
     /// Returns the file that a program of a terminal has opened in the editor of the front end.
     pub fn editing(&self, terminal: TerminalId) -> Option<Editing> {
         self.session(terminal)?.editing(&self.state.world)
+    }
+
+    /// Keeps the present text of that editor, so that it is saved with the lab. The file does not change.
+    pub fn keep_draft(&mut self, terminal: TerminalId, text: String) {
+        if let Some(session) = self.state.sessions.get_mut(&terminal) {
+            session.keep_draft(text, &mut self.state.world);
+        }
     }
 
     /// Returns the completions of a line that is being typed.
@@ -127,10 +132,6 @@ impl Lab {
     pub(super) fn pass_to_program(&mut self, id: TerminalId, input: Input, console: &mut Console) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
-        if let Input::Line(line) | Input::Show(line) = &input {
-            self.hide(id, line);
-        }
-        self.hidden.words().for_each(|word| console.hide(word));
         let certificates = self.certificates.as_deref();
         let State { world, sessions, .. } = &mut self.state;
         let Some(session) = sessions.get_mut(&id) else { return };
@@ -165,22 +166,6 @@ impl Lab {
                 session.file(file, world, certificates, console);
             }
             _ => {}
-        }
-        // What is the name of a file by now would be in clear anyway, and scripts need it.
-        if self.hidden.words().any(|word| self.world().has_name(word)) {
-            let State { world, .. } = &self.state;
-            Rc::make_mut(&mut self.hidden).remove(|word| world.has_name(word));
-        }
-    }
-
-    /// Notes the words of a line that may be passwords and that a shell may keep. What a file of the lab has in clear
-    /// already is no secret.
-    fn hide(&mut self, id: TerminalId, line: &str) {
-        let kept = self.session(id).map_or_else(Vec::new, |session| session.kept_secrets(line, self.world()));
-        let new: Vec<String> = kept.into_iter().filter(|word| !self.world().has_text(word)).collect();
-        if !new.is_empty() {
-            let hidden = Rc::make_mut(&mut self.hidden);
-            new.iter().for_each(|word| hidden.add(word));
         }
     }
 

@@ -1,8 +1,7 @@
 //! The line editor of the host shell, with history and completion.
 //!
-//! It redraws the line with escape codes, so only the shell uses it, and only on a terminal. The history is never
-//! saved, because a line may contain a password that was typed at the wrong prompt. Keys come from the keyboard, where
-//! what is typed ahead of the next prompt stays, whichever program asks next.
+//! It redraws the line with escape codes, so only the shell uses it, and only on a terminal. Keys come from the
+//! keyboard, where what is typed ahead of the next prompt stays, whichever program asks next.
 
 use std::{cell::RefCell, fmt::Write, rc::Rc};
 
@@ -54,7 +53,11 @@ struct Drawing<'a> {
 impl LineEditor {
     /// Creates an editor that completes words with the commands and files of this lab.
     pub fn new(lab: Rc<RefCell<Lab>>) -> Self {
-        Self { lab, terminal: FIRST_TERMINAL, history: History::default(), cut: String::new() }
+        let mut history = History::default();
+        if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
+            session.history().for_each(|(_, line)| history.submit(line));
+        }
+        Self { lab, terminal: FIRST_TERMINAL, history, cut: String::new() }
     }
 
     /// Completes words as another terminal of the lab does.

@@ -36,8 +36,7 @@ pub(super) fn strict() -> Option<bool> {
 pub(super) fn of_tools(salt: &Salt) -> Environment {
     let mut variables = Environment::default();
     for (name, value) in env::vars_os() {
-        // They are not saved, so no name has to be masked.
-        variables.set(&name.to_string_lossy(), &value.to_string_lossy(), salt, |_| true);
+        variables.set(&name.to_string_lossy(), &value.to_string_lossy(), salt);
     }
     variables
 }

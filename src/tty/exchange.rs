@@ -70,12 +70,12 @@ impl Exchange {
             let outcome = act(lab, self.origin.as_mut())?;
             let world = lab.world().clone();
             let state = State::World(Box::new(SharedWorld { world, origin: self.origin.clone() }));
-            lab.hiding(|| lock.save(&state))?;
+            lock.save(&state)?;
             return Ok(outcome);
         };
         self.settings.check(file, &state)?;
         self.origin = state.origin();
-        let world = lab.unmasked(state.world().clone());
+        let world = state.world().clone();
         if world != *lab.world() {
             lab.forget_history();
         }
@@ -86,7 +86,7 @@ impl Exchange {
         let outcome = act(lab, None)?;
         if state.world() != lab.world() {
             state.set_world(lab.world().clone());
-            lab.hiding(|| lock.save(&state))?;
+            lock.save(&state)?;
         }
         Ok(outcome)
     }

@@ -190,7 +190,10 @@ impl<'a> Terminal<'a> {
     }
 
     fn run_until_exit(&mut self) -> Result<i32, Failure> {
-        let effects = self.exchange(|lab| lab.resume(FIRST_TERMINAL))?;
+        let effects = self.exchange(|lab| {
+            let notice = lab.take_mask_notice().map(Effect::Notice);
+            notice.into_iter().chain(lab.resume(FIRST_TERMINAL)).collect()
+        })?;
         self.open_lesson();
         let mut printed = self.print(&effects)?;
         loop {
@@ -221,7 +224,7 @@ impl<'a> Terminal<'a> {
         } else if unsaved.is_some() && !self.wants_to_edit_again()? {
             None
         } else {
-            let editing = Editing { text: unsaved.unwrap_or(editing.text), ..editing };
+            let editing = Editing { text: unsaved.or(editing.draft).unwrap_or(editing.text), draft: None, ..editing };
             self.keyboard.lend(|| file_editor::edit(&editing))
         };
         self.unsaved.clone_from(&saved);

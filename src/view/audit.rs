@@ -98,8 +98,8 @@ pub fn audit<'a>(world: &'a World, filter: &AuditFilter, most: usize) -> (Vec<Au
     (rows, total)
 }
 
-/// Returns records as the log service delivers them, for copies and files. What may be a password is masked there. With
-/// several HSMs in the cluster, the id of the HSM precedes each.
+/// Returns records as the log service delivers them, for copies and files. With several HSMs in the cluster, the id of
+/// the HSM precedes each.
 pub fn raw(world: &World, rows: &[AuditRow]) -> String {
     let nodes = world.cluster.nodes();
     let mut text = String::new();
@@ -108,8 +108,7 @@ pub fn raw(world: &World, rows: &[AuditRow]) -> String {
             text += nodes[row.hsm].hsm().id();
             text += "\n";
         }
-        let about = row.event.about.as_ref().map(|(name, user_type)| (name.saved().to_owned().into(), *user_type));
-        text += &RawRecord(&AuditEvent { about, ..row.event.clone() }).to_string();
+        text += &RawRecord(row.event).to_string();
         text += "\n";
     }
     text

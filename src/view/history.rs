@@ -1,6 +1,6 @@
 //! The history of lines that were submitted at command prompts, for Up and Down.
 //!
-//! It is kept in memory only, because lines may hold passwords.
+//! It is kept in memory only, because the lines of a tool hold passwords. The lab has those of bash.
 
 /// Submitted lines, oldest first, and the present position among them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -33,13 +33,11 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let route = use_route();
     let settings = use_state_eq(storage::settings);
     use_root_marks(*settings);
-    let choose = {
-        let settings = settings.setter();
-        Callback::from(move |chosen: Settings| {
-            storage::save_settings(chosen);
-            settings.set(chosen);
-        })
-    };
+    // It stays the same, so that a change of the frame does not draw the lab again.
+    let choose = use_callback(settings.setter(), |chosen: Settings, settings| {
+        storage::save_settings(chosen);
+        settings.set(chosen);
+    });
     // A link to #main would be an address of its own here.
     let skip = Callback::from(|_| browser::focus("main"));
     // What was last said about something that the learner has asked for.
@@ -65,6 +63,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let waits = instead.is_some() && (*needs_later || begins_typed);
     let news = network::use_offline(instead.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
+    let in_lesson = use_state_eq(|| false);
     let title = route.title();
     let dialog = SettingsDialog { settings: *settings, choose: &choose, said: &said, in_lab, reopen: &reopen };
     html! {
@@ -74,7 +73,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                 <a class="brand" href={addresses::HOME}>
                     <img src={browser::icon()} alt="" width="28" height="28" />{ "HSM Dojo" }
                 </a>
-                { network::notice(&news, &said) }
+                { network::notice(&news, &said, *in_lesson) }
                 <nav aria-label="Pages">
                     <a href={addresses::HOME}>{ "Lessons" }</a>
                     <a href={addresses::SANDBOX}>{ "Sandbox" }</a>
@@ -93,7 +92,10 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                     // A lab takes the certificates as soon as it takes anything.
                     let certificates = certificates.clone().filter(|_| instead.is_none());
                     let instead = instead.unwrap_or_default();
-                    html! { <Workspace {key} {address} {lesson} {certificates} {instead} settings={*settings} {choose} /> }
+                    html! {
+                        <Workspace {key} {address} {lesson} {certificates} {instead} settings={*settings} {choose}
+                            in_lesson={in_lesson.setter()} />
+                    }
                 }
                 (Route::Worksheet(cluster), _) => WORKSHEET.get().map(|draw| draw(&cluster)).unwrap_or_default(),
                 (Route::Unknown(address), _) => not_found(&address),

@@ -66,6 +66,7 @@ pub fn show(what: &str) -> Option<()> {
 
 /// Offers everything that is stored as a file.
 fn offer_download(document: &Document, page: &Element) -> Option<()> {
+    child(document, page, "p", storage::READABLE)?;
     let url = browser::file_url(&storage::everything_file(Vec::new()));
     let save = link(document, page, "Download what is saved", &url)?;
     // The file has to be there for as long as the page is open.

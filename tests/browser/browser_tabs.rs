@@ -97,7 +97,7 @@ async fn progress_is_written_even_where_the_lab_does_not_fit() {
     let page = TestPage::fresh(LESSON).await;
     let full = full_for("key.includes('.lab.')");
     page.press("Connect to the client instance").await;
-    assert!(page.notes().contains("does not let the page save"), "{}", page.notes());
+    assert!(page.notes().contains("has no room left"), "{}", page.notes());
     assert_eq!(record(LESSON_LAB), None);
     assert!(record(storage::PROGRESS).unwrap().contains("connect"));
     assert!(!tell("beforeunload"), "the browser asks before the lab is lost");

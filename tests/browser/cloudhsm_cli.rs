@@ -39,7 +39,6 @@ async fn a_reload_and_undo_come_back_to_its_prompts() {
 async fn no_password_of_its_lines_reaches_the_storage() {
     let page = TestPage::fresh("#/sandbox").await;
     let typed = [
-        "export CLOUDHSM_PIN=admin:shell-of-mine",
         CLI,
         "cluster activate --pasword slip-of-mine",
         "cluster activate slip-of-mine",

@@ -533,3 +533,19 @@ async fn the_keys_of_vi_and_nano_end_their_editors() {
     press_in_editor(&page, "x", true).await;
     assert!(page.text("[aria-label='Cluster pane notices']").contains("has changes"));
 }
+
+#[wasm_bindgen_test]
+async fn the_text_in_the_editor_of_a_program_is_there_after_a_reload() {
+    let page = TestPage::fresh(SANDBOX).await;
+    open_in(&page, "nano notes").await;
+    editor(&page).set_value("Captain Nemo");
+    fire(&editor(&page), "input");
+    until_drawn().await;
+    let page = page.reload().await;
+    assert_eq!(editor(&page).value(), "Captain Nemo");
+    press_in_editor(&page, "x", true).await;
+    assert!(page.everything().contains("The text has changes"));
+    page.press("Save").await;
+    page.submit("cat notes").await;
+    assert!(page.output().ends_with("\nCaptain Nemo\n"), "{}", page.output());
+}

@@ -182,15 +182,17 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
 
 #[wasm_bindgen_test]
 async fn what_a_failing_platform_does_not_take_is_told_later() {
+    // One note is always there: the platform gets the lab.
+    let is_warned = |launched: &Launched| launched.page.notes().matches("The learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {
         let launched = Launched::new("ann", fresh().await, failure).await;
         launched.page.press("Connect to the client instance").await;
         launched.page.submit("touch mine.txt").await;
-        assert!(launched.page.notes().contains("The learning platform"), "{failure}: {}", launched.page.notes());
+        assert!(is_warned(&launched), "{failure}: {}", launched.page.notes());
         launched.leave().await;
         let launched = Launched::new("ann", js_sys::Object::new().into(), "").await;
         assert_eq!(launched.told("cmi.core.lesson_location"), "start-cmu", "{failure}");
-        assert!(!launched.page.notes().contains("The learning platform"), "{failure}: {}", launched.page.notes());
+        assert!(!is_warned(&launched), "{failure}: {}", launched.page.notes());
         launched.leave().await;
     }
 }

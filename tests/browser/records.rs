@@ -159,7 +159,7 @@ async fn with_a_full_storage_the_page_warns_once_and_works() {
     page.close().await;
     let page = TestPage::open("#/lesson/activate-linux").await;
     page.press("Connect to the client instance").await;
-    assert_eq!(page.notes().matches("does not let the page save").count(), 1, "{}", page.notes());
+    assert_eq!(page.notes().matches("has no room left").count(), 1, "{}", page.notes());
     page.press("×").await;
     page.submit("pwd").await;
     assert_eq!(page.notes(), "");
@@ -237,7 +237,7 @@ async fn less_important_records_are_removed_for_progress_and_lab() {
         "Object.entries(this).reduce((sum, [name, kept]) => sum + (name === key ? 0 : kept.length), text.length) > {kept}"
     ));
     page.press("Connect to the client instance").await;
-    assert_eq!(page.notes().matches("does not let the page save").count(), 0, "{}", page.notes());
+    assert_eq!(page.notes().matches("Your work is not saved").count(), 0, "{}", page.notes());
     assert!(record(storage::PROGRESS).unwrap().contains("connect"));
     page.close().await;
     drop(full);
@@ -259,4 +259,14 @@ async fn records_whose_removal_does_not_help_stay() {
     before.sort();
     now.sort();
     assert!(before == now);
+}
+
+#[wasm_bindgen_test]
+async fn a_lab_of_an_earlier_version_names_its_masked_files_once() {
+    let (_, rest) = include_str!("../suite/saved.txt").split_once("name masked-files\nlab ").unwrap();
+    let (id, lab) = ("from-cmu-to-cloudhsm-cli", rest.lines().next().unwrap());
+    let page = TestPage::with_record(&format!("#/lesson/{id}"), &format!("hsm-dojo.1.lab.{id}"), lab).await;
+    assert!(page.notes().contains("/home/ec2-user/approval.txt"), "{}", page.notes());
+    let page = page.reload().await;
+    assert_eq!(page.notes(), "");
 }

@@ -56,22 +56,22 @@ async fn a_line_wider_than_the_input_is_shown_as_a_whole_but_never_a_hidden_entr
 }
 
 #[wasm_bindgen_test]
-async fn after_a_reload_only_what_may_be_a_password_is_masked() {
+async fn after_a_reload_only_the_passwords_of_a_tool_are_masked() {
     let page = TestPage::fresh("#/sandbox").await;
     let lines = [
         "y",
         "LISTUSERS",
-        "loginhsm PRECO admin pass-word",
+        "loginhsm PRECO admin In-the-shell",
         CMU,
         "y",
         "listusers",
         "loginHSM PRECO admin",
         "loginHMS PRECO admin pass-word",
-        "pass-word",
+        "Another-word",
         "loginHSM PRECO admin password",
         "changePswd PRECO admin pass-word",
         "listUsers",
-        "pass-word",
+        "Another-word",
         "n",
     ];
     page.submit_all(&lines).await;
@@ -110,17 +110,11 @@ async fn a_hidden_entry_is_masked_and_leaves_no_trace() {
 }
 
 #[wasm_bindgen_test]
-async fn no_password_reaches_the_storage() {
+async fn no_password_of_a_tool_reaches_the_storage() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.press("Connect to the client instance").await;
     let typed = [
-        "echo loginHSM PRECO admin shell-of-mine | cloudhsm_mgmt_util",
-        "shell-of-mine",
-        "cat shell-of-mine",
-        "PASSWORD=shell-of-mine ls",
         CMU,
-        "help slip-of-mine",
-        "loginHSM PRECO slip-of-mine admin",
         "loginHMS PRECO admin slip-of-mine",
         "loginHSM PRECO admin password",
         "changePswd PRECO admin choice-of-mine",
@@ -135,7 +129,7 @@ async fn no_password_reaches_the_storage() {
     page.close().await;
     let stored = stored();
     assert!(stored.len() >= 3, "progress, lab and screen");
-    for secret in ["shell-of-mine", "slip-of-mine", "choice-of-mine", "hidden-of-mine", "draft-of-mine"] {
+    for secret in ["slip-of-mine", "choice-of-mine", "hidden-of-mine", "draft-of-mine"] {
         assert!(stored.iter().all(|(_, text)| !text.contains(secret)), "{secret}");
     }
 }
@@ -185,11 +179,7 @@ async fn a_reload_at_any_prompt_continues_there() {
         let (prompt, kind, output) = (page.prompt(), page.input().type_(), page.output());
         page = page.reload().await;
         assert_eq!((page.prompt(), page.input().type_()), (prompt, kind), "{line}");
-        assert_eq!(
-            page.output(),
-            output.replace("admin password", "admin ********").replace("maybe", "********"),
-            "{line}"
-        );
+        assert_eq!(page.output(), output.replace("admin password", "admin ********"), "{line}");
     }
 }
 
@@ -212,4 +202,14 @@ async fn very_long_lines_and_control_characters_are_handled() {
     page.submit("echo \u{1b}[31m\u{7} <b>bold</b>").await;
     assert!(page.output().contains("^[[31m^G <b>bold</b>"));
     assert!(page.find("[aria-label='Terminal output'] b").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn after_a_reload_the_shell_recalls_its_lines() {
+    let page = TestPage::fresh("#/sandbox").await;
+    page.submit("echo Harbour-Lamp9").await;
+    let page = page.reload().await;
+    page.key("ArrowUp");
+    until_drawn().await;
+    assert_eq!(page.input().value(), "echo Harbour-Lamp9");
 }

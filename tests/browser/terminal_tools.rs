@@ -6,7 +6,7 @@ use web_sys::{ClipboardEvent, ClipboardEventInit, DataTransfer, HtmlElement, Htm
 
 use hsm_dojo::web::browser;
 
-use crate::test_page::{CMU, TestPage, enter, record, until, until_drawn};
+use crate::test_page::{CLI, CMU, TestPage, enter, record, until, until_drawn};
 
 fn field(page: &TestPage, name: &str) -> HtmlInputElement {
     page.get(&format!("[aria-label='{name}']")).dyn_into().unwrap()
@@ -351,15 +351,15 @@ async fn text_that_is_shown_page_by_page_takes_single_keys() {
 }
 
 #[wasm_bindgen_test]
-async fn what_may_be_a_password_looks_like_other_output_there() {
+async fn a_password_that_an_error_repeats_looks_like_other_output() {
     let page = TestPage::fresh("#/sandbox").await;
     browser::set_root_style("chalk-typed", "red");
-    page.submit("echo Harbor4821").await;
+    page.submit_all(&[CLI, "cluster activate Harbor4821"]).await;
     let is_red = |selector: &str| {
         let style = web_sys::window().unwrap().get_computed_style(&page.get(selector)).unwrap().unwrap();
         style.get_property_value("color").unwrap() == "rgb(255, 0, 0)"
     };
     assert!(is_red(".line > .prompt ~ .secret"));
-    assert!(!is_red(".line > .secret:first-child"));
+    assert!(!is_red(".line:not(:has(.prompt)) > .secret"));
     browser::set_root_style("chalk-typed", "");
 }

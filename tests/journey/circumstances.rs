@@ -40,7 +40,10 @@ fn a_second_tab_takes_the_lab_over_and_the_first_one_warns() {
 
 #[test]
 fn a_full_storage_is_reported_and_the_lesson_continues() {
-    goes_on_without("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') }");
+    goes_on_without(
+        "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') }",
+        "has no room left for this site. In Settings",
+    );
 }
 
 #[test]
@@ -49,17 +52,39 @@ fn a_blocked_storage_is_reported_and_the_lesson_continues() {
         "Object.defineProperty(window, 'localStorage', {
             get() { throw new DOMException('blocked', 'SecurityError') },
         })",
+        "does not let the page save anything. Allow",
     );
 }
 
-fn goes_on_without(storage: &str) {
+fn goes_on_without(storage: &str, advice: &str) {
     let page = Page::open("#/");
     page.run_first(storage);
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    page.await_text("does not let the page save");
+    page.await_text(advice);
     page.run(LINUX.start, CMU);
+    page.assert_quiet();
+}
+
+#[test]
+fn the_browser_is_asked_once_to_keep_the_storage_when_there_is_something_in_it() {
+    let page = Page::open("#/");
+    page.run_first("window.asked = 0; StorageManager.prototype.persist = () => Promise.reject(asked += 1)");
+    page.goto(LINUX.route);
+    page.await_prompt(LINUX.laptop);
+    assert_eq!(page.ask::<u32>("asked"), 0);
+    page.run("pwd", LINUX.laptop);
+    page.run("ls", LINUX.laptop);
+    assert_eq!(page.ask::<u32>("asked"), 1);
+    page.click("Settings");
+    page.await_text("Safari does after seven days");
+    page.await_text("can read the files in it");
+    // As on a host without HTTPS.
+    page.run_first("delete Navigator.prototype.storage");
+    page.reload();
+    page.await_prompt(LINUX.laptop);
+    page.run("pwd", LINUX.laptop);
     page.assert_quiet();
 }

@@ -38,7 +38,10 @@ mod lighthouse;
 mod page;
 mod page_audits;
 mod quorum;
+mod reloads;
 mod site;
+#[path = "../suite/solution.rs"]
+mod solution;
 mod transcript;
 #[path = "../suite/walk_through.rs"]
 mod walk_through;

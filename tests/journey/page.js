@@ -40,8 +40,8 @@ const cache = async name => {
 
 const page = {
     // The text just before the input inside the terminal; null while the terminal does not wait for a line.
-    prompt() {
-        const [terminal, input, log] = ['Terminal', 'Terminal input', 'Terminal output'].map(named);
+    prompt(name = 'Terminal') {
+        const [terminal, input, log] = [name, `${name} input`, `${name} output`].map(named);
         if (!terminal?.contains(input) || !shown(input) || input.disabled || input.readOnly) return null;
         for (let node = input; node !== terminal; node = node.parentElement) {
             let text = '';
@@ -55,8 +55,8 @@ const page = {
     },
 
     // The scrollback. Another test checks that copying gives exactly this text.
-    output() {
-        const log = named('Terminal output');
+    output(name = 'Terminal') {
+        const log = named(`${name} output`);
         return log ? log.textContent : null;
     },
 

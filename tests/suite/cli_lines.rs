@@ -1,97 +1,16 @@
-//! Lines at the prompt of CloudHSM CLI: their words are those of the crate `shlex`, and what may be a password is
-//! marked. The help texts and errors are those of the reference.
+//! Lines at the prompt of CloudHSM CLI: their words are those of the crate `shlex`. The help texts and errors
+//! are those of the reference.
 
 use std::fs;
 
 use hsm_dojo::{
     arguments::{Command, Name, parse},
-    client::Users,
     cloudhsm_cli::{line, table},
-    text::Meaning,
+    text::Text,
 };
 use proptest::prelude::*;
 
 use crate::effort;
-
-const NOBODY: Users = Users { exists: &|_| false, can_be_created: false };
-
-/// Lines with what is masked between guillemets. There are the users `admin` and `alice`.
-const LINES: &str = r#"
-user list
-  user   list  
-help user create
-help
-quit
-user create --help
-login -h
-login --username admin --role admin
-login --username=alice --role=crypto-user
-login --username «bob» --role admin
-login --username admin --role admin --password «hunter22»
-login --username admin --role admin --password=«hunter22»
-login --username admin --role admin --password «"hunter 22"»
-login --username admin --role admin --password=«'hunter 22'»
-login --username admin --role admin "--password=«hunter 22"»
-login --username admin --role admin --password «hunter» «22»
-login --username admin --role admin --password «admin»
-login --username admin --role admin --password «user» «list»
-login --password «--role=admin»
-login «--pasword» «hunter22» --role admin
-login «--pasword=hunter22» --role admin
-login «admin» «hunter22»
-login --username «hunter22» --role admin
-login --username admin --role «hunter22»
-login «hunter22» --role admin --username admin
-login --username admin --role admin --password «hun\ ter22»
-login --username admin --role admin --password «#hunter22»
-login --username admin --role admin «--» «hunter22»
-login --username admin --role admin mfa-token-sign --token /tmp/token
-cluster activate --password «hunter22»
-cluster activate «hunter22»
-user «hunter22»
-user create --username bob --role crypto-user
-user create --username bob --role crypto-user --password «hunter22»
-user create --username «bob» --role crypto-user --password «short»
-user create --username «hunter-22» --role crypto-user
-user create --username «bob»
-user create --username «bob» --role crypto-user «hunter22»
-user change-password --username alice --role crypto-user --password «hunter22»
-user delete --username «bob» --role crypto-user
-help «hunter22»
-quorum token-sign generate --service user --token file
-user change-mfa token-sign --username alice --role crypto-user --change-password «hunter22» --deregister
-key «list» «--filter» «x»
-"#;
-
-#[test]
-fn what_may_be_a_password_is_marked_and_nothing_else() {
-    for marked in LINES.lines() {
-        let line = marked.replace(['«', '»'], "");
-        let echo =
-            line::echo(&line, &Users { exists: &|name| ["admin", "alice"].contains(&name), can_be_created: true });
-        let text = echo.unwrap_or_else(|| panic!("{line} is no command"));
-        let spans = text.0.iter().map(|span| match span.meaning {
-            Meaning::Secret => format!("«{}»", span.text),
-            _ => span.text.clone(),
-        });
-        assert_eq!(spans.collect::<String>(), marked);
-    }
-}
-
-#[test]
-fn a_line_that_is_no_command_of_the_tool_is_left_to_the_machine() {
-    for line in ["hunter22", "ls -l", "loginHSM CO admin hunter22", "login --password \"hunter22", "# hunter22"] {
-        assert_eq!(line::echo(line, &Users { exists: &|_| true, can_be_created: true }), None, "{line}");
-    }
-}
-
-#[test]
-fn errors_repeat_no_word_that_may_be_a_password() {
-    let hidden = |line| line::hidden(line, &NOBODY);
-    assert_eq!(hidden("login --password 'hunter 22'"), ["hunter 22"; 2]);
-    assert_eq!(hidden("login --pasword=hunter22"), ["--pasword=hunter22", "--pasword", "hunter22"]);
-    assert_eq!(hidden("user list"), [""; 0]);
-}
 
 #[test]
 fn completion_offers_what_may_follow_in_the_commands_that_hsm_dojo_has() {
@@ -123,9 +42,8 @@ proptest! {
     #[test]
     fn any_line_is_echoed_as_it_was_typed_and_completed(line in "(login|user|help)? ?[a-u#\"'\\\\ =é-]{0,30}\r?") {
         line::complete(&line);
-        if let Some(text) = line::echo(&line, &NOBODY) {
-            prop_assert_eq!(text.plain(), line);
-        }
+        let text = Text::typed(&line, line::passwords(&line));
+        prop_assert_eq!(text.plain(), line);
     }
 }
 

@@ -23,25 +23,6 @@ fn the_same_inputs_give_the_same_bytes() {
 }
 
 #[test]
-fn in_a_shell_only_what_may_be_a_password_is_masked() {
-    for (line, label) in [
-        ("y", "y"),
-        ("LS", "LS"),
-        ("listusers", "listusers"),
-        ("loginHSM PRECO admin pass-word", "loginHSM PRECO admin ********"),
-        ("loginhsm PRECO nobody pass-word", "loginhsm PRECO ******** ********"),
-        ("loginHSM PRECO pass-word", "loginHSM PRECO ********"),
-        ("sudo loginHMS PRECO admin pass-word", "sudo loginHMS PRECO admin ********"),
-        ("pass-word", "********"),
-    ] {
-        let mut terminal = Terminal::lesson("activate-linux");
-        terminal.play(&["^connect", line]);
-        assert_eq!(terminal.lab.undo_labels().next(), Some(label), "{line}");
-        assert!(!terminal.lab.save().contains("pass-word"), "{line}");
-    }
-}
-
-#[test]
 fn undo_takes_a_command_back_with_its_answers_and_its_time() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^start", "loginHSM PRECO admin password"]);
@@ -163,26 +144,11 @@ fn a_lab_saved_while_it_connects_continues_to_connect() {
 #[test]
 fn nothing_saved_holds_a_password() {
     let mut terminal = Terminal::lesson("activate-linux");
-    for line in [
-        "loginHSM PRECO admin Sesame-one",
-        "loginhsm PRECO admin Sesame-one",
-        "loginHMS PRECO admin Sesame-one",
-        "Sesame-one",
-        "sudo loginHSM CO admin Sesame-one",
-        "PRECO admin Sesame-one",
-        "sudo Sesame-one",
-        "Sesame/one",
-        "/opt/cloudhsm/bin/cloudhsm_mgmt_util a.cfg loginHSM PRECO admin Sesame-one",
-    ] {
-        terminal.play(&[line]);
-    }
-    terminal.play(&["ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", "Sesame-two", "^C"]);
     terminal.play(&[
         "^connect",
         "^start",
         "loginHSM PRECO admin password",
         "changePswd PRECO admin Sesame-two",
-        "Sesame-three",
         "y",
         "loginHMS CO admin Sesame-four",
         "changePswd CO admin -hpswd",

@@ -2,13 +2,13 @@
 //! operations. A small model predicts each answer (`docs/reference/hsm-model.md` 7, 8 and 13).
 
 use hsm_dojo::{
+    bytes::Bytes,
     clock::LabTime,
     crypto::{Proof, Verdict},
     hsm::{
         Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Reply, Service, SessionHandle, Token,
         TokenScope, UserType,
     },
-    masking::Bytes,
     secret::{Salt, Secret},
 };
 use proptest::{prelude::*, sample::select};

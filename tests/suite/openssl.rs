@@ -4,12 +4,12 @@
 use std::fs;
 
 use hsm_dojo::{
+    bytes::Bytes,
     clock::LabTime,
     course::{Fact, Goal},
     crypto::{self, Answer, Job, KeyKind, Search},
     host::{MachineId, Preset},
     lab::{Effect, FIRST_TERMINAL, Input},
-    masking::Bytes,
 };
 use rsa::{BoxedUint, pkcs8::DecodePrivateKey, traits::PrivateKeyParts};
 use serde_json::{Value, json};
@@ -231,26 +231,26 @@ fn a_front_end_can_run_the_jobs_itself() {
 }
 
 #[test]
-fn a_passphrase_is_not_saved_and_asked_again() {
+fn a_passphrase_is_kept_while_its_command_runs() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
     let hidden = Goal::Holds(Fact::WaitsFor("hidden".to_owned()));
     assert!(hidden.is_reached(&terminal.scene(), &|_| false), "lessons know it");
     assert_eq!(terminal.prompt(), "Verifying - Enter pass phrase for a.key:");
-    let saved = terminal.lab.save();
-    assert!(!saved.contains("Kiyomizu7"), "{saved}");
-    let mut opened = Terminal::of(load(&saved).unwrap());
-    assert_eq!(opened.prompt(), "Enter pass phrase for a.key:");
-    assert!(!opened.screen.contains("Generating"), "it has said that already: {}", opened.screen);
-    opened.play(&["Kiyomizu8", "Kiyomizu8", "openssl rsa -in a.key -noout -passin pass:Kiyomizu8"]);
+    let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());
+    assert_eq!(opened.screen, "Verifying - Enter pass phrase for a.key:");
+    opened.play(&["Kiyomizu7"]);
+    assert!(!(opened.lab.save() + &opened.lab.save_undo_history(usize::MAX)).contains("Kiyomizu7"));
+    opened.play(&["openssl rsa -in a.key -noout -passin pass:Kiyomizu7"]);
     assert_eq!(status(&mut opened), "0");
-    // What was masked on the line is asked for.
-    let line = Input::Line("openssl genrsa -aes256 -passout pass:Kiyomizu9 -out b.key 1024".to_owned());
-    terminal.play(&["Kiyomizu7"]);
-    terminal.lab.apply(terminal.lab.world().clock, FIRST_TERMINAL, line);
-    let saved = terminal.lab.save();
-    assert!(!saved.contains("Kiyomizu9"), "{saved}");
-    assert_eq!(Terminal::of(load(&saved).unwrap()).prompt(), "Enter pass phrase for b.key:");
+}
+
+#[test]
+fn a_passphrase_is_not_echoed_in_the_middle_of_a_pipe() {
+    let mut terminal = Terminal::sandbox(Preset::Activation);
+    terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7", "Kiyomizu7"]);
+    terminal.play(&["echo a | openssl dgst -sha256 -sign a.key | wc -c", "Kiyomizu7"]);
+    assert!(terminal.screen.contains("Enter pass phrase for a.key:\n128\n"), "{}", terminal.screen);
 }
 
 #[test]

@@ -169,12 +169,17 @@ pub struct Talk {
 }
 
 impl Talk {
-    /// Starts a command and waits for its first prompt.
-    pub fn start(mut command: Command) -> Self {
+    /// Starts the utility and waits for its first prompt.
+    pub fn start(command: Command) -> Self {
+        Self::start_at(command, PROMPT)
+    }
+
+    /// Starts a command and waits for this prompt.
+    pub fn start_at(mut command: Command, prompt: &str) -> Self {
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let (stdin, stdout) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
         let mut talk = Self { child, stdin, stdout };
-        talk.until(PROMPT);
+        talk.until(prompt);
         talk
     }
 
@@ -193,6 +198,11 @@ impl Talk {
         }
         seen.truncate(seen.len() - prompt.len());
         String::from_utf8(seen).unwrap()
+    }
+
+    pub fn kill(mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
     }
 
     pub fn quit(mut self) {

@@ -2,6 +2,7 @@
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use hsm_dojo::{
+    bytes::Bytes,
     cloud::Fault,
     course::{Fact, Goal},
     crypto::{Answer, Form, Job, Search},
@@ -9,7 +10,6 @@ use hsm_dojo::{
     host::{NodeChange, Preset, World},
     hsm::{Client, Token},
     lab::Input,
-    masking::Bytes,
 };
 
 use sha2::{Digest, Sha256};

@@ -1,19 +1,25 @@
-//! Random lines, scripts, interrupts and reloads in the shells: nothing panics, something always waits, and a lab that
-//! is saved and opened after every input stays equal to one that is not.
+//! Random lines, scripts, interrupts and reloads in the shells and tools: nothing panics, something always waits, and a
+//! lab that is saved and opened after every input stays equal to one that is not.
 
 use hsm_dojo::{
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+    program::FileFailure,
 };
 use proptest::prelude::*;
 
-use crate::{effort, support::load};
+use crate::{
+    effort,
+    support::{START_COMMANDS, Terminal, load},
+};
 
 /// Wakes after an input. What runs without end is interrupted then.
 const WAKES: usize = 12;
 
-/// Words that are surely no passwords, so that nothing is masked.
 const LINUX: &[&str] = &[
+    "Harbour-Lamp9",
+    "--password",
+    "'********'",
     "ls",
     "cat",
     "echo",
@@ -133,6 +139,8 @@ const LINUX: &[&str] = &[
 ];
 
 const WINDOWS: &[&str] = &[
+    "Harbour-Lamp9",
+    "set PASSWORD=Kiyomizu7",
     "dir",
     "type",
     "echo",
@@ -195,79 +203,142 @@ const WINDOWS: &[&str] = &[
     "$x += 1",
 ];
 
-#[derive(Clone, Debug)]
-enum Step {
-    Line(String),
-    Interrupt,
-    EndOfInput,
+/// Lines that belong together. `§` stands for a random text.
+const LINUX_SESSIONS: &[&[&str]] = &[
+    &["echo '§' > a", "printf '\\377%s' '§' >> b", "sha256sum a b"],
+    &["export TEAM='§'", "g() { echo \"$TEAM\" '§'; }", "alias h='g §'", "h", "history"],
+    &["cat > s.sh <<'EOF'", "echo '§'; sleep 1", "read -s -p '§' x", "echo \"$x\"", "EOF", "bash s.sh", "§"],
+    &["sed 's/^/§/' | awk '{ s = s $0; n += NR / 3 } END { print s, n }' | sort | tee -a a", "§", "§", "^D"],
+    &["jq -R --arg a '§' '. + $a' | grep -v 'x§' | xargs echo", "§", "^D"],
+    &["for x in '§' b", "do y=$(sleep 1; echo \"$x\"); echo \"$y\"", "done | tr a b"],
+    &["vi a", "§", "^D", "cat a"],
+    &["nano /etc/passwd", "§", "^D", "^C"],
+    &["touch '§'", "rm -i '§' a", "n", "y"],
+    &["yes '§' | head -100 | less", " ", "q"],
+    &["su", "§"],
+    &["sudo -i", "x='§'", "echo $x", "exit"],
+    &[
+        "openssl ecparam -genkey -name prime256v1 -noout -out k",
+        "openssl pkey -in k -aes256 -out p",
+        "§",
+        "§",
+        "openssl dgst -sha256 -sign p | base64",
+        "§",
+        "§",
+        "^D",
+    ],
+    &[
+        START_COMMANDS[0],
+        "loginHSM CO § §",
+        "loginHSM CO admin co12345",
+        "createUser CU § -hpswd",
+        "§",
+        "§",
+        "y",
+        "I",
+        "A",
+        "quit",
+    ],
+    &[START_COMMANDS[0], "changePswd CU § §", "y", "R", "A", "deleteUser CU §", "^C"],
+    &[
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<EOF | tee a",
+        "loginHSM CO admin co12345",
+        "createUser CU bob §",
+        "y",
+        "EOF",
+    ],
+    &[
+        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+        "login --username '§' --role admin",
+        "§",
+        "login --username admin --role admin --password co12345",
+        "user create --username '§' --role admin",
+        "§",
+        "§",
+        "quit",
+    ],
+    &[
+        "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN='§:§'",
+        "/opt/cloudhsm/bin/cloudhsm-cli user delete --username a --role admin",
+    ],
+];
+
+const WINDOWS_SESSIONS: &[&[&str]] = &[
+    &["echo §> a", "type a"],
+    &["set TEAM=§", "set /p x=§", "§", "echo %TEAM% %x%"],
+    &["(", "echo §", "timeout 1", ") | sort"],
+    &["notepad s.bat", "echo § & pause & echo %1", "^D", "s.bat §", ""],
+    &["powershell", "$x = '§'", "$x | Set-Content a", "Get-Content a", "exit"],
+    &[START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
+];
+
+/// Random lines and keys, whole sessions, and beginnings of sessions.
+fn lines(words: &'static [&str], sessions: &'static [&[&str]]) -> impl Strategy<Value = Vec<String>> {
+    let line = prop::collection::vec(prop::sample::select(words), 1..9).prop_map(|words| vec![words.join(" ")]);
+    let key = prop::sample::select(&["^C", "^D"]).prop_map(|key| vec![key.to_owned()]);
+    let text = prop_oneof![3 => "[A-Z][a-z]{6}[0-9]", 1 => "[ -~é🔑]{0,12}"];
+    let session = (prop::sample::select(sessions), text, 1..30_usize)
+        .prop_map(|(lines, text, most)| lines.iter().take(most).map(|line| line.replace('§', &text)).collect());
+    prop::collection::vec(prop_oneof![6 => line, 1 => key, 5 => session], 1..10).prop_map(|parts| parts.concat())
 }
 
-fn steps(words: &'static [&'static str]) -> impl Strategy<Value = Vec<Step>> {
-    let line = prop::collection::vec(prop::sample::select(words), 1..9).prop_map(|words| Step::Line(words.join(" ")));
-    let step = prop_oneof![12 => line, 1 => Just(Step::Interrupt), 1 => Just(Step::EndOfInput)];
-    prop::collection::vec(step, 1..8)
-}
-
-/// Applies an input, and lets programs work for a while. Returns what was printed.
-fn apply(lab: &mut Lab, input: Input) -> String {
-    let mut shown = String::new();
-    let mut due = collect(lab.apply(lab.world().clock, FIRST_TERMINAL, input), &mut shown);
-    for _ in 0..WAKES {
-        let Some(at) = due else { return shown };
-        due = collect(lab.apply(at, FIRST_TERMINAL, Input::Tick), &mut shown);
-    }
-    if due.is_some() {
-        collect(lab.apply(lab.world().clock, FIRST_TERMINAL, Input::Interrupt), &mut shown);
-    }
-    shown
-}
-
-fn collect(effects: Vec<Effect>, shown: &mut String) -> Option<hsm_dojo::clock::LabTime> {
-    let mut due = None;
-    for effect in effects {
-        match effect {
-            Effect::Print(text) => *shown += &text.plain(),
-            Effect::WakeAt(at) => due = Some(at),
-            _ => {}
+/// Types a line, and lets programs work for a while. `after_input` has the lab after each input, also after a tick. In
+/// an editor the line is its text, and `^D` saves it.
+fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Vec<Effect> {
+    let mut input = match (line, lab.editing(FIRST_TERMINAL)) {
+        ("^C", _) => Input::Interrupt,
+        ("^D", None) => Input::EndOfInput,
+        ("^D", Some(editing)) => Input::File(editing.draft.map(String::into_bytes).ok_or(FileFailure)),
+        (_, None) => Input::Line(line.to_owned()),
+        (_, Some(_)) => {
+            lab.keep_draft(FIRST_TERMINAL, line.to_owned());
+            Input::Tick
         }
+    };
+    let (mut effects, mut at) = (Vec::new(), lab.world().clock);
+    for wakes in 0..WAKES + 2 {
+        effects.extend(lab.apply(at, FIRST_TERMINAL, input));
+        after_input(lab);
+        let Some(Effect::WakeAt(due)) = effects.last() else { break };
+        (at, input) = (*due, if wakes < WAKES { Input::Tick } else { Input::Interrupt });
     }
-    due
+    effects
 }
 
-fn check(flavour: Flavour, steps: Vec<Step>) -> Result<(), TestCaseError> {
-    let start = || Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
-    let (mut one, mut other) = (start(), start());
-    for step in steps {
-        let input = || match &step {
-            Step::Line(line) => Input::Line(line.clone()),
-            Step::Interrupt => Input::Interrupt,
-            Step::EndOfInput => Input::EndOfInput,
-        };
-        let (shown, again) = (apply(&mut one, input()), apply(&mut other, input()));
-        prop_assert_eq!(shown, again, "{:?}", step);
-        let saved = other.save();
-        other = load(&saved).map_err(|error| TestCaseError::fail(format!("{error:?} after {step:?}")))?;
-        let own = one.save();
-        let same = own.bytes().zip(saved.bytes()).take_while(|(one, other)| one == other).count();
-        let rest = |text: &str| {
-            text[text.floor_char_boundary(same.saturating_sub(40))..].chars().take(200).collect::<String>()
-        };
-        prop_assert_eq!(rest(&own), rest(&saved), "{:?}", step);
+fn check(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
+    let mut one = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
+    let mut other = one.clone();
+    for line in lines {
+        let reload = |lab: &mut Lab| *lab = load(&lab.save()).unwrap();
+        prop_assert_eq!(enter(&mut one, &line, |_| {}), enter(&mut other, &line, reload), "{}", line);
+        // What saving changes or leaves out is the same in both saved forms, so the values are compared too.
+        prop_assert_eq!(one.world(), other.world(), "{}", line);
+        prop_assert_eq!(one.session(FIRST_TERMINAL), other.session(FIRST_TERMINAL), "{}", line);
+        prop_assert_eq!(one.save(), other.save(), "{}", line);
     }
     Ok(())
 }
 
+#[test]
+fn each_session_goes_on_exactly_after_every_reload() {
+    for (flavour, sessions) in [(Flavour::Linux, LINUX_SESSIONS), (Flavour::Windows, WINDOWS_SESSIONS)] {
+        for lines in sessions {
+            check(flavour, lines.iter().map(|line| line.replace('§', "Kiyomizu7")).collect()).unwrap();
+        }
+    }
+}
+
 proptest! {
-    #![proptest_config(effort::property(60))]
+    #![proptest_config(effort::long_property(60, 1_000))]
 
     #[test]
-    fn any_line_of_bash_can_be_interrupted_and_saved(steps in steps(LINUX)) {
-        check(Flavour::Linux, steps)?;
+    fn any_line_of_bash_can_be_interrupted_and_saved(lines in lines(LINUX, LINUX_SESSIONS)) {
+        check(Flavour::Linux, lines)?;
     }
 
     #[test]
-    fn any_line_of_cmd_can_be_interrupted_and_saved(steps in steps(WINDOWS)) {
-        check(Flavour::Windows, steps)?;
+    fn any_line_of_cmd_can_be_interrupted_and_saved(lines in lines(WINDOWS, WINDOWS_SESSIONS)) {
+        check(Flavour::Windows, lines)?;
     }
 }
 
@@ -340,8 +411,7 @@ fn hard_lines_of_cmd_end() {
 /// Checks that a shell takes another line behind one that is hard to carry out.
 fn check_end(flavour: Flavour, line: String) {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
-    apply(&mut lab, Input::Line(line.clone()));
-    apply(&mut lab, Input::Interrupt);
-    let shown = apply(&mut lab, Input::Line("echo still here".to_owned()));
-    assert!(shown.contains("still here"), "{line:.60} leaves {shown}");
+    let [.., last] = [&line, "^C", "echo still here"].map(|line| enter(&mut lab, line, |_| {}));
+    let is_answer = |effect: &Effect| matches!(effect, Effect::Print(text) if text.plain().contains("still here"));
+    assert!(last.iter().any(is_answer), "{line:.60} leaves {last:?}");
 }

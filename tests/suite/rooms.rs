@@ -83,7 +83,6 @@ const CIRCLES: &[(&str, &[&str])] = &[
             "shell",
             "surroundings",
             "target",
-            "typed",
             "walk",
             "wildcards",
             "world",

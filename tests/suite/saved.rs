@@ -27,6 +27,13 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["Kiyomizu7", "Kiyomizu7"],
         "\ne is 65537 (0x10001)\nEnter pass phrase for a.key:\nVerifying - Enter pass phrase for a.key:\n[",
     ),
+    // Its `CLOUDHSM_PIN` is a mask and a digest.
+    (
+        "masked-files",
+        &["/opt/cloudhsm/bin/cloudhsm-cli user create --username kim --role crypto-user --password Kiyomizu7"],
+        "\"error_code\": 0",
+    ),
+    ("whole-passphrase", &["Kiyomizu7", "head -2 a.key"], "Proc-Type: 4,ENCRYPTED\n"),
     ("shell-linux-instance", &["pwd"], "/opt/cloudhsm/etc\n"),
     ("shell-windows-laptop", &["dir"], "Directory of"),
     ("shell-windows-instance", &["cd"], "C:\\ProgramData\\Amazon\\CloudHSM\n"),
@@ -212,6 +219,11 @@ fn named(kind: &str) -> Vec<(&'static str, &'static str)> {
     }
     assert!(!records.is_empty(), "{kind}");
     records
+}
+
+/// The record of a kind with this name.
+pub fn record(kind: &str, name: &str) -> &'static str {
+    named(kind).into_iter().find(|(other, _)| *other == name).unwrap().1
 }
 
 fn records(kind: &str) -> impl Iterator<Item = &'static str> {

@@ -131,7 +131,7 @@ fn an_editor_waits_until_the_file_is_saved_or_left() {
     let save = |text: &str| Input::File(Ok(text.as_bytes().to_vec()));
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let open = terminal.lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line("vi notes".to_owned()));
-    let editing = Editing { path: "/home/ec2-user/notes".to_owned(), text: String::new() };
+    let editing = Editing { path: "/home/ec2-user/notes".to_owned(), text: String::new(), draft: None };
     assert_eq!(open.last(), Some(&Effect::Edit(editing.clone())));
     // The editor is still there after a reload.
     terminal = Terminal::of(load(&terminal.lab.save()).unwrap());

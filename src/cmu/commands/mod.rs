@@ -18,6 +18,7 @@ use super::{
     task::{Answer, Next, Refusal, Task},
 };
 use crate::{
+    console::{Effect, output_hiding},
     event::ToolEvent,
     hsm_text::parse_user_type,
     inferred::{self, fill},
@@ -51,13 +52,13 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Next {
     Next::Done
 }
 
-/// Answers an unknown command. A word that may be a password is not kept. The event names a command that the word
-/// resembles: one of the other mode, or one with other capitals.
+/// Answers an unknown command. The event names a command that the word resembles: one of the other mode, or one with
+/// other capitals.
 pub(super) fn unknown(word: &str, context: &mut Context) {
-    if table::meant(word).is_empty() {
-        context.console.hide(word);
-    }
-    context.console.line(&fill(inferred::UNKNOWN_COMMAND, &[("word", word)]));
+    // A whole line with tabs is one word.
+    let passwords = super::passwords(word, context.network.cluster).into_iter().map(|place| &word[place]);
+    let answer = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
+    context.console.ask(Effect::Print(output_hiding(&answer, passwords)));
     let (known, reason) = match table::resembling(word) {
         Some(name) if name == word => (name, "unknown-command"),
         Some(name) => (name, "wrong-capitals"),
@@ -158,7 +159,6 @@ mod tests {
         program::{Event, FileFailure, FileRequest, Outcome, Waiting},
         saved,
         secret::Salt,
-        text::Text,
     };
 
     /// A command that uses every stage: it reads a file before the CAUTION box, asks for another one and for a pass
@@ -343,10 +343,7 @@ mod tests {
         assert_eq!(fixture.cmu.waiting(), reads("second"));
         fixture.handle(Event::File(Ok(b"2\xff ".to_vec())));
         assert!(fixture.asks(Prompt::hidden("Enter pass phrase:")));
-        assert_eq!(
-            (fixture.cmu.prompt_kind(), fixture.cmu.echo("hunter22", &fixture.cluster)),
-            ("hidden", Some(Text::default()))
-        );
+        assert_eq!(fixture.cmu.prompt_kind(), "hidden");
         fixture.line("hunter22");
         assert!(!saved::write(&fixture.cmu).contains("hunter22"));
         for id in ["hsm-1", "hsm-2"] {

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    bytes::Bytes,
     host::{
         launch::NotStarted,
         run::{INTERRUPTED, Interactive, Run},
@@ -11,7 +12,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::{Bytes, Typed},
     program::{Event, Outcome},
 };
 
@@ -20,7 +20,7 @@ use crate::{
 pub(in crate::host) struct Bash {
     script: Bytes,
     /// The arguments of that script.
-    arguments: Vec<Typed>,
+    arguments: Vec<String>,
 }
 
 /// Options that change nothing that is seen here.
@@ -49,7 +49,7 @@ impl Run for Bash {
             Event::EndOfInput => {
                 let script = std::mem::take(&mut self.script.0);
                 let shell = Shell::for_script("bash", &String::from_utf8_lossy(&script), surroundings);
-                surroundings.start_shell(shell, self.arguments.iter().map(|word| word.0.clone()).collect(), None);
+                surroundings.start_shell(shell, self.arguments.clone(), None);
                 Outcome::Running
             }
             Event::ProgramsEnded(status) => Outcome::Ended(status),
@@ -103,7 +103,7 @@ impl Bash {
                 shell
             }
             None if surroundings.streams.input != Source::Terminal => {
-                self.arguments = words.iter().cloned().map(Typed).collect();
+                self.arguments = words.to_vec();
                 return Ok(());
             }
             None if is_login => Shell::for_user(surroundings),

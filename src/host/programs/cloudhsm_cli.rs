@@ -1,20 +1,21 @@
 //! CloudHSM CLI as a program of a machine: the only module that knows how to run the tool.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{
     client::Network,
     cloud::Cluster,
     cloudhsm_cli::{self as cli, CloudhsmCli},
+    cmu,
     console::{Console, PromptKind},
     host::{
         run::{Interactive, Run, View},
         surroundings::Surroundings,
-        typed,
     },
     hsm::User,
     program::{Event, Outcome, Waiting},
-    text::Text,
 };
 
 /// The tool.
@@ -51,8 +52,10 @@ impl Interactive for Cli {
         self.cli.logins(cluster)
     }
 
-    fn echo(&self, line: &str, view: View) -> Text {
-        self.cli.echo(line, &view.world.cluster).unwrap_or_else(|| typed::echo(line, view))
+    fn passwords(&self, line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
+        let own = cli::line::passwords(line);
+        // People type the commands of the other tool here, too.
+        if own.is_empty() && !cli::line::is_command(line) { cmu::passwords(line, cluster) } else { own }
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {

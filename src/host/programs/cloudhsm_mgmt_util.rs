@@ -1,21 +1,22 @@
 //! The CloudHSM Management Utility as a program of a machine: the only module that knows how to run the utility.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use crate::{
     client::Network,
     cloud::Cluster,
+    cloudhsm_cli,
     cmu::{self, Cmu},
     console::{Console, PromptKind},
     event::ToolEvent,
     host::{
         run::{Interactive, Run, View},
         surroundings::Surroundings,
-        typed,
     },
     hsm::User,
     program::{Event, Outcome, Waiting},
-    text::Text,
 };
 
 /// The utility.
@@ -53,8 +54,14 @@ impl Interactive for CloudhsmMgmtUtil {
         self.cmu.logins(cluster)
     }
 
-    fn echo(&self, line: &str, view: View) -> Text {
-        self.cmu.echo(line, &view.world.cluster).unwrap_or_else(|| typed::echo(line, view))
+    fn passwords(&self, line: &str, cluster: &Cluster) -> Vec<Range<usize>> {
+        let own = cmu::passwords(line, cluster);
+        // People type the commands of the other tool here, too. Its `login` is also short for `loginHSM`.
+        if line.starts_with("login --") || own.is_empty() && line.contains("--") {
+            cloudhsm_cli::line::passwords(line)
+        } else {
+            own
+        }
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {

@@ -2,20 +2,17 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    host::{
-        filter::{Filter, Kept, Wants},
-        options::{flag, parse, value},
-        surroundings::Surroundings,
-    },
-    masking::Typed,
+use crate::host::{
+    filter::{Filter, Kept, Wants},
+    options::{flag, parse, value},
+    surroundings::Surroundings,
 };
 
 /// `column`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Column {
     /// The characters that divide the words.
-    dividers: Typed,
+    dividers: String,
     kept: Kept,
 }
 

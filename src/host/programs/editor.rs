@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    files::FileError,
+    files::{FileError, QUOTA},
     host::{
         run::{INTERRUPTED, Interactive, Run, View},
         surroundings::Surroundings,
@@ -23,13 +23,20 @@ pub(in crate::host) type Notepad = Editor<'w'>;
 /// An editor. It waits until the front end has saved the file, or was left.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Editor<const KIND: char> {
-    /// The whole path of the file. It is saved as it is, like the names of all files.
+    /// The whole path of the file.
     path: String,
+    /// The text in the editor, once the learner has typed there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    draft: Option<String>,
 }
 
 impl<const KIND: char> Interactive for Editor<KIND> {
     fn waiting(&self, _view: View) -> Waiting {
         Waiting::Editor(self.path.clone())
+    }
+
+    fn draft(&self) -> Option<&str> {
+        self.draft.as_deref()
     }
 }
 
@@ -37,6 +44,11 @@ impl<const KIND: char> Run for Editor<KIND> {
     fn handle(&mut self, event: Event, surroundings: &mut Surroundings) -> Outcome {
         match event {
             Event::Started(arguments) => self.open(&arguments, surroundings),
+            // A larger text fits neither into the file nor into the storage of a browser.
+            Event::Bytes(text) if text.len() <= QUOTA => {
+                self.draft = String::from_utf8(text).ok();
+                Outcome::Running
+            }
             Event::File(Ok(text)) => self.save(text, surroundings),
             Event::File(Err(_)) => Outcome::Ended(0),
             Event::Interrupt => Outcome::Ended(INTERRUPTED),

@@ -14,7 +14,6 @@ use crate::{
         walk::below,
         wording,
     },
-    masking::Typed,
     program::{Event, Outcome},
 };
 
@@ -22,20 +21,20 @@ use crate::{
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Find {
     /// The conditions and actions, as typed.
-    expression: Vec<Typed>,
+    expression: Vec<String>,
     /// The files that are left.
     found: VecDeque<File>,
     /// How the actions for the first of them have ended so far.
     done: Vec<bool>,
     /// Files for the commands that take many at once, by the place of the command.
-    gathered: Vec<(usize, Typed)>,
+    gathered: Vec<(usize, String)>,
     status: i32,
 }
 
 /// A file or folder that was found.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct File {
-    written: Typed,
+    written: String,
     depth: usize,
     /// Nobody may see it, or there is none.
     is_missing: bool,
@@ -98,7 +97,7 @@ impl Find {
         let is_expression = |word: &String| word.len() > 1 && word.starts_with('-') || ["(", "!"].contains(&&**word);
         let count = arguments.iter().position(is_expression).unwrap_or(arguments.len());
         let (starts, expression) = arguments.split_at(count);
-        self.expression = expression.iter().cloned().map(Typed).collect();
+        self.expression = expression.to_vec();
         let mut reader = Reader::new(expression);
         if let Err(mistake) = reader.read() {
             return Err(match mistake {
@@ -116,7 +115,7 @@ impl Find {
                 let path = surroundings.resolve(&found.written);
                 let exists = path.parts().is_empty() || surroundings.files().find(&path, &surroundings.user).is_ok();
                 self.found.push_back(File {
-                    written: found.written.into(),
+                    written: found.written,
                     depth: found.depth,
                     is_missing: !exists,
                     complaint: found.failure.map(|error| wording::linux(error).to_owned()),
@@ -128,14 +127,14 @@ impl Find {
 
     /// Goes through the files, up to the next command.
     fn proceed(&mut self, surroundings: &mut Surroundings) -> Outcome {
-        let expression: Vec<String> = self.expression.iter().map(|word| word.0.clone()).collect();
+        let expression = self.expression.clone();
         let Ok(test) = Reader::new(&expression).read() else { return Outcome::Ended(1) };
         while let Some(File { written, depth, is_missing, complaint }) = self.found.front().cloned() {
             if !is_missing && self.check(&test, &written, depth, &mut 0, surroundings).is_none() {
                 return Outcome::Running;
             }
             if let Some(words) = complaint {
-                surroundings.error_line(&format!("find: ‘{}’: {words}", written.0));
+                surroundings.error_line(&format!("find: ‘{}’: {words}", written));
                 self.status = 1;
             }
             self.found.pop_front();
@@ -146,7 +145,7 @@ impl Find {
                 let (files, others): (Vec<_>, Vec<_>) = self.gathered.drain(..).partition(|(own, _)| *own == place);
                 self.gathered = others;
                 let words = expression[place..].iter().take_while(|word| *word != "{}").cloned();
-                let command: Vec<String> = words.chain(files.into_iter().map(|(_, file)| file.0)).collect();
+                let command: Vec<String> = words.chain(files.into_iter().map(|(_, file)| file)).collect();
                 match start(&command, surroundings) {
                     true => Outcome::Running,
                     false => self.proceed(surroundings),

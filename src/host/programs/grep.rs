@@ -6,6 +6,7 @@ use regex_lite::Regex;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    bytes::Bytes,
     files::FileError,
     host::{
         expression::{Syntax, Wrong, any_of, compile, translate},
@@ -18,7 +19,6 @@ use crate::{
         walk::{Found, below},
         wording,
     },
-    masking::{Bytes, Typed},
 };
 
 /// Exit status after a mistake.
@@ -28,7 +28,7 @@ const TROUBLE: i32 = 2;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Grep {
     /// The expression, in the syntax of `regex-lite`.
-    expression: Typed,
+    expression: String,
     ignores_case: bool,
     /// It wants the lines that do not match.
     is_inverted: bool,
@@ -72,7 +72,7 @@ enum Shows {
 /// The input that is read now.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Input {
-    name: Typed,
+    name: String,
     /// Number of the last line that was read.
     number: usize,
     /// Lines that were wanted.
@@ -104,7 +104,7 @@ impl Filter for Grep {
             return Err(refuse(&wrong, surroundings));
         }
         self.expression = match expression(&patterns.join("\n"), &options) {
-            Ok(expression) => expression.into(),
+            Ok(expression) => expression,
             Err(Wrong::Invalid(wrong)) => return Err(refuse(wrong, surroundings)),
             Err(Wrong::NotYet) => return Err(surroundings.not_yet(r"grep with \1")),
         };
@@ -135,7 +135,7 @@ impl Filter for Grep {
     }
 
     fn take(&mut self, bytes: &[u8], surroundings: &mut Surroundings) -> Wants {
-        // A mask may stand in a saved expression, which is none then.
+        // The expression was checked at the start, so only a damaged record has a wrong one.
         let Ok(regex) = compile(&self.expression, self.ignores_case) else { return Wants::Nothing };
         let is_binary = !self.is_text && bytes.contains(&0);
         let mut output = Vec::new();
@@ -154,7 +154,7 @@ impl Filter for Grep {
     fn end(&mut self, surroundings: &mut Surroundings) {
         let Input { name, found, .. } = &self.input;
         match self.shows {
-            Shows::Count if self.has_names => surroundings.line(&format!("{}:{found}", name.0)),
+            Shows::Count if self.has_names => surroundings.line(&format!("{}:{found}", name)),
             Shows::Count => surroundings.line(&found.to_string()),
             Shows::NameWithout if *found == 0 => surroundings.line(name),
             _ => {}
@@ -197,12 +197,12 @@ impl Grep {
             Shows::Nothing => return Wants::Nothing,
             Shows::NameWithout => return Wants::Next,
             Shows::Name => {
-                output.extend(format!("{}\n", self.input.name.0).bytes());
+                output.extend(format!("{}\n", self.input.name).bytes());
                 return Wants::Next;
             }
             Shows::Count => {}
             Shows::Lines | Shows::Matches if is_binary => {
-                output.extend(format!("Binary file {} matches\n", self.input.name.0).bytes());
+                output.extend(format!("Binary file {} matches\n", self.input.name).bytes());
                 return Wants::Next;
             }
             Shows::Lines => {
@@ -253,7 +253,7 @@ impl Grep {
         }
         (self.has_shown, self.input.shown) = (true, number);
         if self.has_names {
-            output.extend(format!("{}{divider}", self.input.name.0).bytes());
+            output.extend(format!("{}{divider}", self.input.name).bytes());
         }
         if self.has_numbers {
             output.extend(format!("{number}{divider}").bytes());

@@ -4,21 +4,18 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    host::{
-        escapes::{Reader, unescape},
-        filter::{Filter, Kept, Wants},
-        options::{flag, parse, value},
-        surroundings::Surroundings,
-    },
-    masking::Typed,
+use crate::host::{
+    escapes::{Reader, unescape},
+    filter::{Filter, Kept, Wants},
+    options::{flag, parse, value},
+    surroundings::Surroundings,
 };
 
 /// `paste`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Paste {
     /// What stands between the lines, one after the other.
-    dividers: Typed,
+    dividers: String,
     /// The lines of each input become one.
     is_serial: bool,
     /// The input of each column. Standard input can have several.
@@ -33,7 +30,7 @@ impl Filter for Paste {
         let known = [value('d', "delimiters"), flag('s', "serial")];
         let options = parse(Self::NAME, arguments, &known, "z zero-terminated", surroundings)?;
         let dividers = unescape(options.get('d').unwrap_or("\t"), Reader::Code).0;
-        self.dividers = String::from_utf8_lossy(&dividers).into_owned().into();
+        self.dividers = String::from_utf8_lossy(&dividers).into_owned();
         self.is_serial = options.has('s');
         let mut files: Vec<String> = Vec::new();
         for file in options.operands {

@@ -10,7 +10,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::Typed,
 };
 
 /// `rm`.
@@ -22,7 +21,7 @@ pub(in crate::host) struct Rm {
     verbose: bool,
     empty_folders: bool,
     /// What could not be removed. The folders above it stay, and nothing more is said about them.
-    kept: Vec<Typed>,
+    kept: Vec<String>,
 }
 
 impl FileWork for Rm {

@@ -13,10 +13,8 @@ use crate::{
         machine::{KEY_FILE, LINUX_ADDRESS, MachineId},
         run::{INTERRUPTED, Interactive, Run, View},
         surroundings::Surroundings,
-        typed,
     },
     program::{Event, Outcome, Waiting},
-    text::{Meaning, Text},
 };
 
 /// `ssh`, while it asks whether to trust the host key.
@@ -131,13 +129,6 @@ impl Interactive for Ssh {
 
     fn prompt_kind(&self) -> &'static str {
         "host-key"
-    }
-
-    fn echo(&self, line: &str, view: View) -> Text {
-        match Answer::parse(line) {
-            Answer::Invalid => typed::echo(line, view),
-            Answer::Yes | Answer::No => Text::of(Meaning::Typed, line),
-        }
     }
 }
 

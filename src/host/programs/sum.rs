@@ -5,13 +5,13 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::{
+    bytes::to_hex,
     host::{
         filter::{Filter, Kept, Wants},
         options::{flag, parse},
         surroundings::Surroundings,
         wording,
     },
-    masking::to_hex,
 };
 
 /// `sha256sum`, or `md5sum`, whose digests have 128 bits.

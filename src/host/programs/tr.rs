@@ -3,12 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    bytes::Bytes,
     host::{
         filter::{Filter, Wants},
         options::{flag, parse},
         surroundings::Surroundings,
     },
-    masking::Bytes,
 };
 
 /// `tr`.

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    bytes::Bytes,
     files::FileError,
     host::{
         filter::{Filter, Wants},
@@ -11,7 +12,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::Bytes,
 };
 
 /// `uniq`.

@@ -14,7 +14,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::Typed,
     program::{Event, Outcome},
 };
 
@@ -27,11 +26,11 @@ const LINE_MAX: usize = 131_072;
 /// `xargs`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Xargs {
-    command: Vec<Typed>,
+    command: Vec<String>,
     /// Words that each command takes at most.
     count: Option<usize>,
     /// What a line of the input replaces.
-    replaced: Option<Typed>,
+    replaced: Option<String>,
     /// What divides the words, where that is one character.
     divider: Option<char>,
     /// It runs no command without words.
@@ -40,7 +39,7 @@ pub(in crate::host) struct Xargs {
     tells: bool,
     input: Kept,
     /// The command lines that are left.
-    lines: VecDeque<Vec<Typed>>,
+    lines: VecDeque<Vec<String>>,
     status: i32,
 }
 
@@ -100,7 +99,7 @@ impl Xargs {
         )?;
         let Options { operands, .. } = &options;
         let command = if operands.is_empty() { &["echo".to_owned()] } else { &operands[..] };
-        self.command = command.iter().cloned().map(Typed).collect();
+        self.command = command.to_vec();
         self.replaced = match (options.get('I'), options.get('i')) {
             (Some(written), _) | (None, Some(written)) if !written.is_empty() => Some(written.into()),
             (None, Some(_)) => Some("{}".into()),
@@ -170,7 +169,7 @@ impl Xargs {
         if groups.is_empty() && !self.needs_words {
             groups.push(Vec::new());
         }
-        self.lines = groups.into_iter().map(|words| words.into_iter().map(Typed).collect()).collect();
+        self.lines = groups.into();
         Ok(())
     }
 
@@ -183,7 +182,7 @@ impl Xargs {
                 let line = words.first().map_or("", |line| line);
                 own.map(|word| word.replace(&**replaced, line)).collect()
             }
-            None => own.chain(&words).map(|word| word.0.clone()).collect(),
+            None => own.chain(&words).cloned().collect(),
         };
         if self.tells {
             surroundings.error_line(&command.join(" "));

@@ -3,13 +3,13 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    bytes::{from_hex, to_hex},
     files::FileError,
     host::{
         filter::{Filter, Kept, Wants},
         surroundings::Surroundings,
         wording,
     },
-    masking::{from_hex, to_hex},
 };
 
 /// Exit status of a file that cannot be read.

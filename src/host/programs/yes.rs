@@ -7,7 +7,6 @@ use crate::{
         run::{INTERRUPTED, Interactive, Run, View},
         surroundings::Surroundings,
     },
-    masking::Typed,
     program::{Event, Outcome, Waiting},
 };
 
@@ -17,7 +16,7 @@ const TURN: usize = 2048;
 /// `yes`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Yes {
-    line: Typed,
+    line: String,
 }
 
 impl Interactive for Yes {
@@ -30,7 +29,7 @@ impl Run for Yes {
     fn handle(&mut self, event: Event, surroundings: &mut Surroundings) -> Outcome {
         match event {
             Event::Started(words) if words.is_empty() => self.line = "y\n".into(),
-            Event::Started(words) => self.line = (words.join(" ") + "\n").into(),
+            Event::Started(words) => self.line = words.join(" ") + "\n",
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
             _ => surroundings.print(&self.line.repeat(TURN.div_ceil(self.line.len()))),
         }

@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 use super::{
     Shell, cmd,
     grammar::{self, Problem, Script, Step},
-    hide,
     steps::{FRAMES_MAX, Frame},
 };
 use crate::{
@@ -25,9 +24,7 @@ use crate::{
         streams::{PipeId, Streams},
         surroundings::{Surroundings, Variables},
     },
-    masking::Typed,
     program::{Event, Outcome, Waiting},
-    text::MASK,
 };
 
 /// Lines that the history keeps. More of them would make each save longer.
@@ -62,7 +59,7 @@ enum Purpose {
 /// A variable.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Value {
-    text: Typed,
+    text: String,
     /// Programs see it.
     #[serde(default)]
     exported: bool,
@@ -72,14 +69,14 @@ pub(super) struct Value {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Reading {
     /// Shown in front of the line.
-    pub prompt: Typed,
+    pub prompt: String,
     /// The line is not shown.
     pub hidden: bool,
     /// The variables that take its words.
-    pub names: Vec<Typed>,
+    pub names: Vec<String>,
     /// What divides the words, where that was said for this command alone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub separators: Option<Typed>,
+    pub separators: Option<String>,
 }
 
 /// The state of bash.
@@ -88,18 +85,15 @@ pub(super) struct Reading {
 pub(super) struct Bash {
     purpose: Purpose,
     variables: BTreeMap<String, Value>,
-    pub(super) aliases: BTreeMap<String, Typed>,
+    pub(super) aliases: BTreeMap<String, String>,
     pub(super) functions: BTreeMap<String, Script>,
-    pub(super) history: VecDeque<Typed>,
+    pub(super) history: VecDeque<String>,
     /// Lines that the history has dropped.
     pub(super) dropped: usize,
     /// Lines that are not a whole command yet.
-    unfinished: Option<Typed>,
-    /// Somebody has typed since the lab was opened. Before that, what is unfinished may have lost a password.
-    #[serde(skip)]
-    is_open: bool,
+    unfinished: Option<String>,
     /// The line that ends the here-document which is typed now.
-    document_end: Option<Typed>,
+    document_end: Option<String>,
     /// The last value of `RANDOM`.
     pub(super) random: u64,
     /// The letters that `set` has switched on.
@@ -107,14 +101,14 @@ pub(super) struct Bash {
     /// The last step was a command after which `set -e` may end the shell.
     pub(super) may_end: bool,
     /// Variables that the present step has set, with their values before it. It may have to begin again.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) tentative: Vec<(String, Option<Value>)>,
     /// What is carried out now: the innermost script last.
     pub(super) frames: Vec<Frame>,
     /// The arguments of the script or function.
-    pub(super) arguments: Vec<Typed>,
+    pub(super) arguments: Vec<String>,
     /// The outputs of commands that the present step needs.
-    pub(super) outputs: Vec<Typed>,
+    pub(super) outputs: Vec<String>,
     /// The exit status before each of these commands.
     pub(super) statuses: Vec<i32>,
     /// The pipe into which such a command writes.
@@ -129,7 +123,7 @@ pub(super) struct Bash {
 impl Bash {
     /// Returns true if nothing has happened in it.
     pub fn is_new(&self) -> bool {
-        *self == Self { is_open: self.is_open, ..Self::default() }
+        *self == Self::default()
     }
 
     pub fn is_login(&self) -> bool {
@@ -176,13 +170,13 @@ impl Bash {
 
     /// Takes variables of the program that has started it.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
-        let exported = |(name, text)| (name, Value { text: Typed(text), exported: true });
+        let exported = |(name, text)| (name, Value { text, exported: true });
         self.variables.extend(variables.into_iter().map(exported));
     }
 
     pub fn exported(&self) -> Variables {
         let exported = self.variables.iter().filter(|(_, value)| value.exported);
-        exported.map(|(name, value)| (name.clone(), value.text.0.clone())).collect()
+        exported.map(|(name, value)| (name.clone(), value.text.clone())).collect()
     }
 
     pub fn captures(&self, pipe: PipeId) -> bool {
@@ -246,7 +240,7 @@ impl Shell {
     /// Begins the script that the shell is there for.
     fn begin(&mut self, arguments: Vec<String>, surroundings: &mut Surroundings) -> Outcome {
         if let Some(text) = self.bash.unfinished.take() {
-            self.bash.arguments = arguments.into_iter().map(Typed).collect();
+            self.bash.arguments = arguments;
             self.read_script(&text, surroundings);
         }
         self.proceed(surroundings)
@@ -257,34 +251,23 @@ impl Shell {
         // The rest of a command may be a text, in which `!` means nothing.
         let line = if self.bash.has_unfinished() { Some(line.to_owned()) } else { self.recalled(line, surroundings) };
         let Some(line) = line else { return Outcome::Running };
-        hide(&line.split_whitespace().map(str::to_owned).collect::<Vec<_>>(), surroundings);
         let text = match self.bash.unfinished.take() {
-            Some(before) if !std::mem::replace(&mut self.bash.is_open, true) && before.contains(MASK) => {
-                self.bash.document_end = None;
-                surroundings.console.notice(
-                    "What you had typed of this command has a password in it, and a password is not saved when the page is left. The command was not run. Type it again.",
-                );
-                return Outcome::Running;
-            }
-            Some(before) => format!("{}\n{line}", before.0),
-            None => {
-                self.bash.is_open = true;
-                line.clone()
-            }
+            Some(before) => format!("{before}\n{line}"),
+            None => line.clone(),
         };
         // Nothing in a here-document ends it but one line.
         if self.bash.document_end.as_ref().is_some_and(|end| **end != *line.trim_start_matches('\t')) {
-            self.bash.unfinished = Some(text.into());
+            self.bash.unfinished = Some(text);
             return Outcome::Running;
         }
         self.bash.document_end = None;
         // A command of several lines is one entry of the history.
         match grammar::script(&text) {
-            Err(Problem::Unfinished) => self.bash.unfinished = Some(text.into()),
+            Err(Problem::Unfinished) => self.bash.unfinished = Some(text),
             Err(Problem::UnfinishedDocument { end, .. }) => {
                 // The parser knows the end only from the second line on.
-                self.bash.document_end = Some(end.into()).filter(|end: &Typed| !end.is_empty());
-                self.bash.unfinished = Some(text.into());
+                self.bash.document_end = Some(end).filter(|end: &String| !end.is_empty());
+                self.bash.unfinished = Some(text);
             }
             Ok(script) => {
                 self.remember(&text);
@@ -423,7 +406,7 @@ impl Shell {
             return cmd::value(self, name, surroundings);
         }
         match self.bash.variables.get(name) {
-            Some(value) => Some(value.text.0.clone()),
+            Some(value) => Some(value.text.clone()),
             None if name == "OLDPWD" => {
                 self.last_folder.as_ref().map(|folder| surroundings.files().style().display(folder))
             }
@@ -459,7 +442,7 @@ impl Shell {
 
     /// Gives a variable an earlier value again.
     pub(super) fn restore(&mut self, name: String, before: Option<Value>, surroundings: &Surroundings) {
-        let exported = before.iter().find(|value| value.exported).map(|value| value.text.0.clone());
+        let exported = before.iter().find(|value| value.exported).map(|value| value.text.clone());
         self.set_for_cli(&name, &exported.unwrap_or_default(), surroundings.world);
         match before {
             Some(value) => _ = self.bash.variables.insert(name, value),
@@ -500,7 +483,7 @@ impl Shell {
     }
 
     /// Returns `$1`, `$2` and so on.
-    pub(super) fn arguments(&self) -> &[Typed] {
+    pub(super) fn arguments(&self) -> &[String] {
         &self.bash.arguments
     }
 

@@ -7,10 +7,7 @@ use super::{
     grammar::Step,
     steps::{Frame, LL, Started},
 };
-use crate::{
-    host::{streams::Source, surroundings::Surroundings, wording},
-    masking::Typed,
-};
+use crate::host::{streams::Source, surroundings::Surroundings, wording};
 
 const READ_USAGE: &str = "read: usage: read [-ers] [-a array] [-d delim] [-i text] [-n nchars] [-N nchars] [-p prompt] [-t timeout] [-u fd] [name ...]";
 
@@ -177,7 +174,7 @@ impl Shell {
     /// Sets the arguments of the shell, or its options.
     fn set_options(&mut self, arguments: &[String], surroundings: &mut Surroundings) -> i32 {
         match arguments.first().map(String::as_str) {
-            Some("--") => self.bash.arguments = arguments[1..].iter().cloned().map(Typed).collect(),
+            Some("--") => self.bash.arguments = arguments[1..].to_vec(),
             Some(option) if option.starts_with(['-', '+']) => {
                 let (is_on, letters) = (option.starts_with('-'), &option[1..]);
                 let long = arguments.get(1).map_or("", |name| name);
@@ -196,7 +193,7 @@ impl Shell {
                     }
                 }
             }
-            Some(_) => self.bash.arguments = arguments.iter().cloned().map(Typed).collect(),
+            Some(_) => self.bash.arguments = arguments.to_vec(),
             None => {
                 for (name, value) in self.exported() {
                     surroundings.line(&format!("{name}={value}"));
@@ -262,7 +259,7 @@ impl Shell {
         surroundings: &mut Surroundings,
     ) -> Started {
         let separators = variables.iter().find(|(name, _)| name == "IFS").map(|(_, value)| value.as_str().into());
-        let mut reading = Reading { prompt: Typed::default(), hidden: false, names: Vec::new(), separators };
+        let mut reading = Reading { prompt: String::new(), hidden: false, names: Vec::new(), separators };
         let mut words = arguments.iter();
         while let Some(word) = words.next() {
             let Some(letters) = word.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
@@ -295,7 +292,7 @@ impl Shell {
             self.bash.reading = Some(reading);
             return Started::Waits;
         };
-        reading.prompt = Typed::default();
+        reading.prompt = String::new();
         let (unread, is_closed) = (surroundings.pipes.unread(pipe), surroundings.input_is_closed(pipe));
         if !unread.contains(&b'\n') && !is_closed {
             self.bash.reading = Some(reading);
@@ -319,8 +316,7 @@ impl Shell {
 
     /// Gives each variable a word of a line, and the last one the rest.
     fn assign(&mut self, reading: &Reading, line: &str, surroundings: &mut Surroundings) {
-        let separators =
-            reading.separators.as_ref().map(|own| own.0.clone()).or_else(|| self.value("IFS", surroundings));
+        let separators = reading.separators.clone().or_else(|| self.value("IFS", surroundings));
         let separators = separators.unwrap_or_else(|| " \t\n".to_owned());
         let is_blank = |c: char| c.is_whitespace() && separators.contains(c);
         let reply = ["REPLY".into()];
@@ -377,7 +373,7 @@ impl Shell {
         };
         let before = self.bash.arguments.clone();
         if !arguments.is_empty() {
-            self.bash.arguments = arguments.iter().cloned().map(Typed).collect();
+            self.bash.arguments = arguments.to_vec();
         }
         let count = self.bash.frames.len();
         self.read_script(&text, surroundings);

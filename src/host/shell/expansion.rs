@@ -242,9 +242,7 @@ impl Expansion<'_, '_> {
             Parameter::Positional(0) | Parameter::Special(SpecialParameter::ShellName) => {
                 Some(self.shell.script_name())
             }
-            Parameter::Positional(number) => {
-                self.shell.arguments().get(*number as usize - 1).map(|word| word.0.clone())
-            }
+            Parameter::Positional(number) => self.shell.arguments().get(*number as usize - 1).cloned(),
             Parameter::Special(special) => match special {
                 SpecialParameter::AllPositionalParameters { .. } => {
                     let all: Vec<&str> = self.shell.arguments().iter().map(|word| &**word).collect();
@@ -274,7 +272,7 @@ impl Expansion<'_, '_> {
                 if index > 0 {
                     parts.push(Part::Border);
                 }
-                parts.push(Part::Text { text: word.0.clone(), quoted, divides });
+                parts.push(Part::Text { text: word.clone(), quoted, divides });
             }
             return Ok(());
         }

@@ -18,8 +18,6 @@ use brush_parser::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::masking::Typed;
-
 /// Levels to which groups, pipes and functions may be nested.
 const DEPTH_MAX: usize = 16;
 
@@ -56,7 +54,7 @@ pub enum Step {
     /// Begins a loop, whose [`Step::EndLoop`] is at this place.
     Loop(usize),
     /// Begins a loop over words; over the arguments of the script where there are none.
-    For { variable: String, words: Option<Vec<Typed>>, end: usize },
+    For { variable: String, words: Option<Vec<String>>, end: usize },
     /// Takes the next word of a loop, or leaves the loop.
     NextWord,
     /// Goes back to the beginning of the loop.
@@ -64,11 +62,11 @@ pub enum Step {
     /// Leaves a loop. Its status is that of the last command in it.
     EndLoop,
     /// Goes to the step of the first pattern that a word matches, or else to the last one.
-    Case { word: Typed, patterns: Vec<(Typed, usize)>, end: usize },
+    Case { word: String, patterns: Vec<(String, usize)>, end: usize },
     /// Checks a condition of `[[ … ]]`: an operator and a word, or an operator between two.
-    Test(Vec<Typed>),
+    Test(Vec<String>),
     /// Calculates.
-    Arithmetic(Typed),
+    Arithmetic(String),
     /// Defines a function.
     Define(String, Script),
     /// Sets the status.
@@ -82,7 +80,7 @@ pub enum Step {
     /// Says that the shell does not have this.
     NotYet(String),
     /// Says what is wrong with a text. What comes before the mistake was carried out.
-    Mistake(Typed),
+    Mistake(String),
     /// Ends the shell.
     End,
     /// A command of its own ends. What follows is carried out even if a calculation in it has failed.
@@ -96,7 +94,7 @@ pub struct Command {
     pub line: usize,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub variables: Vec<Variable>,
-    pub words: Vec<Typed>,
+    pub words: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub redirections: Vec<Redirection>,
 }
@@ -105,7 +103,7 @@ pub struct Command {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Variable {
     pub name: String,
-    pub value: Typed,
+    pub value: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub appends: bool,
 }
@@ -115,15 +113,15 @@ pub struct Variable {
 #[serde(rename_all = "lowercase")]
 pub enum Redirection {
     /// `< file`
-    Read(Typed),
+    Read(String),
     /// `> file`, or `>> file`, which appends. Both streams go there with `&>`.
-    Write { streams: Vec<u8>, file: Typed, appends: bool },
+    Write { streams: Vec<u8>, file: String, appends: bool },
     /// `2>&1`
     Same { stream: u8, of: u8 },
     /// A here-document; its text is expanded unless its end was quoted.
-    Document { text: Typed, expands: bool },
+    Document { text: String, expands: bool },
     /// `<<< word`
-    Word(Typed),
+    Word(String),
 }
 
 /// Why a text is no script.
@@ -463,10 +461,10 @@ impl Steps {
             }
             ExtendedTestExpr::Parenthesized(inner) => self.test(inner),
             ExtendedTestExpr::UnaryTest(operator, word) => {
-                self.add(Step::Test(vec![operator.to_string().into(), typed(word)]));
+                self.add(Step::Test(vec![operator.to_string(), written(word)]));
             }
             ExtendedTestExpr::BinaryTest(operator, left, right) => {
-                self.add(Step::Test(vec![typed(left), operator.to_string().into(), typed(right)]));
+                self.add(Step::Test(vec![written(left), operator.to_string(), written(right)]));
             }
         }
     }
@@ -481,7 +479,7 @@ impl Steps {
             CompoundCommand::WhileClause(clause) => self.repeat(clause, true),
             CompoundCommand::UntilClause(clause) => self.repeat(clause, false),
             CompoundCommand::ForClause(clause) => {
-                let words = clause.values.as_ref().map(|words| words.iter().map(typed).collect());
+                let words = clause.values.as_ref().map(|words| words.iter().map(written).collect());
                 let begin = self.add(Step::For { variable: clause.variable_name.clone(), words, end: 0 });
                 self.add(Step::NextWord);
                 self.list(&clause.body.list)?;
@@ -491,13 +489,13 @@ impl Steps {
                 Ok(())
             }
             CompoundCommand::CaseClause(clause) => {
-                let begin = self.add(Step::Case { word: typed(&clause.value), patterns: Vec::new(), end: 0 });
+                let begin = self.add(Step::Case { word: written(&clause.value), patterns: Vec::new(), end: 0 });
                 let (mut targets, mut leave) = (Vec::new(), Vec::new());
                 for case in &clause.cases {
                     if !matches!(case.post_action, CaseItemPostAction::ExitCase) {
                         return Err(Problem::NotYet(";& and ;;&"));
                     }
-                    targets.extend(case.patterns.iter().map(|pattern| (typed(pattern), self.list.len())));
+                    targets.extend(case.patterns.iter().map(|pattern| (written(pattern), self.list.len())));
                     self.add(Step::Status(0));
                     case.cmd.iter().try_for_each(|list| self.list(list))?;
                     leave.push(self.add(Step::Jump(0)));
@@ -571,7 +569,7 @@ impl Steps {
         }
         if let Some(word) = &simple.word_or_name {
             command.line = word.loc.as_ref().map_or(1, |span| span.start.line);
-            command.words.push(typed(word));
+            command.words.push(written(word));
         }
         simple.suffix.iter().flat_map(|suffix| &suffix.0).try_for_each(|item| command.take(item))?;
         self.add(Step::Command(command));
@@ -582,7 +580,7 @@ impl Steps {
 impl Command {
     fn take(&mut self, item: &Item) -> Result<(), Problem> {
         match item {
-            Item::Word(word) | Item::AssignmentWord(_, word) => self.words.push(typed(word)),
+            Item::Word(word) | Item::AssignmentWord(_, word) => self.words.push(written(word)),
             Item::IoRedirect(redirect) => self.redirections.push(redirection(redirect)?),
             Item::ProcessSubstitution(..) => return Err(Problem::NotYet("<(…)")),
         }
@@ -590,14 +588,14 @@ impl Command {
     }
 }
 
-fn typed(word: &Word) -> Typed {
+fn written(word: &Word) -> String {
     word.value.as_str().into()
 }
 
 fn variable(assignment: &Assignment) -> Result<Variable, Problem> {
     match (&assignment.name, &assignment.value) {
         (AssignmentName::VariableName(name), AssignmentValue::Scalar(value)) => {
-            Ok(Variable { name: name.clone(), value: typed(value), appends: assignment.append })
+            Ok(Variable { name: name.clone(), value: written(value), appends: assignment.append })
         }
         _ => Err(Problem::NotYet("arrays")),
     }
@@ -611,25 +609,25 @@ fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
     };
     Ok(match redirect {
         IoRedirect::OutputAndError(file, appends) => {
-            Redirection::Write { streams: vec![1, 2], file: typed(file), appends: *appends }
+            Redirection::Write { streams: vec![1, 2], file: written(file), appends: *appends }
         }
         IoRedirect::HereDocument(given, document) => {
             if stream(given, 0)? != 0 {
                 return Err(OTHER);
             }
-            Redirection::Document { text: typed(&document.doc), expands: document.requires_expansion }
+            Redirection::Document { text: written(&document.doc), expands: document.requires_expansion }
         }
-        IoRedirect::HereString(_, word) => Redirection::Word(typed(word)),
+        IoRedirect::HereString(_, word) => Redirection::Word(written(word)),
         IoRedirect::File(given, kind, target) => match (kind, target) {
             (IoFileRedirectKind::Read, IoFileRedirectTarget::Filename(file)) if stream(given, 0)? == 0 => {
-                Redirection::Read(typed(file))
+                Redirection::Read(written(file))
             }
             (
                 IoFileRedirectKind::Write | IoFileRedirectKind::Clobber | IoFileRedirectKind::Append,
                 IoFileRedirectTarget::Filename(file),
             ) => Redirection::Write {
                 streams: vec![stream(given, 1)?],
-                file: typed(file),
+                file: written(file),
                 appends: matches!(kind, IoFileRedirectKind::Append),
             },
             (IoFileRedirectKind::DuplicateOutput, IoFileRedirectTarget::Fd(of)) => {

@@ -1,5 +1,5 @@
 //! The shells of the machines: bash and cmd. This module has what they share: the current folder, the status of the
-//! last command, and how a line is shown and completed.
+//! last command, and how a line is completed.
 
 mod arithmetic;
 mod bash;
@@ -22,7 +22,6 @@ use super::{
     run::{Interactive, Run, View},
     streams::{PipeId, Source, Streams},
     surroundings::{Surroundings, Variables},
-    typed,
     world::World,
 };
 use crate::{
@@ -30,7 +29,6 @@ use crate::{
     console::Console,
     files::{Contents, FileError, Path},
     program::{Event, Outcome, Waiting},
-    text::Text,
 };
 
 /// A shell on one machine.
@@ -50,7 +48,8 @@ pub(super) struct Shell {
     /// was not printed yet.
     #[serde(rename = "owes_line")]
     newline_pending: bool,
-    /// The environment variables that CloudHSM CLI reads. A password in them outlives a reload as a digest.
+    /// The environment variables that CloudHSM CLI reads. Records of earlier versions have the password only here, as
+    /// a digest.
     #[serde(default, skip_serializing_if = "Environment::is_empty")]
     environment: Environment,
     /// What only bash has.
@@ -81,10 +80,6 @@ impl Interactive for Shell {
 
     fn prompt_kind(&self) -> &'static str {
         if self.bash.has_unfinished() { "rest" } else { "command" }
-    }
-
-    fn echo(&self, line: &str, view: View) -> Text {
-        typed::echo(line, view)
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {
@@ -159,6 +154,11 @@ impl Shell {
         self.machine
     }
 
+    /// Returns the lines in the history of bash, oldest first. A subshell has only a copy, which does not count.
+    pub fn history(&self) -> impl Iterator<Item = &str> {
+        self.bash.history.iter().filter(|_| self.bash.is_interactive()).flat_map(|command| command.lines())
+    }
+
     /// Returns the current folder.
     pub fn folder(&self) -> &Path {
         &self.folder
@@ -187,11 +187,6 @@ impl Shell {
         self.program_user.take()
     }
 
-    /// Returns true for the name of a function or an alias.
-    pub fn has_command(&self, name: &str) -> bool {
-        self.bash.functions.contains_key(name) || self.bash.aliases.contains_key(name)
-    }
-
     /// Returns true if the shell reads this pipe now, or will again.
     pub fn reads(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
@@ -211,7 +206,7 @@ impl Shell {
 
     /// Sets an environment variable that CloudHSM CLI reads. Returns false for any other.
     fn set_for_cli(&mut self, name: &str, value: &str, world: &World) -> bool {
-        self.environment.set(name, value, &world.salt, |user| world.cluster.has_user(user))
+        self.environment.set(name, value, &world.salt)
     }
 
     /// Prints the empty line of cmd, if it was not printed yet. A screen that was just cleared needs none.
@@ -256,10 +251,4 @@ fn program_in(contents: &Contents) -> Option<&str> {
         Contents::Program { name, .. } => Some(name),
         _ => None,
     }
-}
-
-/// Marks the words of a line that may be passwords wherever a program repeats them.
-fn hide<'a>(words: impl IntoIterator<Item = &'a String>, surroundings: &mut Surroundings) {
-    let view = View { world: surroundings.world, installed: surroundings.installed, user: &surroundings.user };
-    typed::hide(words, view, surroundings.console);
 }

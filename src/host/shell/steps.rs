@@ -21,7 +21,6 @@ use crate::{
         surroundings::{Launch, Stage, Surroundings},
         wording,
     },
-    masking::Typed,
     program::Outcome,
 };
 
@@ -49,7 +48,7 @@ pub struct Frame {
     pub streams: Option<Streams>,
     /// The arguments that the shell has again after a function.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub arguments: Option<Vec<Typed>>,
+    pub arguments: Option<Vec<String>>,
     /// The variables that the shell has again after a function: `None` for one that was not set.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub variables: Vec<(String, Option<Value>)>,
@@ -62,7 +61,7 @@ struct Loop {
     end: usize,
     /// The variable of a loop over words, and the words that are left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    words: Option<(String, VecDeque<Typed>)>,
+    words: Option<(String, VecDeque<String>)>,
     /// Status of the last command in it.
     status: i32,
 }
@@ -164,7 +163,7 @@ impl Shell {
                         surroundings.launch = Some(Launch::Programs(vec![self.part(script, streams)]));
                     }
                     Err(_) => {
-                        self.bash.outputs.push(Typed::default());
+                        self.bash.outputs.push(String::new());
                         self.complain("command substitution: syntax error", surroundings);
                     }
                 }
@@ -227,7 +226,7 @@ impl Shell {
         self.status = status;
         if let Some(pipe) = self.bash.capture.take() {
             let output = surroundings.pipes.take(pipe);
-            self.bash.outputs.push(String::from_utf8_lossy(&output).trim_end_matches('\n').replace('\0', "").into());
+            self.bash.outputs.push(String::from_utf8_lossy(&output).trim_end_matches('\n').replace('\0', ""));
         }
         if status == INTERRUPTED {
             self.stop(status, surroundings);
@@ -269,7 +268,7 @@ impl Shell {
             }
             Step::For { variable, words, end } => {
                 let words = match words {
-                    Some(words) => self.expand(&words, surroundings)?.into_iter().map(Typed).collect(),
+                    Some(words) => self.expand(&words, surroundings)?.into(),
                     None => self.bash.arguments.iter().cloned().collect(),
                 };
                 self.begin_loop(end, Some((variable, words)));
@@ -351,7 +350,7 @@ impl Shell {
         Ok(Then::Next)
     }
 
-    fn begin_loop(&mut self, end: usize, words: Option<(String, VecDeque<Typed>)>) {
+    fn begin_loop(&mut self, end: usize, words: Option<(String, VecDeque<String>)>) {
         let frame = self.frame();
         frame.loops.push(Loop { start: frame.next, end, words, status: 0 });
     }
@@ -390,7 +389,7 @@ impl Shell {
         Expansion { shell: self, surroundings, outputs: 0 }
     }
 
-    fn expand(&mut self, words: &[Typed], surroundings: &mut Surroundings) -> Result<Vec<String>, Halt> {
+    fn expand(&mut self, words: &[String], surroundings: &mut Surroundings) -> Result<Vec<String>, Halt> {
         let mut expansion = self.expansion(surroundings);
         let words: Result<Vec<_>, _> = words.iter().map(|word| expansion.words(word)).collect();
         Ok(words?.concat())
@@ -458,7 +457,7 @@ impl Shell {
                     *output(&mut streams, *stream) = same;
                 }
                 Redirection::Document { text, expands } => {
-                    let text = if *expands { expansion.document(text)? } else { text.0.clone() };
+                    let text = if *expands { expansion.document(text)? } else { text.clone() };
                     streams.input = Source::Pipe(expansion.surroundings.pipes.open(text.into_bytes()));
                 }
                 Redirection::Word(word) => {
@@ -492,7 +491,7 @@ impl Shell {
                 }
                 return Ok(Then::Next);
             }
-            let meant = alias.split_whitespace().map(Typed::from).collect::<Vec<_>>();
+            let meant = alias.split_whitespace().map(String::from).collect::<Vec<_>>();
             written.splice(..1, meant);
         }
         let is_assigning = written.first().is_some_and(|name| matches!(&**name, "export" | "local" | "alias"));
@@ -535,7 +534,7 @@ impl Shell {
             if self.bash.frames.len() >= FRAMES_MAX {
                 return Err(Halt::Fatal(format!("{name}: maximum function nesting level exceeded ({FRAMES_MAX})")));
             }
-            let arguments = arguments.iter().cloned().map(Typed).collect();
+            let arguments = arguments.to_vec();
             let before = std::mem::replace(&mut self.bash.arguments, arguments);
             let outer = std::mem::replace(&mut surroundings.streams, streams);
             self.bash.frames.push(Frame { streams: Some(outer), arguments: Some(before), ..Frame::new(function) });

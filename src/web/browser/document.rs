@@ -159,15 +159,16 @@ pub fn field_value(field: &JsValue) -> String {
     value.and_then(|value| value.as_string()).unwrap_or_default()
 }
 
-/// Returns true while a file is being edited whose text differs from the one it was opened with. A field has no
-/// carriage returns.
+/// Returns true while the editor has a text that the lab does not have.
 pub fn has_draft() -> bool {
     let field = document().and_then(|document| document.query_selector(".dock-panel textarea").ok()).flatten();
     let field = field.and_then(|field| field.dyn_into::<HtmlTextAreaElement>().ok());
-    field.is_some_and(|field| {
-        let opened = field.text_content().unwrap_or_default();
-        field.value() != opened.replace("\r\n", "\n").replace('\r', "\n")
-    })
+    field.is_some_and(|field| field.value() != as_in_field(&field.text_content().unwrap_or_default()))
+}
+
+/// Returns a text as a field has it: without carriage returns.
+pub fn as_in_field(text: &str) -> String {
+    text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
 /// Replaces the text of an input, and tells the listeners of the page, as if the learner had written it.

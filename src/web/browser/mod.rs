@@ -12,9 +12,9 @@ mod worker;
 pub use clipboard::copy;
 pub use dialogs::{close_dialog, open_dialog, print};
 pub use document::{
-    add_page_link, element, event_value, field_value, focus, focus_is_within, focus_terminal, focus_terminal_in_place,
-    has_draft, has_selection, icon, in_dialog, input_value, is_writing, keeps_still, mark_root, root_mark, script,
-    selected_text, set_root_style, set_title, show, terminal_input, typed, write,
+    add_page_link, as_in_field, element, event_value, field_value, focus, focus_is_within, focus_terminal,
+    focus_terminal_in_place, has_draft, has_selection, icon, in_dialog, input_value, is_writing, keeps_still,
+    mark_root, root_mark, script, selected_text, set_root_style, set_title, show, terminal_input, typed, write,
 };
 pub use files::{FileUrl, chosen_file, download, file_url, read_text};
 pub use network::fetch_text;

@@ -49,7 +49,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
             parts.push(text_element(
                 "p",
                 "",
-                "Here you can change every file, whoever owns it. You can undo each change. A password that you write here may be saved as it is.",
+                "Here you can change every file, whoever owns it. You can undo each change. A password that you write here is saved as it is.",
             ));
             parts.push(group("div", "row", vec![search(handle, "Find a file"), upload(handle, machine.id)]));
             for (folder, rows) in view::listing(machine, state.search(DockTab::Files)) {
@@ -94,7 +94,7 @@ fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
         controls.push(control("", "Save", save(handle, machine.id)));
         controls.push(control("", "Cancel", change_and_focus(handle, DockChange::EditFile(false), EDIT)));
         // The same path on another machine is another file with another text.
-        editor(format!("{:?} {path}", machine.id), path, contents, None)
+        editor(format!("{:?} {path}", machine.id), path, contents, None, None)
     } else {
         let (name, raw) = (entry.name.clone(), contents.to_owned());
         controls.push(control(EDIT, "Edit", change_and_focus(handle, DockChange::EditFile(true), EDITOR)));
@@ -106,10 +106,16 @@ fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
 }
 
 /// Returns the field in which a text is edited.
-fn editor(key: String, path: &str, text: &str, onkeydown: Option<Callback<KeyboardEvent>>) -> Html {
+fn editor(
+    key: String,
+    path: &str,
+    text: &str,
+    onkeydown: Option<Callback<KeyboardEvent>>,
+    oninput: Option<Callback<InputEvent>>,
+) -> Html {
     html! {
         <textarea {key} id={EDITOR} aria-label={format!("Text of {path}")} spellcheck="false"
-            autocapitalize="off" autocomplete="off" defaultvalue={text.to_owned()} {onkeydown} />
+            autocapitalize="off" autocomplete="off" defaultvalue={text.to_owned()} {onkeydown} {oninput} />
     }
 }
 
@@ -126,7 +132,7 @@ enum End {
 
 /// Returns the file that a program of the terminal edits here, such as `vim`. The program saves it, with the rights of
 /// its user.
-fn edited_by_program(handle: &LabHandle, Editing { path, text }: &Editing) -> Vec<Html> {
+fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing) -> Vec<Html> {
     let button = |label, how| {
         let handle = handle.clone();
         control("", label, Callback::from(move |_| end(&handle, how)))
@@ -137,19 +143,29 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text }: &Editing) -> Ve
     } else {
         "Ctrl-S or Ctrl-O saves the text and ends the editor. Ctrl-X ends it if nothing has changed."
     };
+    let keep = {
+        let handle = handle.clone();
+        Callback::from(move |event: InputEvent| handle.act(Action::Draft(browser::event_value(&event))))
+    };
+    let text = draft.as_ref().unwrap_or(text);
     vec![
         title(path),
         group("div", "row", vec![button("Save", End::Save), button("Leave", End::Leave)]),
         text_element("p", "soft", keys),
-        editor(format!("{} {path}", handle.terminal_id()), path, text, Some(on_editor_key(handle, is_vim))),
+        editor(format!("{} {path}", handle.terminal_id()), path, text, Some(on_editor_key(handle, is_vim)), Some(keep)),
     ]
 }
 
 /// Ends the editor of a program. The program says why a file cannot be saved, and its editor stays open.
 fn end(handle: &LabHandle, how: End) {
+    let Some((field, editing)) = browser::element(EDITOR).zip(handle.model().lab().editing(handle.terminal_id()))
+    else {
+        return;
+    };
+    let typed = browser::field_value(&field);
     let text = match how {
-        End::Save => browser::element(EDITOR).map(|field| browser::field_value(&field).into_bytes()),
-        End::LeaveUnchanged if browser::has_draft() => {
+        End::Save => Some(typed.into_bytes()),
+        End::LeaveUnchanged if typed != browser::as_in_field(&editing.text) => {
             return say(handle, "The text has changes. Press Save or Leave.".to_owned());
         }
         End::Leave | End::LeaveUnchanged => None,
@@ -171,6 +187,7 @@ fn on_editor_key(handle: &LabHandle, is_vim: bool) -> Callback<KeyboardEvent> {
                 let text = field.value();
                 let Some((before, how)) = vim_command(&text) else { return };
                 field.set_value(before);
+                handle.act(Action::Draft(before.to_owned()));
                 how
             }
             _ => return,

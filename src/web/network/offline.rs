@@ -67,13 +67,16 @@ pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
 }
 
 /// Draws what was `said` about the learner's own action until it is dismissed, or else the news, in the frame of the
-/// page. The region is always there, so that what enters it is announced.
-pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>) -> Html {
+/// page. The region is always there, so that what enters it is announced. A new version waits while the learner is
+/// `in_lesson`.
+pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_lesson: bool) -> Html {
     let (text, dismiss, registration) = match &**news {
         _ if !said.is_empty() => (said.as_str(), "Dismiss", None),
         News::Nothing => ("", "", None),
         News::Ready => ("Ready to work offline.", "Dismiss", None),
         News::NotReady(why) => (why.as_str(), "Dismiss", None),
+        // One that another tab has accepted cannot wait: the files of this version are gone.
+        News::Update(registration) if in_lesson && registration.waiting().is_some() => ("", "", None),
         News::Update(registration) => {
             ("A new version is ready. What you did is kept.", "Later", Some(registration.clone()))
         }

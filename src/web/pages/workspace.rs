@@ -42,14 +42,19 @@ pub struct WorkspaceProps {
     pub settings: Settings,
     /// Called when the learner changes them.
     pub choose: Callback<Settings>,
+    /// Is told whether the learner is in a lesson that is not complete.
+    pub in_lesson: UseStateSetter<bool>,
 }
 
 /// The panes of a lab.
 #[function_component]
-pub fn Workspace(WorkspaceProps { address, lesson, certificates, instead, settings, choose }: &WorkspaceProps) -> Html {
+pub fn Workspace(
+    WorkspaceProps { address, lesson, certificates, instead, settings, choose, in_lesson }: &WorkspaceProps,
+) -> Html {
     let address = *address;
     let (handle, record) = use_lab(address, lesson, *settings, choose);
     use_certificates(&handle, certificates);
+    use_in_lesson(&handle, in_lesson.clone());
     use_waking(&handle);
     use_demonstration(&handle);
     use_follow(&handle);
@@ -120,6 +125,16 @@ fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>)
     let handle = handle.clone();
     use_effect_with(certificates.clone(), move |certificates| {
         certificates.iter().for_each(|certificates| handle.act(Action::SetCertificates(Rc::clone(certificates))));
+    });
+}
+
+/// Tells the app whether a lesson is under way.
+#[hook]
+fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
+    let lab = handle.model().lab();
+    use_effect_with(lab.lesson().is_some() && !lab.is_complete(), move |is_under_way| {
+        in_lesson.set(*is_under_way);
+        move || in_lesson.set(false)
     });
 }
 

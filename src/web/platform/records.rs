@@ -3,6 +3,7 @@
 use sha2::{Digest, Sha256};
 
 use crate::{
+    bytes::to_hex,
     lab::SavedLab,
     platform::{self, Newer, Record},
     saved,
@@ -20,7 +21,7 @@ const BEGINS_ANEW: &str = "The learning platform begins this lesson anew with yo
 /// Puts the records of another learner into quarantine. Where there is no room for that, this page stores nothing.
 pub fn separate_learners(learner: &str) {
     // Ids may be names, and others can read this storage.
-    let digest: String = Sha256::digest(learner).iter().take(8).map(|byte| format!("{byte:02x}")).collect();
+    let digest = to_hex(&Sha256::digest(learner)[..8]);
     let Ok(storage) = BrowserStorage::open() else { return };
     let before = storage.read(LEARNER).ok().flatten();
     if before.is_some_and(|before| before != digest) && storage::clear_all(QuarantineReason::Platform).is_err() {

@@ -33,6 +33,9 @@ const OTHER_LESSON: &str =
 const NOT_COUNTED: &str =
     "The learning platform has opened this lesson for you to look around. It is not told what you do.";
 
+const READABLE: &str =
+    "The learning platform gets this lab: whoever runs it can read your files and all that you type into a shell.";
+
 /// What is known of the platform and the lesson that it has launched.
 struct Reporter {
     standard: Standard,
@@ -223,6 +226,9 @@ impl Reporter {
             self.warnings.push(OTHER_LESSON.to_owned());
         }
         let mut news: Vec<_> = self.warnings.drain(..).map(Action::Warn).collect();
+        if is_opened && self.counts && self.address == Some(lab.address()) {
+            news.push(Action::Warn(READABLE.to_owned()));
+        }
         if !self.has_failed {
             let notes = lab.model().notes().iter();
             let past = notes.filter(|note| matches!(&note.kind, NoteKind::Warning(text) if text == NOT_TAKEN));

@@ -6,7 +6,7 @@ use crate::web::{
     browser,
     elements::{self, element, group, text_element, text_node},
     state::LabHandle,
-    storage::{self, BrowserStorage, Quarantined, StorageError},
+    storage::{self, BrowserStorage, Quarantined},
 };
 
 /// Size in MB of the largest file that is opened: more than a browser stores for a page.
@@ -20,8 +20,9 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
         text_element(
             "p",
             "help",
-            "Your work is kept in this browser. Only a learning platform that has opened the page gets it, too. You can save it to a file (JSON). Passwords that HSM Dojo recognizes are masked in it, but whoever has the file can try guesses quickly. So use practice passwords only.",
+            "Your work is kept in this browser. Only a learning platform that has opened the page gets it, too. A browser may remove it: Safari does after seven days without a visit. Save everything to a file before a longer break.",
         ),
+        text_element("p", "help", storage::READABLE),
         group("div", "row", buttons(said, in_lab, reopen)),
         element("p", &["role"], &["status"], vec![text_node(said.as_str())]),
     ];
@@ -137,8 +138,6 @@ pub fn import_text(text: &str) -> Result<String, String> {
             Ok("Everything in the file is restored. If it has replaced a lab, or has one that cannot be opened, Settings has a copy of it."
                 .to_owned())
         }
-        Err(StorageError) => {
-            Err("this browser does not let the page save anything, or it has no room left. Nothing was lost".to_owned())
-        }
+        Err(error) => Err(format!("{}. Nothing was lost", error.advice())),
     }
 }

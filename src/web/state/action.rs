@@ -40,6 +40,8 @@ pub enum Action {
     Newer,
     /// Puts a text into the terminal's input.
     Fill(String),
+    /// The text in the editor of the terminal's program has changed to this.
+    Draft(String),
     /// Opens another terminal and shows it.
     OpenTerminal,
     /// Shows the terminal.

@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Shown where output of an earlier visit has masks in it.
-const MASKED: &str = "Your earlier output is restored. What may be a password shows as ********.";
+const MASKED: &str = "Your earlier output is restored. A password that you typed into an HSM tool shows as ********.";
 
 /// The state of a lab page.
 #[derive(Clone)]
@@ -229,6 +229,10 @@ impl Model {
             Action::ClearScreen => {
                 self.keep_cleared();
                 self.with_terminal(id, |terminal| terminal.screen.apply(&Effect::Clear));
+            }
+            Action::Draft(text) => {
+                self.lab_mut().keep_draft(id, text);
+                self.inputs += 1;
             }
             Action::OpenTerminal => self.open_terminal(),
             Action::ShowTerminal => {

@@ -5,7 +5,8 @@ use std::{collections::VecDeque, rc::Rc};
 use crate::{
     clock::LabTime,
     crypto::Job,
-    lab::{Effect, LINE_MAX, PromptKind, TerminalId},
+    host::{MachineId, Session},
+    lab::{Effect, LINE_MAX, Lab, PromptKind, TerminalId},
     view::{History, Screen},
 };
 
@@ -43,9 +44,14 @@ pub struct Terminal {
 }
 
 impl Terminal {
-    /// Returns a terminal into which nothing was typed.
-    pub fn new(id: TerminalId) -> Self {
-        Self { id, ..Self::default() }
+    /// Returns a terminal of a lab. Its shells remember their lines.
+    pub fn new(id: TerminalId, lab: &Lab) -> Self {
+        let mut terminal = Self { id, ..Self::default() };
+        for (machine, line) in lab.session(id).into_iter().flat_map(Session::history) {
+            terminal.owner = ("shell", machine == MachineId::Instance);
+            terminal.history_mut().submit(line);
+        }
+        terminal
     }
 
     /// Returns the time at which its program asked to be woken.

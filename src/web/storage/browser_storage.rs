@@ -11,16 +11,46 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Storage;
 
 use super::{keys::is_of_app, unsaved::drop_unsaved};
-
-/// Shown where the browser stores nothing.
-pub const NOTHING_KEPT: &str = "This browser does not let the page save anything, or it has no room left. You can continue, but your work is lost when the page is closed or reloaded. To change that, allow storage for this site or free some storage. Then reload the page.";
+use crate::web::browser;
 
 /// This page must not use the storage any more.
 static CLOSED: AtomicBool = AtomicBool::new(false);
 
-/// The browser has no storage for this page, or no room in it.
+/// Why the browser does not store something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StorageError;
+pub enum StorageError {
+    /// This page may not use the storage.
+    Blocked,
+    /// The storage has no room.
+    Full,
+}
+
+impl StorageError {
+    /// Returns the cause and what helps, as the end of a sentence and another one without its full stop.
+    pub const fn advice(self) -> &'static str {
+        match self {
+            Self::Blocked => {
+                "this browser does not let the page save anything. Allow cookies and site data for this site"
+            }
+            Self::Full => {
+                "this browser has no room left for this site. In Settings, delete kept copies, or save everything to a file and then erase this browser's copy"
+            }
+        }
+    }
+
+    /// Returns what the learner is told in a lab.
+    pub fn warning(self) -> String {
+        format!(
+            "Your work is not saved: {}. You can continue, but save this lab to a file in Settings before you close or reload the page.",
+            self.advice()
+        )
+    }
+
+    fn of(exception: JsValue) -> Self {
+        let name = Reflect::get(&exception, &JsValue::from_str("name")).unwrap_or_default();
+        if name == "QuotaExceededError" { Self::Full } else { Self::Blocked }
+    }
+}
 
 /// The storage of this page.
 pub struct BrowserStorage {
@@ -35,10 +65,10 @@ impl BrowserStorage {
     /// [`StorageError`] where the browser blocks it, or this page has closed it.
     pub fn open() -> Result<Self, StorageError> {
         if CLOSED.load(Ordering::Relaxed) {
-            return Err(StorageError);
+            return Err(StorageError::Blocked);
         }
-        let storage = web_sys::window().ok_or(StorageError)?.local_storage();
-        let storage = storage.ok().flatten().ok_or(StorageError)?;
+        let storage = web_sys::window().ok_or(StorageError::Blocked)?.local_storage();
+        let storage = storage.ok().flatten().ok_or(StorageError::Blocked)?;
         Ok(Self { storage, listed: OnceCell::new() })
     }
 
@@ -47,7 +77,7 @@ impl BrowserStorage {
     /// # Errors
     /// [`StorageError`] where the browser blocks it.
     pub fn read(&self, key: &str) -> Result<Option<String>, StorageError> {
-        self.storage.get_item(key).map_err(|_| StorageError)
+        self.storage.get_item(key).map_err(StorageError::of)
     }
 
     /// Writes text under a key.
@@ -55,7 +85,7 @@ impl BrowserStorage {
     /// # Errors
     /// [`StorageError`] where there is no room. The text that was there before stays.
     pub fn write(&self, key: &str, text: &str) -> Result<(), StorageError> {
-        self.storage.set_item(key, text).map_err(|_| StorageError)
+        self.storage.set_item(key, text).map_err(StorageError::of)
     }
 
     /// Writes several texts under their keys.
@@ -71,7 +101,7 @@ impl BrowserStorage {
     /// # Errors
     /// [`StorageError`] where the browser blocks it.
     pub fn remove(&self, key: &str) -> Result<(), StorageError> {
-        self.storage.remove_item(key).map_err(|_| StorageError)
+        self.storage.remove_item(key).map_err(StorageError::of)
     }
 
     /// Returns the keys of this app.
@@ -111,6 +141,17 @@ impl BrowserStorage {
         for (key, text) in before.iter().filter(|(key, _)| self.read(key) == Ok(None)) {
             _ = self.write(key, text);
         }
+    }
+}
+
+/// Asks the browser not to remove the storage when the disk is nearly full. It asks once while the page is open,
+/// because Firefox passes the question on to the learner.
+pub fn ask_to_persist() {
+    static ASKED: AtomicBool = AtomicBool::new(false);
+    let Some(window) = web_sys::window().filter(|_| !ASKED.swap(true, Ordering::Relaxed)) else { return };
+    // A page without HTTPS has no such function. A refusal changes nothing.
+    if let Ok(answer) = window.navigator().storage().persist() {
+        browser::when_settled(answer, drop);
     }
 }
 

@@ -8,6 +8,9 @@ use serde::{Serialize, Serializer};
 use super::BrowserStorage;
 use crate::{lab::SAVE_FORMAT, saved};
 
+/// Said wherever a lab can be saved to a file.
+pub const READABLE: &str = "Whoever gets a saved lab can read the files in it and all that you typed into a shell, so use practice passwords only.";
+
 /// The program that writes these files.
 pub const PROGRAM: &str = "hsm-dojo";
 

@@ -27,7 +27,7 @@ mod undo;
 mod unsaved;
 
 pub use browser_storage::{BrowserStorage, StorageError, close, erase};
-pub use export::{everything_file, lab_file};
+pub use export::{READABLE, everything_file, lab_file};
 pub use import::{Contents, import, read_file};
 pub use keys::{LEARNER, PLATFORM, PROGRESS, lab_key, screens_key, undo_key};
 pub use lab_record::{clear_all, clear_lab, save_lab};

@@ -40,6 +40,8 @@ pub struct OpenedRecord {
     pub may_save: bool,
     /// Its head; `None` where there was none, or none that could be read.
     pub known: Option<Rc<str>>,
+    /// It has to be written even without an input.
+    pub is_outdated: bool,
 }
 
 /// Opens the lab of an address as it was left.
@@ -85,7 +87,7 @@ impl OpenedLab {
             screens: Vec::new(),
             left: Left::default(),
             warnings: read_progress().1.into_iter().collect(),
-            record: OpenedRecord { may_save: address.is_stored(), known: None },
+            record: OpenedRecord { may_save: address.is_stored(), ..OpenedRecord::default() },
         }
     }
 
@@ -101,6 +103,10 @@ impl OpenedLab {
         if let Some(unsaved) = unsaved_lab(address) {
             (opened.lab, opened.screens, opened.left) = (unsaved.lab, unsaved.screens, Left::default());
             known = unsaved.known;
+        }
+        if let Some(notice) = opened.lab.take_mask_notice() {
+            opened.warnings.push(notice);
+            opened.record.is_outdated = true;
         }
         opened.record.known = known.filter(|_| opened.record.may_save).map(Into::into);
         opened

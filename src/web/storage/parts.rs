@@ -62,7 +62,7 @@ impl<'a> Parts<'a> {
         for part in parts {
             let key = self.key(part);
             if !self.storage.listed().contains(&key) {
-                self.storage.write(&key, &text(part).ok_or(StorageError)?)?;
+                self.storage.write(&key, &text(part).ok_or(StorageError::Full)?)?;
             }
         }
         Ok(())

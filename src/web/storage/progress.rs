@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
-    browser_storage::NOTHING_KEPT,
     format::{FORMAT, check_format, damaged},
     keys::PROGRESS,
     priority::write_important,
@@ -110,7 +109,9 @@ impl ProgressBook {
 
 /// Reads the progress in all lessons, with a warning where that went wrong.
 pub fn read_progress() -> (ProgressBook, Option<String>) {
-    let Ok(storage) = BrowserStorage::open() else { return (ProgressBook::default(), Some(NOTHING_KEPT.to_owned())) };
+    let Ok(storage) = BrowserStorage::open() else {
+        return (ProgressBook::default(), Some(StorageError::Blocked.warning()));
+    };
     match storage.read(PROGRESS).map(|text| text.map(|text| parse_progress(&text))) {
         Ok(None) => (ProgressBook::default(), None),
         Ok(Some(Ok(book))) => (book, None),
@@ -118,7 +119,7 @@ pub fn read_progress() -> (ProgressBook, Option<String>) {
             let what = "Your progress in the lessons";
             (ProgressBook::default(), Some(quarantine_record(&storage, PROGRESS, what, &why).0))
         }
-        Err(StorageError) => (ProgressBook::default(), Some(NOTHING_KEPT.to_owned())),
+        Err(error) => (ProgressBook::default(), Some(error.warning())),
     }
 }
 
@@ -148,7 +149,7 @@ pub fn add_progress(storage: &BrowserStorage, more: ProgressBook) -> Result<(), 
 /// Writes the record. With a warning, the old record was unreadable; if it is still there, it is not overwritten.
 fn write_progress(storage: &BrowserStorage, mut book: ProgressBook, has_warning: bool) -> Result<(), StorageError> {
     if has_warning && storage.read(PROGRESS)?.is_some() {
-        return Err(StorageError);
+        return Err(StorageError::Full);
     }
     book.format = FORMAT;
     storage.write(PROGRESS, &saved::write(&book))

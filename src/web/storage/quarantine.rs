@@ -131,7 +131,7 @@ pub fn quarantine_record(storage: &BrowserStorage, key: &str, what: &str, why: &
             ),
             true,
         ),
-        Err(StorageError) => (
+        Err(_) => (
             format!(
                 "{what} could not be opened: {why}. There was no room for a copy, so it stays in this browser's storage under the name {key}, and your work is not saved over it. Free some storage of this site and reload the page."
             ),

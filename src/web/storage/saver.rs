@@ -6,8 +6,8 @@
 //! quarantine when it is left.
 
 use super::{
-    BrowserStorage, OpenedRecord, QuarantineReason,
-    browser_storage::NOTHING_KEPT,
+    BrowserStorage, OpenedRecord, QuarantineReason, StorageError,
+    browser_storage::ask_to_persist,
     lab_record::{quarantine_lab, quarantine_stored_lab, remove_other_chunks, save_lab, stored_head},
     progress::save_progress,
     screens::save_screens,
@@ -62,7 +62,7 @@ pub struct Saver {
 impl Saver {
     /// Returns the saver of a lab that was opened.
     pub fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
-        let unsaved = unsaved_lab(handle.address()).is_some();
+        let unsaved = record.is_outdated || unsaved_lab(handle.address()).is_some();
         Self {
             handle: handle.clone(),
             ownership: if record.may_save { TabOwnership::Own } else { TabOwnership::Unreadable },
@@ -98,7 +98,7 @@ impl Saver {
         (self.lab_due, self.rest_due, self.unsaved, self.handed_over) = (true, true, true, false);
         let news = self.check_other_tab();
         let erased = self.ownership == TabOwnership::Erased;
-        let failed = !erased && save_progress(handle.address(), model.lab()).is_err();
+        let failed = if erased { None } else { save_progress(handle.address(), model.lab()).err() };
         if let Some(news) = news {
             return vec![news];
         }
@@ -129,11 +129,12 @@ impl Saver {
             return None;
         }
         let written = save_lab(self.handle.address(), self.handle.model().lab(), &mut self.sealer);
-        let failed = written.is_err();
+        let failed = written.as_ref().err().copied();
         if let Ok(head) = written {
             self.known = Some(head);
             self.lab_due = false;
             self.mark_saved();
+            ask_to_persist();
         }
         self.warn_once(failed)
     }
@@ -143,8 +144,8 @@ impl Saver {
         drop_unsaved_lab(self.handle.address());
     }
 
-    fn warn_once(&mut self, failed: bool) -> Option<Action> {
-        (failed && !std::mem::replace(&mut self.told, true)).then(|| Action::Warn(NOTHING_KEPT.to_owned()))
+    fn warn_once(&mut self, failed: Option<StorageError>) -> Option<Action> {
+        failed.filter(|_| !std::mem::replace(&mut self.told, true)).map(|error| Action::Warn(error.warning()))
     }
 
     /// Compares the stored head with the one that this tab knows. The browser's message about another tab may come
@@ -200,8 +201,9 @@ impl Saver {
         _ = save_screens(&storage, address, &model.screens(), model.left());
         // Without room, the chunks of the earlier undo record stay with it. Others go, so that there is room later.
         let named = save_undo(&storage, address, model.lab(), &mut self.sealer)
-            .or_else(|_| stored_undo_chunks(&storage, address));
-        if let Ok(chunks) = named {
+            .ok()
+            .or_else(|| stored_undo_chunks(&storage, address));
+        if let Some(chunks) = named {
             remove_other_chunks(&storage, address, model.lab(), chunks, &mut self.sealer);
         }
     }

@@ -134,8 +134,8 @@ fn pictures_for_other_sites_exist_and_the_page_loads_none() {
 
 #[test]
 fn a_new_version_waits_for_the_learner_and_is_complete() {
-    let page = kept();
-    page.run("pwd", LINUX.laptop);
+    let page = kept_sandbox();
+    page.run("pwd", LINUX.instance);
     let next = next_version();
     page.site().serve(next.path());
     page.reload();
@@ -150,15 +150,33 @@ fn a_new_version_waits_for_the_learner_and_is_complete() {
     let output = page.output();
     page.click("Update now");
     await_b(&page);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.instance);
     page.await_output(&output);
     assert_shows(&page, "B");
     let caches: Vec<String> = page.ask("caches.keys()");
     assert_eq!(caches.len(), 1, "the old version is gone: {caches:?}");
     page.site().lose(Some(""));
     page.reload();
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.instance);
     assert_shows(&page, "B");
+}
+
+#[test]
+fn a_new_version_is_not_offered_before_the_end_of_a_lesson() {
+    let page = kept_sandbox();
+    let next = next_version();
+    page.site().serve(next.path());
+    page.reload();
+    page.await_text(NEWS);
+    page.click("Lessons");
+    page.click(LINUX.title);
+    page.click(CONNECT);
+    page.await_prompt(LINUX.instance);
+    for (line, prompt) in LINUX.activation() {
+        assert!(!page.text().contains(NEWS), "before {line}");
+        page.run(&line, prompt);
+    }
+    page.await_text(NEWS);
 }
 
 #[test]
@@ -179,7 +197,7 @@ fn an_update_in_one_tab_is_offered_in_the_other() {
 
 #[test]
 fn a_failed_update_changes_nothing_and_is_tried_again() {
-    let page = kept();
+    let page = kept_sandbox();
     let next = next_version();
     page.site().serve(next.path());
     page.site().lose(Some(".wasm"));
@@ -190,14 +208,14 @@ fn a_failed_update_changes_nothing_and_is_tried_again() {
     refused(&page);
     page.site().lose(Some(""));
     page.reload();
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.instance);
     assert_shows(&page, "A");
     page.site().lose(None);
     fs::write(next.path().join("icon.svg"), icon_of_b()).expect("room");
     page.reload();
     page.click("Update now");
     await_b(&page);
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.instance);
     assert_shows(&page, "B");
 }
 
@@ -232,6 +250,14 @@ fn kept() -> Page {
     page
 }
 
+/// The same in the sandbox, where a new version is offered at once.
+fn kept_sandbox() -> Page {
+    let page = kept();
+    page.click("Sandbox");
+    page.await_prompt(LINUX.instance);
+    page
+}
+
 /// Loads the page again and waits until an update has failed.
 #[track_caller]
 fn refused(page: &Page) {
@@ -250,7 +276,7 @@ fn refused(page: &Page) {
     let caches: Vec<String> = page.ask("caches.keys()");
     assert_eq!(caches.len(), 1, "nothing is left of it: {caches:?}");
     page.reload();
-    page.await_prompt(LINUX.laptop);
+    page.await_prompt(LINUX.instance);
     assert!(!page.text().contains(NEWS));
     assert_shows(page, "A");
 }

@@ -145,6 +145,7 @@ impl Edition {
         let mut kept = json!({ self.learner: "ann" });
         let page = self.launch(&package, &kept);
         page.await_prompt(LINUX.laptop);
+        page.await_text("whoever runs it can read your files");
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
@@ -193,7 +194,9 @@ impl Edition {
                 page.click(CONNECT);
                 page.await_prompt(LINUX.instance);
                 if is_told {
-                    page.await_text("learning platform ");
+                    // One note is always there: the platform gets the lab.
+                    let is_warned = || page.text().matches("learning platform ").count() > 1;
+                    page.wait_for(&format!("a warning about {name}"), || is_warned().then_some(()));
                 }
                 page.run("pwd", LINUX.instance);
                 page.leave_frame();

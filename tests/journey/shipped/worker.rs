@@ -103,6 +103,7 @@ fn during_an_update(page: &Page, redirect: &dyn Fn()) {
     redirect();
     let _: bool = page.ask(LOOK);
     if page.ask("navigator.serviceWorker.ready.then(registration => !!registration.waiting)") {
+        page.click("Lessons");
         page.click("Update now");
         await_b(page);
     }

@@ -5,7 +5,6 @@ use std::cmp::Ordering;
 use serde::{Deserialize, Serialize};
 
 use super::program::leading_number;
-use crate::masking::Typed;
 
 /// A value.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -16,9 +15,9 @@ pub enum Datum {
     Nothing,
     #[serde(with = "bits")]
     Number(f64),
-    Text(Typed),
+    Text(String),
     /// Text that was read. It counts as a number if it looks like one.
-    Read(Typed),
+    Read(String),
 }
 
 /// Saves a number as its bits. Saved state has no fractions.
@@ -43,7 +42,7 @@ impl Datum {
         match self {
             Self::Nothing => String::new(),
             Self::Number(number) => shown(*number),
-            Self::Text(text) | Self::Read(text) => text.0.clone(),
+            Self::Text(text) | Self::Read(text) => text.clone(),
         }
     }
 

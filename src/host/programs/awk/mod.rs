@@ -26,7 +26,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::Typed,
 };
 
 /// Exit status after a mistake that ends it.
@@ -41,22 +40,22 @@ const STEPS_MAX: usize = 2_000_000;
 /// `awk`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Awk {
-    program: Typed,
+    program: String,
     /// Variables and elements of arrays. The name of an element is that of the array, a line break, and the key.
-    variables: BTreeMap<Typed, Datum>,
+    variables: BTreeMap<String, Datum>,
     /// The fields of the record.
-    fields: Vec<Typed>,
+    fields: Vec<String>,
     /// The record.
-    record: Typed,
+    record: String,
     /// Rules in the middle of their records.
     ranges: BTreeSet<usize>,
-    output: Typed,
+    output: String,
     /// The status with which `exit` has ended it.
     ended: Option<i32>,
     /// Input that is not divided into records yet, as no line break ends them.
     #[serde(default)]
-    rest: Typed,
-    #[serde(skip)]
+    rest: String,
+    #[serde(default)]
     steps: usize,
 }
 
@@ -84,7 +83,7 @@ impl Filter for Awk {
             surroundings.error_line("Usage: awk [POSIX or GNU style options] -f progfile [--] file ...\nUsage: awk [POSIX or GNU style options] [--] 'program' file ...");
             return Err(1);
         }
-        self.program = operands.remove(0).into();
+        self.program = operands.remove(0);
         let rules = program::read(&self.program).map_err(|mistake| self.refuse(&mistake, surroundings))?;
         let defaults = [("FS", " "), ("OFS", " "), ("ORS", "\n"), ("RS", "\n"), ("SUBSEP", "\u{1c}")];
         for (name, text) in defaults {
@@ -128,13 +127,13 @@ impl Filter for Awk {
         } else if self.rest.len() + text.len() > TEXT_MAX {
             self.stop(&NO_MEMORY, surroundings);
         } else {
-            self.rest.0 += &text;
+            self.rest += &text;
         }
         if self.ended.is_some() { Wants::Nothing } else { Wants::More }
     }
 
     fn end(&mut self, surroundings: &mut Surroundings) {
-        let text = std::mem::take(&mut self.rest.0);
+        let text = std::mem::take(&mut self.rest);
         let divider = self.variable("RS").text();
         let mut records: Vec<&str> = match &*divider {
             _ if text.is_empty() => return,
@@ -170,8 +169,8 @@ fn is_assignment(operand: &str) -> bool {
 }
 
 /// Returns an element of an array as it is kept.
-fn element(array: &str, key: &str, text: String) -> (Typed, Datum) {
-    (format!("{array}\n{key}").into(), Datum::Read(text.into()))
+fn element(array: &str, key: &str, text: String) -> (String, Datum) {
+    (format!("{array}\n{key}"), Datum::Read(text))
 }
 
 impl Awk {
@@ -179,13 +178,13 @@ impl Awk {
     fn assign(&mut self, written: &str) -> bool {
         let (name, text) = written.split_once('=').unwrap_or((written, ""));
         let text = String::from_utf8_lossy(&unescape(text, Reader::Code).0).into_owned();
-        self.variables.insert(name.into(), Datum::Read(text.into()));
+        self.variables.insert(name.into(), Datum::Read(text));
         true
     }
 
     /// Runs the rules for each record.
     fn take_records(&mut self, records: Vec<&str>, surroundings: &mut Surroundings) {
-        // A mask may stand in a saved program, which is none then.
+        // The program was checked at the start, so only a damaged record has a wrong one.
         let rules = program::read(&self.program).unwrap_or_default();
         for record in records {
             if self.ended.is_some() {
@@ -206,7 +205,7 @@ impl Awk {
     /// Prints the output that has collected.
     fn flush(&mut self, surroundings: &mut Surroundings) {
         self.steps = 0;
-        surroundings.print(&std::mem::take(&mut self.output.0));
+        surroundings.print(&std::mem::take(&mut self.output));
     }
 
     /// Counts what the program does, so that it ends.
@@ -257,7 +256,7 @@ impl Awk {
                 surroundings.error_line(&format!("awk: cmd. line:1: {place}fatal: {words}"));
                 self.ended = Some(FATAL);
                 // Not even the rules for the end run.
-                self.program = Typed::default();
+                self.program = String::new();
             }
         }
     }
@@ -298,7 +297,7 @@ impl Awk {
                 Statement::Print(values) => self.print(values)?,
                 Statement::Printf(values) => {
                     let text = self.formatted(values)?;
-                    self.output.0 += &text;
+                    self.output += &text;
                 }
                 Statement::Do(expression) => drop(self.value(expression)?),
                 Statement::If(condition, then, otherwise) => {
@@ -318,7 +317,7 @@ impl Awk {
                 Statement::ForKeys { key, array, body } => {
                     for text in self.keys(array) {
                         let place = self.place(key)?;
-                        self.set(place, Datum::Read(text.into()))?;
+                        self.set(place, Datum::Read(text))?;
                         if self.turn(body)? {
                             break;
                         }
@@ -327,7 +326,7 @@ impl Awk {
                 Statement::Delete(array, None) => self.clear(array),
                 Statement::Delete(array, Some(key)) => {
                     let name = format!("{array}\n{}", self.value(key)?.text());
-                    self.variables.remove(&Typed(name));
+                    self.variables.remove(&name);
                 }
                 Statement::Break => return Err(Stop::Break),
                 Statement::Continue => return Err(Stop::Continue),
@@ -360,7 +359,7 @@ impl Awk {
     /// Returns the keys of an array in the order of gawk 4.0, which is that of its table.
     fn keys(&self, array: &str) -> Vec<String> {
         let start = format!("{array}\n");
-        let names = self.variables.range(Typed::from(&*start)..);
+        let names = self.variables.range(start.clone()..);
         let keys = names.map_while(|(name, _)| name.strip_prefix(&*start)).map(str::to_owned);
         let mut keys: Vec<String> = keys.collect();
         let size = [13, 127, 1021, 8191].into_iter().find(|size| keys.len() / size <= 2).unwrap_or(16381);
@@ -380,22 +379,22 @@ impl Awk {
         let divider = self.variable("OFS").text();
         let end = self.variable("ORS").text();
         let texts = values.iter().map(|value| Ok(self.value(value)?.text())).collect::<Run<Vec<_>>>()?;
-        self.output.0 += &if values.is_empty() { self.record.0.clone() } else { texts.join(&divider) };
-        self.output.0 += &end;
+        self.output += &if values.is_empty() { self.record.clone() } else { texts.join(&divider) };
+        self.output += &end;
         Ok(())
     }
 
     fn variable(&self, name: &str) -> Datum {
         match name {
             "NF" => Datum::Number(self.fields.len() as f64),
-            name => self.variables.get(&Typed::from(name)).cloned().unwrap_or_default(),
+            name => self.variables.get(name).cloned().unwrap_or_default(),
         }
     }
 
     /// Takes a record, and divides it into fields.
     fn set_record(&mut self, record: String) {
-        self.fields = self.divided(&record, &self.variable("FS").text()).into_iter().map(Typed).collect();
-        self.record = record.into();
+        self.fields = self.divided(&record, &self.variable("FS").text());
+        self.record = record;
     }
 
     fn divided(&self, text: &str, divider: &str) -> Vec<String> {
@@ -413,15 +412,15 @@ impl Awk {
     }
 
     /// Returns the name under which a place is kept; the number of a field.
-    fn place(&mut self, place: &Place) -> Run<Result<Typed, usize>> {
+    fn place(&mut self, place: &Place) -> Run<Result<String, usize>> {
         Ok(match place {
             Place::Variable(name) => Ok(name.as_str().into()),
-            Place::Element(array, key) => Ok(format!("{array}\n{}", self.value(key)?.text()).into()),
+            Place::Element(array, key) => Ok(format!("{array}\n{}", self.value(key)?.text())),
             Place::Field(number) => Err(self.value(number)?.number() as usize),
         })
     }
 
-    fn get(&self, place: &Result<Typed, usize>) -> Datum {
+    fn get(&self, place: &Result<String, usize>) -> Datum {
         match place {
             Ok(name) => self.variable(name),
             Err(0) => Datum::Read(self.record.clone()),
@@ -429,7 +428,7 @@ impl Awk {
         }
     }
 
-    fn set(&mut self, place: Result<Typed, usize>, new: Datum) -> Run {
+    fn set(&mut self, place: Result<String, usize>, new: Datum) -> Run {
         let text = new.text();
         self.spend(text.len() / 16)?;
         let count = match &place {
@@ -447,12 +446,12 @@ impl Awk {
         if count > TEXT_MAX / 1000 {
             return Err(NO_MEMORY);
         }
-        self.fields.resize(count, Typed::default());
+        self.fields.resize(count, String::new());
         if let Err(number) = place {
-            self.fields[number - 1] = text.into();
+            self.fields[number - 1] = text;
         }
         let fields: Vec<&str> = self.fields.iter().map(|field| &**field).collect();
-        self.record = fields.join(&self.variable("OFS").text()).into();
+        self.record = fields.join(&self.variable("OFS").text());
         Ok(())
     }
 
@@ -473,7 +472,7 @@ impl Awk {
             }
             Expression::In(key, array) => {
                 let name = format!("{array}\n{}", self.value(key)?.text());
-                Datum::truth(self.variables.contains_key(&Typed(name)))
+                Datum::truth(self.variables.contains_key(&name))
             }
             Expression::Assign(place, operator, value) => {
                 let value = self.value(value)?;
@@ -502,7 +501,7 @@ impl Awk {
             Expression::Call(name, arguments) => self.call(name, arguments)?,
             Expression::List(values) => {
                 let texts = values.iter().map(|value| Ok(self.value(value)?.text())).collect::<Run<Vec<_>>>()?;
-                Datum::Text(texts.join(&self.variable("SUBSEP").text()).into())
+                Datum::Text(texts.join(&self.variable("SUBSEP").text()))
             }
         })
     }
@@ -526,7 +525,7 @@ impl Awk {
                 if text.len() > TEXT_MAX {
                     return Err(NO_MEMORY);
                 }
-                Datum::Text(text.into())
+                Datum::Text(text)
             }
             "<" => Datum::truth(order().is_lt()),
             "<=" => Datum::truth(order().is_le()),
@@ -543,7 +542,7 @@ impl Awk {
             return self.substitute(arguments, name == "gsub");
         }
         if name == "sprintf" {
-            return Ok(Datum::Text(self.formatted(arguments)?.into()));
+            return Ok(Datum::Text(self.formatted(arguments)?));
         }
         let first = match arguments.first() {
             Some(Expression::Place(Place::Variable(array))) if name == "length" && !self.keys(array).is_empty() => {
@@ -599,10 +598,10 @@ impl Awk {
                 };
                 let (from, to) = (start.max(1.0), start + length);
                 let count = (to - from).max(0.0) as usize;
-                Datum::Text(text.chars().skip(from as usize - 1).take(count).collect::<String>().into())
+                Datum::Text(text.chars().skip(from as usize - 1).take(count).collect::<String>())
             }
-            "tolower" => Datum::Text(text.to_lowercase().into()),
-            "toupper" => Datum::Text(text.to_uppercase().into()),
+            "tolower" => Datum::Text(text.to_lowercase()),
+            "toupper" => Datum::Text(text.to_uppercase()),
             _ => Datum::Nothing,
         })
     }
@@ -634,7 +633,7 @@ impl Awk {
             }
         }
         if count > 0.0 {
-            self.set(place, Datum::Text((changed + &text[end..]).into()))?;
+            self.set(place, Datum::Text(changed + &text[end..]))?;
         }
         Ok(Datum::Number(count))
     }

@@ -19,7 +19,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::Typed,
 };
 
 /// Exit status where the arguments or a file are wrong.
@@ -39,15 +38,15 @@ const KEPT_MAX: usize = 16 << 20;
 /// `jq`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Jq {
-    filter: Option<Typed>,
+    filter: Option<String>,
     /// Variables by name, with their values as JSON.
-    arguments: Vec<(String, Typed)>,
+    arguments: Vec<(String, String)>,
     /// The letters of the options.
     options: String,
     /// The input that is read now.
-    file: Typed,
+    file: String,
     /// What was not read yet, and where it begins: line and column.
-    rest: Typed,
+    rest: String,
     place: (usize, usize),
     /// Whether the last result was something else than `null` and `false`.
     last: Option<bool>,
@@ -74,7 +73,7 @@ impl Filter for Jq {
     }
 
     fn take(&mut self, bytes: &[u8], surroundings: &mut Surroundings) -> Wants {
-        self.rest.0 += &String::from_utf8_lossy(bytes);
+        self.rest += &String::from_utf8_lossy(bytes);
         if self.rest.len() > KEPT_MAX {
             self.status = self.refuse(Stop::Memory, "", surroundings);
             return Wants::Nothing;
@@ -136,7 +135,7 @@ impl Jq {
                 if reader.next().is_err() {
                     return Err(complain(&format!("Invalid JSON text passed to --{name}"), surroundings));
                 }
-                self.arguments.push((format!("${variable}"), value.into()));
+                self.arguments.push((format!("${variable}"), value));
             } else if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
                 match LONG.iter().find(|(own, _)| *own == name) {
                     Some((_, letter)) => self.options.push(*letter),
@@ -164,7 +163,7 @@ impl Jq {
 
     /// Reads the values that are there, and runs the filter on each, or on all of them at the end.
     fn read(&mut self, is_end: bool, surroundings: &mut Surroundings) -> Wants {
-        let text = std::mem::take(&mut self.rest.0);
+        let text = std::mem::take(&mut self.rest);
         let place = Place { line: self.place.0, column: self.place.1 };
         let mut reader = Reader { rest: &text, place, is_end };
         let mut all = Vec::new();
@@ -173,7 +172,7 @@ impl Jq {
                 Ok(value) if self.has('s') => all.push(value),
                 Ok(value) => {
                     let line = reader.place.line + usize::from(reader.rest.contains('\n'));
-                    let place = format!("{}:{line}", self.file.0);
+                    let place = format!("{}:{line}", self.file);
                     self.run(value, &place, surroundings);
                     if self.status == COMPILE || surroundings.writes_in_vain {
                         return Wants::Nothing;
@@ -188,7 +187,7 @@ impl Jq {
             }
         }
         if is_end && self.has('s') && !self.has('n') {
-            let place = format!("{}:{}", self.file.0, reader.place.line);
+            let place = format!("{}:{}", self.file, reader.place.line);
             self.run(all.into(), &place, surroundings);
         }
         self.place = (reader.place.line, reader.place.column);
@@ -200,7 +199,7 @@ impl Jq {
     fn run(&mut self, value: Value, place: &str, surroundings: &mut Surroundings) {
         let style = Style { is_pretty: !self.has('c'), is_sorted: self.has('S') };
         let (is_raw, end) = (self.has('r') || self.has('j'), if self.has('j') { "" } else { "\n" });
-        // A mask may stand in a saved argument, which is still JSON then.
+        // The argument was checked at the start, so only a damaged record has a wrong one.
         let value_of =
             |text: &str| Reader { rest: text, place: Place::default(), is_end: true }.next().unwrap_or_default();
         let arguments: Vec<_> = self.arguments.iter().map(|(name, text)| (name.clone(), value_of(text))).collect();

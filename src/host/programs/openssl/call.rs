@@ -10,14 +10,11 @@ use super::{
     options::{Known, Options, Wrong},
 };
 use crate::{
+    bytes::Bytes,
     clock::LabTime,
-    console::Prompt,
     crypto::{self, Answer, Encryption, Form, Job, KeyKind, Refusal, Search},
     files::FileError,
     host::{filter::Kept, streams::Sink, surroundings::Surroundings},
-    masking::Bytes,
-    program::Waiting,
-    text::MASK,
 };
 
 /// Characters of the shortest passphrase.
@@ -30,11 +27,26 @@ pub(super) enum Stop {
     /// It has ended with this exit status.
     Ended(i32),
     /// It waits, and begins again afterwards.
-    Waits(Waiting),
+    Waits(Need),
+}
+
+/// What a command waits for.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Need {
+    /// The end of standard input.
+    Input,
+    /// A line of standard input.
+    Line,
+    /// A passphrase from the keyboard, at this prompt.
+    Passphrase(String),
+    /// The answer to a job.
+    Job(Job),
 }
 
 /// What came at a prompt.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(super) enum Entry {
     /// A line.
     Line(String),
@@ -59,24 +71,18 @@ pub(super) struct Progress {
     /// The files that it has read. The result may go into one of them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     files: BTreeMap<String, Bytes>,
-    /// Lines that it has written to standard error before it has asked anything, and must not write again.
+    /// Lines that it has written to standard error, and must not write again.
     #[serde(default)]
     said: usize,
-    #[serde(skip)]
-    pub memory: Memory,
-}
-
-/// What has come so far, and is not saved.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Memory {
-    /// What the command waits for; `None` before it has begun, and after a reload.
-    pub waits_for: Option<Waiting>,
+    /// What the command waits for; `None` before it has begun. Records of earlier versions lack this field and those
+    /// below, so their command asks again.
+    pub waits_for: Option<Need>,
     /// What came at its prompts.
+    #[serde(default)]
     pub entries: Vec<Entry>,
     /// Jobs with their answers. A job always gives the same.
+    #[serde(default)]
     pub answers: Vec<(Job, Answer)>,
-    /// Lines that it has written to standard error, and must not write again.
-    said: usize,
     /// Where its result goes.
     output: Option<Sink>,
 }
@@ -149,11 +155,8 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Writes a line to standard error.
     pub fn say(&mut self, line: &str) {
         self.said += 1;
-        if self.said > self.progress.memory.said.max(self.progress.said) {
-            self.progress.memory.said = self.said;
-            if self.taken == 0 {
-                self.progress.said = self.said;
-            }
+        if self.said > self.progress.said {
+            self.progress.said = self.said;
             self.surroundings.error_line(line);
         }
     }
@@ -166,20 +169,20 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Opens the file for the result, which is empty from then on, or standard output.
     pub fn open(&mut self, file: Option<&str>, complaint: impl FnOnce(&str, FileError) -> String) -> Result<(), Stop> {
-        if self.progress.memory.output.is_some() {
+        if self.progress.output.is_some() {
             return Ok(());
         }
         let output = match file {
             Some(file) => self.surroundings.open(file, false).map_err(|error| self.fail(&complaint(file, error)))?,
             None => self.surroundings.streams.output.clone(),
         };
-        self.progress.memory.output = Some(output);
+        self.progress.output = Some(output);
         Ok(())
     }
 
     /// Writes the result.
     pub fn write(&mut self, bytes: &[u8]) {
-        let output = self.progress.memory.output.clone().unwrap_or_default();
+        let output = self.progress.output.clone().unwrap_or_default();
         self.surroundings.write_to(&output, bytes);
     }
 
@@ -197,15 +200,15 @@ impl<'a, 'b> Call<'a, 'b> {
     pub fn input(&mut self) -> Result<Vec<u8>, Stop> {
         match self.progress.input_has_ended {
             true => Ok(self.progress.input.bytes.0.clone()),
-            false => Err(Stop::Waits(Waiting::Input)),
+            false => Err(Stop::Waits(Need::Input)),
         }
     }
 
     /// Returns the answer to a job.
     pub fn job(&mut self, job: Job) -> Result<Answer, Stop> {
-        let answers = &self.progress.memory.answers;
+        let answers = &self.progress.answers;
         let known = answers.iter().find(|(known, _)| *known == job).map(|(_, answer)| answer.clone());
-        known.ok_or(Stop::Waits(Waiting::Job(job)))
+        known.ok_or(Stop::Waits(Need::Job(job)))
     }
 
     /// Returns 32 bytes of chance. They are the same for the same words.
@@ -219,7 +222,7 @@ impl<'a, 'b> Call<'a, 'b> {
             return Ok(key.clone());
         }
         let search = self.progress.search.clone().unwrap_or_else(|| Search::new(bits, self.chance("key")));
-        Err(Stop::Waits(Waiting::Job(Job::Search(search))))
+        Err(Stop::Waits(Need::Job(Job::Search(search))))
     }
 
     /// Writes a key in this form, behind what the command has to say before.
@@ -280,9 +283,9 @@ impl<'a, 'b> Call<'a, 'b> {
         Err(self.fail(format!("unable to load {name}\n{why}").trim_end()))
     }
 
-    /// Returns the passphrase that an argument such as `pass:` names. One that was lost in a reload is asked for.
+    /// Returns the passphrase that an argument such as `pass:` names.
     pub fn given_passphrase(&mut self, given: Option<&str>) -> Result<Option<String>, Stop> {
-        let Some(given) = given.filter(|given| !given.contains(MASK)) else { return Ok(None) };
+        let Some(given) = given else { return Ok(None) };
         let (source, rest) = given.split_once(':').unwrap_or((given, ""));
         let wrong = match source {
             "pass" => return Ok(Some(rest.to_owned())),
@@ -295,7 +298,7 @@ impl<'a, 'b> Call<'a, 'b> {
                 Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
                 Err(_) => format!("Can't open file {rest}"),
             },
-            "stdin" => match self.entry(Waiting::Line(Prompt::answer("")))? {
+            "stdin" => match self.entry(Need::Line)? {
                 Entry::Line(line) => return Ok(Some(line)),
                 Entry::Interrupt | Entry::End => "Error reading password from BIO".to_owned(),
             },
@@ -314,7 +317,7 @@ impl<'a, 'b> Call<'a, 'b> {
         loop {
             let mut first = None;
             for prompt in [&prompt, &again].into_iter().take(1 + usize::from(is_new)) {
-                let entry = match self.entry(Waiting::Keyboard(Prompt::hidden(prompt)))? {
+                let entry = match self.entry(Need::Passphrase(prompt.to_owned()))? {
                     Entry::Line(line) => line,
                     Entry::Interrupt => return Ok(self.say_nothing_came("aborted!")),
                     Entry::End => return Ok(self.say_nothing_came("User interface error")),
@@ -346,7 +349,7 @@ impl<'a, 'b> Call<'a, 'b> {
         let not_asked = || messages(&[messages::NOT_ASKED]);
         let mut first = None;
         for prompt in [prompt, &format!("Verifying - {prompt}")] {
-            let Entry::Line(entry) = self.entry(Waiting::Keyboard(Prompt::hidden(prompt)))? else {
+            let Entry::Line(entry) = self.entry(Need::Passphrase(prompt.to_owned()))? else {
                 return Ok(Err(not_asked()));
             };
             if !(SHORTEST..=LONGEST + 1).contains(&entry.len()) {
@@ -363,8 +366,8 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns what came next at a prompt.
-    fn entry(&mut self, prompt: Waiting) -> Result<Entry, Stop> {
+    fn entry(&mut self, prompt: Need) -> Result<Entry, Stop> {
         self.taken += 1;
-        self.progress.memory.entries.get(self.taken - 1).cloned().ok_or(Stop::Waits(prompt))
+        self.progress.entries.get(self.taken - 1).cloned().ok_or(Stop::Waits(prompt))
     }
 }

@@ -7,9 +7,9 @@ use super::{
     options::Known,
 };
 use crate::{
+    bytes::to_hex,
     crypto::{Form, KeyKind},
     host::wording,
-    masking::to_hex,
 };
 
 /// Ciphers that only the real OpenSSL has for keys.

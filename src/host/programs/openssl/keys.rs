@@ -6,9 +6,9 @@ use super::{
     options::{Known, Options},
 };
 use crate::{
+    bytes::Bytes,
     crypto::{Answer, Form, Job, Search},
     host::wording,
-    masking::Bytes,
 };
 
 /// How often a prime of so many bits at least is checked. Each check is a `+`.

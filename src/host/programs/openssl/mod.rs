@@ -1,8 +1,8 @@
 //! `openssl`: keys, signatures and digests (`docs/reference/host.md` 7). It is the OpenSSL 1.0.2 of Amazon Linux 2.
 //!
 //! A command is a function that begins again whenever something has come for which it has waited: a passphrase, the
-//! answer to a job, the end of standard input. `call` has what came so far, and does nothing twice. A passphrase is not
-//! saved, so after a reload the command asks for it again.
+//! answer to a job, the end of standard input. `call` has what came so far, and does nothing twice. All of it is saved
+//! while the command runs, a passphrase too.
 
 mod call;
 mod forms;
@@ -14,8 +14,9 @@ mod signing;
 
 use serde::{Deserialize, Serialize};
 
-use self::call::{Call, Entry, Progress, Stop};
+use self::call::{Call, Entry, Need, Progress, Stop};
 use crate::{
+    console::Prompt,
     crypto::{Answer, Job},
     host::{
         filter::Wants,
@@ -23,7 +24,6 @@ use crate::{
         streams::Sink,
         surroundings::Surroundings,
     },
-    masking::Typed,
     program::{Event, Outcome, Waiting},
 };
 
@@ -58,13 +58,19 @@ const OTHERS: &str = "aes-128-cbc aes-256-cbc asn1parse ca ciphers cms crl crl2p
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Openssl {
     /// The command and its arguments.
-    arguments: Vec<Typed>,
+    arguments: Vec<String>,
     progress: Progress,
 }
 
 impl Interactive for Openssl {
     fn waiting(&self, _view: View) -> Waiting {
-        self.progress.memory.waits_for.clone().unwrap_or(Waiting::Turn)
+        match &self.progress.waits_for {
+            None => Waiting::Turn,
+            Some(Need::Input) => Waiting::Input,
+            Some(Need::Line) => Waiting::Line(Prompt::answer("")),
+            Some(Need::Passphrase(prompt)) => Waiting::Keyboard(Prompt::hidden(prompt)),
+            Some(Need::Job(job)) => Waiting::Job(job.clone()),
+        }
     }
 }
 
@@ -75,13 +81,13 @@ impl Run for Openssl {
                 // The next one has another time, also in the same line.
                 surroundings.world.clock = surroundings.now().plus_micros(1);
                 self.progress.started = surroundings.now();
-                self.arguments = arguments.into_iter().map(Typed).collect();
+                self.arguments = arguments;
             }
             Event::Line(line) => {
                 if self.is_at_prompt() {
                     surroundings.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.memory.entries.push(Entry::Line(line));
+                self.progress.entries.push(Entry::Line(line));
             }
             Event::Bytes(bytes) => {
                 if self.progress.input.add(&bytes, "openssl", surroundings) == Wants::Nothing {
@@ -89,17 +95,15 @@ impl Run for Openssl {
                 }
                 return Outcome::Running;
             }
-            Event::EndOfInput if self.progress.memory.waits_for == Some(Waiting::Input) => {
-                self.progress.input_has_ended = true
-            }
+            Event::EndOfInput if self.progress.waits_for == Some(Need::Input) => self.progress.input_has_ended = true,
             Event::EndOfInput => {
                 if self.is_at_prompt() {
                     surroundings.write_to(&Sink::Terminal, b"\n");
                 }
-                self.progress.memory.entries.push(Entry::End);
+                self.progress.entries.push(Entry::End);
             }
             Event::Job(answer) => self.take(answer, surroundings),
-            Event::Interrupt if self.is_at_prompt() => self.progress.memory.entries.push(Entry::Interrupt),
+            Event::Interrupt if self.is_at_prompt() => self.progress.entries.push(Entry::Interrupt),
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
             Event::Time => {}
             Event::ProgramsEnded(_) | Event::File(_) => return Outcome::Running,
@@ -111,13 +115,12 @@ impl Run for Openssl {
 impl Openssl {
     /// Returns true while it asks for a passphrase.
     fn is_at_prompt(&self) -> bool {
-        matches!(self.progress.memory.waits_for, Some(Waiting::Keyboard(_)))
+        matches!(self.progress.waits_for, Some(Need::Passphrase(_)))
     }
 
     /// Calls the command from its start.
     fn proceed(&mut self, surroundings: &mut Surroundings) -> Outcome {
-        let arguments: Vec<String> = self.arguments.iter().map(|word| word.0.clone()).collect();
-        let Some((name, arguments)) = arguments.split_first() else {
+        let Some((name, arguments)) = self.arguments.split_first() else {
             return Outcome::Ended(surroundings.not_yet("openssl without a command"));
         };
         let Some((_, command)) = COMMANDS.iter().find(|(known, _)| known == name) else {
@@ -126,8 +129,8 @@ impl Openssl {
         match command(&mut Call::new(&mut self.progress, name, arguments, surroundings)) {
             Ok(()) => Outcome::Ended(0),
             Err(Stop::Ended(status)) => Outcome::Ended(status),
-            Err(Stop::Waits(waiting)) => {
-                self.progress.memory.waits_for = Some(waiting);
+            Err(Stop::Waits(need)) => {
+                self.progress.waits_for = Some(need);
                 Outcome::Running
             }
         }
@@ -135,7 +138,7 @@ impl Openssl {
 
     /// Takes the answer to the job that it waits for.
     fn take(&mut self, answer: Answer, surroundings: &mut Surroundings) {
-        let Some(Waiting::Job(job)) = self.progress.memory.waits_for.take() else { return };
+        let Some(Need::Job(job)) = self.progress.waits_for.take() else { return };
         match (job, answer) {
             (Job::Search(before), Answer::Searched { tested, next }) => {
                 let has_found = next.has_first() && !before.has_first();
@@ -146,7 +149,7 @@ impl Openssl {
                 surroundings.error(&keys::progress(tested, Some(before.bits())));
                 self.progress.key = Some(key);
             }
-            (job, answer) => self.progress.memory.answers.push((job, answer)),
+            (job, answer) => self.progress.answers.push((job, answer)),
         }
     }
 }

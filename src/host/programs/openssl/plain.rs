@@ -6,11 +6,11 @@ use super::{
     options::Known,
 };
 use crate::{
+    bytes::to_hex,
     host::{
         base64::{decode, encode},
         wording,
     },
-    masking::to_hex,
 };
 
 /// Bytes of chance that a call may ask for.

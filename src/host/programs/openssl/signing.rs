@@ -9,10 +9,10 @@ use super::{
     options::{Known, Options},
 };
 use crate::{
+    bytes::{Bytes, to_hex},
     crypto::{Answer, Form, Job, KeyKind, Refusal},
     files::FileError,
     host::wording,
-    masking::{Bytes, to_hex},
 };
 
 /// Digests that only the real OpenSSL has.

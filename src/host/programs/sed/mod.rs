@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use self::script::{Action, Address, Command, End, Lines, Mistake, Part, Substitution};
 use crate::{
+    bytes::Bytes,
     files::FileError,
     host::{
         expression::compile,
@@ -20,7 +21,6 @@ use crate::{
         surroundings::Surroundings,
         wording,
     },
-    masking::{Bytes, Typed},
 };
 
 /// Exit status where the work could not be finished.
@@ -32,7 +32,7 @@ const LINE_MAX: usize = 16 << 20;
 /// `sed`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Sed {
-    script: Typed,
+    script: String,
     is_extended: bool,
     /// It prints only what the script prints.
     is_quiet: bool,
@@ -41,13 +41,13 @@ pub(in crate::host) struct Sed {
     /// It changes the files. A copy of each keeps this ending, if there is one.
     edits: Option<String>,
     /// The file that is read now.
-    file: Typed,
+    file: String,
     /// Lines that were not read yet, with their line breaks.
-    lines: VecDeque<Typed>,
+    lines: VecDeque<String>,
     /// Number of the last line that was read.
     number: usize,
     /// The line that the commands change; `None` between two lines.
-    line: Option<Typed>,
+    line: Option<String>,
     /// The line has no line break.
     is_open: bool,
     /// The next command for the line.
@@ -58,9 +58,9 @@ pub(in crate::host) struct Sed {
     ranges: BTreeMap<usize, usize>,
     /// The last expression that was used: an empty one stands for it.
     #[serde(default)]
-    last_regex: Typed,
+    last_regex: String,
     /// Texts that follow the line.
-    appended: Vec<Typed>,
+    appended: Vec<String>,
     output: Bytes,
     /// The output has ended without a line break.
     is_output_open: bool,
@@ -106,7 +106,7 @@ impl Filter for Sed {
         self.edits = given.iter().rfind(|(letter, _)| *letter == 'i').map(|(_, ending)| ending.clone());
         self.is_separate = has('s') || self.edits.is_some();
         match script::read(&scripts.join("\n"), self.is_extended) {
-            Ok(_) => self.script = scripts.join("\n").into(),
+            Ok(_) => self.script = scripts.join("\n"),
             Err(Mistake::NotYet(what)) => return Err(surroundings.not_yet(&what)),
             Err(Mistake::At(at, words)) => {
                 let (expression, at) = place(&scripts, at);
@@ -130,7 +130,7 @@ impl Filter for Sed {
 
     fn take(&mut self, bytes: &[u8], surroundings: &mut Surroundings) -> Wants {
         let text = String::from_utf8_lossy(bytes);
-        self.lines.extend(text.split_inclusive('\n').map(Typed::from));
+        self.lines.extend(text.split_inclusive('\n').map(String::from));
         let wants = self.run(false, surroundings);
         if wants == Wants::Nothing {
             self.save(surroundings);
@@ -164,7 +164,7 @@ impl Filter for Sed {
 impl Sed {
     /// Carries out the script for the lines that are there. The last of them may be the last of the input.
     fn run(&mut self, is_end: bool, surroundings: &mut Surroundings) -> Wants {
-        // A mask may stand in a saved script, which is none then.
+        // The script was checked at the start, so only a damaged record has a wrong one.
         let Ok(script) = script::read(&self.script, self.is_extended) else { return Wants::Nothing };
         let mut wants = Wants::More;
         while self.line.is_some() || self.read_line() {
@@ -190,11 +190,11 @@ impl Sed {
 
     /// Reads the next line. Returns false if none is there.
     fn read_line(&mut self) -> bool {
-        let Some(Typed(mut line)) = self.lines.pop_front() else { return false };
+        let Some(mut line) = self.lines.pop_front() else { return false };
         self.is_open = !line.ends_with('\n');
         line.truncate(line.len() - usize::from(!self.is_open));
         self.number += 1;
-        self.line = Some(Typed(line));
+        self.line = Some(line);
         true
     }
 
@@ -239,7 +239,7 @@ impl Sed {
                 }
                 Action::Translate(pairs) => {
                     let replace = |from| pairs.iter().find(|(own, _)| *own == from).map_or(from, |(_, to)| *to);
-                    self.line = self.line.take().map(|line| line.chars().map(replace).collect::<String>().into());
+                    self.line = self.line.take().map(|line| line.chars().map(replace).collect::<String>());
                 }
                 Action::Next | Action::Join if self.lines.is_empty() && is_end => break,
                 Action::Next | Action::Join if self.lines.is_empty() => {
@@ -255,9 +255,9 @@ impl Sed {
                 }
                 Action::Join => {
                     self.print_appended();
-                    let before = self.line.take().unwrap_or_default().0;
+                    let before = self.line.take().unwrap_or_default();
                     self.read_line();
-                    self.line = self.line.take().map(|line| format!("{before}\n{}", line.0).into());
+                    self.line = self.line.take().map(|line| format!("{before}\n{}", line));
                 }
             }
             self.at += 1;
@@ -316,7 +316,7 @@ impl Sed {
     /// Returns the expression that is meant, which is now the last one.
     fn used<'r>(&mut self, regex: &'r Regex) -> Cow<'r, Regex> {
         if regex.as_str().is_empty() {
-            // A mask may stand in a saved expression, which is none then.
+            // The expression was checked at the start, so only a damaged record has a wrong one.
             return compile(&self.last_regex, false).map_or(Cow::Borrowed(regex), Cow::Owned);
         }
         if &*self.last_regex != regex.as_str() {
@@ -343,7 +343,7 @@ impl Sed {
             }
             end = Some(found.end);
             if changed.len() > LINE_MAX {
-                self.line = Some(changed.into());
+                self.line = Some(changed);
                 return false;
             }
         }
@@ -351,7 +351,7 @@ impl Sed {
             self.line = Some(line);
             return true;
         };
-        self.line = Some((changed + &line[end..]).into());
+        self.line = Some(changed + &line[end..]);
         if *prints {
             self.print_line();
         }

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256, Sha384, Sha512};
 
 use crate::{
+    bytes::to_hex,
     files::FileError,
     host::{base64, run::Command, surroundings::Surroundings, wording},
-    masking::to_hex,
 };
 
 /// `certutil`.

@@ -3,18 +3,15 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, lines, readable};
-use crate::{
-    host::{
-        filter::{Filter, Wants},
-        surroundings::Surroundings,
-    },
-    masking::Typed,
+use crate::host::{
+    filter::{Filter, Wants},
+    surroundings::Surroundings,
 };
 
 /// `find`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Find {
-    text: Typed,
+    text: String,
     ignores_case: bool,
     is_reversed: bool,
     counts: bool,

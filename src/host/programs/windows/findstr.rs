@@ -4,19 +4,16 @@ use regex_lite::{Regex, RegexBuilder, escape};
 use serde::{Deserialize, Serialize};
 
 use super::{Arguments, below, lines, readable};
-use crate::{
-    host::{
-        filter::{Filter, Wants},
-        surroundings::Surroundings,
-    },
-    masking::Typed,
+use crate::host::{
+    filter::{Filter, Wants},
+    surroundings::Surroundings,
 };
 
 /// `findstr`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::host) struct Findstr {
     /// A regular expression for all patterns.
-    pattern: Typed,
+    pattern: String,
     ignores_case: bool,
     is_reversed: bool,
     has_numbers: bool,
@@ -73,7 +70,7 @@ impl Filter for Findstr {
             patterns.into_iter().map(|text| if is_plain { escape(text) } else { expression(text) }).collect();
         let (start, end) = (arguments.has("/b") || arguments.has("/x"), arguments.has("/e") || arguments.has("/x"));
         let (start, end) = (if start { "^" } else { "" }, if end { "$" } else { "" });
-        self.pattern = format!("{start}(?:{}){end}", expressions.join("|")).into();
+        self.pattern = format!("{start}(?:{}){end}", expressions.join("|"));
         (self.ignores_case, self.is_reversed) = (arguments.has("/i"), arguments.has("/v"));
         (self.has_numbers, self.names_only) = (arguments.has("/n"), arguments.has("/m"));
         self.has_names = files.len() > 1 || files.iter().any(|file| file.contains(['*', '?']));

@@ -3,20 +3,17 @@
 use serde::{Deserialize, Serialize};
 
 use super::Arguments;
-use crate::{
-    host::{
-        each_file::FileWork,
-        surroundings::Surroundings,
-        wording::{self, NO_FILE, SYNTAX},
-    },
-    masking::Typed,
+use crate::host::{
+    each_file::FileWork,
+    surroundings::Surroundings,
+    wording::{self, NO_FILE, SYNTAX},
 };
 
 /// Where files go.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Target {
     /// As it was typed.
-    written: Typed,
+    written: String,
     /// It is a folder, into which the files go.
     is_folder: bool,
     /// It replaces files without a question.

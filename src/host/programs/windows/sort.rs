@@ -4,11 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use super::{Arguments, lines, readable};
 use crate::{
+    bytes::Bytes,
     host::{
         filter::{Filter, Wants},
         surroundings::Surroundings,
     },
-    masking::Bytes,
 };
 
 /// Bytes that it can keep.

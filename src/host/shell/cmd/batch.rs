@@ -8,7 +8,6 @@ use super::{
     state::{Batch, Task},
     value, words,
 };
-use crate::masking::Typed;
 
 /// Batch files that may call each other.
 const CALLS_MAX: usize = 100;
@@ -19,8 +18,8 @@ impl Interpreter<'_, '_> {
         if !std::mem::take(&mut self.is_called) && self.shell.cmd.batch().is_some() {
             self.replace_batch();
         }
-        let arguments = [path].into_iter().chain(words::written(tail)).map(Typed).collect();
-        let lines = text.lines().map(Typed::from).collect();
+        let arguments = [path].into_iter().chain(words::written(tail)).collect();
+        let lines = text.lines().map(String::from).collect();
         self.enter_batch(name, lines, 0, arguments);
     }
 
@@ -36,7 +35,7 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    fn enter_batch(&mut self, name: &str, lines: Rc<[Typed]>, next: usize, arguments: Vec<Typed>) {
+    fn enter_batch(&mut self, name: &str, lines: Rc<[String]>, next: usize, arguments: Vec<String>) {
         let is_batch = |task: &&Task| matches!(task, Task::Batch(_));
         if self.shell.cmd.tasks.iter().filter(is_batch).count() < CALLS_MAX {
             let (was_quiet, was_delayed) = (self.shell.cmd.is_quiet, self.shell.cmd.is_delayed);
@@ -131,7 +130,7 @@ impl Interpreter<'_, '_> {
             return self.fail("call", "usage", 1, "Invalid attempt to call batch label outside of batch script.");
         };
         let path = batch.arguments.first().cloned();
-        let arguments = path.into_iter().chain(words::written(tail).into_iter().map(Typed)).collect();
+        let arguments = path.into_iter().chain(words::written(tail)).collect();
         match place(batch, label) {
             Some(next) => {
                 let lines = batch.lines.clone();

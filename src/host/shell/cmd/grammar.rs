@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{host::shell::grammar::Redirection, masking::Typed};
+use crate::host::shell::grammar::Redirection;
 
 /// Levels to which groups and conditions may be nested.
 const DEPTH_MAX: usize = 10;
@@ -16,7 +16,7 @@ pub const LINE_MAX: usize = 8191;
 #[serde(rename_all = "lowercase")]
 pub enum Node {
     /// A simple command as it was written, without its redirections and escapes. After an `@` it is not shown.
-    Command(Typed),
+    Command(String),
     /// Commands one after the other.
     List(Join, Vec<Node>),
     /// Commands side by side. The output of each is the input of the next one.
@@ -26,14 +26,14 @@ pub enum Node {
     /// `if`
     If { condition: Condition, then: Box<Node>, otherwise: Option<Box<Node>> },
     /// `for`
-    For { over: Over, variable: char, set: Typed, body: Box<Node> },
+    For { over: Over, variable: char, set: String, body: Box<Node> },
 }
 
 impl Node {
     /// Returns a command as cmd shows it before a loop carries it out; `None` where it is not shown.
     pub fn shown(&self) -> Option<String> {
         Some(match self {
-            Self::Command(text) => format!("{} ", Some(text).filter(|text| !text.starts_with('@'))?.0),
+            Self::Command(text) => format!("{} ", Some(text).filter(|text| !text.starts_with('@'))?),
             Self::List(Join::Always, group) if group.len() == 1 => format!("({}) ", group[0].shown()?),
             Self::List(join, commands) => {
                 let operator = match join {
@@ -45,9 +45,9 @@ impl Node {
             }
             Self::Redirected(command, redirections) => {
                 redirections.iter().fold(command.shown()?, |text, next| match next {
-                    Redirection::Read(file) => format!("{text}0<{} ", file.0),
+                    Redirection::Read(file) => format!("{text}0<{} ", file),
                     Redirection::Write { streams, file, appends } => {
-                        format!("{text}{}{}{} ", streams[0], if *appends { ">>" } else { ">" }, file.0)
+                        format!("{text}{}{}{} ", streams[0], if *appends { ">>" } else { ">" }, file)
                     }
                     Redirection::Same { stream, of } => format!("{text}{stream}>&{of} "),
                     _ => text,
@@ -82,11 +82,11 @@ pub struct Condition {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Test {
-    Exist(Typed),
-    ErrorLevel(Typed),
-    Defined(Typed),
+    Exist(String),
+    ErrorLevel(String),
+    Defined(String),
     /// Two texts, with `==` or a word such as `equ` between them.
-    Compare(Typed, String, Typed),
+    Compare(String, String, String),
 }
 
 /// What a `for` goes over.
@@ -102,7 +102,7 @@ pub enum Over {
     /// `/d`: words, and the names of folders.
     Folders,
     /// `/r`: words and the names of files in this folder and in each below it.
-    Below(Typed),
+    Below(String),
 }
 
 /// Why a text cannot be carried out.
@@ -284,7 +284,7 @@ impl Reader {
             text.push(character);
             self.at += 1;
         }
-        Ok(redirected(Node::Command(text.into()), redirections))
+        Ok(redirected(Node::Command(text), redirections))
     }
 
     /// Takes the character behind a `^` as it is. At the end of a line the next line follows.
@@ -317,8 +317,8 @@ impl Reader {
             return Err(if self.is_at_end() { Problem::Syntax } else { self.unexpected() });
         }
         Ok(match is_input {
-            true => Redirection::Read(file.into()),
-            false => Redirection::Write { streams: vec![stream.unwrap_or(1)], file: file.into(), appends },
+            true => Redirection::Read(file),
+            false => Redirection::Write { streams: vec![stream.unwrap_or(1)], file, appends },
         })
     }
 
@@ -399,7 +399,7 @@ impl Reader {
                 if !["==", "equ", "neq", "lss", "leq", "gtr", "geq"].contains(&&*operator) {
                     return Err(if operator.is_empty() { Problem::Syntax } else { Problem::Unexpected(operator) });
                 }
-                Test::Compare(left.into(), operator, self.operand()?)
+                Test::Compare(left, operator, self.operand()?)
             }
         };
         let then = Box::new(self.line()?);
@@ -408,9 +408,9 @@ impl Reader {
     }
 
     /// Reads a word that has to be there.
-    fn operand(&mut self) -> Result<Typed, Problem> {
+    fn operand(&mut self) -> Result<String, Problem> {
         let word = self.word(false)?;
-        if word.is_empty() { Err(Problem::Syntax) } else { Ok(word.into()) }
+        if word.is_empty() { Err(Problem::Syntax) } else { Ok(word) }
     }
 
     fn repetition(&mut self) -> Result<Node, Problem> {
@@ -425,7 +425,7 @@ impl Reader {
             "/d" => Over::Folders,
             "/r" => {
                 self.skip_blanks();
-                Over::Below(if self.peek() == Some('%') { String::new() } else { self.word(false)? }.into())
+                Over::Below(if self.peek() == Some('%') { String::new() } else { self.word(false)? })
             }
             word => {
                 self.at -= word.chars().count();
@@ -444,7 +444,7 @@ impl Reader {
         if !self.takes_word("do") {
             return Err(self.unexpected());
         }
-        Ok(Node::For { over, variable, set: set.into(), body: Box::new(self.line()?) })
+        Ok(Node::For { over, variable, set, body: Box::new(self.line()?) })
     }
 
     /// Reads what stands between the brackets of a `for`.

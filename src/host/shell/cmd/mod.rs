@@ -17,7 +17,7 @@ use self::{
     grammar::{Condition, Join, Node, Problem, Test},
     state::{Batch, Purpose, Question, Task},
 };
-use super::{Shell, grammar::Redirection, hide, steps};
+use super::{Shell, grammar::Redirection, steps};
 use crate::{
     files::FileError,
     host::{
@@ -60,7 +60,7 @@ pub(super) fn handle(shell: &mut Shell, event: Event, surroundings: &mut Surroun
 /// Returns the value of a variable; `None` where it is not set.
 pub(super) fn value(shell: &Shell, name: &str, surroundings: &Surroundings) -> Option<String> {
     if let Some(own) = shell.cmd.own(name) {
-        return Some(own.0.clone()).filter(|value| !value.is_empty());
+        return Some(own.clone()).filter(|value| !value.is_empty());
     }
     match name.to_ascii_lowercase().as_str() {
         "cd" => Some(surroundings.files().style().display(&shell.folder)),
@@ -288,12 +288,11 @@ impl Interpreter<'_, '_> {
         if !self.shell.newline_pending || line.trim_start().starts_with(':') {
             return;
         }
-        hide(&line.split_whitespace().map(str::to_owned).collect::<Vec<_>>(), self.surroundings);
         let line = words::percent(line, None, |name| value(self.shell, name, self.surroundings));
-        let text = before.map_or(line.clone(), |before| format!("{}\n{line}", before.0));
+        let text = before.map_or(line.clone(), |before| format!("{}\n{line}", before));
         match grammar::parse(&text) {
             Ok(node) => self.push(Task::Run(node)),
-            Err(Problem::Unfinished) => self.shell.cmd.unfinished = Some(text.into()),
+            Err(Problem::Unfinished) => self.shell.cmd.unfinished = Some(text),
             Err(problem) => self.report(problem),
         }
     }

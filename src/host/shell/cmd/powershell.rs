@@ -15,11 +15,10 @@ use crate::{
         installed,
         programs::windows::cmdlets::{Call, Cmdlet, Failure, not_yet},
         registry::{Program, ProgramId},
-        shell::{grammar::Redirection, hide, program_in},
+        shell::{grammar::Redirection, program_in},
         streams::{PipeId, Sink, Streams},
         surroundings::Launch,
     },
-    masking::Typed,
 };
 
 /// Bytes that a word may have.
@@ -140,7 +139,7 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
                 let is_nothing = file.eq_ignore_ascii_case("$null");
                 if is_errors || is_nothing {
                     let streams = vec![if is_errors { 2 } else { 1 }];
-                    let file = if is_nothing { "nul".into() } else { Typed(file) };
+                    let file = if is_nothing { "nul".into() } else { file };
                     redirections.push(Redirection::Write { streams, file, appends });
                 } else {
                     // Output goes through the command that writes files, and so gets its encoding.
@@ -185,11 +184,10 @@ fn end_statement(
 impl Interpreter<'_, '_> {
     /// Takes a line that was typed at the prompt of PowerShell.
     pub fn take_powershell_line(&mut self, line: &str) {
-        hide(&line.split_whitespace().map(str::to_owned).collect::<Vec<_>>(), self.surroundings);
         let before = self.shell.cmd.unfinished.take();
         // An empty line ends what was not finished.
         let is_ended = before.is_some() && line.is_empty();
-        let text = before.map_or(line.to_owned(), |before| format!("{}\n{line}", before.0));
+        let text = before.map_or(line.to_owned(), |before| format!("{}\n{line}", before));
         self.run_powershell(text, is_ended);
     }
 
@@ -200,7 +198,7 @@ impl Interpreter<'_, '_> {
         }
         match parse(&text) {
             Ok(node) => self.push(Task::Run(node)),
-            Err(Problem::Unfinished) if !is_ended => self.shell.cmd.unfinished = Some(text.into()),
+            Err(Problem::Unfinished) if !is_ended => self.shell.cmd.unfinished = Some(text),
             Err(Problem::Unexpected(token)) => self.say_unexpected(&token),
             Err(Problem::NotYet(what)) => self.has_not_yet(what),
             Err(_) => self.fail("", "syntax", 1, "The string is missing the terminator."),
@@ -335,7 +333,7 @@ impl Interpreter<'_, '_> {
         }
         let own = self.shell.cmd.powershell.as_ref().and_then(|powershell| powershell.variables.get(&name));
         match (own, &*name) {
-            (Some(own), _) => own.0.clone(),
+            (Some(own), _) => own.clone(),
             (None, "pwd") => self.surroundings.files().style().display(&self.shell.folder),
             (None, "home") => self.surroundings.variable("userprofile").unwrap_or_default(),
             (None, "lastexitcode") => self.shell.status.to_string(),
@@ -428,8 +426,8 @@ impl Interpreter<'_, '_> {
             }
             _ => {}
         }
-        let line = self.shell.cmd.powershell.as_ref().map_or_else(Typed::default, |powershell| powershell.line.clone());
-        let words = arguments.iter().map(|word| (Typed(word.text.clone()), word.is_quoted)).collect();
+        let line = self.shell.cmd.powershell.as_ref().map_or_else(String::new, |powershell| powershell.line.clone());
+        let words = arguments.iter().map(|word| (word.text.clone(), word.is_quoted)).collect();
         let call = Call::new(command, line, text, words);
         if matches!(&*name, "cd" | "chdir" | "sl" | "set-location") {
             return self.set_location(&call, plain.iter().find(|word| *word == "-" || !word.starts_with('-')));

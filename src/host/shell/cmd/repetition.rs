@@ -8,13 +8,10 @@ use super::{
     state::{Division, Repetition, Task, Values},
     words,
 };
-use crate::{
-    host::{
-        streams::{Sink, Streams},
-        surroundings::Launch,
-        wording,
-    },
-    masking::Typed,
+use crate::host::{
+    streams::{Sink, Streams},
+    surroundings::Launch,
+    wording,
 };
 
 impl Division {
@@ -48,7 +45,7 @@ impl Division {
     }
 
     /// Returns the values of a line; `None` where it has none.
-    fn values(&self, line: &str) -> Option<Vec<Typed>> {
+    fn values(&self, line: &str) -> Option<Vec<String>> {
         let is_delimiter = |c: char| self.delimiters.contains(c);
         let last = self.tokens.last().copied().unwrap_or(0);
         let (mut found, mut rest) = (Vec::new(), line.trim_start_matches(is_delimiter));
@@ -58,7 +55,7 @@ impl Division {
             rest = rest[end..].trim_start_matches(is_delimiter);
         }
         let token = |number: &usize| found.get(number.saturating_sub(1)).copied().unwrap_or_default();
-        let mut values: Vec<Typed> = self.tokens.iter().map(token).map(Typed::from).collect();
+        let mut values: Vec<String> = self.tokens.iter().map(token).map(String::from).collect();
         if self.has_rest {
             values.push(rest.into());
         }
@@ -107,7 +104,7 @@ impl Interpreter<'_, '_> {
 
     /// Returns the words of a set, each behind the folder `above`. A pattern stands for the files that match it, or
     /// for the folders.
-    fn values(&self, set: &str, above: &str, has_folders: bool) -> VecDeque<Vec<Typed>> {
+    fn values(&self, set: &str, above: &str, has_folders: bool) -> VecDeque<Vec<String>> {
         let mut values = Vec::new();
         for word in words::written(&set.replace([',', ';', '=', '\n'], " ")) {
             let plain = above.to_owned() + &word.replace('"', "");
@@ -122,7 +119,7 @@ impl Interpreter<'_, '_> {
                 false => values.push(if above.is_empty() { word } else { plain }),
             }
         }
-        values.into_iter().map(|value| vec![Typed(value)]).collect()
+        values.into_iter().map(|value| vec![value]).collect()
     }
 
     /// Begins a loop over the lines of a text, of a command's output, or of files.
@@ -180,7 +177,7 @@ impl Interpreter<'_, '_> {
                 let is_over = if *step < 0 { *next < *last } else { *next > *last };
                 let number = *next;
                 *next = next.saturating_add(*step);
-                (!is_over).then(|| vec![number.to_string().into()])
+                (!is_over).then(|| vec![number.to_string()])
             }
         };
         let Some(values) = values else {

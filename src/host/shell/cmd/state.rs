@@ -18,7 +18,6 @@ use crate::{
         streams::{PipeId, Streams},
         surroundings::Variables,
     },
-    masking::Typed,
     program::Waiting,
 };
 
@@ -59,11 +58,11 @@ pub enum Task {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Batch {
     /// What has started it, as it was typed.
-    pub name: Typed,
-    pub lines: Rc<[Typed]>,
+    pub name: String,
+    pub lines: Rc<[String]>,
     pub next: usize,
     /// Its path, and what was typed behind it.
-    pub arguments: Vec<Typed>,
+    pub arguments: Vec<String>,
     /// Lines were not shown before it began.
     pub was_quiet: bool,
     /// `!NAME!` was replaced before it began, or before `setlocal`.
@@ -71,7 +70,7 @@ pub struct Batch {
     pub was_delayed: bool,
     /// The variables before `setlocal`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub variables: Option<BTreeMap<String, Typed>>,
+    pub variables: Option<BTreeMap<String, String>>,
 }
 
 /// A question that the shell itself asks.
@@ -79,7 +78,7 @@ pub struct Batch {
 #[serde(rename_all = "lowercase")]
 pub enum Question {
     /// `set /p`: the variable, and the prompt.
-    Variable(String, Typed),
+    Variable(String, String),
     /// `pause`
     Key,
     /// Ctrl-C in a batch file.
@@ -92,11 +91,11 @@ pub enum Question {
 pub struct Cmd {
     pub purpose: Purpose,
     /// The variables that were set, by name. An empty one was removed.
-    pub variables: BTreeMap<String, Typed>,
+    pub variables: BTreeMap<String, String>,
     /// The variables of `for`.
     pub letters: Letters,
     /// Lines that are not a whole command yet.
-    pub unfinished: Option<Typed>,
+    pub unfinished: Option<String>,
     /// What is left to do; the next task is the last one.
     pub tasks: Vec<Task>,
     pub question: Option<Question>,
@@ -133,12 +132,12 @@ impl Cmd {
 
     /// Returns the variables that programs see.
     pub fn exported(&self) -> Variables {
-        self.variables.iter().map(|(name, value)| (name.clone(), value.0.clone())).collect()
+        self.variables.iter().map(|(name, value)| (name.clone(), value.clone())).collect()
     }
 
     /// Takes variables of the program that has started it.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
-        self.variables.extend(variables.into_iter().map(|(name, value)| (name, Typed(value))));
+        self.variables.extend(variables);
     }
 
     /// Returns true if the shell will read what a command writes to this pipe.
@@ -174,7 +173,7 @@ impl Cmd {
     }
 
     /// Returns the value of a variable that was set: an empty one if it was removed.
-    pub fn own(&self, name: &str) -> Option<&Typed> {
+    pub fn own(&self, name: &str) -> Option<&String> {
         self.variables.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
     }
 
@@ -209,7 +208,7 @@ pub struct Repetition {
 #[serde(rename_all = "lowercase")]
 pub enum Values {
     /// The values of each round.
-    Texts(VecDeque<Vec<Typed>>),
+    Texts(VecDeque<Vec<String>>),
     Numbers {
         next: i64,
         step: i64,
@@ -236,7 +235,7 @@ pub struct Division {
 #[serde(default)]
 pub struct PowerShell {
     /// Its own variables, in small letters. Programs do not see them.
-    pub variables: BTreeMap<String, Typed>,
+    pub variables: BTreeMap<String, String>,
     /// The line that is carried out, which messages repeat.
-    pub line: Typed,
+    pub line: String,
 }

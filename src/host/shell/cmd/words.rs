@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::grammar::LINE_MAX;
-use crate::{files::PathStyle, masking::Typed};
+use crate::files::PathStyle;
 
 /// Values of the variables of `for`, which have one letter.
-pub type Letters = BTreeMap<char, Typed>;
+pub type Letters = BTreeMap<char, String>;
 
 /// A command of cmd.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,7 +85,7 @@ pub fn written(text: &str) -> Vec<String> {
 
 /// Replaces each variable of a line: `%NAME%`, with `%NAME:a=b%` and `%NAME:~0,3%`. In a batch file, which has
 /// a name and `arguments`, also `%0`, `%1` and `%*`, and `%%` is a percent sign. It stops where a line is too long.
-pub fn percent(line: &str, arguments: Option<(&str, &[Typed])>, variable: impl Fn(&str) -> Option<String>) -> String {
+pub fn percent(line: &str, arguments: Option<(&str, &[String])>, variable: impl Fn(&str) -> Option<String>) -> String {
     let (mut expanded, mut rest) = (String::new(), line);
     while let Some((before, after)) = rest.split_once('%').filter(|_| expanded.len() <= LINE_MAX) {
         expanded.push_str(before);
@@ -125,7 +125,7 @@ pub fn delayed(text: &str, variable: impl Fn(&str) -> Option<String>) -> String 
 }
 
 /// Returns what a batch file has for the sign behind `%`, and the rest of the text.
-fn argument<'a>(after: &'a str, name: &str, arguments: &[Typed]) -> Option<(String, &'a str)> {
+fn argument<'a>(after: &'a str, name: &str, arguments: &[String]) -> Option<(String, &'a str)> {
     if let Some(rest) = after.strip_prefix('%') {
         return Some(("%".to_owned(), rest));
     }
@@ -296,7 +296,7 @@ mod tests {
 
     #[test]
     fn a_batch_file_has_arguments() {
-        let arguments = [r"C:\a b\run.bat", "one", "\"t w\""].map(Typed::from);
+        let arguments = [r"C:\a b\run.bat", "one", "\"t w\""].map(String::from);
         for (text, shown) in [
             ("%1 %2 %~2 %3.", "one \"t w\" t w ."),
             ("%* %~dp0x %~nx0", r#"one "t w" C:\a b\x run.bat"#),

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use crate::{
     files::FileError,
     host::{surroundings::Surroundings, wildcards::matches},
-    masking::Typed,
 };
 
 /// Columns of the window of PowerShell.
@@ -181,14 +180,14 @@ impl Failure {
 pub struct Call {
     pub name: String,
     /// The whole line, and the command in it.
-    line: Typed,
-    text: Typed,
+    line: String,
+    text: String,
     /// The words after the name. A quoted one is no parameter.
-    words: Vec<(Typed, bool)>,
+    words: Vec<(String, bool)>,
 }
 
 impl Call {
-    pub fn new(name: &str, line: Typed, text: &str, words: Vec<(Typed, bool)>) -> Self {
+    pub fn new(name: &str, line: String, text: &str, words: Vec<(String, bool)>) -> Self {
         Self { name: name.to_owned(), line, text: text.into(), words }
     }
 
@@ -269,7 +268,7 @@ impl Call {
                 match positional.last_mut() {
                     // `a, b` is one value.
                     Some(last) if last.ends_with(',') => last.push_str(word),
-                    _ => positional.push(word.0.clone()),
+                    _ => positional.push(word.clone()),
                 }
                 continue;
             };
@@ -280,7 +279,7 @@ impl Call {
             };
             match (find(definition.values), find(definition.switches)) {
                 (Some(known), _) => {
-                    let value = value.map(str::to_owned).or_else(|| words.next().map(|(word, _)| word.0.clone()));
+                    let value = value.map(str::to_owned).or_else(|| words.next().map(|(word, _)| word.clone()));
                     given.values.push((known, value.unwrap_or_default()));
                 }
                 (None, Some(known)) if value != Some("False") => given.switches.push(known),

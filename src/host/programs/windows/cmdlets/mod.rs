@@ -12,12 +12,12 @@ pub(in crate::host) use self::call::{Call, Failure};
 use self::call::{Definition, Given, Refusal};
 
 use crate::{
+    bytes::Bytes,
     host::{
         run::{INTERRUPTED, Interactive, Run},
         streams::Source,
         surroundings::Surroundings,
     },
-    masking::Bytes,
     program::{Event, Outcome},
 };
 
@@ -95,17 +95,6 @@ fn definition(name: &str) -> Option<&'static Definition> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::installed;
-
-    #[test]
-    fn every_name_is_one_that_is_no_password() {
-        for definition in TABLES.into_iter().flatten() {
-            let names = [definition.aliases, definition.values, definition.switches].concat();
-            for name in [definition.name].into_iter().chain(names) {
-                assert!(installed::is_known(&[], &name.to_ascii_lowercase()), "{name}");
-            }
-        }
-    }
 
     #[test]
     fn messages_are_as_wide_as_the_window() {

@@ -1,0 +1,63 @@
+//! The lessons in which the learner writes files, with a reload after every line. A usual run does that in the lesson
+//! that has the most kinds of prompts, and reloads the others after every eighth line.
+
+use hsm_dojo::lab::FIRST_TERMINAL;
+
+use crate::{
+    effort,
+    page::Page,
+    solution::{Typing, solution},
+};
+
+fn play_with_reloads(id: &str, stride: usize) {
+    let lines = solution(id);
+    let page = Page::open(&format!("#/lesson/{id}"));
+    let (mut shown, mut open) = (FIRST_TERMINAL, FIRST_TERMINAL);
+    for (number, Typing { terminal, before, line, after }) in (1..).zip(lines) {
+        let name = if terminal == FIRST_TERMINAL { "Terminal".to_owned() } else { format!("Terminal {terminal}") };
+        if terminal > open {
+            page.click("Open another terminal");
+        } else if terminal != shown {
+            page.click(if terminal == FIRST_TERMINAL { "Client instance" } else { &name });
+        }
+        (shown, open) = (terminal, open.max(terminal));
+        let output_at = |prompt: &str| -> Option<String> {
+            page.ask(&format!("page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"))
+        };
+        let output = page.wait_for(&format!("{before:?} before {line:?}"), || output_at(&before));
+        page.ask::<()>(&format!("named('{name} input').focus()"));
+        page.submit_at_focus(&line);
+        page.wait_for(&format!("{after:?} after {line:?}"), || output_at(&after).filter(|now| *now != output));
+        if number % stride == 0 {
+            page.reload();
+        }
+    }
+    let steps = page.steps();
+    assert!(steps.iter().all(|(_, state)| state == "done"), "{steps:?}");
+    page.assert_quiet();
+}
+
+#[test]
+fn quorum_first_time() {
+    play_with_reloads("quorum-first-time", 1);
+}
+
+#[test]
+fn quorum_in_use() {
+    play_with_reloads("quorum-in-use", effort::stride(8, 8));
+}
+
+#[test]
+fn quorum_cloudhsm_cli() {
+    play_with_reloads("quorum-cloudhsm-cli", effort::stride(8, 8));
+}
+
+#[test]
+fn two_factor() {
+    play_with_reloads("two-factor", effort::stride(8, 8));
+}
+
+#[test]
+fn shell_basics() {
+    play_with_reloads("shell-basics", effort::stride(8, 8));
+}
