@@ -5,8 +5,7 @@ use std::{collections::VecDeque, rc::Rc};
 use crate::{
     clock::LabTime,
     crypto::Job,
-    host::{MachineId, Session},
-    lab::{Effect, LINE_MAX, Lab, PromptKind, TerminalId},
+    lab::{Effect, LINE_MAX, PromptKind, TerminalId},
     view::{History, Screen},
 };
 
@@ -44,14 +43,9 @@ pub struct Terminal {
 }
 
 impl Terminal {
-    /// Returns a terminal of a lab. Its shells remember their lines.
-    pub fn new(id: TerminalId, lab: &Lab) -> Self {
-        let mut terminal = Self { id, ..Self::default() };
-        for (machine, line) in lab.session(id).into_iter().flat_map(Session::history) {
-            terminal.owner = ("shell", machine == MachineId::Instance);
-            terminal.history_mut().submit(line);
-        }
-        terminal
+    /// Returns a terminal into which nothing was typed.
+    pub fn new(id: TerminalId) -> Self {
+        Self { id, ..Self::default() }
     }
 
     /// Returns the time at which its program asked to be woken.

@@ -63,12 +63,11 @@ impl Model {
         let mut left = std::mem::take(&mut self.terminals);
         for id in self.lab.terminals().collect::<Vec<_>>() {
             let known = left.iter().position(|terminal| terminal.id == id).map(|index| left.swap_remove(index));
-            let mut terminal = known.unwrap_or_else(|| Terminal::new(id, &self.lab));
+            let mut terminal = known.unwrap_or_else(|| Terminal::new(id));
             if let Some(screen) = take_screen(&mut screens, id) {
                 terminal.screen = screen;
             }
             self.terminals.push(terminal);
-            self.note_owner(id);
             for effect in self.lab.resume(id) {
                 self.show_effect(id, &effect);
             }
