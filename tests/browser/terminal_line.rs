@@ -203,3 +203,13 @@ async fn very_long_lines_and_control_characters_are_handled() {
     assert!(page.output().contains("^[[31m^G <b>bold</b>"));
     assert!(page.find("[aria-label='Terminal output'] b").is_none());
 }
+
+#[wasm_bindgen_test]
+async fn after_a_reload_the_shell_recalls_its_lines() {
+    let page = TestPage::fresh("#/sandbox").await;
+    page.submit("echo Harbour-Lamp9").await;
+    let page = page.reload().await;
+    page.key("ArrowUp");
+    until_drawn().await;
+    assert_eq!(page.input().value(), "echo Harbour-Lamp9");
+}

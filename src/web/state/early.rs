@@ -12,6 +12,8 @@ struct Later {
     carry_out: fn(&mut Model, TimedAction),
     /// Returns the completions of a line.
     complete: fn(&Lab, TerminalId, &str) -> Vec<String>,
+    /// Gives the terminals the lines that their shells have saved.
+    restore_histories: fn(&mut Model),
 }
 
 /// It comes later.
@@ -19,10 +21,21 @@ static LATER: OnceLock<Later> = OnceLock::new();
 
 /// Provides what comes later.
 pub fn provide() {
-    _ = LATER.set(Later { carry_out: Model::carry_out, complete: Lab::complete });
+    _ = LATER.set(Later {
+        carry_out: Model::carry_out,
+        complete: Lab::complete,
+        restore_histories: Model::restore_histories,
+    });
 }
 
 impl Model {
+    /// Takes up the work in a lab that was stored. Such a lab is opened only when everything has come.
+    pub(super) fn resume_work(&mut self) {
+        if let Some(later) = LATER.get() {
+            (later.restore_histories)(self);
+        }
+    }
+
     /// Carries out an action in the lab, or keeps it until that is possible.
     pub(super) fn carry_out_or_keep(&mut self, timed: TimedAction) {
         match LATER.get() {

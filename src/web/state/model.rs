@@ -80,6 +80,7 @@ impl Model {
             model.notes.notify(MASKED);
         }
         model.sync_terminals(screens);
+        model.resume_work();
         model
     }
 

@@ -84,7 +84,7 @@ impl Terminal {
         own.map_or(const { &History::NEW }, |(_, history)| history)
     }
 
-    fn history_mut(&mut self) -> &mut History {
+    pub(super) fn history_mut(&mut self) -> &mut History {
         let histories = Rc::make_mut(&mut self.histories);
         let known = histories.iter().position(|(owner, _)| *owner == self.owner);
         let index = known.unwrap_or_else(|| {

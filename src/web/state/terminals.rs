@@ -2,6 +2,7 @@
 
 use super::{Model, Terminal, snapshots::Screens};
 use crate::{
+    host::{MachineId, Session},
     lab::{FIRST_TERMINAL, PromptKind, TerminalId},
     view::Screen,
 };
@@ -25,6 +26,19 @@ impl Model {
     pub(super) fn note_owner(&mut self, id: TerminalId) {
         let owner = self.lab.session(id).map(|session| (session.program(), session.is_connected()));
         self.with_terminal(id, |terminal| terminal.set_owner(owner.unwrap_or_default()));
+    }
+
+    /// Lets the arrow keys recall the lines that the shells have saved.
+    pub(super) fn restore_histories(&mut self) {
+        for terminal in &mut self.terminals {
+            for (machine, line) in self.lab.session(terminal.id).into_iter().flat_map(Session::history) {
+                terminal.set_owner(("shell", machine == MachineId::Instance));
+                terminal.history_mut().submit(line);
+            }
+        }
+        for id in self.lab.terminals().collect::<Vec<_>>() {
+            self.note_owner(id);
+        }
     }
 
     pub(super) fn open_terminal(&mut self) {
