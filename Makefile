@@ -58,6 +58,8 @@ dist: single scorm ## A release in packages/: archives with digests, and a test 
 	@scripts/setup rust static cargo-cyclonedx
 	@scripts/dist
 
+# Each stage compiles its code once, and would only pay for what makes a second time faster.
+test: export CARGO_INCREMENTAL ?= 0
 test: ## Run all tests: everything below, from check to test-webkit
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny expect pexpect jq python browser firefox $(WEBKIT) audits platforms
 	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
