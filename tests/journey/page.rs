@@ -93,7 +93,8 @@ impl Page {
         self.browser.with(async |session| session.enter_default_frame().await);
     }
 
-    fn start() -> Self {
+    /// Opens a browser with an empty profile, at no page yet.
+    pub fn start() -> Self {
         Self::of(Browser::open())
     }
 

@@ -63,6 +63,12 @@ pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
         let timer = start.map(|start| Timeout::new(DELAY, move || start(setter)));
         move || drop(timer)
     });
+    let setter = news.setter();
+    // The timer ends with the good news, so that it does not remove what is said next.
+    use_effect_with(*news == News::Ready, move |is_ready| {
+        let timer = is_ready.then(|| Timeout::new(READING, move || setter.set(News::Nothing)));
+        move || drop(timer)
+    });
     news
 }
 
@@ -180,13 +186,7 @@ fn say_if_ours(registration: &ServiceWorkerRegistration, news: &UseStateSetter<N
     let (registration, news) = (registration.clone(), news.clone());
     // No cache knows an address with the present time.
     browser::fetch_text(&format!("sw.js?{}", browser::seed()), move |answer| match answer {
-        Ok(text) if text.trim_end().ends_with(SIGNATURE) => {
-            if said == News::Ready {
-                let news = news.clone();
-                Timeout::new(READING, move || news.set(News::Nothing)).forget();
-            }
-            news.set(said);
-        }
+        Ok(text) if text.trim_end().ends_with(SIGNATURE) => news.set(said),
         // A page, such as one to sign in, is no worker. It says nothing about the one that has come.
         Ok(text) if text.trim_start().starts_with('<') => {}
         Ok(_) => {

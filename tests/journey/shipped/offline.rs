@@ -181,7 +181,19 @@ fn a_new_version_is_not_offered_before_the_end_of_a_lesson() {
 
 #[test]
 fn an_update_in_one_tab_is_offered_in_the_other() {
-    let page = kept();
+    let page = Page::start();
+    // The time for reading good news runs out when the test says so.
+    page.run_first(
+        "{
+            const [set, clear] = [setTimeout, clearTimeout];
+            window.held = new Set();
+            window.setTimeout = (act, delay) => delay === 10000 ? (held.add(act), act) : set(act, delay);
+            window.clearTimeout = timer => held.delete(timer) || clear(timer);
+        }",
+    );
+    page.goto(LINUX.route);
+    page.await_text(KEPT);
+    page.wait_for("the timer of the news", || page.ask::<bool>("held.size > 0").then_some(()));
     let next = next_version();
     page.site().serve(next.path());
     page.in_second_tab("#/", |page| {
@@ -189,6 +201,8 @@ fn an_update_in_one_tab_is_offered_in_the_other() {
         await_b(page);
     });
     page.await_prompt(LINUX.laptop);
+    page.await_button("Update now");
+    page.execute("held.forEach(act => act())", Vec::new());
     page.click("Update now");
     await_b(&page);
     page.await_prompt(LINUX.laptop);
