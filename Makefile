@@ -32,7 +32,7 @@ serve: ## Build the app, serve it at http://127.0.0.1:8080/ and rebuild it at ev
 	@scripts/setup rust
 	@echo 'HSM Dojo: http://127.0.0.1:8080/ as soon as it is built; Ctrl-C ends it'
 	@# The app is compiled while the tools are built.
-	@cargo build --locked --quiet --target $(WASM) --bins & scripts/setup wasm-bindgen trunk && wait
+	@cargo build --locked --target $(WASM) --bins & scripts/setup wasm-bindgen trunk || { kill $$!; exit 1; }; wait
 	trunk serve --dist target/serve
 
 # The release build contains no path of the machine that built it.

@@ -65,7 +65,7 @@ jobs:
         run: make reproducible
 
       - name: Build the release
-        if: github.ref_type == 'tag'
+        if: github.ref_type == 'tag' || env.WEEKLY == 'true'
         run: make dist
 
       - name: Keep the page
