@@ -33,10 +33,12 @@ struct Request {
     token: String,
     /// The text that is sent, after its type.
     body: Option<(&'static str, String)>,
+    /// It arrives even though the page is closed. All such requests that are under way share 64 KiB.
+    outlives_page: bool,
 }
 
 impl Request {
-    /// Sends the request. It arrives even though the page is closed.
+    /// Sends the request.
     fn start(&self, signal: &AbortSignal) -> Option<JsFuture> {
         let (init, headers) = (RequestInit::new(), Object::new());
         let set = |name: &str, value: &str| _ = Reflect::set(&headers, &name.into(), &value.into());
@@ -51,7 +53,7 @@ impl Request {
         init.set_method(self.method);
         init.set_headers(&headers);
         init.set_signal(Some(signal));
-        _ = Reflect::set(&init, &"keepalive".into(), &true.into());
+        _ = Reflect::set(&init, &"keepalive".into(), &self.outlives_page.into());
         Some(JsFuture::from(web_sys::window()?.fetch_with_str_and_init(&self.address, &init)))
     }
 
@@ -76,10 +78,16 @@ pub fn connect(then: Box<dyn FnOnce(connection::Launch)>) {
 
 async fn open(launch: Launch) -> Option<Launched> {
     let signal = AbortSignal::timeout_with_u32(PATIENCE);
-    let ask = Request { method: "POST", address: launch.fetch.clone(), token: String::new(), body: None };
+    let ask = Request {
+        method: "POST",
+        address: launch.fetch.clone(),
+        token: String::new(),
+        body: None,
+        outlives_page: false,
+    };
     let token = saved::parse(&ask.send(&signal).await?.1).ok()?["auth-token"].as_str()?.to_owned();
     let get = async |address| {
-        let request = Request { method: "GET", address, token: token.clone(), body: None };
+        let request = Request { method: "GET", address, token: token.clone(), body: None, outlives_page: false };
         request.send(&signal).await
     };
     let data = LaunchData::read(&get(document(&launch, "LMS.LaunchData")).await?.1)?;
@@ -146,7 +154,7 @@ impl Session {
     }
 
     fn put(&self, address: String, kind: &'static str, text: String) -> Request {
-        Request { method: "PUT", address, token: self.token.clone(), body: Some((kind, text)) }
+        Request { method: "PUT", address, token: self.token.clone(), body: Some((kind, text)), outlives_page: true }
     }
 
     fn put_statement(&self, Statement { id, text, .. }: &Statement) -> Request {
@@ -179,8 +187,9 @@ impl Connection for Session {
         let due = self.due(Some(&report), false);
         yew::platform::spawn_local(async move {
             let mut answer = self.say(due).await;
-            answer.is_taken =
-                answer.is_taken && matches!(self.put_record(report.record).send(&limit()).await, Some((200..=299, _)));
+            // Two records do not fit into the 64 KiB, and the one that is sent on leaving is the newer one.
+            let record = Request { outlives_page: false, ..self.put_record(report.record) };
+            answer.is_taken = answer.is_taken && matches!(record.send(&limit()).await, Some((200..=299, _)));
             then(answer);
         });
     }

@@ -297,3 +297,18 @@ fn a_platform_of_cmi5_that_fails_at_the_launch_stops_nobody() {
         assert_eq!(lrs.complaints(), Vec::<String>::new());
     }
 }
+
+#[test]
+fn with_cmi5_a_record_under_way_leaves_room_for_the_requests_at_the_end() {
+    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+    let page = launch_cmi5(&package, &lrs);
+    page.await_prompt(LINUX.laptop);
+    let watch = "const real = fetch;
+        window.fetch = (address, init) => {
+            if (String(address).endsWith('stateId=hsm-dojo')) window.kept = init.keepalive;
+            return real(address, init);
+        }";
+    page.execute(watch, Vec::new());
+    page.click(CONNECT);
+    assert!(!page.wait_for("a record", || page.ask::<Option<bool>>("window.kept ?? null")));
+}
