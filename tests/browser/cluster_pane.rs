@@ -549,3 +549,18 @@ async fn the_text_in_the_editor_of_a_program_is_there_after_a_reload() {
     page.submit("cat notes").await;
     assert!(page.output().ends_with("\nCaptain Nemo\n"), "{}", page.output());
 }
+
+#[wasm_bindgen_test]
+async fn a_search_field_stays_while_its_list_changes() {
+    const FIELD: &str = "[role=tabpanel]:not([hidden]) [type=search]";
+    let page = TestPage::fresh("#/sandbox?preset=big").await;
+    for tab in ["Users", "Audit log", "Files", "Commands"] {
+        page.press(tab).await;
+        let field = page.get(FIELD);
+        for text in ["c", "nothing has this", ""] {
+            write(&page, FIELD, text);
+            until_drawn().await;
+            assert!(page.get(FIELD) == field, "{tab}: {text}");
+        }
+    }
+}

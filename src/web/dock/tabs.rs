@@ -12,7 +12,7 @@ use super::{
 };
 use crate::web::{
     browser,
-    elements::{bool_attribute, button_with, element},
+    elements::{bool_attribute, button_with, element, keyed},
     state::{
         Action, LabHandle,
         dock::{DockChange, DockTab},
@@ -119,6 +119,11 @@ fn panel(handle: &LabHandle, of: DockTab, instead: &Html) -> Html {
         None if is_shown || is_kept => DRAW.get().map_or_else(|| vec![instead.clone()], |draw| draw(handle, of)),
         _ => Vec::new(),
     };
+    // Yew compares elements without keys from the last one on. A search field above a list that it shortens would be
+    // made anew, and lose the focus.
+    let with_key =
+        |(index, child): (usize, Html)| if child.has_key() { child } else { keyed(&index.to_string(), child) };
+    let children = children.into_iter().enumerate().map(with_key).collect();
     const KEYS: &[&str] = &["class", "role", "id", "aria-labelledby", "hidden"];
     let count = if is_shown { KEYS.len() - 1 } else { KEYS.len() };
     let values = ["dock-panel", "tabpanel", &format!("panel-{id}"), &format!("tab-{id}"), ""];
