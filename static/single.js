@@ -18,7 +18,7 @@ window.trustedTypes?.createPolicy('default', { createScriptURL: address => addre
 
 const run = async () => {
     if (!document.getElementById('end')) throw new Error('Its end is missing. Copy or download it again.');
-    if (!window.DecompressionStream) throw new Error('This browser is too old for it. Take a version of 2023 or later.');
+    if (!window.DecompressionStream) throw new Error('This browser is too old for it. Take a version of 2024 or later.');
     const files = Object.fromEntries([...document.querySelectorAll('[data-file]')].map(file => [file.dataset.file, file.text]));
     window.fetch = answerWith(files, window.fetch);
     // The worker has no page, so it brings its program along.
