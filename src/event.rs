@@ -61,6 +61,21 @@ pub enum ToolEvent {
     Printed(String),
     /// A line for a shell has a word in angle brackets, as manuals mark what is to be replaced.
     PlaceholderTyped,
+    /// A line has a password that the screen shows.
+    PasswordShown {
+        /// The line is nothing but a word that is a password, or looks like one. Otherwise it is behind `--password`.
+        alone: bool,
+    },
+    /// A line for a tool is a command of a shell.
+    ShellCommandTyped,
+    /// A shell has given a here-document to a command.
+    HereDocument,
+    /// A line of a here-document looks like its end, and is not.
+    DocumentEndMissed,
+    /// `openssl` has written a key.
+    KeyWritten,
+    /// The terminal had a quorum token, and has none any more.
+    TokenGone,
     /// The shell was asked for the exit status of the last command.
     StatusRead {
         /// That command has failed.
@@ -250,6 +265,12 @@ impl ToolEvent {
             Self::ScriptEnded { .. } => "script-ended",
             Self::Printed(_) => PRINTED,
             Self::PlaceholderTyped => "placeholder-typed",
+            Self::PasswordShown { .. } => "password-shown",
+            Self::ShellCommandTyped => "shell-command-typed",
+            Self::HereDocument => "here-document",
+            Self::DocumentEndMissed => "document-end-missed",
+            Self::KeyWritten => "key-written",
+            Self::TokenGone => "token-gone",
             Self::StatusRead { .. } => "status-read",
             Self::UsersListed { .. } => "users-listed",
             Self::UserCreated { .. } => "user-created",
@@ -279,9 +300,16 @@ impl ToolEvent {
     pub fn fields(&self) -> Vec<(&'static str, String)> {
         let word = |name, value: &str| (name, value.to_owned());
         match self {
-            Self::Connected | Self::Disconnected | Self::PlaceholderTyped | Self::HsmInfoShown | Self::E2eEnabled => {
-                Vec::new()
-            }
+            Self::Connected
+            | Self::Disconnected
+            | Self::PlaceholderTyped
+            | Self::ShellCommandTyped
+            | Self::HereDocument
+            | Self::DocumentEndMissed
+            | Self::KeyWritten
+            | Self::TokenGone
+            | Self::HsmInfoShown
+            | Self::E2eEnabled => Vec::new(),
             Self::UserCreated { user_type, user, place, placeholder } => {
                 let user = [word("user-type", user_type), word("user", user), ("placeholder", placeholder.to_string())];
                 user.into_iter().chain(place.fields()).collect()
@@ -318,7 +346,8 @@ impl ToolEvent {
             Self::ModeEntered { address: None } => vec![word("mode", "global")],
             Self::ModeEntered { address: Some(address) } => vec![word("mode", "server"), word("address", address)],
             Self::ProgramStarted { program } | Self::ScriptEnded { program } => vec![word("program", program)],
-            Self::Printed(text) => vec![word("line", text), word("lines", text)],
+            Self::Printed(text) => vec![word("line", text), word("lines", text), word("result", text)],
+            Self::PasswordShown { alone } => vec![("alone", alone.to_string())],
             Self::StatusRead { failed } => vec![("failed", failed.to_string())],
             Self::ProgramEnded { program, status } => vec![word("program", program), ("status", status.to_string())],
             Self::PasswordSet { user_type, user, place, unchanged, placeholder } => {

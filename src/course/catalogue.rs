@@ -13,6 +13,9 @@ use super::{
 };
 use crate::{event::PRINTED, saved};
 
+/// Id of the lesson for those who have never used a shell. It belongs to no tool.
+pub const SHELL_BASICS: &str = "shell-basics";
+
 /// What is known about a lesson before its text is loaded.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Entry {
@@ -140,6 +143,12 @@ impl Lesson {
     pub fn reads_output(&self) -> bool {
         let goals = self.steps.iter().map(|step| &step.goal).chain(self.coach.iter().map(|note| &note.when));
         goals.flat_map(Goal::event_patterns).any(|pattern| pattern.name == PRINTED)
+    }
+
+    /// Returns true for a step that is reached only when the learner says that it is done. Otherwise the end of the
+    /// lesson would give away that nothing else is wrong.
+    pub fn ends_by_word(&self, step: &Step) -> bool {
+        step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
     /// Returns true if somebody has typed lines before the learner begins.

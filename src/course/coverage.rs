@@ -82,6 +82,18 @@ impl Drawn for Drill {
         std::iter::once(login).chain(self.troubles.iter().map(|trouble| self.way(*trouble))).collect()
     }
 
+    fn findings(&self) -> Vec<String> {
+        let joined = SERVERS[self.joined];
+        let finding = |trouble: &Trouble| match *trouble {
+            Trouble::Missing { user } => format!("`{}` was missing on {joined}.", self.users[user].name),
+            Trouble::Locked { user, server } => {
+                format!("`{}` was locked on {}.", self.users[user].name, SERVERS[server])
+            }
+            Trouble::Leftover { name } => format!("`{name}` was on {joined}, and not on the sheet."),
+        };
+        self.troubles.iter().map(finding).collect()
+    }
+
     fn goal(&self) -> Goal {
         let each = |goal: &dyn Fn(&User) -> Goal| Goal::AllOf(self.users.iter().map(goal).collect());
         let known = std::iter::once(ADMIN.0).chain(self.users.iter().map(|user| user.name)).map(str::to_owned);

@@ -175,6 +175,8 @@ pub(super) trait Drawn {
     fn solution(&self) -> Vec<String>;
     /// Returns the goal of the repair. Its sentences say what kind of thing is wrong, and not where.
     fn goal(&self) -> Goal;
+    /// Returns what was wrong, a sentence for each trouble.
+    fn findings(&self) -> Vec<String>;
 }
 
 /// Makes a drill of its template.
@@ -188,6 +190,7 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drawn) -> Less
     template.id = id.to_string();
     template.title = id.title(&template.title);
     template.changes = drill.changes();
+    template.findings = drill.findings().iter().map(|finding| words(finding)).collect();
     template.next = Some(next.to_string());
     put_sheet(&mut template.text, drill.listing());
     template.situations.retain(|situation| !situation.id.starts_with(SAMPLE));
@@ -225,7 +228,9 @@ impl Trouble {
             Self::Missing { .. } | Self::Leftover { .. } => {
                 "Compare the names in the blocks of `listUsers` with the sheet."
             }
-            Self::LockedOut { .. } => "Look at the failures and the lockout in the blocks of `listUsers`.",
+            Self::LockedOut { .. } => {
+                "Look at `LoginFailureCnt` in the blocks of `listUsers`. 6 locks a user, and a new password unlocks it."
+            }
             Self::OtherPassword { .. } | Self::OfficersPassword { .. } => {
                 "Log in as each user of the sheet, and read the line of each server."
             }
@@ -309,7 +314,7 @@ impl Drawn for Drill {
                     let first =
                         "First make the utility connect to all three HSMs. Then the hints show the lines to type.";
                     hint(Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]), vec![paragraph(first)]);
-                    let at = "In the utility, in global mode, with an officer logged in on every server:";
+                    let at = &format!("At the prompt `aws-cloudhsm>`, after `{}`:", self.login());
                     let lines = vec![paragraph(at), Block::Listing(lines.join("\n"))];
                     hint(Goal::AllOf(vec![wrong(), connected()]), lines);
                 }
@@ -330,6 +335,26 @@ impl Drawn for Drill {
         lines.push(self.login());
         lines.extend(troubles.iter().flat_map(|trouble| self.cluster_way(*trouble)));
         lines
+    }
+
+    fn findings(&self) -> Vec<String> {
+        let finding = |trouble| match trouble {
+            Trouble::Missing { server, user } => {
+                format!("`{}` was missing on {}.", self.users[user].name, SERVERS[server])
+            }
+            Trouble::OtherPassword { server, user } => {
+                format!("`{}` had another password on {}.", self.users[user].name, SERVERS[server])
+            }
+            Trouble::LockedOut { server, user } => {
+                format!("`{}` was locked on {}.", self.users[user].name, SERVERS[server])
+            }
+            Trouble::OfficersPassword { server } => format!("`admin` had another password on {}.", SERVERS[server]),
+            Trouble::Leftover { server, name } => format!("`{name}` was on {}, and not on the sheet.", SERVERS[server]),
+            Trouble::NotListed { server } => format!("The configuration did not list {}.", SERVERS[server]),
+            Trouble::Certificate { which: "missing" } => "The issuing certificate was missing.".to_owned(),
+            Trouble::Certificate { .. } => "The issuing certificate was not that of the cluster.".to_owned(),
+        };
+        self.in_order().into_iter().map(finding).collect()
     }
 
     fn goal(&self) -> Goal {

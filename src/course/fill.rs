@@ -6,14 +6,23 @@
 //! | `{server 10.0.3.11}` | the number that the utility gives to the server at this address |
 //! | `{id example_user 10.0.3.11}` | the id of this user on the HSM at this address, else [`NO_ID`] |
 //! | `{password admin co54321 co12345}` | the first of these passwords that is the user's, else [`YOURS`] |
+//! | `{@deputy}` | the name of the second officer ([`Scene::name`]) |
+//! | `{refused}` | the name of the user whose login was refused last |
+//! | `{tries}` | how many more wrong passwords lock that user on the HSM that has counted the most |
 
 use std::borrow::Cow;
 
 use super::{Block, Document, Inline, Scene};
-use crate::secret::Secret;
+use crate::{
+    hsm::{AuditEvent, Opcode, UserType},
+    secret::Secret,
+};
 
 /// Placeholder for the id of a user whom the HSM does not have.
 const NO_ID: &str = "<id>";
+
+/// The response to a wrong password in an audit log.
+const WRONG_PASSWORD: u16 = 163;
 
 /// Placeholder in a line for a password that only the learner knows.
 pub const YOURS: &str = "<YourPassword>";
@@ -49,9 +58,30 @@ fn value(words: &str, scene: &Scene) -> Option<String> {
             let user = hsm.users().iter().find(|user| user.name().eq_ignore_ascii_case(name));
             Some(user.map_or_else(|| NO_ID.to_owned(), |user| user.id().to_string()))
         }
-        ["password", name, ref known @ ..] => Some(known_password(name, known, scene).to_owned()),
+        ["password", name, ref known @ ..] => Some(known_password(scene.name(name), known, scene).to_owned()),
+        [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
+        ["refused"] => Some(last_refused(scene)?.0.clone()),
+        ["tries"] => Some(tries_left(scene)?.to_string()),
         _ => None,
     }
+}
+
+/// Returns name and type of the user whose login was refused last.
+fn last_refused<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
+    let is_refused = |event: &&AuditEvent| event.opcode == Opcode::Login && event.response.code == WRONG_PASSWORD;
+    let nodes = scene.world.cluster.nodes().iter();
+    let last = nodes.filter_map(|node| node.hsm().audit_log().since(0).rfind(is_refused));
+    last.max_by_key(|event| event.at)?.about.as_ref()
+}
+
+fn tries_left(scene: &Scene) -> Option<u32> {
+    let (name, user_type) = last_refused(scene)?;
+    let left = scene.world.cluster.nodes().iter().filter_map(|node| {
+        let mut users = node.hsm().users().iter();
+        let user = users.find(|user| user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name))?;
+        Some(node.hsm().policy().login_failures_max.checked_sub(user.login_failures())?.saturating_add(1))
+    });
+    Some(left.min().unwrap_or(0))
 }
 
 /// Returns the first of these passwords that the user has wherever it exists. A user that does not exist has any.

@@ -33,6 +33,10 @@ pub struct Lesson {
     pub changes: Vec<Change>,
     /// The introduction.
     pub text: Document,
+    /// What it is about besides the terminal: `audit` or `picture`. A front end with little room shows that.
+    pub shows: Option<String>,
+    /// What was wrong at the start of a drill, a sentence for each thing. It is said at the end.
+    pub findings: Vec<Vec<Inline>>,
     /// Id of the lesson that follows.
     pub next: Option<String>,
     /// The steps in their usual order.
@@ -157,7 +161,7 @@ pub struct Situation {
     /// The hint that explains it.
     pub text: Document,
     /// Lines to type that lead out of it. `^D` is that key; the learner replaces `<YourPassword>`. Empty if no line
-    /// leads further.
+    /// in this terminal leads further.
     pub way: Vec<String>,
 }
 
@@ -174,6 +178,8 @@ pub struct Note {
     pub teaches: Option<String>,
     /// No line leads further. The learner is offered undo and reset.
     pub dead_end: bool,
+    /// It names the true cause, so other notes on mistakes are not said with it.
+    pub overrides: bool,
 }
 
 /// A condition over facts and events.
@@ -352,6 +358,10 @@ pub enum Fact {
         /// On which servers.
         on: Quantifier,
     },
+    /// Every HSM knows the keys of as many officers as a quorum needs.
+    EnoughApprovers,
+    /// A file of the client instance is named like a public key, and has a private one.
+    PrivateKeyAsPublic,
     /// This terminal has a quorum token on every server.
     HasToken {
         /// Number of its service.

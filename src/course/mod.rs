@@ -23,7 +23,7 @@ mod tally;
 
 #[cfg(not(in_parts))]
 pub use catalogue::TEXTS;
-pub use catalogue::{Entry, Exercise, NotTheLesson, catalogue};
+pub use catalogue::{Entry, Exercise, NotTheLesson, SHELL_BASICS, catalogue};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalogue::{built_in, lessons};
 pub use document::{Block, Document, Inline};
@@ -34,5 +34,5 @@ pub use hint::{Hint, HintLadder, Hints};
 pub use lesson::{
     Aside, Change, Condition, EventPattern, Fact, Goal, Lesson, Note, Quantifier, Situation, Step, Stream, WorldChange,
 };
-pub use progress::{Observation, Progress, StepState};
+pub use progress::{Cause, Observation, Progress, StepState};
 pub use tally::{Counter, Tally};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Goal, Inline, Lesson, MatchableEvent, Scene, Step};
+use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
 use crate::event::ToolEvent;
 
 /// Progress in one lesson. A step that was reached stays reached.
@@ -12,6 +12,9 @@ use crate::event::ToolEvent;
 pub struct Progress {
     done: BTreeSet<String>,
     skipped: BTreeSet<String>,
+    /// Ids of the steps that were reached before their turn.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    ahead: BTreeSet<String>,
     /// By the id of a step that is not reached: indexes of the events of its goal that have happened.
     happened: BTreeMap<String, Vec<usize>>,
     /// Digest of the goals to which these indexes belong ([`Lesson::goals`]).
@@ -30,7 +33,7 @@ pub struct Progress {
 /// The state of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StepState {
-    /// Not reached yet.
+    /// Its turn has not come yet.
     Todo,
     /// The step to do next.
     Current,
@@ -52,6 +55,17 @@ impl StepState {
     }
 }
 
+/// What an input is to a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// It was typed.
+    Typed,
+    /// The learner says that the current step is done.
+    Word,
+    /// A program goes on, or the lab is changed.
+    Other,
+}
+
 /// What an input has led to in a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Observation {
@@ -70,10 +84,10 @@ impl Progress {
     }
 
     /// Returns why the current step is not reached, if the learner has tried it or `asks`: a sentence for each part of
-    /// its goal that is missing.
+    /// its goal that is missing. Nobody has to try an optional step, so there the learner must ask.
     pub fn missing<'a>(&self, lesson: &'a Lesson, scene: &Scene, asks: bool) -> Vec<&'a [Inline]> {
         let Some(step) = self.current(lesson) else { return Vec::new() };
-        let has_tried = !step.by_word && self.tried.as_ref() == Some(&step.id);
+        let has_tried = !step.by_word && !step.optional && self.tried.as_ref() == Some(&step.id);
         if !has_tried && !asks {
             return Vec::new();
         }
@@ -82,9 +96,9 @@ impl Progress {
         step.goal.missing(scene, &|index| happened.contains(&index))
     }
 
-    /// Updates the progress after an input, and returns what the input has led to. A line that `is_typed` is a try of
+    /// Updates the progress after an input, and returns what the input has led to. A line that is typed is a try of
     /// the step that is current then, as soon as something happens. A program that started in an earlier step is none.
-    pub fn observe(&mut self, lesson: &Lesson, scene: &Scene, events: &[ToolEvent], is_typed: bool) -> Observation {
+    pub fn observe(&mut self, lesson: &Lesson, scene: &Scene, events: &[ToolEvent], cause: Cause) -> Observation {
         if self.goals != lesson.goals {
             // An earlier version of the lesson had other events.
             self.happened.clear();
@@ -92,25 +106,30 @@ impl Progress {
         }
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
-        let matches = |goal: &Goal| self.new_matches(goal, &events);
+        let matches = |goal: &Goal| self.new_matches(goal, &events, scene);
         let seen: Vec<(&Step, Vec<usize>)> = lesson.steps.iter().map(|step| (step, matches(&step.goal))).collect();
         let said = lesson.coach.iter().filter(|note| {
             let indexes = matches(&note.when);
             note.when.is_reached(scene, &|index| indexes.contains(&index))
         });
-        let notes = said.map(|note| note.id.clone()).collect();
+        let notes = without_overridden(said.collect());
         let current = self.current(lesson).map(|step| step.id.clone());
-        if is_typed {
+        if cause == Cause::Typed {
             self.typed.clone_from(&current);
         }
         if self.typed == current && !events.is_empty() {
-            self.tried = current;
+            self.tried.clone_from(&current);
         }
         let mut reached = Vec::new();
+        let mut is_ahead = false;
         for (step, indexes) in seen {
-            if self.record_events(step, indexes, scene) {
+            let is_current = current.as_ref() == Some(&step.id);
+            let may_end = !lesson.ends_by_word(step) || (is_current && cause == Cause::Word);
+            if self.record_events(step, indexes, scene, may_end) {
                 reached.push(step.id.clone());
+                self.ahead.extend(is_ahead.then(|| step.id.clone()));
             }
+            is_ahead |= is_current;
         }
         Observation { reached, notes }
     }
@@ -127,16 +146,16 @@ impl Progress {
         }
     }
 
-    /// Returns the steps of the lesson with their states.
+    /// Returns the steps of the lesson with their states. One that is reached shows as done when its turn has come.
     pub fn states<'a>(&self, lesson: &'a Lesson) -> Vec<(&'a Step, StepState)> {
         let last_done = lesson.steps.iter().rposition(|step| self.done.contains(&step.id));
         let mut current = false;
         let state = |(index, step): (usize, &'a Step)| {
             let passed = step.optional && last_done.is_some_and(|last| index < last);
             let state = match () {
+                () if current => StepState::Todo,
                 () if self.done.contains(&step.id) => StepState::Done,
                 () if passed || self.skipped.contains(&step.id) => StepState::Skipped,
-                () if current => StepState::Todo,
                 () => {
                     current = true;
                     StepState::Current
@@ -152,6 +171,14 @@ impl Progress {
         self.states(lesson).into_iter().find(|(_, state)| *state == StepState::Current).map(|(step, _)| step)
     }
 
+    /// Returns the steps just before the current one that were reached before their turn.
+    pub fn done_ahead<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
+        let done = self.states(lesson).into_iter().filter(|(_, state)| *state == StepState::Done);
+        let mut done: Vec<&Step> = done.map(|(step, _)| step).collect();
+        let in_turn = done.iter().rposition(|step| !self.ahead.contains(&step.id));
+        done.split_off(in_turn.map_or(0, |index| index + 1))
+    }
+
     /// Returns the ids of the steps that were reached.
     pub fn done(&self) -> &BTreeSet<String> {
         &self.done
@@ -163,24 +190,24 @@ impl Progress {
     }
 
     /// Returns the indexes of a goal's event patterns that one of these events matches and that count by now.
-    fn new_matches(&self, goal: &Goal, events: &[MatchableEvent]) -> Vec<usize> {
+    fn new_matches(&self, goal: &Goal, events: &[MatchableEvent], scene: &Scene) -> Vec<usize> {
         let counts = |after: Option<&str>| after.is_none_or(|step| self.done.contains(step));
         let event_patterns = goal.event_patterns();
         let hit = event_patterns.iter().enumerate().filter(|(_, pattern)| {
-            counts(pattern.after.as_deref()) && events.iter().any(|event| pattern.matches(event))
+            counts(pattern.after.as_deref()) && events.iter().any(|event| pattern.matches(event, scene))
         });
         hit.map(|(index, _)| index).collect()
     }
 
     /// Records which events of a step's goal have happened. Returns true if the step is reached by that.
-    fn record_events(&mut self, step: &Step, indexes: Vec<usize>, scene: &Scene) -> bool {
+    fn record_events(&mut self, step: &Step, indexes: Vec<usize>, scene: &Scene, may_end: bool) -> bool {
         if self.done.contains(&step.id) {
             return false;
         }
         let happened = self.happened.entry(step.id.clone()).or_default();
         let new: Vec<usize> = indexes.into_iter().filter(|index| !happened.contains(index)).collect();
         happened.extend(new);
-        let reached = step.goal.is_reached(scene, &|index| happened.contains(&index));
+        let reached = may_end && step.goal.is_reached(scene, &|index| happened.contains(&index));
         if reached {
             self.done.insert(step.id.clone());
         }
@@ -202,6 +229,13 @@ impl Progress {
     }
 }
 
+/// Returns the ids of notes. Where one names the true cause of a mistake, the other notes on mistakes are left out.
+fn without_overridden(notes: Vec<&Note>) -> Vec<String> {
+    let has_cause = notes.iter().any(|note| note.overrides);
+    let stays = |note: &&Note| !has_cause || note.overrides || note.dead_end || note.teaches.is_none();
+    notes.into_iter().filter(stays).map(|note| note.id.clone()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -219,7 +253,7 @@ mod tests {
         for (goals, counts) in [(lesson.goals.as_str(), true), ("", false)] {
             let mut progress = Progress { goals: goals.to_owned(), ..Progress::begin(&scene) };
             progress.happened.insert(step.id.clone(), vec![0]);
-            progress.observe(&lesson, &scene, &[], false);
+            progress.observe(&lesson, &scene, &[], Cause::Other);
             assert_eq!(progress.happened.contains_key(&step.id) || progress.done.contains(&step.id), counts);
             assert_eq!(progress.goals, lesson.goals);
         }

@@ -78,6 +78,15 @@ impl Drawn for Drill {
         std::iter::once(GET_TOKEN.to_owned()).chain(repairs).chain(round).collect()
     }
 
+    fn findings(&self) -> Vec<String> {
+        let finding = |trouble: &Trouble| match trouble {
+            Trouble::ApproverLeft => "`officer4` was to approve, and had left.",
+            Trouble::OtherFile => "The script signed `old.token`, and the token was `officer1.token`.",
+            Trouble::Expired => "The first token had expired.",
+        };
+        self.troubles.iter().map(finding).map(str::to_owned).collect()
+    }
+
     fn goal(&self) -> Goal {
         let everywhere = || Quantifier::Everywhere;
         let parts = [

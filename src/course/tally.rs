@@ -21,6 +21,8 @@ pub enum Counter<'a> {
     Checks,
     /// Commands that were undone.
     TakenBack,
+    /// Passphrases that the learner has typed and that no solution has.
+    OwnPassphrases,
     /// Lines of the solution of a step that were typed for the learner.
     Shown(&'a str),
     /// How often a note of the coach was shown.
@@ -37,6 +39,7 @@ impl Counter<'_> {
             Self::Hints => "hints".to_owned(),
             Self::Checks => "checks".to_owned(),
             Self::TakenBack => "taken-back".to_owned(),
+            Self::OwnPassphrases => "own-passphrases".to_owned(),
             Self::Shown(step) => "shown ".to_owned() + step,
             Self::Note(note) => "note ".to_owned() + note,
             Self::Closed => "closed".to_owned(),

@@ -301,10 +301,10 @@ impl Files {
         masked.map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key)))).collect()
     }
 
-    /// Returns true if a file has this text.
-    pub fn has_text(&self, text: &str) -> bool {
+    /// Returns true if a file whose name has this ending has this text.
+    pub fn has_text(&self, ending: &str, text: &str) -> bool {
         let has = |entry: &Entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(|own| own.contains(text));
-        self.entries.values().any(has)
+        self.entries.values().filter(|entry| entry.name.ends_with(ending)).any(has)
     }
 
     /// Returns true if a file has lines, and each of them has this text.

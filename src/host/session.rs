@@ -29,7 +29,7 @@ use crate::{
     files::Path,
     hsm::{Client, User},
     program::{Event, FileFailure, Outcome, Waiting},
-    text::{Text, placeholder},
+    text::Text,
 };
 
 /// Events that the programs of a session handle in all after an input. Then the front end has its turn.
@@ -334,10 +334,6 @@ impl Session {
     /// Handles a line that was submitted at the present prompt.
     pub fn line(&mut self, line: &str, world: &mut World, certificates: Option<&Certificates>, console: &mut Console) {
         let Some(id) = self.reader(world) else { return };
-        let is_word = |text: &str| !text.is_empty() && text.trim() == text;
-        if self.is_at_shell() && placeholder(line).is_some_and(|range| is_word(&line[range.start + 1..range.end - 1])) {
-            console.report(ToolEvent::PlaceholderTyped);
-        }
         let event = match self.waiting_of(id, world) {
             Some(Waiting::Input) => Event::Bytes(format!("{line}\n").into_bytes()),
             _ => Event::Line(line.to_owned()),

@@ -65,6 +65,8 @@ pub(super) enum By {
     Learner,
     /// A demonstration has typed it for the learner.
     Demonstration,
+    /// The learner has said that the current step is done.
+    Word,
     /// Nobody has typed it: a program goes on, or the lab is changed.
     Other,
 }
@@ -75,6 +77,7 @@ impl Input {
         match self {
             Self::Show(_) => By::Demonstration,
             Self::Line(_) | Self::Interrupt | Self::EndOfInput => By::Learner,
+            Self::Check => By::Word,
             _ => By::Other,
         }
     }

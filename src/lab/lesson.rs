@@ -4,8 +4,8 @@ use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, staging, state::S
 use crate::{
     console::{Console, Effect, PromptKind},
     course::{
-        self, Aside, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation, Progress, Quantifier,
-        Scene, Situation, Step, StepState, Tally,
+        self, Aside, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation, Progress,
+        Quantifier, Scene, Situation, Step, StepState, Tally,
     },
 };
 
@@ -56,7 +56,29 @@ impl Lab {
 
     /// Returns the line that a guide types next in a terminal.
     pub fn guided_line(&self, terminal: TerminalId, guide: &mut Guide) -> Option<String> {
-        guide.next_line(self.lesson()?, self.current_step(), &self.state.scene(terminal))
+        let step = self.current_step().filter(|_| !self.waits_for_word(terminal));
+        guide.next_line(self.lesson()?, step, &self.state.scene(terminal))
+    }
+
+    /// Returns true if the current step lacks nothing but the learner's word that it is done.
+    pub fn waits_for_word(&self, terminal: TerminalId) -> bool {
+        let current = self.lesson().zip(self.current_step());
+        current.is_some_and(|(lesson, step)| lesson.ends_by_word(step)) && self.missing(terminal, true).is_empty()
+    }
+
+    /// Returns the steps just before the current one that were reached before their turn, so without their texts.
+    pub fn steps_done_ahead(&self) -> Vec<&Step> {
+        self.lesson().zip(self.progress()).map_or_else(Vec::new, |(lesson, progress)| progress.done_ahead(lesson))
+    }
+
+    /// Returns true if a terminal asks for a passphrase, and the learner has used one that the lesson does not know.
+    pub fn asks_own_passphrase(&self, terminal: TerminalId) -> bool {
+        self.asks_passphrase(terminal) && self.tally.of(Counter::OwnPassphrases) > 0
+    }
+
+    fn asks_passphrase(&self, terminal: TerminalId) -> bool {
+        let is_hidden = self.prompt(terminal).is_some_and(|prompt| !prompt.echoes());
+        is_hidden && self.session(terminal).is_some_and(|session| session.program() == "openssl")
     }
 
     /// Returns why the current step is not reached: a sentence for each part of its goal that is missing. Nothing
@@ -123,6 +145,11 @@ impl Lab {
         let at_command = self.prompt(id).is_some_and(|prompt| prompt.kind == PromptKind::Command);
         match input {
             Input::Line(line) if at_command && !line.trim().is_empty() => self.count(Counter::Commands, 1),
+            Input::Line(line) if self.asks_passphrase(id) => {
+                let mut known = self.lesson.iter().flat_map(|lesson| &lesson.steps).flat_map(|step| &step.solution);
+                let is_own = !known.any(|known| known.strip_prefix("> ") == Some(line));
+                self.count(Counter::OwnPassphrases, usize::from(is_own));
+            }
             Input::Show(_) => {
                 if let Some(step) = self.current_step().map(|step| step.id.clone()) {
                     self.count(Counter::Shown(&step), 1);
@@ -169,11 +196,15 @@ impl Lab {
         let lesson = self.lesson.as_deref()?;
         let State { world, sessions, progress } = &mut self.state;
         let (session, progress) = (sessions.get(&id), progress.as_mut()?);
-        let is_typed = by != By::Other;
+        let cause = match by {
+            By::Learner | By::Demonstration => Cause::Typed,
+            By::Word => Cause::Word,
+            By::Other => Cause::Other,
+        };
         if lesson.reads_output() {
             console.report_printed();
         }
-        let observation = progress.observe(lesson, &Scene { world, session }, &console.take_events(), is_typed);
+        let observation = progress.observe(lesson, &Scene { world, session }, &console.take_events(), cause);
         let is_reached = |step: &str| observation.reached.iter().any(|reached| reached == step);
         if !observation.reached.is_empty() {
             staging::end_planned(lesson, is_reached, world);

@@ -8,6 +8,7 @@ mod input;
 mod lesson;
 mod parts;
 mod save;
+mod slips;
 pub mod staging;
 mod state;
 mod terminals;
@@ -104,7 +105,7 @@ impl Lab {
             Input::Reset => self.reset(&mut console),
             Input::Skip(step) => self.skip(&step, &mut console),
             Input::Hint => self.count(Counter::Hints, 1),
-            Input::Check => self.count(Counter::Checks, 1),
+            Input::Check => self.count(Counter::Checks, usize::from(!self.waits_for_word(terminal))),
             Input::PutFile { machine, path, text } => self.put_file(machine, &path, text, &mut console),
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
             input => self.pass_to_program(terminal, input, &mut console),

@@ -1,10 +1,11 @@
 //! The terminals of a lab: opening and closing them, and passing input to their programs.
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, state::State};
+use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, slips::slips, state::State};
 use crate::{
     cloudhsm_cli::Environment,
     console::{Console, Editing, Effect, Prompt, PromptKind},
-    host::{MachineId, Session, Tool},
+    event::ToolEvent,
+    host::{MachineId, Session, Tool, World},
     hsm::Client,
     program::Waiting,
     text::{self, Meaning, Text},
@@ -136,6 +137,7 @@ impl Lab {
         let State { world, sessions, .. } = &mut self.state;
         let Some(session) = sessions.get_mut(&id) else { return };
         let prompt = session.prompt(world);
+        let had_token = has_token(session, world);
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
                 console.notice("The program is still working. What you typed was not passed on.");
@@ -144,6 +146,9 @@ impl Lab {
                 let line = cut(&line, console);
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
                 console.ask(Effect::Typed { text: visible(session.echo(&line, world)), newline });
+                if self.lesson.is_some() {
+                    slips(&line, session, world).into_iter().for_each(|slip| console.report(slip));
+                }
                 session.line(&line, world, certificates, console);
             }
             Input::Interrupt => {
@@ -166,6 +171,9 @@ impl Lab {
                 session.file(file, world, certificates, console);
             }
             _ => {}
+        }
+        if had_token && !has_token(session, world) {
+            console.report(ToolEvent::TokenGone);
         }
     }
 
@@ -202,6 +210,11 @@ impl Lab {
             false => shown,
         }
     }
+}
+
+/// Returns true if an HSM has a quorum token of this terminal.
+fn has_token(session: &Session, world: &World) -> bool {
+    world.cluster.nodes().iter().any(|node| node.hsm().tokens_of(session.client()).next().is_some())
 }
 
 /// Cuts a line as a terminal driver does, and says so.

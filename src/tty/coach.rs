@@ -48,7 +48,7 @@ impl Coach {
         let Some(lesson) = lab.lesson() else { return Vec::new() };
         let now = reached(lab);
         let new = lesson.steps.iter().filter(|step| now.contains(&step.id) && !self.reached.contains(&step.id));
-        let mut lines: Vec<String> = new.map(|step| format!("Done: {}", step.title)).collect();
+        let mut lines: Vec<String> = new.flat_map(|step| done(lab, step, at, width)).collect();
         let was_complete = self.complete;
         self.catch_up(lab);
         if self.complete && !was_complete {
@@ -110,6 +110,15 @@ const COLON_COMMANDS: &str = "Words that begin with a colon control the simulato
                               connects to the client instance. :hint gives a hint. :step shows the current step again. :done checks whether \
                               you have finished the step. :terminal goes to a second terminal and back. :sheet shows this introduction again. :help lists all these words.";
 
+/// Says that a step is done, with its text if the learner has not seen that.
+fn done(lab: &Lab, step: &Step, at: TerminalId, width: usize) -> Vec<String> {
+    let mut lines = vec![format!("Done: {}", step.title)];
+    if lab.steps_done_ahead().iter().any(|ahead| ahead.id == step.id) {
+        lines.extend(titled(view::AHEAD.to_owned(), &lab.filled(&step.text, at), width));
+    }
+    lines
+}
+
 /// Returns the current step in full.
 pub(super) fn step(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
     let (Some(step), Some(position)) = (lab.current_step(), view::step_position(lab)) else {
@@ -121,6 +130,9 @@ pub(super) fn step(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
         lines.push(String::new());
     }
     lines.extend(prose::lines(&lab.step_text(step, at), width));
+    if step.by_word {
+        lines.push("Type :done to say that you are done.".to_owned());
+    }
     lines
 }
 
@@ -154,11 +166,15 @@ fn optional(step: &Step) -> &'static str {
     if step.optional { " (optional)" } else { "" }
 }
 
-/// Returns the end of a lesson: the summary and the next lesson.
+/// Returns the end of a lesson: the next lesson, what was wrong in a drill, and the summary.
 fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("The lesson '{}' is complete.", lesson.title)];
-    lines.extend(summary(lab, width));
     lines.extend(lesson.next.as_ref().map(|next| format!("The next one: hsm-dojo --lesson {next}")));
+    if !lesson.findings.is_empty() {
+        lines.push(format!("{}:", view::FINDINGS));
+        lines.extend(lesson.findings.iter().flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width)));
+    }
+    lines.extend(summary(lab, width));
     lines
 }
 
@@ -191,7 +207,8 @@ pub(super) fn note(lab: &Lab, at: TerminalId, id: &str, width: usize) -> Vec<Str
 }
 
 fn reached(lab: &Lab) -> BTreeSet<String> {
-    lab.progress().map_or_else(BTreeSet::default, |progress| progress.done().clone())
+    let done = lab.steps().into_iter().filter(|(_, state)| *state == StepState::Done);
+    done.map(|(step, _)| step.id.clone()).collect()
 }
 
 /// Says why there is no current step.

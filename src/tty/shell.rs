@@ -322,6 +322,7 @@ impl<'a> Terminal<'a> {
             ":skip" => self.skip(),
             ":step" => Ok(self.say(coach::step(&self.lab(), self.at, width))),
             ":steps" => Ok(self.say(coach::steps(&self.lab()))),
+            ":done" if self.lab().waits_for_word(self.at) => self.apply(Input::Check),
             ":done" => {
                 self.apply(Input::Check)?;
                 Ok(self.say(coach::missing(&self.lab(), self.at, width, true)))

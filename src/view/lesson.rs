@@ -11,6 +11,12 @@ pub const CONCEALED: &str = "This lesson asks you to find this out yourself. It 
 /// Title of what is missing of a step.
 pub const MISSING: &str = "Still missing:";
 
+/// Title of the text of a step that was reached before its turn.
+pub const AHEAD: &str = "You did this before its turn. The step says:";
+
+/// Title of the findings of a drill.
+pub const FINDINGS: &str = "What was wrong";
+
 /// Returns the position of the current step, such as "Step 2 of 6"; `None` if no step is left.
 pub fn step_position(lab: &Lab) -> Option<String> {
     let steps = lab.steps();

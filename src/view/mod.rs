@@ -17,7 +17,7 @@ pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw};
 pub use commands::{CommandRow, commands, installed_tools, tool_name};
 pub use history::History;
 pub use hsm::{hsm_description, important_users};
-pub use lesson::{CONCEALED, MISSING, SITUATION, step_position};
+pub use lesson::{AHEAD, CONCEALED, FINDINGS, MISSING, SITUATION, step_position};
 pub use listing::{FileRow, file, listing};
 pub use picture::{Area, Card, Gate, Label, Picture, picture};
 pub use pulse::{Pulse, Pulses};

@@ -103,6 +103,8 @@ const TRUNK: usize = 8;
 const LINE: usize = 14;
 /// Lines for users who are logged in or locked.
 const USERS_MAX: usize = 3;
+/// Lines for the users of an HSM that is the only one.
+const USERS_ALONE_MAX: usize = 6;
 
 /// Layout of HSMs, which depends on their number.
 struct Style {
@@ -137,7 +139,11 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
         let stands_out = |hsm: &Hsm, user: &User| hsm.is_locked(user) || is_logged_in(hsm, user);
         let count = |hsm: &Hsm| hsm.users().iter().filter(|user| stands_out(hsm, user)).count();
         let most = nodes.iter().map(|node| count(node.hsm())).max().unwrap_or(0);
-        let more = most.min(USERS_MAX).saturating_sub(style.users);
+        let lines = match nodes {
+            [only] => only.hsm().users().len().min(USERS_ALONE_MAX),
+            _ => most.min(USERS_MAX),
+        };
+        let more = lines.saturating_sub(style.users);
         style.users += more;
         style.height += more * LINE;
     }
@@ -246,10 +252,17 @@ fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style) -> Card {
     if both {
         card.write(area.x + area.width - 7, y, "count", count);
     }
-    for user in important_users(hsm, style.users) {
+    // The only HSM lists its users, so it says where that list is not whole.
+    let is_cut = style.users == USERS_ALONE_MAX && users > style.users;
+    let listed = style.users - usize::from(is_cut);
+    for user in important_users(hsm, listed) {
         y += LINE;
         let (class, words) = user_words(lab, hsm, user, fits);
         card.write(x, y, class, words);
+    }
+    if is_cut {
+        y += LINE;
+        card.write(x, y, "more", format!("and {} more", users - listed));
     }
     if let Some(words) = quorum_words(hsm) {
         card.write(x, y + LINE, "quorum", cut(&words, fits));

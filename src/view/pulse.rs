@@ -77,8 +77,8 @@ fn words(event: &AuditEvent) -> &'static str {
     let (done, refused) = match event.opcode {
         Opcode::Login => ("login", "login refused"),
         Opcode::Logout => ("logout", REFUSED),
-        Opcode::ChangePassword if was_preco => ("PRECO is now CO", "password refused"),
-        Opcode::ChangePassword => ("new password", "password refused"),
+        Opcode::ChangePassword if was_preco => ("PRECO is now CO", "change refused"),
+        Opcode::ChangePassword => ("new password", "change refused"),
         // No device refuses these.
         Opcode::EncryptSession => ("session opened", "session opened"),
         Opcode::CloseSession | Opcode::AppFinalize => ("session closed", "session closed"),

@@ -28,31 +28,36 @@ async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
         wanted.map(|entry| format!("#/lesson/{}", entry.id)).collect::<Vec<_>>()
     };
     let (new, old) = (of(|entry| entry.client != "sdk-3"), of(|entry| entry.client == "sdk-3"));
-    assert_eq!(links(&main, ".lesson-card a"), [&new[..], &old[..]].concat());
-    assert_eq!(links(&main, ".lesson-group:last-of-type .lesson-card a"), old);
-    let firsts: Vec<_> = new.first().into_iter().chain(old.first()).cloned().collect();
-    assert_eq!(links(&main, ".begin a"), firsts);
-    assert!(page.text(".lesson-group:last-of-type").contains("end of support"));
+    assert_eq!(links(&main, ".lesson-card a"), [&old[..], &new[..]].concat());
+    assert_eq!(links(&main, ".lesson-group:first-of-type .lesson-card a"), old);
+    let firsts: Vec<_> = old.first().into_iter().chain(new.first()).cloned().collect();
+    assert_eq!(links(&main, ".begin .primary"), firsts);
+    assert!(page.text("main").starts_with("A simulator for activating and running AWS CloudHSM clusters"));
+    assert!(page.find(".next-step").is_none());
+    assert!(page.text(".lesson-group:first-of-type").contains("end of support"));
     assert_eq!(links(&main, ".besides .beside:first-child a"), ["#/lesson/shell-basics"]);
     page.close().await;
     let page = TestPage::fresh("#/lesson/activate-windows").await;
     page.press("Connect to the client instance").await;
     page.close().await;
     let page = TestPage::open("#/").await;
-    assert!(page.find(".begin").is_none());
-    assert_eq!(page.text(".hero .primary"), "Continue: Activate a cluster from Windows");
+    assert_eq!(page.text(".next-step .eyebrow"), "Your path with CMU");
+    assert_eq!(page.text(".next-step a"), "Continue: Activate a cluster from Windows");
 }
 
 #[wasm_bindgen_test]
-async fn the_next_lesson_is_the_one_that_the_last_one_names() {
+async fn the_next_lesson_follows_the_last_complete_one() {
     let complete = |id: &str| format!(r#"{{"format":1,"lessons":{{"{id}":{{"complete":true,"done":["a"]}}}}}}"#);
     for (last, next) in [
         ("activate-cloudhsm-cli-linux", "users-cloudhsm-cli"),
+        // One activation is enough.
+        ("activate-linux", "users"),
+        ("activate-windows", "users"),
         // It is the last of its group, so the first of those before it is next.
         ("quorum-cloudhsm-cli", "activate-cloudhsm-cli-linux"),
     ] {
         let page = TestPage::with_record("#/", storage::PROGRESS, &complete(last)).await;
-        assert_eq!(links(&page.get(".begin"), "a")[0], format!("#/lesson/{next}"));
+        assert_eq!(links(&page.get(".next-step"), "a")[0], format!("#/lesson/{next}"));
         page.close().await;
     }
 }
@@ -62,7 +67,8 @@ async fn a_number_gives_everybody_the_same_drills() {
     let page = TestPage::fresh("#/").await;
     let drills = || links(&page.get(".beside:has(.drill-number)"), "a");
     let random = drills();
-    let wanted: Vec<_> = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.word())).into();
+    let levels = drill::Level::ALL.map(|level| format!("#/lesson/drill-{}-4711", level.word()));
+    let wanted: Vec<_> = ["#/lesson/drill-4711".to_owned()].into_iter().chain(levels).collect();
     for (text, shown) in [(" 4711", &wanted), ("47x", &random), ("4711", &wanted), ("", &random)] {
         write(&page, ".drill-number input", text);
         until_drawn().await;

@@ -35,7 +35,7 @@ async fn steps_are_reached_until_the_cluster_is_active() {
     page.submit("quit").await;
     until("the end", || page.text("[aria-label='Lesson result']").contains("Lesson complete")).await;
     let next = page.get("[aria-label='Lesson result'] a").get_attribute("href");
-    assert_eq!(next.as_deref(), Some("#/lesson/activate-windows"));
+    assert_eq!(next.as_deref(), Some("#/lesson/users"));
     page.close().await;
     let home = TestPage::open("#/").await;
     assert!(home.text(".lesson-card:has([href='#/lesson/activate-linux'])").contains("Completed"));
@@ -375,12 +375,17 @@ async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
     page.press("I am done").await;
     assert!(page.text(".missing").contains("A user of the sheet is missing"), "{}", page.text(".missing"));
     page.submit_all(&["server 0", "syncUser 3 1", "exit"]).await;
+    assert_eq!(page.step("repair"), "current");
+    page.press("I am done").await;
     assert_eq!(page.step("repair"), "done");
+    let result = page.text("[aria-label='Lesson result']");
+    assert!(result.starts_with("Lesson completeNext: Drill 1, easy"), "{result}");
+    assert!(result.contains("payroll was missing on 10.0.3.11."), "{result}");
     assert!(page.find(".picture").is_some() && page.text("[aria-label='Lesson result']").contains("Checked too early"));
     page.close().await;
     let home = TestPage::open("#/").await;
     let results = home.text("[aria-label='Last results']");
-    assert!(results.contains("Drill: less than a minute, 6 commands, 0 hints"), "{results}");
+    assert!(results.contains("Drill: less than a minute, 7 commands, 0 hints"), "{results}");
 }
 
 #[wasm_bindgen_test]
@@ -392,4 +397,24 @@ async fn show_me_types_into_a_shell_of_its_own_while_a_tool_has_the_terminal() {
     until("the approval file", || page.step("replace") == "done").await;
     assert!(page.text("[aria-label='Terminal 2 output']").contains("sed -i"));
     assert!(!page.output().contains("sed -i"), "{}", page.output());
+}
+
+#[wasm_bindgen_test]
+async fn the_command_comes_before_the_shortcut_and_the_shell_lesson_has_none() {
+    let page = TestPage::fresh("#/lesson/activate-linux").await;
+    let step = page.text(".current-step");
+    assert!(step.find("ssh -i").unwrap() < step.find(CONNECT).unwrap(), "{step}");
+    page.close().await;
+    assert!(TestPage::fresh("#/lesson/shell-basics").await.find(".shortcut").is_none());
+}
+
+#[wasm_bindgen_test]
+async fn a_step_that_was_done_before_its_turn_shows_its_text() {
+    let page = quick("#/lesson/users").await;
+    page.press(CONNECT).await;
+    page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
+    assert!(page.step("log-in") == "todo" && page.find(".ahead").is_none());
+    page.submit("listUsers").await;
+    until("its turn", || page.step("log-in") == "done").await;
+    assert!(page.text(".ahead").contains("loginHSM CO admin"), "{}", page.text(".ahead"));
 }

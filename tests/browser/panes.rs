@@ -30,7 +30,10 @@ async fn press_named(page: &TestPage, name: &str) {
 async fn the_keys_of_a_bar_set_a_width_that_is_remembered() {
     let document = web_sys::window().unwrap().document().unwrap();
     let layout = document.create_element("style").unwrap();
-    layout.set_text_content(Some(include_str!("../../static/styles/layout.css")));
+    layout.set_text_content(Some(concat!(
+        include_str!("../../static/styles/layout.css"),
+        include_str!("../../static/styles/panes.css")
+    )));
     document.head().unwrap().append_child(&layout).unwrap();
     let widen = |page: &TestPage| {
         let frame: HtmlElement = page.get(".frame").unchecked_into();
@@ -96,14 +99,14 @@ async fn the_panes_beside_the_terminal_are_hidden_and_shown() {
 }
 
 #[wasm_bindgen_test]
-async fn the_current_step_comes_before_the_introduction_and_the_summary() {
+async fn the_current_step_comes_between_the_result_and_the_introduction() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let order = || {
         let parts = page.get("#pane-lesson").children();
         (0..parts.length()).map(|index| parts.item(index).unwrap().class_name() + " ").collect::<String>()
     };
     // The heading and the place of the summary have no class.
-    assert!(order().starts_with("  step-head current-step  intro steps "), "{}", order());
+    assert!(order().starts_with("   step-head current-step intro steps "), "{}", order());
 }
 
 #[wasm_bindgen_test]

@@ -20,7 +20,7 @@ async fn the_step_the_result_and_the_first_page_link_to_the_worksheet() {
     page.press("Connect to the client instance").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
     let link = page.get(".current-step a").get_attribute("href").unwrap();
-    assert!(link.starts_with("#/worksheet?cluster-"), "{link}");
+    assert_eq!(link, "#/worksheet", "the invented cluster is not filled in");
     page.submit_all(&["changePswd PRECO admin new-one-1", "y", "quit"]).await;
     assert!(page.find(&format!("[aria-label='Lesson result'] a[href='{link}']")).is_some());
     page.close().await;

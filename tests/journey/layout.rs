@@ -205,3 +205,66 @@ fn a_click_in_earlier_output_leaves_it_where_it_is() {
     assert!(page.entry().focused, "what is typed goes to the prompt");
     assert_eq!(page.ask::<u32>(&format!("{scroller}.scrollTop")), 100);
 }
+
+#[test]
+fn a_lesson_has_room_for_its_commands_and_the_terminal_for_a_list_of_users() {
+    let page = Page::open(LINUX.route);
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance);
+    let rows = "new Set([...document.querySelectorAll('.current-step .piece')].map(piece => piece.offsetTop)).size";
+    let screens = [(1280, 720, 2), (1440, 900, 1), (1920, 1080, 1)];
+    for (width, height, most) in screens {
+        page.resize(width, height);
+        page.wait_for(&format!("a whole command at {width}"), || {
+            (1..=most).contains(&page.ask::<u32>(rows)).then_some(())
+        });
+    }
+    page.await_text("One line");
+    page.run(LINUX.start, CMU);
+    page.run("listUsers", CMU);
+    let table =
+        "[...document.querySelectorAll('.scroller .block')].findLast(block => block.textContent.includes('app_user'))";
+    let is_unbroken = format!(
+        "(block => block.offsetHeight / parseFloat(getComputedStyle(block).lineHeight) < block.textContent.split('\\n').length + 0.5)({table})"
+    );
+    for (width, height, _) in screens {
+        page.resize(width, height);
+        await_whole(&page, &width.to_string());
+        page.wait_for(&format!("unbroken rows at {width}"), || page.ask::<bool>(&is_unbroken).then_some(()));
+    }
+}
+
+#[test]
+fn a_projector_shows_the_result_and_what_a_lesson_is_about_above_a_large_terminal() {
+    let page = Page::open(LINUX.route);
+    page.resize(1280, 720);
+    page.click("View for a projector");
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance);
+    LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));
+    let await_in_sight = |selector: &str| {
+        let is_there = format!(
+            "(part => part?.checkVisibility() && part.getBoundingClientRect().top >= 0
+                && part.getBoundingClientRect().top < named('Terminal').getBoundingClientRect().top
+                && document.getElementById('pane-terminal').offsetHeight > 0.6 * innerHeight)(document.querySelector('{selector}'))"
+        );
+        page.wait_for(selector, || page.ask::<Option<bool>>(&is_there).filter(|is_there| *is_there));
+    };
+    await_in_sight(".finish h2");
+    await_in_sight(".cluster-state");
+    page.goto("#/lesson/audit-log");
+    await_in_sight(".dock-panel:not([hidden])");
+    page.await_text("CN_DELETE_USER");
+}
+
+#[test]
+fn on_a_telephone_both_activations_are_on_the_first_screen() {
+    let page = Page::open("#/");
+    page.resize(360, 740);
+    for name in ["Activate with CMU", "Activate with CloudHSM CLI"] {
+        page.await_button(name);
+        assert!(page.ask::<f64>(&format!("page.button('{name}').getBoundingClientRect().bottom")) < 740.0, "{name}");
+    }
+    let height: u32 = page.ask("document.documentElement.scrollHeight");
+    assert!(height < 3_500, "{height}");
+}

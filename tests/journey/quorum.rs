@@ -141,3 +141,40 @@ fn an_officer_logs_in_with_a_key() {
     utility(&page, "", "loginHSM success on server 0");
     page.assert_quiet();
 }
+
+#[test]
+fn show_me_waits_for_a_passphrase_of_the_learner_and_goes_on() {
+    let (page, own) = (Page::open("#/lesson/quorum-first-time"), "my-own-one");
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance);
+    page.paste(&format!("openssl genrsa -aes256 -out officer1.key 2048\n{own}\n{own}\n"));
+    for step in ["public-key", "sign"] {
+        page.wait_for(step, || (page.current_steps() == [step]).then_some(()));
+        page.click("Show me");
+        page.await_text("Your turn");
+        page.wait_for("the focus at the prompt", || page.entry().focused.then_some(()));
+        // After too short a passphrase `openssl` asks again.
+        page.type_line("x");
+        page.await_text("Your turn");
+        page.submit_at_focus(own);
+    }
+    page.wait_for("a checked signature", || (page.current_steps() == ["log-in"]).then_some(()));
+    page.assert_quiet();
+}
+
+#[test]
+fn show_me_names_the_way_on_in_another_terminal() {
+    let page = Page::open("#/lesson/second-officer");
+    page.click("Connect to the client instance");
+    page.await_prompt(LINUX.instance);
+    open_utility(&page);
+    utility(&page, "loginHSM CO admin co12345", "success");
+    utility(&page, "createUser CO kim password1", "(y/n)?");
+    utility(&page, "y", "createUser success");
+    page.click("Client instance");
+    let lines = [[LINUX.start, "loginHSM CO kim password1"].as_slice(), &["loginHSM CO admin wrong-1"; 6]].concat();
+    lines.into_iter().for_each(|line| page.run(line, "aws-cloudhsm>"));
+    page.click("Show me");
+    page.await_text("Log out there.");
+    assert!(!page.text().contains("cannot continue"));
+}

@@ -52,7 +52,7 @@ fn a_thousand_drills_are_solvable_and_none_is_solved_at_its_start() {
         assert!(lesson.steps.iter().all(|step| !is_done(&terminal, &step.id)), "{number}: solved at its start");
         for step in &lesson.steps {
             assert!(!terminal.lab.is_complete(), "{number}: complete before {}", step.id);
-            terminal.play(&step.solution);
+            terminal.attempt(&step.solution);
         }
         assert!(terminal.lab.is_complete(), "{number}: not solved\n{}", terminal.screen);
         assert!(terminal.notes.is_empty(), "{number}: {:?}", terminal.notes);
@@ -77,7 +77,7 @@ fn no_drill_is_solved_by_a_part_of_its_solution() {
                     (1..lines.len()).filter(|i| lines[*i] == "y" && !lines[i - 1].starts_with("changePswd")).collect();
                 answers.into_iter().rev().for_each(|index| _ = lines.remove(index));
             }
-            terminal.play(&lines);
+            terminal.attempt(&lines);
             assert!(!terminal.lab.is_complete(), "{number}: solved without {left_out}\n{}", terminal.screen);
         }
     }
@@ -98,6 +98,7 @@ fn a_guide_solves_a_drill() {
                 while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
                     terminal.apply(Input::Show(line));
                 }
+                terminal.apply(Input::Check);
                 assert!(is_done(&terminal, &step.id), "{number}: {}\n{}", step.id, terminal.screen);
             }
         }
@@ -130,7 +131,7 @@ fn the_lines_in_the_hints_repair_a_drill() {
                 typed.insert(0, login);
                 is_logged_in = true;
             }
-            terminal.play(&typed);
+            terminal.attempt(&typed);
         }
         assert!(terminal.lab.is_complete() && terminal.notes.is_empty(), "{number}: {}", terminal.screen);
     }
@@ -144,7 +145,7 @@ fn what_is_repaired_is_in_no_hint_and_not_missing_any_more() {
         let before = terminal.lab.hints(FIRST_TERMINAL).total();
         assert_eq!(before, 1 + 3 * troubles(&terminal), "{number}");
         let solution = terminal.lab.lesson().unwrap().step("repair").unwrap().solution.clone();
-        terminal.play(&solution);
+        terminal.attempt(&solution);
         assert!(terminal.lab.missing(FIRST_TERMINAL, true).is_empty(), "{number}");
         let lesson = terminal.lab.lesson().unwrap();
         let holding = |hint: &&course::Aside| hint.when.is_reached(&terminal.scene(), &|_| false);
@@ -274,12 +275,12 @@ fn a_drill_ends_at_a_resting_prompt_and_says_what_is_still_wrong_only_when_asked
         terminal.play(&["^look"]);
         let solution = terminal.lab.lesson().unwrap().step("repair").unwrap().solution.clone();
         assert!(!terminal.lab.missing(FIRST_TERMINAL, true).is_empty(), "{number}");
-        terminal.play(&solution[..solution.len() - 1]);
+        terminal.attempt(&solution[..solution.len() - 1]);
         assert!(terminal.lab.missing(FIRST_TERMINAL, false).is_empty(), "{number}: says what nobody has asked");
         if solution.ends_with(&["y".to_owned()]) {
             assert!(!is_done(&terminal, "repair"), "{number}: a question is open");
         }
-        terminal.play(&solution[solution.len() - 1..]);
+        terminal.attempt(&solution[solution.len() - 1..]);
         assert!(is_done(&terminal, "repair"), "{number}");
     }
 }
@@ -337,10 +338,10 @@ fn a_drill_about_coverage_is_solved_by_its_whole_solution_only() {
         for left_out in 1..solution.len() {
             let mut partial = terminal.clone();
             let lines = solution.iter().enumerate().filter(|(index, _)| *index != left_out);
-            partial.play(&lines.map(|(_, line)| line).collect::<Vec<_>>());
+            partial.attempt(&lines.map(|(_, line)| line).collect::<Vec<_>>());
             assert!(!is_done(&partial, "repair"), "{number}: solved without {}", solution[left_out]);
         }
-        terminal.play(&solution);
+        terminal.attempt(&solution);
         assert!(terminal.lab.is_complete() && terminal.notes.is_empty(), "{number}: {}", terminal.screen);
     }
 }
@@ -355,7 +356,7 @@ fn the_lines_in_the_hints_repair_a_drill_about_coverage() {
             let Hint::Step { text, .. } = hint else { panic!("{number}: {hint:?}") };
             if let Some(Block::Listing(line)) = text.0.iter().find(|block| matches!(block, Block::Listing(_))) {
                 let line = line.clone();
-                terminal.play(&[line]);
+                terminal.attempt(&[line]);
             }
         }
         assert!(terminal.lab.is_complete() && terminal.notes.is_empty(), "{number}: {}", terminal.screen);
@@ -389,7 +390,7 @@ fn a_drill_about_a_quorum_is_solved_by_its_whole_solution_only() {
             let mut terminal = looked.clone();
             let is_expired = terminal.lab.lesson().unwrap().changes.iter().any(|change| change.after.is_some());
             let lines = solution.iter().filter(|line| Some(*line) != left_out);
-            terminal.play(&lines.collect::<Vec<_>>());
+            terminal.attempt(&lines.collect::<Vec<_>>());
             // A token that has not expired is still there.
             let matters = left_out.is_some_and(|line| is_expired || !line.starts_with("getToken"));
             assert_eq!(terminal.lab.is_complete(), !matters, "{number}: without {left_out:?}\n{}", terminal.screen);
@@ -409,11 +410,11 @@ fn the_lines_in_the_hints_repair_a_drill_about_a_quorum() {
             if let Some(Block::Listing(line)) = text.0.iter().find(|block| matches!(block, Block::Listing(_))) {
                 let mark = if line.starts_with("sed") { "$ " } else { "" };
                 let line = format!("{mark}{line}");
-                terminal.play(&[line]);
+                terminal.attempt(&[line]);
             }
         }
         let solution = terminal.lab.lesson().unwrap().step("repair").unwrap().solution.clone();
-        terminal.play(&solution[solution.len() - 4..]);
+        terminal.attempt(&solution[solution.len() - 4..]);
         assert!(terminal.lab.is_complete() && terminal.notes.is_empty(), "{number}: {}", terminal.screen);
     }
 }
@@ -426,5 +427,20 @@ fn every_kind_of_trouble_with_a_quorum_occurs() {
     assert_eq!(counts.collect::<BTreeSet<_>>(), [1, 2].into());
     for words in TROUBLES {
         assert!(hints.concat().contains(words), "{words:?} is never drawn");
+    }
+}
+
+#[test]
+fn a_drill_ends_by_the_word_of_the_learner_and_names_what_was_wrong() {
+    for mut terminal in [terminal(17), terminal(3), coverage(17), quorum(17)] {
+        terminal.play(&["^look", "^done"]);
+        let lesson = terminal.lab.lesson().unwrap().clone();
+        // Each trouble has three hints until it is repaired, after one for all.
+        assert_eq!(1 + 3 * lesson.findings.len(), terminal.lab.hints(FIRST_TERMINAL).total(), "{}", lesson.id);
+        terminal.play(&lesson.step("repair").unwrap().solution);
+        assert!(!terminal.lab.is_complete(), "{}", lesson.id);
+        terminal.play(&["^done"]);
+        assert!(terminal.lab.is_complete(), "{}", lesson.id);
+        assert_eq!(terminal.lab.tally().of(course::Counter::Checks), 1, "only the first word came too early");
     }
 }

@@ -182,7 +182,7 @@ fn the_solutions_reach_every_goal_in_order() {
         let mut reached = Vec::new();
         for step in lesson.steps.iter() {
             assert_eq!(terminal.lab.progress().unwrap().current(&lesson).unwrap().id, step.id);
-            terminal.play(&step.solution);
+            terminal.attempt(&step.solution);
             reached.push(step.id.clone());
             let mut done = terminal.done();
             done.sort_by_key(|id| lesson.steps.iter().position(|step| step.id == *id));
@@ -203,7 +203,7 @@ fn alternatives_pass() {
             for alternative in &trial.alternatives {
                 let mut terminal = before(authored, step);
                 flaws.unless(!has_reached(&terminal, step), &terminal, || format!("{step} was reached before"));
-                terminal.play(&lines(alternative));
+                terminal.attempt(alternative);
                 flaws
                     .unless(has_reached(&terminal, step), &terminal, || format!("{step} is missed by {alternative:?}"));
             }
@@ -224,7 +224,7 @@ fn near_misses_fail() {
             assert!(!trial.near_misses.is_empty(), "{step} has no near miss");
             for near_miss in &trial.near_misses {
                 let mut terminal = before(authored, step);
-                terminal.play(&lines(near_miss));
+                terminal.attempt(near_miss);
                 flaws
                     .unless(!has_reached(&terminal, step), &terminal, || format!("{step} is reached by {near_miss:?}"));
             }
@@ -273,9 +273,14 @@ fn the_coach_keeps_silent_where_a_note_would_be_wrong() {
 fn routes_reach_what_they_name_and_miss_what_they_name() {
     let mut flaws = Flaws::default();
     for authored in &authored() {
-        for Route { lines: route, reaches, misses } in &authored.routes {
+        for Route { lines: route, reaches, misses, says } in &authored.routes {
             let mut terminal = untouched(authored);
-            terminal.play(&lines(route));
+            let (last, first) = route.split_last().unwrap();
+            terminal.play(first);
+            terminal.notes.clear();
+            terminal.attempt(&[last]);
+            let is_said = says.as_ref().is_none_or(|says| *says == terminal.notes);
+            flaws.unless(is_said, &terminal, || format!("{:?} is said after {route:?}", terminal.notes));
             let known = |id: &&String| authored.lesson.steps.iter().any(|step| step.id == **id);
             assert!(reaches.iter().chain(misses).all(|id| known(&id)), "{reaches:?} {misses:?}");
             for id in reaches {
@@ -296,7 +301,7 @@ fn a_step_that_was_tried_says_what_is_missing() {
         for (step, trial) in trials(authored) {
             for near_miss in &trial.near_misses {
                 let mut terminal = before(authored, step);
-                terminal.play(&lines(near_miss));
+                terminal.attempt(near_miss);
                 let asks = terminal.lab.current_step().is_none_or(|step| step.by_word);
                 let is_open = terminal.lab.current_step().is_some_and(|current| current.id == step);
                 let said = !terminal.lab.missing(FIRST_TERMINAL, true).is_empty();
@@ -404,7 +409,9 @@ fn plausible_lines(authored: &Authored) -> Vec<String> {
     let routes = authored.routes.iter().flat_map(|route| &route.lines);
     let examples = authored.examples.iter().chain(&authored.arrivals).flatten();
     let all: BTreeSet<&String> = steps.chain(tried).chain(silences).chain(routes).chain(examples).collect();
-    all.into_iter().filter(|line| !line.starts_with("^before")).cloned().collect()
+    // These stand for many lines, and a note is checked after each one.
+    let is_many = |line: &str| ["^before", "^token-in-hand"].iter().any(|start| line.starts_with(start));
+    all.into_iter().filter(|line| !is_many(line)).cloned().collect()
 }
 
 /// What the texts of a lesson state, each with the id of its step, situation or note.
@@ -493,7 +500,7 @@ fn the_plain_solutions_lead_into_no_situation() {
         let mut terminal = Terminal::lesson(&lesson.id);
         for step in lesson.steps.iter() {
             assert_eq!(situation(&terminal), None, "{}: before {}", lesson.id, step.id);
-            terminal.play(&step.solution);
+            terminal.attempt(&step.solution);
         }
     }
 }
@@ -534,6 +541,7 @@ fn guide(terminal: &mut Terminal, step: &course::Step) {
     while let Some(line) = terminal.lab.guided_line(FIRST_TERMINAL, &mut guide) {
         terminal.play(&[&filled(&line, &step.id)]);
     }
+    terminal.apply(Input::Check);
 }
 
 #[test]

@@ -19,6 +19,7 @@ mod bad_input;
 mod certificate_chain;
 mod cli_lines;
 mod cloudhsm_cli;
+mod coaching;
 mod command_line;
 mod configure;
 mod damaged_saves;

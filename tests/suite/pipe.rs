@@ -586,6 +586,9 @@ fn solution(id: &str, from: usize, to: usize) -> String {
             at = place;
             terminal.play(&[line]);
         }
+        if terminal.lab.waits_for_word(FIRST_TERMINAL) {
+            lines += ":done\n";
+        }
     }
     lines
 }

@@ -20,6 +20,7 @@ const RECORDS: &str = include_str!("saved.txt");
 /// The lines that continue a saved lab, by the name of its record, and what the terminal shows then.
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("shell-linux-laptop", &["ls"], "$ ls\ncloudhsm-client.pem\n"),
+    ("step-ahead", &["^connect", "^start", "listUsers"], "Number of users found:2"),
     ("step-tried", &["pwd"], "/home/learner\n"),
     ("cli-second-password", &["Kiyomizu7"], "\"data\": \"Cluster activation successful\"\n"),
     (
@@ -389,6 +390,7 @@ fn a_saved_lesson_can_be_finished() {
             let mut terminal = opened(record);
             while let Some(step) = terminal.lab.current_step().map(|step| step.id.clone()) {
                 terminal.play_solution(&step);
+                assert!(terminal.done().contains(&step), "{name}: {step}");
             }
             assert!(terminal.lab.is_complete(), "{name}: {}", terminal.screen);
         }

@@ -12,7 +12,7 @@ use hsm_dojo::{
     clock::LabTime,
     cloudhsm_cli::Environment,
     console::Console,
-    course::{self, Exercise, Lesson, Scene},
+    course::{self, Exercise, Fact, Lesson, Scene},
     crypto::{self, Answer, Job},
     event::ToolEvent,
     host::{Flavour, Preset, Session, Tool, World},
@@ -186,7 +186,9 @@ impl Terminal {
     /// configures and starts CloudHSM CLI; `^activate` activates the cluster; `^` with the id of a step solves that
     /// step, as the lesson's own solutions do; `^before` and an id solves all steps up to that one. `^elsewhere` and a
     /// line types it into the tool of the lesson in a second terminal. `$ ` and `> ` mark lines for a shell
-    /// (`Lab::place_line`).
+    /// (`Lab::place_line`). `^done` is the learner's word that a step is done. These work with the tool of any lesson:
+    /// `^tool` starts it, `^as-admin` logs `admin` in, `^wrong-password` fails to, and `^token-in-hand` solves steps
+    /// until the terminal has a quorum token.
     pub fn play(&mut self, lines: &[impl AsRef<str>]) {
         for line in lines {
             match line.as_ref() {
@@ -198,6 +200,11 @@ impl Terminal {
                     self.play(&[START_COMMANDS[usize::from(flavour == Flavour::Windows)]]);
                 }
                 "^start-cli" => self.start_cli(),
+                "^done" => self.apply(Input::Check),
+                "^tool" => self.play(&[if self.has_cmu() { "^start" } else { "^start-cli" }]),
+                "^as-admin" => self.log_in("{password admin co12345}"),
+                "^wrong-password" => self.log_in("wrong-1"),
+                "^token-in-hand" => self.get_token(),
                 "^activate" => {
                     self.play_solution("log-in");
                     self.play_solution("change-password");
@@ -216,6 +223,37 @@ impl Terminal {
                     }
                 },
             }
+        }
+    }
+
+    fn has_cmu(&self) -> bool {
+        self.lab.lesson().is_none_or(|lesson| lesson.client != "sdk-5")
+    }
+
+    /// Tries to log in as `admin`, in the tool that runs. A new cluster is activated first.
+    fn log_in(&mut self, password: &str) {
+        let is_cli = self.lab.session(FIRST_TERMINAL).is_some_and(|session| session.program() == "cloudhsm-cli");
+        match (self.state(), is_cli) {
+            ("ACTIVE", _) => {}
+            (_, true) => self.play(&["cluster activate", OWN_PASSWORD, OWN_PASSWORD]),
+            (_, false) => self.play(&["loginHSM PRECO admin password", "changePswd PRECO admin <YourPassword>", "y"]),
+        }
+        self.play(&[if is_cli { "login --username admin --role admin" } else { "loginHSM CO admin -hpswd" }, password]);
+    }
+
+    fn get_token(&mut self) {
+        for step in self.lab.lesson().unwrap().steps.clone() {
+            if !(Fact::HasToken { service: 3, approvals: 0 }).holds(&self.scene()) {
+                self.play(&step.solution);
+            }
+        }
+    }
+
+    /// Types lines for a step, and says that it is done where the step waits for that.
+    pub fn attempt(&mut self, lines: &[impl AsRef<str>]) {
+        self.play(lines);
+        if self.lab.waits_for_word(FIRST_TERMINAL) {
+            self.apply(Input::Check);
         }
     }
 
@@ -261,8 +299,7 @@ impl Terminal {
         let open = self.lab.terminals().find(|id| *id != FIRST_TERMINAL);
         let other = open.unwrap_or_else(|| self.lab.open_shell());
         let in_tool = |lab: &Lab| lab.session(other).is_some_and(|session| session.program() != "shell");
-        let has_cmu = self.lab.lesson().is_none_or(|lesson| lesson.client != "sdk-5");
-        let command = if has_cmu { START_COMMANDS[0] } else { CLI_START_COMMANDS[0] };
+        let command = if self.has_cmu() { START_COMMANDS[0] } else { CLI_START_COMMANDS[0] };
         let start = (!in_tool(&self.lab)).then(|| command.to_owned());
         for line in start.into_iter().chain([self.filled(line)]) {
             self.type_into(other, &line);
@@ -280,7 +317,7 @@ impl Terminal {
     pub fn play_solution(&mut self, step: &str) {
         let step = self.lab.lesson().unwrap().step(step).unwrap_or_else(|| panic!("there is no step {step}"));
         let solution = step.solution.clone();
-        self.play(&solution);
+        self.attempt(&solution);
     }
 
     pub fn apply(&mut self, input: Input) {

@@ -479,3 +479,18 @@ fn files_are_listed_by_folder_with_full_paths() {
         assert!(paths.len() > 8 && paths.iter().all(|path| view::file(machine, path).is_some()), "{paths:?}");
     }
 }
+
+#[test]
+fn the_only_hsm_shows_its_users_or_says_how_many_more_there_are() {
+    let mut terminal = Terminal::cmu(Preset::Single);
+    terminal.play(&["^as-admin"]);
+    for users in 3..=8 {
+        terminal.play(&[&format!("createUser CU user{users} password1"), "y"]);
+        let labels = view::picture(&terminal.lab, false).cards.remove(2).labels;
+        let listed = labels.iter().filter(|label| ["user", "inside"].contains(&label.class)).count();
+        let more = labels.into_iter().find(|label| label.class == "more").map(|label| label.text);
+        assert_eq!(more, (listed < users).then(|| format!("and {} more", users - listed)));
+        assert_eq!(more.is_some(), users > 6);
+        everything_has_its_place(&terminal.lab, false);
+    }
+}

@@ -48,9 +48,9 @@ impl MatchableEvent {
 
 impl EventPattern {
     /// Returns true if the event matches.
-    pub fn matches(&self, event: &MatchableEvent) -> bool {
+    pub fn matches(&self, event: &MatchableEvent, scene: &Scene) -> bool {
         let has = |(key, value): &(String, String)| {
-            event.fields.iter().any(|(name, held)| name == key && is_value(key, held, value))
+            event.fields.iter().any(|(name, held)| name == key && is_value(key, held, scene.name(value)))
         };
         self.stream == event.stream && self.name == event.name && self.fields.iter().all(has)
     }
@@ -115,13 +115,15 @@ impl Goal {
 }
 
 /// Returns true if a field of an event holds this value. Case does not count in the names of users, as on a device. Of
-/// what was printed, one `line` has the words of the value, or each of the `lines` has them.
+/// what was printed, one `line` has the words of the value, or each of the `lines` has them, or the value is the
+/// `result`: the last word.
 fn is_value(key: &str, held: &str, value: &str) -> bool {
     let has_words = |line: &str| value.split(' ').all(|word| has_word(line, word));
     match key {
         "user" | "by" => held.eq_ignore_ascii_case(value),
         "line" => held.lines().any(has_words),
         "lines" => held.lines().all(has_words),
+        "result" => held.split_whitespace().next_back() == Some(value),
         _ => held == value,
     }
 }
@@ -170,7 +172,7 @@ impl Fact {
             Self::TrustAnchor(path) => scene.world.has_trust_anchor(path),
             Self::Copied { path, folder } => scene.world.instance.files.has_copy(path, folder),
             Self::LinesSaved(text) => scene.world.instance.files.has_lines_with(text),
-            Self::FileWith { name: None, text, .. } => scene.world.instance.files.has_text(text),
+            Self::FileWith { name: None, text, .. } => scene.world.instance.files.has_text("", text),
             Self::FileWith { name: Some(name), text, newer } => scene.world.has_file(name, text, newer.as_deref()),
             Self::KeyRegistered { name, purpose, file, on } => scene.user(on, name, &|_, user| {
                 let key = if purpose == "quorum" { user.quorum_key() } else { user.two_factor() };
@@ -183,6 +185,12 @@ impl Fact {
                 let service = Service::find(u32::from(*service));
                 scene.device(on, &|hsm| service.is_some_and(|service| hsm.m_value(service) == *value))
             }
+            Self::EnoughApprovers => scene.device(&Quantifier::Everywhere, &|hsm| {
+                let approvers = hsm.users().iter().filter(|user| user.quorum_key().is_some()).count();
+                // With the m value 1 nobody has to approve.
+                Service::ALL.into_iter().all(|service| hsm.m_value(service) as usize <= approvers.max(1))
+            }),
+            Self::PrivateKeyAsPublic => scene.world.instance.files.has_text(".pub", "PRIVATE KEY"),
             Self::HasToken { service, approvals } => scene.terminal(|session| {
                 scene.device(&Quantifier::Everywhere, &|hsm| {
                     let is_meant =
@@ -218,20 +226,32 @@ impl Fact {
             Self::LoggedIn => scene.login(&Quantifier::Everywhere, &|_| true),
             Self::OfficerHere(on) => scene.login(on, &|user| user.user_type().is_officer()),
             Self::LoggedInElsewhere { name, user_type, on } => {
-                let is_meant = |user: &User| is_called(user, name) && is_of(user, user_type);
+                let is_meant = |user: &User| is_called(user, scene.name(name)) && is_of(user, user_type);
                 let here = scene.session.map(Session::client);
                 scene.device(on, &|hsm| {
                     hsm.sessions().any(|(client, user)| Some(client) != here && user.is_some_and(is_meant))
                 })
             }
             Self::LoggedInAs { name, user_type, on } => {
-                scene.login(on, &|user| is_called(user, name) && is_of(user, user_type))
+                scene.login(on, &|user| is_called(user, scene.name(name)) && is_of(user, user_type))
             }
         }
     }
 }
 
 impl Scene<'_> {
+    /// Returns the name of the user whom a lesson means. `@deputy` is the second officer, whatever the learner has
+    /// called it: `deputy` if there is an officer of this name, or none but `admin`. Else it is the last of the list.
+    pub fn name<'a>(&'a self, written: &'a str) -> &'a str {
+        let Some(proposed) = written.strip_prefix('@') else { return written };
+        let users = self.world.cluster.nodes().iter().flat_map(|node| node.hsm().users());
+        let mut others = users.filter(|user| user.user_type().is_officer() && !is_called(user, "admin"));
+        match others.clone().any(|user| is_called(user, proposed)) {
+            true => proposed,
+            false => others.next_back().map_or(proposed, |user| user.name()),
+        }
+    }
+
     /// Returns the number of the server at an address: in the utility of the terminal, else in the configuration that
     /// it would read, else in the order of the cluster.
     pub fn server_number(&self, address: &str) -> Option<usize> {
@@ -258,6 +278,7 @@ impl Scene<'_> {
 
     /// Returns true if on enough HSMs a user of this name, of any type, passes a test.
     fn user(&self, on: &Quantifier, name: &str, test: &dyn Fn(&Hsm, &User) -> bool) -> bool {
+        let name = self.name(name);
         self.device(on, &|hsm| hsm.users().iter().any(|user| is_called(user, name) && test(hsm, user)))
     }
 

@@ -325,6 +325,7 @@ fn events_keep_their_index_after_any_other_goals() {
 
 #[test]
 fn an_event_matches_when_all_named_fields_agree() {
+    let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
     let refused = ToolEvent::CommandRefused {
         user: None,
         program: "cloudhsm_mgmt_util",
@@ -336,17 +337,19 @@ fn an_event_matches_when_all_named_fields_agree() {
     };
     let event = MatchableEvent::from(&refused);
     let name = "command-refused";
-    assert!(pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]).matches(&event));
-    assert!(!pattern(name, &[("reason", "user-missing"), ("user-type", "CU")]).matches(&event));
-    assert!(!pattern(name, &[("right-password", "true")]).matches(&event));
-    assert!(!pattern(name, &[("no-such-field", "x")]).matches(&event));
-    assert!(!EventPattern { stream: Stream::AuditLog, ..pattern(name, &[]) }.matches(&event));
+    assert!(pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]).matches(&event, scene));
+    assert!(!pattern(name, &[("reason", "user-missing"), ("user-type", "CU")]).matches(&event, scene));
+    assert!(!pattern(name, &[("right-password", "true")]).matches(&event, scene));
+    assert!(!pattern(name, &[("no-such-field", "x")]).matches(&event, scene));
+    assert!(!EventPattern { stream: Stream::AuditLog, ..pattern(name, &[]) }.matches(&event, scene));
 }
 
 #[test]
 fn printed_lines_match_by_whole_words() {
+    let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
     let matches = |key: &str, value: &str, printed: &str| {
-        pattern("printed", &[(key, value)]).matches(&MatchableEvent::from(&ToolEvent::Printed(printed.to_owned())))
+        pattern("printed", &[(key, value)])
+            .matches(&MatchableEvent::from(&ToolEvent::Printed(printed.to_owned())), scene)
     };
     let list = "-rw-r--r-- 1 root root 696 a.cfg\n-rw-r--r-- 1 root root 12 /etc/b.cfg\n";
     assert!(matches("line", "root b.cfg", list) && matches("lines", "root", list));

@@ -6,6 +6,12 @@ use super::super::lesson::{EventPattern, Fact, Goal, Quantifier, Stream};
 
 /// Returns a sentence for what is missing, in Markdown; `None` for a part that needs words of the author.
 pub(super) fn sentence(goal: &Goal) -> Option<String> {
+    // A name that the learner may have chosen is filled in where the sentence is shown.
+    let open = |part: &str| if part.starts_with('@') { format!("{{{part}}}") } else { part.to_owned() };
+    Some(plain_sentence(goal)?.split('`').map(open).collect::<Vec<_>>().join("`"))
+}
+
+fn plain_sentence(goal: &Goal) -> Option<String> {
     match goal {
         Goal::Holds(fact) => opposite(fact),
         Goal::Happened(pattern) => Some(not_yet(pattern)),
@@ -89,7 +95,11 @@ fn opposite(fact: &Fact) -> Option<String> {
             format!("This login has no token that {approvals} officers have approved, on at least one HSM.")
         }
         Fact::EachHealthy => "Not every HSM is healthy.".to_owned(),
-        Fact::Planned { .. } | Fact::ServerNumber { .. } | Fact::Restorable => return None,
+        Fact::Planned { .. }
+        | Fact::ServerNumber { .. }
+        | Fact::Restorable
+        | Fact::EnoughApprovers
+        | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
             Quantifier::Everywhere => "The utility is not connected to all HSMs of the cluster.".to_owned(),
             Quantifier::Somewhere => "The utility is not connected to any HSM.".to_owned(),

@@ -18,7 +18,7 @@ use toml::Spanned;
 pub use self::raw::RawRoute as Route;
 use self::raw::{RawAside, RawChange, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep};
 use super::{
-    document::Document,
+    document::{Document, Inline},
     lesson::{Aside, Change, Goal, Lesson, Note, Situation, Step},
 };
 
@@ -160,6 +160,8 @@ impl Loader<'_> {
             chooses: raw.chooses.as_ref().map(|choice| (choice.name.clone(), choice.password.clone())),
             changes,
             text: self.document(&raw.text, "text")?,
+            shows: raw.shows.as_ref().map(|part| part.get_ref().clone()),
+            findings: raw.findings.iter().map(|text| self.sentence(text, "findings")).collect::<Result<_, _>>()?,
             next: raw.next.clone(),
             steps,
             situations: situations()
@@ -234,6 +236,9 @@ impl Loader<'_> {
         }
         if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both") {
             return Err(self.error(raw.client.span(), "client: sdk-3, sdk-5 or both".into()));
+        }
+        if let Some(part) = raw.shows.as_ref().filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture")) {
+            return Err(self.error(part.span(), "shows: audit or picture".into()));
         }
         self.distinct(raw.steps.iter().map(|step| &step.id), "steps.id")
     }
@@ -311,6 +316,7 @@ impl Loader<'_> {
             text: self.document(&raw.text, "coach.text")?,
             teaches: raw.teaches.as_ref().map(|text| self.filled(text, "coach.teaches")).transpose()?,
             dead_end: raw.dead_end,
+            overrides: raw.overrides,
         })
     }
 
@@ -355,6 +361,10 @@ impl Loader<'_> {
     fn document(&self, text: &Spanned<String>, field: &str) -> Result<Document, LessonError> {
         let filled = self.filled(text, field)?;
         markdown::document(&filled).map_err(|what| self.error(text.span(), format!("{field}: {what}")))
+    }
+
+    fn sentence(&self, text: &Spanned<String>, field: &str) -> Result<Vec<Inline>, LessonError> {
+        markdown::sentence(text.get_ref()).map_err(|what| self.error(text.span(), format!("{field}: {what}")))
     }
 
     /// Returns the key on the line at an offset, as the start of a message; empty if the line has none.

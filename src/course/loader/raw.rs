@@ -27,6 +27,9 @@ pub(super) struct RawLesson {
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
     pub text: Spanned<String>,
+    pub shows: Option<Spanned<String>>,
+    #[serde(default)]
+    pub findings: Vec<Spanned<String>>,
     pub next: Option<String>,
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
@@ -75,6 +78,8 @@ pub struct RawRoute {
     pub reaches: Vec<String>,
     #[serde(default)]
     pub misses: Vec<String>,
+    /// Ids of all notes that the coach says after the last line.
+    pub says: Option<Vec<String>>,
 }
 
 #[derive(Deserialize)]
@@ -184,6 +189,8 @@ pub(super) struct RawNote {
     pub teaches: Option<Spanned<String>>,
     #[serde(default)]
     pub dead_end: bool,
+    #[serde(default)]
+    pub overrides: bool,
     pub states: Option<Spanned<RawGoal>>,
     pub example: Spanned<Vec<String>>,
     #[serde(default)]
@@ -408,6 +415,8 @@ impl RawGoal {
                 let fact = Fact::HasToken { service: number("service")?, approvals: usize::from(approvals) };
                 (fact, &["service", "approvals"])
             }
+            "enough-approvers" => (Fact::EnoughApprovers, &[]),
+            "private-key-as-public" => (Fact::PrivateKeyAsPublic, &[]),
             "healthy" => (Fact::EachHealthy, &[]),
             "planned" => (Fact::Planned { fault: need("is")?, at: need("on")? }, &["is", "on"]),
             "password" => {

@@ -16,6 +16,7 @@ use super::{
 use crate::{
     clock::LabTime,
     console::Prompt,
+    event::ToolEvent,
     files::Path,
     host::{
         flavour::Flavour,
@@ -256,7 +257,8 @@ impl Shell {
             None => line.clone(),
         };
         // Nothing in a here-document ends it but one line.
-        if self.bash.document_end.as_ref().is_some_and(|end| **end != *line.trim_start_matches('\t')) {
+        if let Some(end) = self.bash.document_end.as_ref().filter(|end| **end != *line.trim_start_matches('\t')) {
+            report_missed_end(&text, end, surroundings);
             self.bash.unfinished = Some(text);
             return Outcome::Running;
         }
@@ -265,6 +267,7 @@ impl Shell {
         match grammar::script(&text) {
             Err(Problem::Unfinished) => self.bash.unfinished = Some(text),
             Err(Problem::UnfinishedDocument { end, .. }) => {
+                report_missed_end(&text, &end, surroundings);
                 // The parser knows the end only from the second line on.
                 self.bash.document_end = Some(end).filter(|end: &String| !end.is_empty());
                 self.bash.unfinished = Some(text);
@@ -555,5 +558,15 @@ impl Shell {
             Err(_) => history.iter().rev().find(|line| line.starts_with(event)),
         };
         found.map(|line| &**line)
+    }
+}
+
+/// Tells the lesson where the last line of a text is meant as the end of its here-document, and is a part of it.
+fn report_missed_end(text: &str, end: &str, surroundings: &mut Surroundings) {
+    let word = text.rsplit('\n').next().unwrap_or_default().trim().trim_matches(['\'', '"']);
+    let is_like_end = !end.is_empty() && [end, "EOF"].iter().any(|end| end.eq_ignore_ascii_case(word));
+    // A document that is a script may have one of its own.
+    if is_like_end && text.matches("<<").count() == 1 {
+        surroundings.console.report(ToolEvent::DocumentEndMissed);
     }
 }

@@ -12,6 +12,7 @@ use super::{
     grammar::{self, Command, Redirection, Script, Step, Variable},
 };
 use crate::{
+    event::ToolEvent,
     host::{
         launch::{self, NotStarted},
         programs::test,
@@ -458,6 +459,7 @@ impl Shell {
                 }
                 Redirection::Document { text, expands } => {
                     let text = if *expands { expansion.document(text)? } else { text.clone() };
+                    expansion.surroundings.console.report(ToolEvent::HereDocument);
                     streams.input = Source::Pipe(expansion.surroundings.pipes.open(text.into_bytes()));
                 }
                 Redirection::Word(word) => {

@@ -4,4 +4,4 @@ mod lab;
 mod route;
 
 pub use lab::{LabAddress, lesson_hash};
-pub use route::{HOME, Route, SANDBOX, WORKSHEET, use_route, worksheet};
+pub use route::{HOME, Route, SANDBOX, WORKSHEET, use_route};

@@ -15,11 +15,6 @@ pub const SANDBOX: &str = "#/sandbox";
 /// The address of the password worksheet.
 pub const WORKSHEET: &str = "#/worksheet";
 
-/// Returns the address of the password worksheet for a cluster.
-pub fn worksheet(cluster: &str) -> String {
-    format!("{WORKSHEET}?{cluster}")
-}
-
 /// A page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {

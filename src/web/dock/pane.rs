@@ -37,7 +37,13 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
     ];
     let said_elsewhere = Html::default();
     parts.extend(panels(handle, if handle.model().is_early() { &said_elsewhere } else { instead }));
-    let class = if wide { "pane pane-cluster wide" } else { "pane pane-cluster" };
+    let class = match wide {
+        true => "pane pane-cluster wide",
+        false if dock.tab == DockTab::Users && handle.model().lab().conceals("users") => {
+            "pane pane-cluster is-concealed"
+        }
+        false => "pane pane-cluster",
+    };
     element("aside", KEYS, &["pane-cluster", "-1", class, "Cluster"], parts)
 }
 

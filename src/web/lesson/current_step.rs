@@ -18,16 +18,21 @@ use crate::{
 /// Returns the text of the current step with its hints. `connect` is a button that is shown even when no step is left.
 pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
     let Some(step) = handle.model().current_step() else { return connect };
+    let place = match step.optional {
+        true if handle.model().lab().is_complete() => "One more step, if you like".to_owned(),
+        true => position(handle) + ", optional",
+        false => position(handle),
+    };
     let head = vec![
-        text_element("p", "eyebrow", &(complete(handle) + &position(handle))),
+        text_element("p", "eyebrow", &place),
         element("h2", &["id", "tabindex"], &["current-step-title", "-1"], vec![text_node(&step.title)]),
     ];
     let mut parts = Vec::new();
     if let Some(why) = &step.irreversible {
-        parts.push(irreversible(handle, why));
+        parts.push(irreversible(why));
     }
     let text = handle.model().lab().step_text(step, handle.terminal_id());
-    parts.extend([connect, prose(handle, &text), missing(handle), hints(handle, step)]);
+    parts.extend([prose(handle, &text), missing(handle), hints(handle, step), connect]);
     // The head stays in view when the pane is scrolled, so an element of its own marks where it belongs.
     let place = element("span", &["id"], &["current-step"], Vec::new());
     let section = element("section", &["class", "aria-labelledby"], &["current-step", "current-step-title"], parts);
@@ -47,12 +52,12 @@ fn missing(handle: &LabHandle) -> Html {
 }
 
 /// Returns the warning before something that cannot be undone, with what to do first.
-fn irreversible(handle: &LabHandle, why: &str) -> Html {
+fn irreversible(why: &str) -> Html {
     // A new tab leaves the terminal as it is.
     let sheet = element(
         "a",
         &["href", "target"],
-        &[&addresses::worksheet(handle.model().lab().world().cluster.id()), "_blank"],
+        &[addresses::WORKSHEET, "_blank"],
         vec![text_node("Password worksheet (opens in a new tab)")],
     );
     let warning = text_element("strong", "", "Cannot be undone on real hardware.");

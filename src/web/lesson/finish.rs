@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use yew::prelude::*;
 
-use super::steps::CURRENT_STEP;
+use super::{prose::item, steps::CURRENT_STEP};
 use crate::{
     course::Exercise,
     lab::Input,
@@ -12,7 +12,7 @@ use crate::{
     web::{
         addresses,
         effects::then_focus,
-        elements::{button, element, group, link, text_element},
+        elements::{element, group, link, quiet_button, text_element},
         state::LabHandle,
     },
 };
@@ -42,35 +42,32 @@ fn result(handle: &LabHandle) -> Option<Html> {
 }
 
 fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
-    let words = "You have done all that this lesson asks of you. You can try more things here, or start over.";
-    let facts = summary
-        .facts
-        .iter()
-        .map(|(name, value)| group("div", "", vec![text_element("dt", "", name), text_element("dd", "", value)]));
+    let lab = handle.model().lab();
+    let fact = |(name, value): &(&str, String)| {
+        group("div", "", vec![text_element("dt", "", name), text_element("dd", "", value)])
+    };
+    let findings = lab.lesson().into_iter().flat_map(|lesson| &lesson.findings).map(|said| item(said));
     let lessons = summary.lessons().map(|lesson| text_element("li", "", &lesson));
-    let mistakes =
-        if summary.mistakes.is_empty() { "The coach has nothing to add." } else { "What your mistakes teach" };
-    let mut parts = vec![
-        text_element("h2", "", "Lesson complete"),
-        text_element("p", "", words),
-        group("dl", "result", facts.collect()),
-        text_element("h3", "", mistakes),
-    ];
-    if !summary.mistakes.is_empty() {
-        parts.push(group("ul", "", lessons.collect()));
-    }
-    parts.push(group("p", "row", ways_on(handle)));
+    let mut parts = vec![text_element("h2", "", "Lesson complete"), group("p", "row", ways_on(handle))];
+    parts.extend(points(view::FINDINGS, findings.collect()));
+    parts.push(group("dl", "result", summary.facts.iter().map(fact).collect()));
+    parts.extend(points("What your mistakes teach", lessons.collect()));
     parts
+}
+
+/// Returns a list with its heading; nothing for an empty one.
+fn points(title: &str, items: Vec<Html>) -> Option<Html> {
+    (!items.is_empty()).then(|| group("div", "", vec![text_element("h3", "", title), group("ul", "", items)]))
 }
 
 fn ways_on(handle: &LabHandle) -> Vec<Html> {
     let next = handle.model().lab().lesson().and_then(|lesson| Exercise::find(lesson.next.as_deref()?));
     let next = next
         .map(|next| link("button primary", &addresses::lesson_hash(&next.id()), &format!("Next: {}", next.title())));
-    let others = [
-        button("Try again", then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP)),
-        link("button", &addresses::worksheet(handle.model().lab().world().cluster.id()), "Password worksheet"),
-        link("button", addresses::HOME, "All lessons"),
+    let others = vec![
+        quiet_button("Try again", None, then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP)),
+        link("button quiet", addresses::WORKSHEET, "Password worksheet"),
+        link("button quiet", addresses::HOME, "All lessons"),
     ];
-    next.into_iter().chain(others).collect()
+    next.into_iter().chain([group("span", "row", others)]).collect()
 }

@@ -2,13 +2,13 @@
 
 use yew::prelude::*;
 
-use super::prose::lesson_prose;
+use super::{prose::lesson_prose, steps::CURRENT_STEP};
 use crate::{
     course::{Hint, Hints, Step},
     view,
     web::{
         effects::then_focus,
-        elements::{button, element, group, text_element},
+        elements::{button, button_with, element, group, text_element},
         state::{Action, LabHandle},
     },
 };
@@ -36,10 +36,16 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     };
     let mut buttons: Vec<_> = next_hint(handle, &holding).into_iter().collect();
     if step.by_word {
-        buttons.push(button("I am done", handle.on_click(Action::Check)));
+        buttons.push(button_with(&["type", "class"], &["primary"], "I am done", check(handle)));
     }
     buttons.push(button(words, handle.on_click(action)));
     group("div", "hints", vec![list, group("p", "row", buttons)])
+}
+
+/// Returns what says that a step is done. Where that ends the step, its button goes, and the focus moves on.
+fn check(handle: &LabHandle) -> Callback<MouseEvent> {
+    let say = handle.on_click(Action::Check);
+    if handle.model().lab().waits_for_word(handle.terminal_id()) { then_focus(say, CURRENT_STEP) } else { say }
 }
 
 /// Returns the button for the next hint, or `None` if all hints are shown.

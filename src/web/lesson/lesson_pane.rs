@@ -3,12 +3,16 @@
 use yew::prelude::*;
 
 use super::{
-    current_step::current_step, finish::finish, prose::lesson_prose, steps::steps, time_controls::time_controls,
+    current_step::current_step,
+    finish::finish,
+    prose::lesson_prose,
+    steps::{done_ahead, steps},
+    time_controls::time_controls,
 };
 use crate::{
-    course::Lesson,
+    course::{Lesson, SHELL_BASICS},
     web::{
-        elements::{button_with, element, text_element},
+        elements::{element, group, quiet_button, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -17,8 +21,10 @@ use crate::{
 pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
     let model = handle.model();
     let begun = model.lab().progress().is_some_and(|progress| !progress.done().is_empty());
-    let connect = (!model.is_connected()).then(|| {
-        button_with(&["type", "class"], &["primary"], "Connect to the client instance", on_connect.reform(|_| ()))
+    // To connect is a part of what the lesson on the shell teaches.
+    let connect = (!model.is_connected() && lesson.id != SHELL_BASICS).then(|| {
+        let button = quiet_button("Connect to the client instance", None, on_connect.reform(|_| ()));
+        group("p", "shortcut", vec![text_node("Shortcut, only in this simulator: "), button])
     });
     const KEYS: &[&str] = &["class", "open"];
     let shown = if begun { 1 } else { KEYS.len() };
@@ -33,8 +39,9 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         &["pane-lesson", "-1", "pane pane-lesson", "Lesson"],
         vec![
             text_element("h1", "", &lesson.title),
-            current_step(handle, connect.unwrap_or_default()),
             finish(handle),
+            current_step(handle, connect.unwrap_or_default()),
+            done_ahead(handle),
             element("details", &KEYS[..shown], &["intro", ""][..shown], intro),
             steps(handle),
             time_controls(handle),

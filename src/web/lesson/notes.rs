@@ -41,6 +41,7 @@ fn view(handle: &LabHandle, note: &Note) -> Html {
         NoteKind::Warning(said) => ("note warning", vec![text_element("p", "", said)]),
         NoteKind::Demonstrating(title) => ("note notice", vec![text_element("p", "", &demonstrating(title))]),
         NoteKind::OtherTab => ("note warning", other_tab(handle)),
+        NoteKind::NoWay(why) => ("note notice", vec![prose(handle, why)]),
         NoteKind::Coach { text, mistake, dead_end } => {
             (if *mistake { "note coach mistake" } else { "note coach" }, coach(handle, text, *dead_end))
         }

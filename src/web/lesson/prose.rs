@@ -48,6 +48,12 @@ fn listing(handle: &LabHandle, code: &str) -> Html {
     if !code.contains('\n') {
         buttons.insert(0, quiet_button("Type it", Some(format!("Type it: {code}")), put));
     }
+    // A narrow pane breaks a long line, and people would press Enter at each break.
+    let count = match code.lines().count() {
+        1 => "One line".to_owned(),
+        count => format!("{count} lines"),
+    };
+    buttons.insert(0, text_element("span", "line-count", &count));
     let lines = group("pre", "", vec![group("code", "", breakable(code))]);
     group("div", "listing", vec![lines, group("p", "row", buttons)])
 }

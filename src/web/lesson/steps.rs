@@ -7,6 +7,7 @@ use super::prose::lesson_prose;
 use crate::{
     course::{Step, StepState},
     lab::Input,
+    view,
     web::{
         effects::then_focus,
         elements::{element, group, keyed, list, quiet_button, text_element, text_node},
@@ -21,6 +22,21 @@ pub const CURRENT_STEP: [&str; 2] = ["current-step-title", "pane-lesson"];
 pub fn steps(handle: &LabHandle) -> Html {
     let steps = handle.model().lab().steps();
     list("ol", "steps", "Steps", steps.into_iter().map(|(step, state)| item(handle, step, state)).collect())
+}
+
+/// Returns the texts of the steps that have ticked without having been the current one.
+pub fn done_ahead(handle: &LabHandle) -> Html {
+    let one = |step: &Step| {
+        let head = [text_element("h2", "", &step.title), text_element("p", "help", view::AHEAD)];
+        group("section", "ahead", head.into_iter().chain([step_prose(handle, step)]).collect())
+    };
+    handle.model().lab().steps_done_ahead().into_iter().map(one).collect()
+}
+
+/// Returns the text of a step that is done, with its warning.
+fn step_prose(handle: &LabHandle, step: &Step) -> Html {
+    let warning = step.irreversible.iter().map(|why| text_element("p", "irreversible", why));
+    warning.chain([lesson_prose(handle, &step.text)]).collect()
 }
 
 fn item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
@@ -69,7 +85,7 @@ fn Again(AgainProps { handle, id, title }: &AgainProps) -> Html {
     let step = lab.steps().into_iter().find(|(step, _)| is_open.then_some(id) == Some(&step.id));
     let text = step.map(|(step, _)| {
         let label = text_element("p", "eyebrow", "What this step said");
-        [label, lesson_prose(handle, &step.text)].into_iter().collect::<Html>()
+        [label, step_prose(handle, step)].into_iter().collect::<Html>()
     });
     html! { <details {ontoggle}><summary>{ title.clone() }</summary>{ text }</details> }
 }

@@ -1,17 +1,18 @@
-//! The first page: the lessons with the learner's progress, drills, and the sandbox.
+//! The first page: what HSM Dojo is, where to begin, drills, and the sandbox.
 
 use yew::prelude::*;
 
+use super::paths;
 use crate::{
     course::{
-        self, Entry, Exercise,
+        Exercise, SHELL_BASICS,
         drill::{self, DrillId, Level},
     },
     view,
     web::{
         addresses, browser,
-        elements::{element, group, link, text_element, text_node},
-        storage::{self, Attempt, LessonRecord, ProgressBook},
+        elements::{element, group, link, quiet_button, text_element, text_node},
+        storage::{self, Attempt, ProgressBook},
     },
 };
 
@@ -22,9 +23,7 @@ pub fn Home() -> Html {
     let kept = use_memo((), |()| (storage::read_progress(), browser::seed()));
     let ((book, warning), seed) = &*kept;
     let number = use_state_eq(String::new);
-    let lead = "A real cluster is activated once, with one password that nobody can recover. Here you type the same commands at the same prompt. You can fail as often as you like.";
-    let hero = vec![text_element("h1", "", "Practise before it counts"), text_element("p", "lead", lead), begin(book)];
-    let mut parts = vec![group("div", "hero", vec![group("div", "hero-words", hero), example_terminal()])];
+    let mut parts = vec![hero(), paths::next_steps(book), paths::beginnings(), other_beginnings()];
     if let Some(warning) = warning {
         parts.push(element("p", &["class", "role"], &["note warning", "status"], vec![text_node(warning)]));
     }
@@ -35,7 +34,6 @@ pub fn Home() -> Html {
             &addresses::lesson_hash(SHELL_BASICS),
             "Learn the shell",
         ),
-        drills(book, *seed, &number),
         side_section(
             "Sandbox",
             "A client instance and a cluster, without steps and without a goal.",
@@ -53,56 +51,35 @@ pub fn Home() -> Html {
         text_element("p", "", "Everything runs in your browser. Do not type real passwords here. Use invented ones."),
         text_element("p", "", "HSM Dojo is not affiliated with any vendor."),
     ];
-    parts.extend(GROUPS.iter().filter_map(|of| section(of, book)));
-    parts.extend([group("div", "besides", besides), group("footer", "small-print", small_print)]);
+    parts.extend([
+        paths::lists(book),
+        drills(book, *seed, &number),
+        group("div", "besides", besides),
+        group("footer", "small-print", small_print),
+    ]);
     element("main", &["id", "tabindex", "class"], &["main", "-1", "page home"], parts)
 }
 
-/// The lesson for those who have never used a shell. It belongs to no client.
-const SHELL_BASICS: &str = "shell-basics";
-
-/// Lessons for learners who have the same client.
-struct Group {
-    /// What these learners have.
-    title: &'static str,
-    /// Which tool that means.
-    about: &'static str,
-    /// The tool is CMU alone.
-    is_cmu: bool,
+/// Returns what HSM Dojo is.
+fn hero() -> Html {
+    let what = "A simulator for activating and running AWS CloudHSM clusters";
+    let lead = "Nothing here is real. Practise before it counts: a cluster is activated once, with a password that nobody can recover. Here you type the same commands, and can fail as often as you like.";
+    let words = vec![text_element("h1", "", what), text_element("p", "lead", lead)];
+    group("div", "hero", vec![group("div", "hero-words", words), example_terminal()])
 }
 
-/// The groups in their order. `docs/reference/cloudhsm-cli.md` 14 has the dates.
-const GROUPS: [Group; 2] = [
-    Group {
-        title: "A new cluster, Client SDK 5",
-        about: "You activate and manage it with CloudHSM CLI.",
-        is_cmu: false,
-    },
-    Group {
-        title: "An old cluster or another cloud: CMU",
-        about: "CMU belongs to Client SDK 3. Its releases up to 3.4.4 are at their end of support, and their HSM type ended on 31 March 2026.",
-        is_cmu: true,
-    },
-];
+/// Element id of the section of the drills.
+const DRILLS: &str = "drills";
 
-impl Group {
-    /// Returns its lessons without the drills and the lesson on the shell, which have sections of their own.
-    fn lessons(&self) -> impl Iterator<Item = &'static Entry> {
-        let is_cmu = self.is_cmu;
-        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.id == SHELL_BASICS;
-        course::catalogue().iter().filter(move |entry| !is_apart(entry) && (entry.client == "sdk-3") == is_cmu)
-    }
-}
-
-/// Returns the lessons of a group; nothing where it has none.
-fn section(of: &Group, book: &ProgressBook) -> Option<Html> {
-    let cards: Vec<_> = of.lessons().map(|lesson| card(lesson, &book.lesson(lesson.id))).collect();
-    let list = (!cards.is_empty()).then(|| element("ol", &["class", "role"], &["lessons", "list"], cards))?;
-    Some(group(
-        "section",
-        "lesson-group",
-        vec![text_element("h2", "", of.title), text_element("p", "", of.about), list],
-    ))
+/// Returns the ways for those who do not begin with an activation.
+fn other_beginnings() -> Html {
+    let shell = link("button quiet", &addresses::lesson_hash(SHELL_BASICS), "Never used a shell?");
+    // A link to the section would be an address of its own here.
+    let go = Callback::from(|_| {
+        browser::show(DRILLS);
+        browser::focus(DRILLS);
+    });
+    group("p", "row other-beginnings", vec![shell, quiet_button("Go to the drills", None, go)])
 }
 
 /// Number of results of drills that are listed.
@@ -118,8 +95,18 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     });
     let setter = number.setter();
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
-    let is_wrong = entered.is_none() && !number.is_empty();
-    let said = if is_wrong { "This is no number of a drill, so these are other drills." } else { "" };
+    let said = match entered {
+        Some(_) => "The same number is another drill at each level. Choose the one that you were given.",
+        None if number.is_empty() => "Choose a level or a topic to begin.",
+        None => "This is no number of a drill, so these are other drills.",
+    };
+    let without_level = entered.map(|number| {
+        link(
+            "button",
+            &addresses::lesson_hash(&DrillId { level: None, number }.to_string()),
+            &format!("Drill {number}, no level"),
+        )
+    });
     let results = book.results().filter_map(|(id, attempt)| {
         let title = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?.title();
         let said = format!(": {}", attempt_words(attempt));
@@ -128,8 +115,11 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let results: Vec<_> = results.take(RESULTS).collect();
     let mut parts = vec![
         text_element("h2", "", "Drills"),
-        text_element("p", "", "Something is wrong with a cluster. Find it, and repair it. Every drill is different."),
-        group("p", "row", begin.into()),
+        text_element(
+            "p",
+            "",
+            "Something is wrong with a cluster. Find it, and repair it. Every drill is different. The coverage drills use CloudHSM CLI, and the others CMU.",
+        ),
         html! {
             <label class="row drill-number">
                 { "Number, to get the same drill as others" }
@@ -137,11 +127,12 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
             </label>
         },
         element("p", &["role"], &["status"], vec![text_node(said)]),
+        group("p", "row", without_level.into_iter().chain(begin).collect()),
     ];
     if !results.is_empty() {
         parts.push(element("ul", &["aria-label"], &["Last results"], results));
     }
-    group("section", "beside", parts)
+    element("section", &["id", "tabindex", "class"], &[DRILLS, "-1", "beside drills"], parts)
 }
 
 fn attempt_words(attempt: &Attempt) -> String {
@@ -152,39 +143,6 @@ fn attempt_words(attempt: &Attempt) -> String {
     let shown = if attempt.shown { ", with Show me" } else { "" };
     let (commands, hints) = (counted(attempt.commands, "command"), counted(attempt.hints, "hint"));
     format!("{}, {commands}, {hints}{shown}", view::time_words(attempt.millis))
-}
-
-/// Returns the link to the lesson that was begun, or else to the next lesson of each group.
-fn begin(book: &ProgressBook) -> Html {
-    let is_open = |lesson: &&Entry| !book.lesson(lesson.id).complete;
-    let is_begun = |lesson: &&Entry| !book.lesson(lesson.id).done.is_empty();
-    let open = |of: &'static Group| of.lessons().filter(is_open);
-    let shell = course::catalogue().iter().filter(|lesson| lesson.id == SHELL_BASICS).filter(is_open);
-    let to = |class: &str, lesson: &Entry, label: &str| link(class, &addresses::lesson_hash(lesson.id), label);
-    if let Some(begun) = GROUPS.iter().flat_map(open).chain(shell).find(is_begun) {
-        return group("p", "row", vec![to("button primary", begun, &format!("Continue: {}", begun.title))]);
-    }
-    // Who has completed a lesson of a group knows what the group is, and not what comes next.
-    let label = |of: &'static Group, next: &Entry| match of.lessons().next() {
-        Some(first) if first.id == next.id => of.title.to_owned(),
-        _ => format!("Next: {}", next.title),
-    };
-    let next = |of| next_of(of, book).map(|lesson| to("button", lesson, &label(of, lesson)));
-    let first: Vec<_> = GROUPS.iter().filter_map(next).collect();
-    if first.is_empty() {
-        return Html::default();
-    }
-    let ask = text_element("p", "", "What you learn first depends on what you have:");
-    group("div", "begin", [ask].into_iter().chain(first).collect())
-}
-
-/// Returns the lesson of a group that comes after those that are complete, as their last one names it; otherwise the
-/// first that is not complete.
-fn next_of(of: &'static Group, book: &ProgressBook) -> Option<&'static Entry> {
-    let is_open = |lesson: &&'static Entry| !book.lesson(lesson.id).complete;
-    let last = of.lessons().filter(|lesson| !is_open(lesson)).last();
-    let named = last.and_then(|lesson| of.lessons().find(|other| Some(other.id) == lesson.next));
-    named.filter(is_open).or_else(|| of.lessons().find(is_open))
 }
 
 /// Returns an example of a terminal. It is decoration and hidden from screen readers.
@@ -215,31 +173,4 @@ fn part_of(class: &str, text: &str) -> Html {
 fn side_section(title: &str, what: &str, address: &str, label: &str) -> Html {
     let row = group("p", "row", vec![link("button", address, label)]);
     group("section", "beside", vec![text_element("h2", "", title), text_element("p", "", what), row])
-}
-
-fn card(lesson: &'static Entry, record: &LessonRecord) -> Html {
-    let total = lesson.steps;
-    let done = record.done.len().min(total);
-    let (state, said) = match (record.complete, done) {
-        (true, _) => ("complete", "Completed".to_owned()),
-        (false, 0) => ("new", "Not begun".to_owned()),
-        (false, done) => ("begun", format!("{done} of {total} steps")),
-    };
-    let minutes = format!("about {} minutes", lesson.minutes);
-    let title = group("h3", "", vec![link("", &addresses::lesson_hash(lesson.id), lesson.title)]);
-    let state = text_element("span", &format!("progress-word {state}"), &said);
-    let parts = vec![
-        title,
-        text_element("p", "", lesson.summary),
-        step_dots(total, done),
-        group("p", "facts", vec![state, text_element("span", "", &minutes)]),
-    ];
-    group("li", "lesson-card", parts)
-}
-
-/// Returns the steps of a lesson as a row of dots. They are hidden from screen readers: the words beside them say the
-/// same.
-fn step_dots(total: usize, done: usize) -> Html {
-    let station = |index| group("span", if index < done { "station done" } else { "station" }, Vec::new());
-    element("p", &["class", "aria-hidden"], &["stations", "true"], (0..total).map(station).collect())
 }

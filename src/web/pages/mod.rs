@@ -4,6 +4,7 @@ mod home;
 mod keys;
 mod not_found;
 mod panes;
+mod paths;
 mod splitters;
 mod worksheet;
 mod workspace;

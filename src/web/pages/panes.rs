@@ -74,6 +74,11 @@ pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane>
             setter.set(Pane::Terminal);
         }
     });
+    use_effect_with(handle.model().is_paused(), move |is_paused| {
+        if *is_paused {
+            when_drawn(move || browser::focus_terminal(terminal));
+        }
+    });
     use_editor(handle, pane.setter());
     pane
 }

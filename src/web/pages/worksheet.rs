@@ -24,7 +24,7 @@ const FIELDS: [(&str, &str, &str); 8] = [
     ("sheet-witnesses", "Witnesses", ""),
 ];
 
-/// Placeholder for the cluster in the address.
+/// Placeholder for a cluster that the address names. No link of the app does: its clusters are invented.
 const HERE: &str = "here";
 
 const BY_HAND: &str = "Password, by hand";

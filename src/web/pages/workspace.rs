@@ -65,10 +65,13 @@ pub fn Workspace(
         Callback::from(move |pane: Pane| setter.set(pane))
     };
     use_keys(&handle, *pane, &show);
+    let kind = if lesson.is_some() { "in-lesson" } else { "in-sandbox" };
+    let shows = lesson.as_ref().and_then(|lesson| lesson.shows.as_deref());
+    let shows = shows.filter(|part| !handle.model().lab().conceals(part));
     element(
         "main",
-        &["id", "tabindex", "class"],
-        &["main", "-1", &format!("workspace {}", pane.class())],
+        &["id", "tabindex", "class", "data-shows"],
+        &["main", "-1", &format!("workspace {kind} {}", pane.class()), shows.unwrap_or_default()],
         vec![
             text_element("h1", "visually-hidden heading-elsewhere", &address.title()),
             step_status(&handle),

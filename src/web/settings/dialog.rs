@@ -47,7 +47,7 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
         browser::open_dialog(DIALOG);
     });
     let mut parts = vec![element("h2", &["id"], &["settings-title"], vec![text_node("Settings")])];
-    parts.extend(DRAW.get().map_or_else(|| vec![instead.clone()], |draw| draw(dialog)));
+    parts.push(group("div", "dialog-body", DRAW.get().map_or_else(|| vec![instead.clone()], |draw| draw(dialog))));
     let done = button_with(&["type", "class"], &["primary"], "Done", Callback::from(|_| close()));
     parts.push(group("p", "row", vec![done]));
     let button = button_with(&["type", "class", "aria-haspopup"], &["quiet", "dialog"], "Settings", open);

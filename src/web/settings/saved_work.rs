@@ -20,7 +20,7 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
         text_element(
             "p",
             "help",
-            "Your work is kept in this browser. Only a learning platform that has opened the page gets it, too. A browser may remove it: Safari does after seven days without a visit. Save everything to a file before a longer break.",
+            "Your work is kept in this browser. It is sent nowhere, unless you have opened HSM Dojo from a learning platform. A browser may remove it: Safari does after seven days without a visit. Save everything to a file before a longer break.",
         ),
         text_element("p", "help", storage::READABLE),
         group("div", "row", buttons(said, in_lab, reopen)),

@@ -9,7 +9,7 @@ use yew::Reducible;
 
 use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
-    dock::DockState,
+    dock::{DockState, DockTab},
     snapshots::{Left, Screens, SnapshotScreens},
 };
 use crate::{
@@ -34,6 +34,8 @@ pub struct Model {
     /// The learner has said that the current step is done.
     pub(super) asks: bool,
     pub(super) demonstration: Option<Demonstration>,
+    /// A demonstration that waits for an entry of the learner.
+    pub(super) paused: Option<Demonstration>,
     pub(super) terminal_requests: u64,
     pub(super) inputs: u64,
     /// What has happened before it could be carried out.
@@ -66,6 +68,7 @@ impl Model {
             hints: HintLadder::default(),
             asks: false,
             demonstration: None,
+            paused: None,
             terminal_requests: 0,
             inputs: 0,
             early: Vec::new(),
@@ -75,6 +78,9 @@ impl Model {
             revision: 0,
             takeovers: 0,
         };
+        if model.lab.lesson().is_some_and(|lesson| lesson.shows.as_deref() == Some("audit")) {
+            model.dock.tab = DockTab::Audit;
+        }
         warnings.into_iter().for_each(|warning| model.notes.add(NoteKind::Warning(warning)));
         if screens.iter().any(|(_, screen)| screen.has_secrets()) {
             model.notes.notify(MASKED);
@@ -127,6 +133,11 @@ impl Model {
     /// Returns the demonstration that is under way.
     pub fn demonstration(&self) -> Option<&Demonstration> {
         self.demonstration.as_ref()
+    }
+
+    /// Returns true while a demonstration waits for an entry of the learner.
+    pub fn is_paused(&self) -> bool {
+        self.paused.is_some()
     }
 
     /// Returns a number that rises when the learner should look at the terminal.
@@ -191,6 +202,7 @@ impl Model {
     fn handle(&mut self, TimedAction { micros, terminal: id, action }: TimedAction) {
         if action.is_learner_move() {
             self.stop_demonstration();
+            self.paused.take_if(|_| !matches!(action, Action::Submit(_)));
         }
         match action {
             Action::Fill(text) => self.fill(id, text),
@@ -222,7 +234,10 @@ impl Model {
 
     fn act(&mut self, TimedAction { micros, terminal: id, action }: TimedAction) {
         match action {
-            Action::Submit(lines) => self.with_terminal(id, |terminal| terminal.submit(lines)),
+            Action::Submit(lines) => {
+                self.with_terminal(id, |terminal| terminal.submit(lines));
+                self.resume_demonstration(id);
+            }
             Action::Input(input) => self.input(micros, id, input),
             Action::Wake => self.wake(micros),
             Action::JobsFailed => self.terminals.iter_mut().for_each(Terminal::note_stuck),

@@ -25,6 +25,8 @@ pub enum NoteKind {
     Warning(String),
     /// Another tab has taken this lab over; the learner decides which one counts.
     OtherTab,
+    /// A demonstration cannot go on in this terminal, for this reason. It is said also where the coach is off.
+    NoWay(Document),
     /// The coach explains something.
     Coach {
         /// What the coach says. It held when it was said.
@@ -73,9 +75,11 @@ impl Notes {
         self.add(NoteKind::Notice(text.into()));
     }
 
-    /// Removes the note with this id.
+    /// Removes the note with this id. All that the coach says about a line goes together.
     pub fn dismiss(&mut self, id: u64) {
-        self.list.retain(|note| note.id != id);
+        let is_coach = |note: &Note| matches!(note.kind, NoteKind::Coach { .. });
+        let with_coach = self.list.iter().any(|note| note.id == id && is_coach(note));
+        self.list.retain(|note| note.id != id && !(with_coach && is_coach(note)));
     }
 
     /// Removes the notes of some kind.

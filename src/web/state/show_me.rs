@@ -6,25 +6,38 @@ use crate::{
     lab::{Input, TerminalId},
 };
 
-/// Shown where no line leads to the goal.
-const NO_WAY: &str = "You cannot continue from here. Undo the last commands, or start over.";
-
 /// Shown where only the learner can type the next line.
 const YOUR_TURN: &str = "Your turn: only you know the password. Type it in place of the angle brackets.";
 
+/// Shown where only the learner can answer a hidden prompt.
+const YOUR_ENTRY: &str = "Your turn: type the password or passphrase that you have chosen. Then Show me goes on.";
+
 /// Shown where the whole solution was typed and the goal was not reached.
-const NOT_REACHED: &str = "That did not lead to the goal. Undo the last commands, or start over.";
+const NOT_REACHED: &str = "Show me has not reached the goal. Read what the terminal says. Then try again, ask for a hint, or undo the last commands.";
 
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {
         let Some(step) = self.current_step().cloned() else { return };
         self.notes.remove_passing();
-        if self.lab.situation(id).is_some_and(|situation| situation.way.is_empty()) {
-            return self.notes.notify(NO_WAY);
+        if self.explain_no_way(id) {
+            return;
         }
         self.demonstration = Some(Demonstration::new(id, &step));
         self.notes.add(NoteKind::Demonstrating(step.title));
         self.terminal_requests += 1;
+    }
+
+    /// Returns true where no line in this terminal leads further, and says what does. That may be another terminal.
+    fn explain_no_way(&mut self, id: TerminalId) -> bool {
+        let Some(situation) = self.lab.situation(id).filter(|situation| situation.way.is_empty()) else { return false };
+        let text = self.lab.filled(&situation.text, id);
+        self.notes.add(NoteKind::NoWay(text));
+        true
+    }
+
+    /// Goes on with a demonstration that has waited for the learner's entry in this terminal.
+    pub(super) fn resume_demonstration(&mut self, id: TerminalId) {
+        self.demonstration = self.paused.take().filter(|paused| paused.terminal == id);
     }
 
     /// Stops the demonstration and removes its note.
@@ -51,15 +64,30 @@ impl Model {
         if current.line.is_some() || !waits {
             return;
         }
-        let Some(marked) = self.lab.guided_line(home, &mut current.guide) else { return self.end_demonstration() };
+        // The answers of the solution are left out after that, because no program waits for them.
+        if self.lab.asks_own_passphrase(id) && current.number > 0 {
+            return self.leave_entry_to_learner(id);
+        }
+        let Some(marked) = self.lab.guided_line(home, &mut current.guide) else { return self.end_demonstration(home) };
         let Some((id, line)) = self.lab_mut().place_line(home, &marked) else { return self.continue_demonstration() };
         self.show_terminal(id);
+        if line == course::YOURS {
+            return self.leave_entry_to_learner(id);
+        }
         if line.contains(course::YOURS) {
             return self.leave_line_to_learner(id, line.to_owned());
         }
         if let Some(current) = &mut self.demonstration {
             (current.terminal, current.line, current.number) = (id, Some(line.into()), current.number + 1);
         }
+    }
+
+    /// Waits until the learner has answered a hidden prompt.
+    fn leave_entry_to_learner(&mut self, terminal: TerminalId) {
+        self.paused = self.demonstration.clone().map(|current| Demonstration { terminal, ..current });
+        self.stop_demonstration();
+        self.terminal_requests += 1;
+        self.notes.notify(YOUR_ENTRY);
     }
 
     /// Puts a line with a password that only the learner knows into the input, and stops.
@@ -71,11 +99,16 @@ impl Model {
     }
 
     /// Stops after the last line, and says so where the goal was not reached.
-    fn end_demonstration(&mut self) {
+    fn end_demonstration(&mut self, id: TerminalId) {
         let demonstrated = self.demonstration.as_ref().map(|current| current.guide.step().to_owned());
         self.stop_demonstration();
         self.terminal_requests += 1;
-        if self.current_step().map(|step| &step.id) == demonstrated.as_ref() {
+        if self.current_step().map(|step| &step.id) != demonstrated.as_ref() {
+            return;
+        }
+        if self.lab.waits_for_word(id) {
+            self.apply(self.micros, id, Input::Check);
+        } else if !self.explain_no_way(id) {
             self.notes.notify(NOT_REACHED);
         }
     }

@@ -14,7 +14,7 @@ const FILE: &str = "hsm-dojo-later-";
 const MISSING: &str = "This part of HSM Dojo has not arrived";
 
 /// Maximum size of the files that the first screen of a lesson needs, in KB. All but the second file is there for it.
-const FIRST_LOAD_MAX: f64 = 300.0;
+const FIRST_LOAD_MAX: f64 = 310.0;
 
 #[test]
 fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {

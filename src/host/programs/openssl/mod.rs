@@ -18,6 +18,7 @@ use self::call::{Call, Entry, Need, Progress, Stop};
 use crate::{
     console::Prompt,
     crypto::{Answer, Job},
+    event::ToolEvent,
     host::{
         filter::Wants,
         run::{INTERRUPTED, Interactive, Run, View},
@@ -127,7 +128,12 @@ impl Openssl {
             return Outcome::Ended(refuse(name, surroundings));
         };
         match command(&mut Call::new(&mut self.progress, name, arguments, surroundings)) {
-            Ok(()) => Outcome::Ended(0),
+            Ok(()) => {
+                if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
+                    surroundings.console.report(ToolEvent::KeyWritten);
+                }
+                Outcome::Ended(0)
+            }
             Err(Stop::Ended(status)) => Outcome::Ended(status),
             Err(Stop::Waits(need)) => {
                 self.progress.waits_for = Some(need);

@@ -1,0 +1,126 @@
+//! The two paths through the lessons, one for each tool: where each begins, what comes next, and its lessons in order.
+
+use yew::prelude::*;
+
+use crate::{
+    course::{self, Entry, SHELL_BASICS, drill},
+    web::{
+        addresses::lesson_hash,
+        elements::{element, group, link, text_element},
+        storage::ProgressBook,
+    },
+};
+
+/// The lessons for one tool.
+struct Path {
+    /// Name of the tool.
+    tool: &'static str,
+    /// Who needs it.
+    for_whom: &'static str,
+    /// What those learners have.
+    title: &'static str,
+    /// What the tool is.
+    about: &'static str,
+    /// The tool is CMU alone.
+    is_cmu: bool,
+}
+
+/// `docs/reference/cloudhsm-cli.md` 14 has the dates.
+const PATHS: [Path; 2] = [
+    Path {
+        tool: "CMU",
+        for_whom: "For old clusters, existing runbooks and other clouds.",
+        title: "An old cluster or another cloud: CMU",
+        about: "The CloudHSM Management Utility belongs to Client SDK 3. Its releases up to 3.4.4 are at their end of support, and their HSM type ended on 31 March 2026.",
+        is_cmu: true,
+    },
+    Path {
+        tool: "CloudHSM CLI",
+        for_whom: "For new clusters, with Client SDK 5.",
+        title: "A new cluster, Client SDK 5",
+        about: "You activate and manage it with CloudHSM CLI.",
+        is_cmu: false,
+    },
+];
+
+/// Returns true for a lesson that can be taken in place of the one before it.
+fn is_variant(lesson: &Entry) -> bool {
+    lesson.host == "windows"
+}
+
+impl Path {
+    fn lessons(&self) -> Vec<&'static Entry> {
+        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.id == SHELL_BASICS;
+        let is_its = |entry: &&Entry| !is_apart(entry) && (entry.client == "sdk-3") == self.is_cmu;
+        course::catalogue().iter().filter(is_its).collect()
+    }
+
+    /// Returns the lesson to take next: one that is begun, or the first after the last complete one, or one that was
+    /// left out. `None` before the path is begun, and at its end.
+    fn next(&self, book: &ProgressBook) -> Option<&'static Entry> {
+        let lessons = self.lessons();
+        let stages: Vec<_> = lessons.chunk_by(|_, lesson| is_variant(lesson)).collect();
+        let is_complete = |stage: &[&Entry]| stage.iter().any(|lesson| book.lesson(lesson.id).complete);
+        lessons.iter().copied().rfind(|lesson| is_begun(lesson, book)).or_else(|| {
+            let (before, after) = stages.split_at(stages.iter().rposition(|stage| is_complete(stage))?);
+            after.iter().chain(before).find(|stage| !is_complete(stage)).map(|stage| stage[0])
+        })
+    }
+}
+
+fn is_begun(lesson: &Entry, book: &ProgressBook) -> bool {
+    let record = book.lesson(lesson.id);
+    !record.complete && !record.done.is_empty()
+}
+
+/// Returns the two activations, as choices of equal rank.
+pub fn beginnings() -> Html {
+    let choice = |path: &Path| {
+        let start = link("button primary", &lesson_hash(path.lessons()[0].id), &format!("Activate with {}", path.tool));
+        group("div", "", vec![start, text_element("p", "", path.for_whom)])
+    };
+    group("div", "begin", PATHS.iter().map(choice).collect())
+}
+
+/// Returns what comes next with each tool that the learner has begun with; nothing at the first visit.
+pub fn next_steps(book: &ProgressBook) -> Html {
+    let shell = course::catalogue().iter().find(|lesson| lesson.id == SHELL_BASICS && is_begun(lesson, book));
+    let all = PATHS.iter().map(|path| (path.tool, path.next(book))).chain([("the shell", shell)]);
+    let step = |(tool, lesson): (&str, Option<&Entry>)| {
+        let lesson = lesson?;
+        let word = if is_begun(lesson, book) { "Continue" } else { "Next" };
+        let go = link("", &lesson_hash(lesson.id), &format!("{word}: {}", lesson.title));
+        Some(group("p", "next-step", vec![text_element("span", "eyebrow", &format!("Your path with {tool}")), go]))
+    };
+    all.filter_map(step).collect()
+}
+
+/// Returns the lessons of both paths.
+pub fn lists(book: &ProgressBook) -> Html {
+    let section = |path: &Path| {
+        let next = path.next(book).map(|next| next.id);
+        let rows = path.lessons().into_iter().map(|lesson| row(lesson, book, next == Some(lesson.id)));
+        let list = element("ol", &["class", "role"], &["lessons", "list"], rows.collect());
+        let title = link("", &lesson_hash(path.lessons()[0].id), path.title);
+        let parts = vec![group("h2", "", vec![title]), text_element("p", "help", path.about), list];
+        group("section", "lesson-group", parts)
+    };
+    PATHS.iter().map(section).collect()
+}
+
+fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
+    let record = book.lesson(lesson.id);
+    let (state, said) = match (record.complete, record.done.len().min(lesson.steps)) {
+        (true, _) => ("complete", "Completed".to_owned()),
+        (false, 0) if is_next => ("next", format!("Next, {} min", lesson.minutes)),
+        (false, 0) => ("new", format!("{} min", lesson.minutes)),
+        (false, done) => ("next", format!("{done} of {} steps", lesson.steps)),
+    };
+    let mut parts = vec![
+        group("h3", "", vec![link("", &lesson_hash(lesson.id), lesson.title)]),
+        text_element("span", "progress-word", &said),
+    ];
+    parts.extend((!is_variant(lesson)).then(|| text_element("p", "", lesson.summary)));
+    let variant = if is_variant(lesson) { " variant" } else { "" };
+    group("li", &format!("lesson-card {state}{variant}"), parts)
+}
