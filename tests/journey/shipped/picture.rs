@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Width and height in pixels. A README does not make it smaller.
-const SIZE: (u32, u32) = (960, 600);
+const SIZE: (u32, u32) = (1280, 760);
 
 /// Characters that are typed from one frame to the next.
 const STROKES: usize = 5;
