@@ -14,15 +14,12 @@ use std::borrow::Cow;
 
 use super::{Block, Document, Inline, Scene};
 use crate::{
-    hsm::{AuditEvent, Opcode, UserType},
+    hsm::{AuditEvent, HsmError, Opcode, UserType},
     secret::Secret,
 };
 
 /// Placeholder for the id of a user whom the HSM does not have.
 const NO_ID: &str = "<id>";
-
-/// The response to a wrong password in an audit log.
-const WRONG_PASSWORD: u16 = 163;
 
 /// Placeholder in a line for a password that only the learner knows.
 pub const YOURS: &str = "<YourPassword>";
@@ -68,7 +65,9 @@ fn value(words: &str, scene: &Scene) -> Option<String> {
 
 /// Returns name and type of the user whose login was refused last.
 fn last_refused<'a>(scene: &Scene<'a>) -> Option<&'a (String, UserType)> {
-    let is_refused = |event: &&AuditEvent| event.opcode == Opcode::Login && event.response.code == WRONG_PASSWORD;
+    let is_refused = |event: &&AuditEvent| {
+        event.opcode == Opcode::Login && Some(event.response.code) == HsmError::LoginFailure.code()
+    };
     let nodes = scene.world.cluster.nodes().iter();
     let last = nodes.filter_map(|node| node.hsm().audit_log().since(0).rfind(is_refused));
     last.max_by_key(|event| event.at)?.about.as_ref()
