@@ -13,7 +13,7 @@ DRIVER = CHROMEDRIVER="$${CHROMEDRIVER:-$$(command -v chromedriver)}"
 LINTED = RUSTC_WORKSPACE_WRAPPER="$(CURDIR)/scripts/lint"
 # A browser waits for a part of its time, so there is one more than there are processors.
 BROWSERS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
-JOURNEY = $(LINTED) scripts/slowest --locked --test journey -- --test-threads $(BROWSERS)
+JOURNEY = $(LINTED) scripts/slowest --locked --workspace --test journey -- --test-threads $(BROWSERS)
 SHIPPED = HSM_DOJO_DIST="$(CURDIR)/dist" $(JOURNEY)
 
 # The component tests and the page that journeys drive have the same dependencies, so the app is compiled once for both.
@@ -67,21 +67,21 @@ test: ## Run all tests: everything below, from check to test-webkit
 quick: export HSM_DOJO_TEST_EFFORT := quick
 quick: ## What needs no browser, with a share of the cases: for the time between two small changes
 	@scripts/setup rust openssl expect pexpect jq python
-	cargo fmt --check
-	$(LINTED) cargo test --locked
+	cargo fmt --all --check
+	$(LINTED) cargo test --locked --workspace
 
 check: ## Formatting, lints on both targets, licences and sources of the dependencies
 	@scripts/setup rust cargo-deny
-	cargo fmt --check
-	$(LINTED) cargo build --locked --all-targets
-	$(LINTED) cargo build --locked --test journey --test oracle
+	cargo fmt --all --check
+	$(LINTED) cargo build --locked --workspace --all-targets
+	$(LINTED) cargo build --locked --workspace --test journey --test oracle
 	$(LINTED) cargo build --locked --target $(WASM) --bins --test browser $(COMPONENT_TESTS)
-	cargo deny --locked check bans licenses sources
+	cargo deny --locked --workspace check bans licenses sources
 
 test-native: ## The simulator and the native terminal; needs no browser
 	@scripts/setup rust openssl expect pexpect jq python
-	$(LINTED) scripts/slowest --locked --lib --bins --test suite
-	$(LINTED) cargo test --locked --doc
+	$(LINTED) scripts/slowest --locked --workspace --lib --bins --test suite
+	$(LINTED) cargo test --locked --workspace --doc
 
 test-web: ## The app's parts, in headless Chromium
 	@scripts/setup rust wasm-bindgen browser

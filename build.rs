@@ -5,16 +5,11 @@
 //! copies them into the folder `lessons` in the target directory, and `scripts/seal` copies them from there into the
 //! app.
 
-#[path = "src/course/document.rs"]
-mod document;
-#[path = "src/course/lesson.rs"]
-mod lesson;
-#[path = "src/course/loader/mod.rs"]
-mod loader;
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "build script")]
 
 use std::{env, error::Error, fmt::Write, fs, path::Path};
 
-use lesson::Lesson;
+use dojo_lesson::{Lesson, loader};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
@@ -46,19 +41,10 @@ const LESSONS: &[&str] = &[
 /// What several lessons share.
 const SHARED: &str = "static/courses/shared.toml";
 
-/// Certificates and keys of the emulated world.
-const ASSETS: &str = "static/assets.pem";
-
-/// Names of the certificates and keys that are files of a machine. `src/assets.rs` includes them.
-const INSTALLED: [&str; 4] = ["customerCA.crt", "client.crt", "client.key", "cloudhsm-client.pem"];
-
 fn main() -> Result<(), Box<dyn Error>> {
-    for input in [ASSETS, "static/courses", "src/course/lesson.rs", "src/course/document.rs", "src/course/loader"] {
-        println!("cargo::rerun-if-changed={input}");
-    }
+    println!("cargo::rerun-if-changed=static/courses");
     let out = env::var("OUT_DIR")?;
     let out = Path::new(&out);
-    take_assets(&out.join("assets"))?;
     let texts = out.join("lessons");
     empty(&texts)?;
     let (mut catalogue, mut list, mut listed) = (String::new(), String::new(), String::new());
@@ -87,19 +73,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         lay_out(&texts, out.ancestors().nth(3).ok_or("cargo's folders are not what they were")?)?;
         // `scripts/seal` splits the program of the page, and needs its relocations for that.
         println!("cargo::rustc-link-arg-bin=hsm-dojo=--emit-relocs");
-    }
-    Ok(())
-}
-
-/// Writes each file of a machine from the file of all certificates and keys, and the digest of that file.
-fn take_assets(folder: &Path) -> Result<(), Box<dyn Error>> {
-    empty(folder)?;
-    let file = fs::read_to_string(ASSETS)?;
-    let digest: [u8; 32] = Sha256::digest(&file).into();
-    fs::write(folder.join("digest.rs"), format!("{digest:?}"))?;
-    for name in INSTALLED {
-        let text = file.split('#').find_map(|text| text.strip_prefix(' ')?.strip_prefix(name)?.strip_prefix('\n'));
-        fs::write(folder.join(name), text.ok_or_else(|| format!("{ASSETS}: there is no {name}"))?)?;
     }
     Ok(())
 }

@@ -4,6 +4,8 @@
 //! server. `make bench` builds the app, fetches the tools and runs this bench. It never fails, because times depend on
 //! the machine.
 
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "bench")]
+
 #[allow(dead_code, reason = "a bench needs less of a browser than the journeys")]
 #[path = "../tests/journey/driver.rs"]
 mod driver;

@@ -3,12 +3,14 @@
 //! The budgets: at least 100,000 commands per second with one HSM, and a cost per printed row that does not grow with
 //! the number of rows.
 
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "bench")]
+
 use std::{hint::black_box, time::Instant};
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
 use hsm_dojo::{
     clock::LabTime,
-    host::{Flavour, Preset, World},
+    host::{ClientPaths, Flavour, Preset, World},
     hsm::Client,
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Sealer, Start},
     program::FileFailure,

@@ -9,8 +9,8 @@ use hsm_dojo::{
     clock::LabTime,
     cloud::Fault,
     course,
-    crypto::{self, Answer, Encryption, Form, Job, KeyKind},
-    host::{Flavour, NodeChange, Preset, World},
+    crypto::{Answer, Encryption, Form, Job, KeyKind},
+    host::{ClientFiles, Flavour, NodeChange, Preset, World},
     hsm::{Client, HsmError},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
     program::FileFailure,
@@ -150,12 +150,12 @@ pub fn pem(data: &[u8]) {
     let digest = Bytes(vec![7; 32]);
     for signature in [signature, vec![1; 256]].map(Bytes) {
         let (bytes, signed) = (digest.clone(), signature.clone());
-        crypto::run(&Job::Verify { key: key.clone(), digest: digest.clone(), signature });
-        crypto::run(&Job::VerifyBytes { key: key.clone(), bytes, signature: signed });
+        dojo_jobs::run(&Job::Verify { key: key.clone(), digest: digest.clone(), signature });
+        dojo_jobs::run(&Job::VerifyBytes { key: key.clone(), bytes, signature: signed });
     }
-    crypto::run(&Job::Read { key: key.clone(), passphrase: None, is_public: true });
+    dojo_jobs::run(&Job::Read { key: key.clone(), passphrase: None, is_public: true });
     let job = Job::Read { key, passphrase, is_public: false };
-    let Answer::Read { kind, key, .. } = crypto::run(&job) else { return };
+    let Answer::Read { kind, key, .. } = dojo_jobs::run(&job) else { return };
     let encryption = Encryption { passphrase: "kiyomizu".to_owned(), vector: Bytes(vec![9; 16]) };
     for form in [
         Form::Traditional { pem: true, encryption: Some(encryption.clone()) },
@@ -164,11 +164,11 @@ pub fn pem(data: &[u8]) {
     ] {
         let written = made(Job::Write { key: key.clone(), form });
         let job = Job::Read { key: written, passphrase: Some("kiyomizu".to_owned()), is_public: false };
-        assert!(matches!(crypto::run(&job), Answer::Read { key: again, .. } if again == key));
+        assert!(matches!(dojo_jobs::run(&job), Answer::Read { key: again, .. } if again == key));
     }
     let public = made(Job::Write { key: key.clone(), form: Form::Public { pem: true } });
-    if let Answer::Made(signature) = crypto::run(&Job::Sign { key, digest: digest.clone() }) {
-        let verified = crypto::run(&Job::Verify { key: public, digest, signature });
+    if let Answer::Made(signature) = dojo_jobs::run(&Job::Sign { key, digest: digest.clone() }) {
+        let verified = dojo_jobs::run(&Job::Verify { key: public, digest, signature });
         // The library checks no public key that it derives, and reads none of less than 1,024 bits.
         assert!(matches!(kind, KeyKind::Rsa(..1_024)) || verified == Answer::Verified { kind, is_valid: true });
     }
@@ -176,7 +176,7 @@ pub fn pem(data: &[u8]) {
 
 /// Returns the file that a job makes.
 fn made(job: Job) -> Bytes {
-    match crypto::run(&job) {
+    match dojo_jobs::run(&job) {
         Answer::Made(bytes) => bytes,
         other => panic!("a key that can be read can be written: {other:?}"),
     }

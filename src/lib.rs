@@ -32,32 +32,18 @@
 //! assert!(!lab.save().contains("Kiyomizu7"));
 //! ```
 //!
-//! Modules depend on each other in one direction only; `ARCHITECTURE.md` has the map, and a test checks it.
+//! What this example uses stays as it is in later versions. `ARCHITECTURE.md` has the map of the rest.
 
-pub mod arguments;
-pub mod assets;
-pub mod bytes;
-pub mod client;
-pub mod clock;
-pub mod cloud;
-pub mod cloudhsm_cli;
-pub mod cmu;
-pub mod console;
 pub mod course;
-pub mod crypto;
-pub mod event;
-pub mod files;
 pub mod host;
-pub mod hsm;
-pub mod hsm_text;
-pub mod inferred;
 pub mod lab;
 pub mod platform;
-pub mod program;
-pub mod saved;
-pub mod secret;
-pub mod text;
 pub mod view;
+
+// The interface of a lab has types of these modules.
+pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
+pub use dojo_cluster::{assets, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, secret};
+pub use dojo_machine::files;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub mod tty;

@@ -4,14 +4,14 @@
 
 use std::{borrow::Cow, fmt};
 
+use dojo_base::saved;
 use sha2::{Digest, Sha256};
 
 use super::{
-    Goal, Lesson, Note, Step, WorldChange, coverage,
-    drill::{self, DrillId, Level},
+    Lesson, coverage, drill,
+    drill::{DrillId, Level},
     quorum,
 };
-use crate::{event::PRINTED, saved};
 
 /// Id of the lesson for those who have never used a shell. It belongs to no tool.
 pub const SHELL_BASICS: &str = "shell-basics";
@@ -124,36 +124,6 @@ impl Entry {
             true => saved::read(text).map_err(|_| NotTheLesson),
             false => Err(NotTheLesson),
         }
-    }
-}
-
-// These are not in `lesson`, because the build script compiles that module and needs none of them.
-impl Lesson {
-    /// Returns a step by its id.
-    pub fn step(&self, id: &str) -> Option<&Step> {
-        self.steps.iter().find(|step| step.id == id)
-    }
-
-    /// Returns a note of the coach by its id.
-    pub fn note(&self, id: &str) -> Option<&Note> {
-        self.coach.iter().find(|note| note.id == id)
-    }
-
-    /// Returns true if a step or a note asks for what was printed.
-    pub fn reads_output(&self) -> bool {
-        let goals = self.steps.iter().map(|step| &step.goal).chain(self.coach.iter().map(|note| &note.when));
-        goals.flat_map(Goal::event_patterns).any(|pattern| pattern.name == PRINTED)
-    }
-
-    /// Returns true for a step that is reached only when the learner says that it is done. Otherwise the end of the
-    /// lesson would give away that nothing else is wrong.
-    pub fn ends_by_word(&self, step: &Step) -> bool {
-        step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
-    }
-
-    /// Returns true if somebody has typed lines before the learner begins.
-    pub fn begins_typed(&self) -> bool {
-        self.changes.iter().any(|change| change.after.is_none() && matches!(change.what, WorldChange::WasTyped(_)))
     }
 }
 

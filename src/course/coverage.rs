@@ -1,12 +1,11 @@
 //! Drills about `cluster-coverage`: an HSM has joined a cluster that was in use, and since then users are not the same
 //! on all HSMs. CloudHSM CLI shows it and repairs it (`docs/reference/cloudhsm-cli.md` 14).
 
+use dojo_lesson::{Aside, Block, Change, Condition, Document, Fact, Goal, Lesson, Quantifier, WorldChange};
+
 use super::{
-    document::{Block, Document},
-    drill::{
-        self, ADMIN, Drawn, DrillId, LEFTOVERS, SERVERS, USERS, User, exists, has_password, is_locked, not, words,
-    },
-    lesson::{Aside, Change, Condition, Fact, Goal, Lesson, Quantifier, WorldChange},
+    drill,
+    drill::{ADMIN, Drawn, DrillId, LEFTOVERS, SERVERS, USERS, User, exists, has_password, is_locked, not, words},
 };
 
 /// One thing that is wrong. `user` is the index of a user on the sheet.

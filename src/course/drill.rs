@@ -7,10 +7,7 @@
 
 use std::fmt;
 
-use super::{
-    document::{Block, Document, Inline},
-    lesson::{Aside, Change, Condition, Fact, Goal, Lesson, Quantifier, WorldChange},
-};
+use dojo_lesson::{Aside, Block, Change, Condition, Document, Fact, Goal, Inline, Lesson, Quantifier, WorldChange};
 
 /// Id of the lesson that drills are made from.
 pub const TEMPLATE: &str = "drill";

@@ -12,11 +12,12 @@
 
 use std::borrow::Cow;
 
-use super::{Block, Document, Inline, Scene};
-use crate::{
+use dojo_cluster::{
     hsm::{AuditEvent, HsmError, Opcode, UserType},
     secret::Secret,
 };
+
+use super::{Block, Document, Inline, Scene};
 
 /// Placeholder for the id of a user whom the HSM does not have.
 const NO_ID: &str = "<id>";
@@ -119,11 +120,10 @@ pub fn filled_sentence(said: &[Inline], scene: &Scene) -> Vec<Inline> {
 
 #[cfg(test)]
 mod tests {
+    use dojo_cluster::hsm::Client;
+
     use super::*;
-    use crate::{
-        host::{Flavour, MachineId, Preset, Session, World},
-        hsm::Client,
-    };
+    use crate::host::{ClientFiles, Flavour, MachineId, Preset, Session, World};
 
     fn fill(text: &str, world: &World) -> String {
         let session = Session::shell(Client(1), MachineId::Instance, world);

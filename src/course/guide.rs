@@ -1,6 +1,6 @@
 //! Finds the lines to type to reach the goal of a step from any situation of the learner.
 
-use super::{Lesson, Scene, Situation, Step, fill};
+use super::{Lesson, Scene, Step, fill};
 
 /// Number of situations that a guide leads out of. It ends a lesson that leads in a circle.
 const DETOURS_MAX: usize = 8;
@@ -15,14 +15,6 @@ pub struct Guide {
     typed: usize,
     solving: bool,
     detours: usize,
-}
-
-impl Lesson {
-    /// Returns the situation of a terminal while this step is current.
-    pub fn situation(&self, step: &Step, scene: &Scene) -> Option<&Situation> {
-        let matters = |situation: &&Situation| situation.steps.is_empty() || situation.steps.contains(&step.id);
-        self.situations.iter().filter(matters).find(|situation| situation.when.is_reached(scene, &|_| false))
-    }
 }
 
 impl Guide {

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use dojo_base::event::ToolEvent;
 use serde::{Deserialize, Serialize};
 
 use super::{Goal, Inline, Lesson, MatchableEvent, Note, Scene, Step};
-use crate::event::ToolEvent;
 
 /// Progress in one lesson. A step that was reached stays reached.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -194,7 +194,7 @@ impl Progress {
         let counts = |after: Option<&str>| after.is_none_or(|step| self.done.contains(step));
         let event_patterns = goal.event_patterns();
         let hit = event_patterns.iter().enumerate().filter(|(_, pattern)| {
-            counts(pattern.after.as_deref()) && events.iter().any(|event| pattern.matches(event, scene))
+            counts(pattern.after.as_deref()) && events.iter().any(|event| event.matches(pattern, scene))
         });
         hit.map(|(index, _)| index).collect()
     }

@@ -1,10 +1,11 @@
 //! Drills about a quorum: somebody has prepared the approval for a new user, and the HSMs refuse it
 //! (`docs/reference/hsm-model.md` 7).
 
+use dojo_lesson::{Aside, Block, Change, Document, Fact, Goal, Lesson, Quantifier, WorldChange};
+
 use super::{
-    document::{Block, Document},
-    drill::{self, Drawn, DrillId, USERS, User, exists, has_password, not, words},
-    lesson::{Aside, Change, Fact, Goal, Lesson, Quantifier, WorldChange},
+    drill,
+    drill::{Drawn, DrillId, USERS, User, exists, has_password, not, words},
 };
 
 const APPROVALS: &str = "approval.txt";

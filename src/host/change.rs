@@ -1,12 +1,13 @@
 //! Changes that the simulator itself makes to the HSMs of a cluster: faults, logins from elsewhere, HSMs that are added
 //! and removed. A tool notices a change when it next uses the HSM.
 
-use super::world::World;
-use crate::{
+use dojo_cluster::{
     cloud::{ClusterState, Fault},
     hsm::{HsmError, UserType},
     hsm_text::user_type_word,
 };
+
+use super::world::World;
 
 /// A change of one HSM.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,16 +1,16 @@
 //! Presets: the worlds a lab can start in (`docs/reference/README.md`, "Presets").
 
-use sha2::{Digest, Sha256};
-
-use serde::{Deserialize, Serialize};
-
-use super::{flavour::Flavour, linux, software::Software, windows, world::World};
-use crate::{
-    clock::LabTime,
+use dojo_base::clock::LabTime;
+use dojo_cluster::{
     cloud::{Cluster, HSMS_MAX, Node},
     hsm::{Card, Hsm, Policy, USERS_MAX, UserType},
     secret::{Salt, Secret},
 };
+use dojo_machine::Flavour;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use super::{client::install, software::Software, world::World};
 
 /// A world to start in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -185,15 +185,12 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         .enumerate()
         .map(|(index, (ip, _))| (recipe.server_name.filter(|_| index == 0).unwrap_or(ip).to_owned(), ip.clone()))
         .collect();
-    let (laptop, instance) = match flavour {
-        Flavour::Linux => (linux::laptop(), linux::instance(&names, software)),
-        Flavour::Windows => (windows::laptop(), windows::instance(&names, software)),
-    };
     World {
         clock: LabTime::default(),
         cluster: Cluster::new(format!("cluster-{}", base32(seed, "cluster", 0)), nodes),
-        laptop,
-        instance,
+        laptop: install::laptop(flavour),
+        instance: install::instance(flavour, &names, software),
+        certificates: None,
         salt,
         whole: true,
     }
@@ -244,9 +241,10 @@ fn base32(seed: u64, what: &str, number: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use dojo_base::saved;
+    use dojo_cluster::cloud::ClusterState;
+
     use super::*;
-    use crate::cloud::ClusterState;
-    use crate::saved;
 
     #[test]
     fn presets_hold_what_the_reference_says() {

@@ -1,17 +1,19 @@
 //! What all terminals of a lab share: the cluster, the machines and the clock.
 
-use serde::{Deserialize, Serialize};
+use std::rc::Rc;
 
-use super::machine::{Machine, MachineId};
-use crate::{
+use dojo_base::clock::LabTime;
+use dojo_cluster::{
+    assets::{self, Certificates},
     client::SDK_PORT,
-    clock::LabTime,
     cloud::{Cluster, Node},
-    files::{FileError, Path},
     hsm::{Client, Verdict},
-    program::{FileFailure, FileRequest},
     secret::Salt,
 };
+use dojo_machine::{Machine, MachineId, files::FileError};
+use serde::{Deserialize, Deserializer, Serialize};
+
+use super::{ClientFiles, ClientPaths};
 
 /// The world of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,13 +25,25 @@ pub struct World {
     /// The cluster.
     pub cluster: Cluster,
     /// The learner's own computer.
+    #[serde(deserialize_with = "with_assets")]
     pub laptop: Machine,
     /// The client instance.
+    #[serde(deserialize_with = "with_assets")]
     pub instance: Machine,
     /// Its files are as they were written. Earlier versions, whose records lack this field, saved a mask in place of
     /// what they took for a password.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole: bool,
+    /// The texts of the devices' certificates. A lab lends them while programs run; they are no part of the state.
+    #[serde(skip)]
+    pub certificates: Option<Rc<Certificates>>,
+}
+
+/// Reads a machine, which has saved only the names of its certificates and keys.
+fn with_assets<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Machine, D::Error> {
+    let mut machine = Machine::deserialize(deserializer)?;
+    machine.files.attach_assets(assets::installed);
+    Ok(machine)
 }
 
 impl World {
@@ -99,7 +113,7 @@ impl World {
     /// learner's home there.
     ///
     /// # Errors
-    /// As [`Files::write`](crate::files::Files::write).
+    /// As [`Files::write`](dojo_machine::files::Files::write).
     pub fn put_file(&mut self, id: MachineId, written: &str, text: Option<String>) -> Result<(), FileError> {
         let clock = self.clock;
         let machine = self.machine_mut(id);
@@ -119,24 +133,5 @@ impl World {
             let has_text = String::from_utf8_lossy(file.contents.bytes()).contains(text);
             has_text && newer.and_then(find).is_none_or(|newer| newer.modified <= file.modified)
         })
-    }
-
-    /// Serves what a program asks of the files of its machine.
-    pub(super) fn serve(
-        &mut self,
-        request: FileRequest,
-        id: MachineId,
-        folder: &Path,
-        user: &str,
-    ) -> Result<Vec<u8>, FileFailure> {
-        let clock = self.clock;
-        let files = &mut self.machine_mut(id).files;
-        let served = match request {
-            FileRequest::Read { path } => files.read(&files.style().resolve(folder, &path), user).map(<[u8]>::to_vec),
-            FileRequest::Write { path, bytes } => {
-                files.write_as(&files.style().resolve(folder, &path), bytes, user, clock).map(|()| Vec::new())
-            }
-        };
-        served.map_err(|_| FileFailure)
     }
 }

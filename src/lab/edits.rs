@@ -1,7 +1,10 @@
 //! Changes from outside the terminals: edited files, and HSMs that the simulator changes.
 
+use dojo_base::console::Console;
+use dojo_machine::files::FileError;
+
 use super::{Input, Lab};
-use crate::{console::Console, files::FileError, host::MachineId};
+use crate::host::MachineId;
 
 /// Bytes of a file that is edited from outside. All of a lab has to fit into a browser's storage.
 pub const FILE_MAX: usize = 64 * 1024;

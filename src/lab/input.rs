@@ -1,10 +1,11 @@
 //! What can happen to a lab.
 
-use crate::{
+use dojo_base::{
     crypto::{Answer, Job},
-    host::{MachineId, NodeChange},
     program::FileFailure,
 };
+
+use crate::host::{MachineId, NodeChange};
 
 /// Something that happens to a lab.
 #[derive(Clone, Debug)]

@@ -1,11 +1,14 @@
 //! The lesson of a lab: its progress, its counts, and what an input means for it.
 
+use dojo_base::console::{Console, Effect, PromptKind};
+use dojo_lesson::{Stream, check_event};
+
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, staging, state::State};
 use crate::{
-    console::{Console, Effect, PromptKind},
+    course,
     course::{
-        self, Aside, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation, Progress,
-        Quantifier, Scene, Situation, Step, StepState, Tally,
+        Aside, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation, Progress, Quantifier,
+        Scene, Situation, Step, StepState, Tally,
     },
 };
 
@@ -176,6 +179,12 @@ impl Lab {
     /// Finishes an input: updates the progress, and adds the effect for what the terminal waits for. Mistakes in a line
     /// that was shown to the learner are not counted.
     pub(super) fn finish_input(&mut self, id: TerminalId, mut console: Console, by: By) -> Vec<Effect> {
+        for event in console.events() {
+            debug_assert_eq!(
+                check_event(Stream::Keyboard, event.name(), event.fields().iter().map(|(name, _)| *name)),
+                Ok(())
+            );
+        }
         if let Some(Observation { reached, notes }) = self.observe(id, &mut console, by) {
             if !reached.is_empty() {
                 console.ask(Effect::Progress);

@@ -16,6 +16,14 @@ mod undo;
 
 use std::rc::Rc;
 
+pub use dojo_base::console::{Editing, Effect, Prompt, PromptKind};
+use dojo_base::{
+    clock::LabTime,
+    console::Console,
+    crypto::{Answer, Job},
+};
+use dojo_cluster::assets::Certificates;
+pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::Input;
 pub use parts::{ChunkKey, ChunkReader, SavedParts, Sealer, is_in_parts, named_chunks};
@@ -24,18 +32,10 @@ pub use state::Start;
 pub use terminals::LINE_MAX;
 
 use self::{staging::Apply, state::State, undo::UndoHistory};
+pub use crate::host::NodeChange;
 use crate::{
-    assets::Certificates,
-    clock::LabTime,
-    console::Console,
     course::{Counter, Lesson, Tally},
-    crypto::{self, Answer, Job},
     host::World,
-};
-pub use crate::{
-    cloud::Fault,
-    console::{Editing, Effect, Prompt, PromptKind},
-    host::NodeChange,
 };
 
 /// The number of a terminal of a lab.
@@ -43,6 +43,12 @@ pub type TerminalId = u32;
 
 /// The terminal that every lab begins with.
 pub const FIRST_TERMINAL: TerminalId = 1;
+
+/// What runs cryptographic jobs in place. The page leaves them to its worker.
+#[cfg(not(target_arch = "wasm32"))]
+const RUN_JOB: Option<fn(&Job) -> Answer> = Some(dojo_jobs::run);
+#[cfg(target_arch = "wasm32")]
+const RUN_JOB: Option<fn(&Job) -> Answer> = None;
 
 /// A world, its terminals, and the lesson with its progress.
 #[derive(Clone, Debug)]
@@ -81,7 +87,7 @@ impl Lab {
         start.assert_own(lesson.as_deref());
         let state = start.state(lesson.as_deref(), apply);
         let (history, tally) = (UndoHistory::default(), Tally::default());
-        Self { start, lesson, state, history, tally, certificates: None, run_job: crypto::IN_PLACE }
+        Self { start, lesson, state, history, tally, certificates: None, run_job: RUN_JOB }
     }
 
     /// Hands the lab the texts of the devices' certificates. Without them `getCert` asks the learner to try again.

@@ -9,6 +9,8 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
+use dojo_base::{bytes::to_hex, saved};
+use dojo_cluster::hsm::{AuditChunk, AuditEvent};
 use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
@@ -21,12 +23,7 @@ use super::{
     state::State,
     undo::UndoHistory,
 };
-use crate::{
-    bytes::to_hex,
-    course::Tally,
-    hsm::{AuditChunk, AuditEvent},
-    saved,
-};
+use crate::course::Tally;
 
 /// Bytes of the digest that a chunk is named by.
 const KEY_BYTES: usize = 16;

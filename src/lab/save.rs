@@ -2,20 +2,21 @@
 
 use std::{fmt, rc::Rc};
 
+use dojo_base::{
+    saved,
+    text::{MASK, has_mask},
+};
+use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    Lab, Start,
+    Lab, RUN_JOB, Start,
     state::State,
     undo::{Snapshot, UndoHistory},
 };
 use crate::{
     course::{Exercise, Lesson, Tally},
-    crypto,
     host::World,
-    hsm::Client,
-    saved,
-    text::{MASK, has_mask},
 };
 
 /// Version of the saved form in one text.
@@ -169,7 +170,7 @@ impl SavedLab {
         let Self { start, state, tally } = self;
         start.assert_own(lesson.as_deref());
         let history = UndoHistory::default();
-        Lab { start, lesson, state, history, tally, certificates: None, run_job: crypto::IN_PLACE }
+        Lab { start, lesson, state, history, tally, certificates: None, run_job: RUN_JOB }
     }
 }
 

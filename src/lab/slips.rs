@@ -1,12 +1,9 @@
 //! Slips at the keyboard that no program reports: to a program they are lines like any other.
 
-use crate::{
-    cloudhsm_cli, cmu,
-    event::ToolEvent,
-    host::{Session, World},
-    secret::Secret,
-    text::placeholder,
-};
+use dojo_base::{event::ToolEvent, text::placeholder};
+use dojo_cluster::{cloudhsm_cli, cmu, secret::Secret};
+
+use crate::host::{Session, World};
 
 /// Commands of the shells that people type into a tool. Neither tool has a command that begins like one of them.
 const OF_A_SHELL: [&str; 22] = [
@@ -25,10 +22,13 @@ pub(super) fn slips(line: &str, session: &Session, world: &World) -> Vec<ToolEve
     let is_at_tool = !session.logins(world).is_empty() && session.prompt_kind() == "command";
     let has_option = words.iter().any(|word| word.split('=').next() == Some("--password"));
     let all = [
-        (session.is_at_shell() && has_placeholder(line), ToolEvent::PlaceholderTyped),
-        (is_at_tool && (OF_A_SHELL.contains(first) || is_path(first)), ToolEvent::ShellCommandTyped),
-        (words.len() == 1 && is_like_password(first, world), ToolEvent::PasswordShown { alone: true }),
-        (has_option && (is_at_tool || line.contains(cloudhsm_cli::PROGRAM)), ToolEvent::PasswordShown { alone: false }),
+        (session.is_at_shell() && has_placeholder(line), ToolEvent::new("placeholder-typed")),
+        (is_at_tool && (OF_A_SHELL.contains(first) || is_path(first)), ToolEvent::new("shell-command-typed")),
+        (words.len() == 1 && is_like_password(first, world), ToolEvent::new("password-shown").with("alone", true)),
+        (
+            has_option && (is_at_tool || line.contains(cloudhsm_cli::PROGRAM)),
+            ToolEvent::new("password-shown").with("alone", false),
+        ),
     ];
     all.into_iter().filter_map(|(is_made, slip)| is_made.then_some(slip)).collect()
 }

@@ -3,15 +3,18 @@
 //! The simulator makes them, so they leave no audit events, apart from lines that somebody types and a user who is
 //! logged in elsewhere.
 
-use crate::{
+use dojo_base::console::Console;
+use dojo_cluster::{
     assets,
     cloud::Fault,
-    console::Console,
-    course::{Change, Condition, Lesson, WorldChange},
-    host::{MachineId, Session, World},
     hsm::{Client, PublicKey, VALIDITY},
     hsm_text::parse_user_type,
     secret::Secret,
+};
+
+use crate::{
+    course::{Change, Condition, Lesson, WorldChange},
+    host::{ClientFiles, MachineId, Session, World},
 };
 
 /// Lab time between two lines that somebody types, in microseconds.
@@ -118,10 +121,10 @@ fn type_lines(lines: &[String], world: &mut World) {
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
-        session.line(line, world, None, &mut console);
+        session.line(line, world, &mut console);
         while let Some(due) = session.due(world) {
             world.clock = due;
-            session.tick(world, None, &mut console);
+            session.tick(world, &mut console);
         }
     }
 }

@@ -2,6 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use dojo_base::{
+    console::Effect,
+    program::{FileRequest, Waiting},
+};
+use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -9,11 +14,8 @@ use super::{
     staging::{self, Apply},
 };
 use crate::{
-    console::Effect,
     course::{Exercise, Lesson, Progress, Scene},
     host::{Flavour, MachineId, Preset, Session, Software, World},
-    hsm::Client,
-    program::{FileRequest, Waiting},
 };
 
 /// Where a lab starts. The same start gives the same lab.
@@ -102,6 +104,7 @@ impl State {
             Waiting::Time(due) => Some(Effect::WakeAt(due)),
             Waiting::File(FileRequest::Read { path }) => Some(Effect::ReadFile(path)),
             Waiting::File(FileRequest::Write { path, bytes }) => Some(Effect::WriteFile { path, bytes }),
+            Waiting::Code => Some(Effect::AwaitCode),
             Waiting::Job(job) => Some(Effect::RunJob(job)),
             Waiting::Editor(_) => self.sessions.get(&id)?.editing(&self.world).map(Effect::Edit),
             Waiting::Keyboard(_) | Waiting::Input | Waiting::Turn => None,

@@ -1,15 +1,16 @@
 //! The terminals of a lab: opening and closing them, and passing input to their programs.
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, slips::slips, state::State};
-use crate::{
-    cloudhsm_cli::Environment,
+use dojo_base::{
     console::{Console, Editing, Effect, Prompt, PromptKind},
     event::ToolEvent,
-    host::{MachineId, Session, Tool, World},
-    hsm::Client,
     program::Waiting,
-    text::{self, Meaning, Text},
+    text,
+    text::{Meaning, Text},
 };
+use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
+
+use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, slips::slips, state::State};
+use crate::host::{MachineId, Session, Tool, World};
 
 /// Characters of a line that a terminal driver passes on. The rest is cut off.
 pub const LINE_MAX: usize = 4095;
@@ -82,7 +83,7 @@ impl Lab {
     /// computer if the first terminal is still there. Saved numbers are far below the largest one (`State::is_sound`).
     pub fn open_shell(&mut self) -> TerminalId {
         let id = self.terminals().last().map_or(FIRST_TERMINAL, |last| last + 1);
-        let connected = self.session(FIRST_TERMINAL).is_some_and(Session::is_connected);
+        let connected = self.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
         let machine = if connected || self.start.lesson.is_none() { MachineId::Instance } else { MachineId::Laptop };
         self.state.sessions.insert(id, Session::shell(Client(id), machine, &self.state.world));
         id
@@ -133,10 +134,10 @@ impl Lab {
     pub(super) fn pass_to_program(&mut self, id: TerminalId, input: Input, console: &mut Console) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
-        let certificates = self.certificates.as_deref();
         let State { world, sessions, .. } = &mut self.state;
         let Some(session) = sessions.get_mut(&id) else { return };
         let prompt = session.prompt(world);
+        world.certificates.clone_from(&self.certificates);
         let had_token = has_token(session, world);
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
@@ -149,31 +150,32 @@ impl Lab {
                 if self.lesson.is_some() {
                     slips(&line, session, world).into_iter().for_each(|slip| console.report(slip));
                 }
-                session.line(&line, world, certificates, console);
+                session.line(&line, world, console);
             }
             Input::Interrupt => {
                 console.ask(Effect::Typed { text: Text::of(Meaning::Typed, "^C"), newline: true });
-                session.interrupt(world, certificates, console);
+                session.interrupt(world, console);
             }
             Input::EndOfInput if prompt.is_some() => {
                 console.ask(Effect::Typed { text: Text::default(), newline: false });
-                session.end_of_input(world, certificates, console);
+                session.end_of_input(world, console);
             }
             Input::Tick => match (self.run_job, session.waiting(world)) {
                 (Some(run), Some(Waiting::Job(job))) => {
-                    session.job(&job, run(&job), world, certificates, console);
+                    session.job(&job, run(&job), world, console);
                 }
-                _ => session.tick(world, certificates, console),
+                _ => session.tick(world, console),
             },
-            Input::Job(job, answer) => session.job(&job, answer, world, certificates, console),
+            Input::Job(job, answer) => session.job(&job, answer, world, console),
             Input::Connect => session.connect(world, console),
             Input::File(file) if matches!(session.waiting(world), Some(Waiting::File(_) | Waiting::Editor(_))) => {
-                session.file(file, world, certificates, console);
+                session.file(file, world, console);
             }
             _ => {}
         }
+        world.certificates = None;
         if had_token && !has_token(session, world) {
-            console.report(ToolEvent::TokenGone);
+            console.report(ToolEvent::new("token-gone"));
         }
     }
 

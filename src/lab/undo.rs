@@ -4,13 +4,11 @@
 
 use std::rc::Rc;
 
+use dojo_base::console::{Console, Effect};
 use serde::{Deserialize, Serialize};
 
 use super::{Lab, staging, state::State};
-use crate::{
-    console::{Console, Effect},
-    course::{Counter, Tally},
-};
+use crate::course::{Counter, Tally};
 
 /// Number of commands that can be undone.
 const UNDO_MAX: usize = 100;

@@ -1,10 +1,10 @@
 //! cmi5: how a lesson is launched, and the statements about it. The specification is cited by its sections.
 
+use dojo_base::{saved, saved::Value};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::{Report, report::duration};
-use crate::saved::{self, Value};
 
 /// Where a context has the session (9.6.3.1).
 const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";

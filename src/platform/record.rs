@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use base64::{Engine, engine::general_purpose::STANDARD as BASE64};
+use dojo_base::saved;
 use miniz_oxide::{
     deflate::core::{CompressorOxide, TDEFLFlush, compress_to_output, create_comp_flags_from_zip_params},
     inflate::decompress_to_vec_with_limit,
@@ -12,7 +13,6 @@ use serde::{Deserialize, Serialize};
 use crate::{
     course::{Counter, StepState},
     lab::Lab,
-    saved,
 };
 
 /// Version of the form of a record.

@@ -1,6 +1,11 @@
 //! `hsm-dojo audit`: prints the audit logs in a state file, as the log service delivers them or as JSON
 //! (`docs/reference/hsm-model.md` 10).
 
+use dojo_base::{saved, text::visible};
+use dojo_cluster::{
+    hsm::{AuditEvent, SessionHandle},
+    hsm_text,
+};
 use serde::Serialize;
 
 use super::{
@@ -12,10 +17,8 @@ use super::{
 };
 use crate::{
     host::World,
-    hsm::{AuditEvent, SessionHandle},
-    hsm_text, saved,
-    text::visible,
-    view::{self, AuditFilter, AuditRow},
+    view,
+    view::{AuditFilter, AuditRow},
 };
 
 /// One record as JSON. Fields that a record lacks are left out.

@@ -1,9 +1,11 @@
 //! `:audit` in the host shell: one line for each audit record, or each record in full.
 
+use dojo_base::text::visible;
+
 use crate::{
     host::World,
-    text::visible,
-    view::{self, AuditColumns, AuditFilter, AuditRow},
+    view,
+    view::{AuditColumns, AuditFilter, AuditRow},
 };
 
 /// Argument that selects records in full.

@@ -1,11 +1,10 @@
 //! The configuration of a tool without a shell: where it is, which addresses it gives a new world, and why the tool
 //! could not start with it.
 
+use dojo_cluster::{cloudhsm_cli, cmu};
+
 use super::local_file::LocalFile;
-use crate::{
-    cloudhsm_cli, cmu,
-    host::{Tool, World},
-};
+use crate::host::{ClientFiles, ClientPaths, Tool, World};
 
 /// The configuration file of a tool.
 #[derive(Debug)]

@@ -2,6 +2,8 @@
 
 use std::{path::Path, thread};
 
+use dojo_cluster::cloudhsm_cli::Environment;
+
 use super::{
     exchange::Exchange,
     failure::Failure,
@@ -10,8 +12,7 @@ use super::{
     settings::Settings,
 };
 use crate::{
-    cloudhsm_cli::Environment,
-    host::{Flavour, Tool},
+    host::{ClientPaths, Flavour, Tool},
     lab::FIRST_TERMINAL,
 };
 

@@ -6,8 +6,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use dojo_cluster::{cloudhsm_cli::Environment, secret::Salt};
+
 use super::{failure::Failure, lab_clock::Pace, lookup};
-use crate::{cloudhsm_cli::Environment, host::Preset, secret::Salt};
+use crate::host::Preset;
 
 /// Returns the state file.
 pub(super) fn state() -> Option<PathBuf> {

@@ -1,6 +1,8 @@
 //! Changes of a world that separate processes share. For each change the world is locked, loaded, changed, saved and
 //! unlocked; it is not locked while this process waits for input.
 
+use dojo_cluster::hsm::Client;
+
 use super::{
     failure::{Failure, Trouble},
     lab_clock::Pace,
@@ -10,7 +12,6 @@ use super::{
 };
 use crate::{
     host::Flavour,
-    hsm::Client,
     lab::{FIRST_TERMINAL, Lab},
 };
 

@@ -2,7 +2,9 @@
 
 use std::{fmt, io, path::PathBuf};
 
-use crate::{lab::LoadError, saved};
+use dojo_base::saved;
+
+use crate::lab::LoadError;
 
 /// Exit status for what is not simulated: `EX_UNAVAILABLE` of `sysexits.h`, which no simulated tool has.
 pub(super) const NOT_SIMULATED: u8 = 69;

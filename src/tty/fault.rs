@@ -1,5 +1,12 @@
 //! `hsm-dojo fault` and `:fault` in the host shell: list and change the conditions of the HSMs.
 
+use dojo_base::{saved, text::visible};
+use dojo_cluster::{
+    cloud::{COMMANDS, Fault, Node},
+    hsm::{HsmError, UserType},
+    hsm_text,
+    hsm_text::user_type_word,
+};
 use serde::Serialize;
 
 use super::{
@@ -12,13 +19,8 @@ use super::{
     target::Target,
 };
 use crate::{
-    cloud::{COMMANDS, Fault, Node},
     host::{Flavour, Unchanged, World},
-    hsm::{HsmError, UserType},
-    hsm_text::{self, user_type_word},
     lab::{Input, Lab, NodeChange},
-    saved,
-    text::visible,
 };
 
 /// The arguments after an address, and what each does to the HSM there.

@@ -1,5 +1,6 @@
 //! The texts of `--help`, `--version` and `--list`, and the man page.
 
+use dojo_base::saved;
 use serde::Serialize;
 
 use super::{
@@ -7,11 +8,7 @@ use super::{
     options::{Command, FLAGS, Flag, TOOLS, Value},
     shell, wrap,
 };
-use crate::{
-    course::{self, Entry},
-    host::Preset,
-    saved,
-};
+use crate::{course, course::Entry, host::Preset};
 
 /// Returns the version of the program.
 pub(super) fn version() -> String {

@@ -10,13 +10,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
 use super::{environment, failure::Failure, lab_clock::Pace, options::TOOLS, state_file::folder_of};
-use crate::{
-    host::{Flavour, Preset},
-    saved,
-};
+use crate::host::{Flavour, Preset};
 
 /// Name of the file beside the links.
 pub(super) const FILE: &str = "hsm-dojo.json";

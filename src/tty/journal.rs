@@ -22,13 +22,11 @@ use std::{
     rc::Rc,
 };
 
+use dojo_base::saved;
+use dojo_cluster::hsm::{AuditChunk, AuditEvent};
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    host::World,
-    hsm::{AuditChunk, AuditEvent},
-    saved,
-};
+use crate::host::World;
 
 /// The first line.
 const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";
@@ -350,12 +348,12 @@ fn chunk_of(line: &[u8]) -> Option<(u32, usize)> {
 mod tests {
     use std::{fs, path::PathBuf};
 
+    use dojo_cluster::hsm::UserType;
     use tempfile::TempDir;
 
     use super::*;
     use crate::{
         host::{Flavour, Preset},
-        hsm::UserType,
         tty::{
             failure::{Failure, Trouble},
             state_file::{SharedWorld, State, StateFile},

@@ -3,10 +3,9 @@
 
 use std::time::{Duration, Instant};
 
-use crate::{
-    clock::LabTime,
-    lab::{Effect, Input, Lab, TerminalId},
-};
+use dojo_base::clock::LabTime;
+
+use crate::lab::{Effect, Input, Lab, TerminalId};
 
 /// How long it really takes to wait in the lab.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,8 +1,7 @@
 //! A line in the editor: its text, the cursor, and where both are on the screen.
 
+use dojo_base::text::{undirected, visible};
 use unicode_width::UnicodeWidthChar;
-
-use crate::text::{undirected, visible};
 
 /// A line that is being written.
 #[derive(Debug, Default)]

@@ -2,8 +2,10 @@
 
 use std::{borrow::Cow, fs, io, io::Read};
 
+use dojo_base::program::FileFailure;
+
 use super::screen::Screen;
-use crate::{host::World, program::FileFailure};
+use crate::host::World;
 
 /// Maximum number of bytes that are read of a file.
 const FILE_BYTES_MAX: u64 = 1 << 20;

@@ -2,7 +2,8 @@
 
 use super::failure::Failure;
 use crate::{
-    course::{self, Exercise, drill::Level},
+    course,
+    course::{Exercise, drill::Level},
     host::{Flavour, Preset, World},
 };
 

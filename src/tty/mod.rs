@@ -42,6 +42,8 @@
 //! mod           chooses what to run
 //! ```
 
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "front end")]
+
 mod audit;
 mod audit_view;
 mod coach;

@@ -11,11 +11,11 @@ use std::{
 };
 
 use clap_complete::Shell;
+use dojo_cluster::{cloudhsm_cli, cmu};
 use lexopt::{Arg, Parser, ValueExt};
 
 use super::{environment, failure::Failure, lookup};
 use crate::{
-    cloudhsm_cli, cmu,
     course::{Exercise, drill::Level},
     host::{Flavour, Preset, Tool},
 };

@@ -1,9 +1,9 @@
 //! How a world began. Its file remembers it, so that the options can be compared with it and `:reset` can begin again.
 
+use dojo_cluster::cloud::HSMS_MAX;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    cloud::HSMS_MAX,
     host::{Flavour, Preset, World},
     lab::Start,
 };
@@ -66,8 +66,9 @@ impl Origin {
 mod tests {
     use std::collections::BTreeSet;
 
+    use dojo_cluster::{cloud::ClusterState, hsm::UserType};
+
     use super::*;
-    use crate::{cloud::ClusterState, hsm::UserType};
 
     #[test]
     fn one_new_address_is_activated_and_several_are_an_active_cluster() {

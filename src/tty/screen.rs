@@ -12,14 +12,14 @@ use std::{
     },
 };
 
+use dojo_base::{
+    clock::LabTime,
+    text::{undirected, visible},
+};
 use rustix::{fs::fstat, termios::isatty};
 
 use super::{failure::Failure, wrap};
-use crate::{
-    clock::LabTime,
-    lab::{Effect, Prompt},
-    text::{undirected, visible},
-};
+use crate::lab::{Effect, Prompt};
 
 /// Mark at the start of each message line of the simulator.
 const MARK: &str = "hsm-dojo: ";

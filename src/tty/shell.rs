@@ -7,6 +7,9 @@ use std::{
     rc::Rc,
 };
 
+use dojo_base::{clock::LabTime, program::FileFailure, text::visible};
+use dojo_cluster::assets::Certificates;
+
 use super::{
     audit_view,
     coach::{self, Coach},
@@ -24,13 +27,10 @@ use super::{
     state_file::{FileLock, State, StateFile},
 };
 use crate::{
-    assets::Certificates,
-    clock::LabTime,
-    course::{self, Exercise, Lesson, drill::DrillId},
-    host::{Flavour, Session},
+    course,
+    course::{Exercise, Lesson, drill::DrillId},
+    host::Flavour,
     lab::{Editing, Effect, FIRST_TERMINAL, Input, Lab, Prompt, PromptKind, Start, TerminalId},
-    program::FileFailure,
-    text::visible,
     view,
 };
 
@@ -255,7 +255,7 @@ impl<'a> Terminal<'a> {
     /// True at a shell prompt, where the line editor is used.
     fn is_at_shell(&self, prompt: &Prompt) -> bool {
         let lab = self.lab();
-        prompt.kind == PromptKind::Command && lab.session(self.at).is_some_and(Session::is_at_shell)
+        prompt.kind == PromptKind::Command && lab.session(self.at).is_some_and(|session| session.is_at_shell())
     }
 
     fn ask(&mut self, prompt: &Prompt) -> Result<Answer, Failure> {

@@ -17,6 +17,8 @@ use std::{
     time::Duration,
 };
 
+use dojo_base::saved;
+use dojo_cluster::hsm::Client;
 use rustix::{
     fs::{Access, access},
     process::geteuid,
@@ -31,9 +33,7 @@ use super::{
 };
 use crate::{
     host::World,
-    hsm::Client,
     lab::{LoadError, SavedLab},
-    saved,
 };
 
 /// Value of the field `program` in every state file.

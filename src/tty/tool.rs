@@ -5,6 +5,9 @@
 
 use std::{rc::Rc, time::Duration};
 
+use dojo_base::clock::LabTime;
+use dojo_cluster::assets::Certificates;
+
 use super::{
     config_file::ConfigFile,
     environment,
@@ -17,8 +20,6 @@ use super::{
     settings::Settings,
 };
 use crate::{
-    assets::Certificates,
-    clock::LabTime,
     host::{Flavour, Tool},
     lab::{Effect, FIRST_TERMINAL, Input, Lab},
 };
@@ -200,8 +201,10 @@ fn flavour_of(path: &str) -> Flavour {
 mod tests {
     use std::fs;
 
+    use dojo_cluster::{assets, cloudhsm_cli::Config};
+
     use super::*;
-    use crate::{assets, cloudhsm_cli::Config, files::Contents, tty::options::Given};
+    use crate::{host::ClientPaths, tty::options::Given};
 
     /// Runs `user list` of CloudHSM CLI with this file as its configuration on this machine, in a new world that
     /// `change` has changed. Returns what was printed, with notices, and the process.
@@ -242,7 +245,7 @@ mod tests {
         let path = folder.path().join("chainCA.crt");
         let path = path.to_str().unwrap();
         let config = Config::new(path, "", &["10.0.1.12"]).text();
-        let bytes = |name| Contents::asset(name).bytes().to_vec();
+        let bytes = |name| assets::installed(name).unwrap().as_bytes().to_vec();
         let missing = format!(
             "Could not read configuration-referenced file hsm_ca_file at location {path}: No such file or directory\n"
         );

@@ -1,5 +1,11 @@
 //! `hsm-dojo users`: prints the users of the HSMs in a state file, as lines or as JSON.
 
+use dojo_base::{saved, text::visible};
+use dojo_cluster::{
+    cloud::Node,
+    hsm::{Client, User},
+    hsm_text::user_type_word,
+};
 use serde::Serialize;
 
 use super::{
@@ -9,14 +15,7 @@ use super::{
     screen::Screen,
     target::Target,
 };
-use crate::{
-    cloud::Node,
-    host::World,
-    hsm::{Client, User},
-    hsm_text::user_type_word,
-    saved,
-    text::visible,
-};
+use crate::host::World;
 
 /// A user of one HSM.
 #[derive(Serialize)]
@@ -99,7 +98,7 @@ mod tests {
     #[test]
     fn a_user_is_a_line_for_each_hsm() {
         let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let login = NodeChange::LogIn { user_type: crate::hsm::UserType::Co, name: "admin".to_owned() };
+        let login = NodeChange::LogIn { user_type: dojo_cluster::hsm::UserType::Co, name: "admin".to_owned() };
         world.change_hsm("10.0.3.11", login).unwrap();
         assert_eq!(printed(&world, None, false).lines().count(), 6);
         assert_eq!(

@@ -1,10 +1,11 @@
 //! The audit logs of all HSMs merged into one, newest record last, with a filter.
 
-use crate::{
-    host::World,
+use dojo_cluster::{
     hsm::AuditEvent,
     hsm_text::{RawRecord, response_text, user_type_word},
 };
+
+use crate::host::World;
 
 /// Selects records.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,11 +1,13 @@
 //! The tools for HSMs, and their commands from their own tables.
 
-use crate::{
-    arguments::{Command, Opt},
-    cloudhsm_cli::{self, OPTIONS_LATER, table},
+use dojo_base::arguments::{Command, Opt};
+use dojo_cluster::{
+    cloudhsm_cli,
+    cloudhsm_cli::{OPTIONS_LATER, table},
     cmu,
-    host::World,
 };
+
+use crate::host::World;
 
 /// The tools by the names of their programs, each with its usual name.
 const TOOLS: [(&str, &str); 2] = [(cloudhsm_cli::PROGRAM, "CloudHSM CLI"), (cmu::PROGRAM, "CMU")];

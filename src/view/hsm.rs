@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use crate::{
+use dojo_cluster::{
     cloud::Node,
     hsm::{Client, Hsm, Service, User, UserType},
-    lab::Lab,
-    view::pulse,
 };
+
+use crate::{lab::Lab, view::pulse};
 
 /// Words for a login that belongs to no terminal of the lab.
 const ELSEWHERE: &str = " elsewhere";

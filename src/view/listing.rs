@@ -1,6 +1,8 @@
 //! The files of a machine, by folder.
 
-use crate::{files::Entry, host::Machine};
+use dojo_machine::files::Entry;
+
+use crate::host::Machine;
 
 /// A file with its full path.
 #[derive(Clone, Debug, PartialEq, Eq)]

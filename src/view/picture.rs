@@ -3,11 +3,14 @@
 //! The drawing is computed from the state of the lab, in whole numbers. A front end turns the numbers into shapes.
 //! There is one layout for a narrow pane and one for a wide pane, so that letters keep their size.
 
-use crate::{
+use dojo_cluster::{
     cloud::Node,
-    host::{MachineId, Session},
     hsm::{Client, Hsm, User, UserType},
     hsm_text::user_type_word,
+};
+
+use crate::{
+    host::{MachineId, Session},
     lab::{FIRST_TERMINAL, Lab},
     view::{
         commands::tool_name,
@@ -320,7 +323,7 @@ fn short(lab: &Lab, address: &str, fits: usize) -> String {
 fn summary(lab: &Lab) -> String {
     let nodes = lab.world().cluster.nodes();
     let count = |so: &dyn Fn(&Hsm) -> bool| nodes.iter().filter(|node| so(node.hsm())).count();
-    let connected = lab.session(FIRST_TERMINAL).is_some_and(Session::is_connected);
+    let connected = lab.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
     let machine = if connected { "the client instance" } else { "your own computer" };
     let mut words = format!(
         "You are on {machine}. Number of HSMs: {}. With an open session: {}. With somebody logged in: {}. With a locked user: {}.",

@@ -1,6 +1,6 @@
 //! The events that move through the drawing: the last one of each HSM between two states of a world.
 
-use crate::{
+use dojo_cluster::{
     cloud::Cluster,
     hsm::{AuditEvent, Hsm, Opcode, UserType},
 };

@@ -3,12 +3,11 @@
 
 use std::rc::Rc;
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use dojo_base::{
     console::{Effect, Prompt, PromptKind},
     text::{Meaning, Span, Text, undirected},
 };
+use serde::{Deserialize, Serialize};
 
 /// Lines that a screen keeps. Older blocks are dropped; the latest one always stays.
 pub const SCREEN_LINES: usize = 40_000;
@@ -174,7 +173,7 @@ impl Screen {
             Effect::Print(text) => self.open_block().push(text),
             Effect::Clear => (self.pages, self.is_cut) = (Rc::default(), false),
             Effect::Prompt(prompt) => self.prompt = Some(prompt.clone()),
-            Effect::WakeAt(_) | Effect::RunJob(_) | Effect::Edit(_) => self.prompt = None,
+            Effect::WakeAt(_) | Effect::RunJob(_) | Effect::AwaitCode | Effect::Edit(_) => self.prompt = None,
             _ => {}
         }
     }
@@ -332,8 +331,9 @@ fn last_mut(page: &mut Rc<Page>) -> &mut Block {
 
 #[cfg(test)]
 mod tests {
+    use dojo_base::saved;
+
     use super::*;
-    use crate::saved;
 
     fn plain(screen: &Screen) -> Vec<Vec<String>> {
         let lines = |block: &Rc<Block>| block.shown().iter().map(Text::plain).collect();

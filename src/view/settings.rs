@@ -2,9 +2,8 @@
 //!
 //! A setting has a few words to choose from. Unknown settings and words in a saved text are ignored.
 
+use dojo_base::saved;
 use serde::{Deserialize, Serialize};
-
-use crate::saved;
 
 /// A setting.
 #[derive(Debug, PartialEq, Eq)]

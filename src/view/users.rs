@@ -1,9 +1,8 @@
 //! The users of all HSMs as a table: a row for each user, a column for each HSM, and the differences in words.
 
-use crate::{
-    host::World,
-    hsm::{Hsm, User, UserType},
-};
+use dojo_cluster::hsm::{Hsm, User, UserType};
+
+use crate::host::World;
 
 /// A user on one HSM.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
@@ -15,8 +16,8 @@ use super::{
     storage,
 };
 use crate::{
-    assets::Certificates,
-    view::{self, SETTINGS, Settings, WIDTHS},
+    view,
+    view::{SETTINGS, Settings, WIDTHS},
 };
 
 /// The properties of the app.

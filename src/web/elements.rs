@@ -2,12 +2,11 @@
 
 use std::rc::Rc;
 
+use dojo_base::text::undirected;
 use yew::{
     prelude::*,
     virtual_dom::{AttributeOrProperty, Attributes, VNode, VTag, VText},
 };
-
-use crate::text::undirected;
 
 /// Returns an element with these attributes.
 pub fn element(tag: &'static str, keys: &'static [&'static str], values: &[&str], children: Vec<Html>) -> Html {

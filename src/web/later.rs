@@ -39,6 +39,9 @@ pub enum Arrival {
 
 /// Fills the statics of all rooms. The app does so by itself.
 pub fn provide() {
+    for code in [dojo_machine::BASIC_CODE, crate::host::TOOL_CODE, dojo_machine::OTHER_CODE] {
+        crate::host::extension::register_deferred(code);
+    }
     dock::provide();
     effects::provide();
     lesson::provide();

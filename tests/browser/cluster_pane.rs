@@ -1,16 +1,15 @@
 //! The pane beside the terminal: tabs, users, audit log, files and commands.
 
+use hsm_dojo::{
+    assets::{self, Certificates},
+    web::browser,
+};
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{
     Blob, DataTransfer, Event, EventInit, File, HtmlElement, HtmlInputElement, HtmlTextAreaElement, KeyboardEvent,
     KeyboardEventInit,
-};
-
-use hsm_dojo::{
-    assets::{self, Certificates},
-    web::browser,
 };
 
 use crate::test_page::{CLI, CMU, Override, TestPage, fire, until, until_drawn, write};

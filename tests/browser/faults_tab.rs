@@ -1,11 +1,10 @@
 //! The tab of the sandbox in which HSMs can be made to fail.
 
+use hsm_dojo::web::browser;
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlElement};
-
-use hsm_dojo::web::browser;
 
 use crate::test_page::{CMU, TestPage, fire, until_drawn};
 

@@ -1,13 +1,12 @@
 //! The first page: what to learn first, and the lessons by the client that a learner has.
 
-use wasm_bindgen::JsCast;
-use wasm_bindgen_test::wasm_bindgen_test;
-use web_sys::Element;
-
 use hsm_dojo::{
     course::{self, Entry, drill},
     web::storage,
 };
+use wasm_bindgen::JsCast;
+use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::Element;
 
 use crate::test_page::{TestPage, until_drawn, write};
 

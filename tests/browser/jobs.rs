@@ -2,7 +2,7 @@
 //! worker is a fake, for which the test speaks.
 
 use hsm_dojo::{
-    crypto::{self, Answer, Job},
+    crypto::{Answer, Job},
     lab::Input,
     saved,
     web::state::Action,
@@ -99,7 +99,7 @@ impl Workers {
     async fn work(&self, page: &TestPage) {
         while !page.is_ready() {
             let job = self.job().await;
-            self.say(Some(crypto::run(&job)));
+            self.say(Some(dojo_jobs::run(&job)));
             until_drawn().await;
         }
     }
@@ -125,7 +125,7 @@ fn make_key(page: &TestPage, bits: u32) {
 
 fn bits(job: &Job) -> u32 {
     match job {
-        Job::Search(search) => search.bits(),
+        Job::Search(search) => search.bits,
         other => panic!("{other:?}"),
     }
 }
@@ -149,7 +149,7 @@ async fn one_worker_makes_keys_for_two_terminals_by_turns() {
     for _ in 0..4 {
         let job = workers.job().await;
         turns.push(bits(&job));
-        workers.say(Some(crypto::run(&job)));
+        workers.say(Some(dojo_jobs::run(&job)));
     }
     assert_eq!(turns, [1_024, 2_048, 1_024, 2_048]);
     workers.work(&page).await;
@@ -173,7 +173,7 @@ async fn an_answer_after_ctrl_c_changes_nothing() {
     make_key(&page, 2_048);
     until_drawn().await;
     let before = (page.output(), stored());
-    workers.say(Some(crypto::run(&given_up)));
+    workers.say(Some(dojo_jobs::run(&given_up)));
     assert_eq!(bits(&workers.job().await), 2_048, "the next one follows");
     assert_eq!((page.output(), stored()), before);
     page.close().await;
@@ -186,7 +186,7 @@ async fn a_key_is_made_after_a_reload_in_the_middle() {
     make_key(&page, 1_024);
     workers.started(1).await;
     workers.say(None);
-    workers.say(Some(crypto::run(&workers.job().await)));
+    workers.say(Some(dojo_jobs::run(&workers.job().await)));
     workers.job().await;
     let page = page.reload().await;
     workers.started(2).await;

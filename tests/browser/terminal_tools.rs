@@ -1,10 +1,9 @@
 //! Several terminals, undo of screens, search, long output, earlier lines, and text sizes.
 
+use hsm_dojo::web::browser;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{ClipboardEvent, ClipboardEventInit, DataTransfer, HtmlElement, HtmlInputElement, HtmlTextAreaElement};
-
-use hsm_dojo::web::browser;
 
 use crate::test_page::{CLI, CMU, TestPage, enter, record, until, until_drawn};
 

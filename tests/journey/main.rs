@@ -19,6 +19,8 @@
 //! `HSM_DOJO_HEADED=1` shows the browser. `HSM_DOJO_BROWSER=firefox` or `webkit` selects another browser: the tests in
 //! `every_browser.rs` and `one_file.rs` run in each of them, and the others need Chromium. `BROWSERS=N` says how many
 //! run at once. No test waits for a fixed time: every wait is a condition that is checked until the page stands still.
+
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
 #![cfg(not(target_arch = "wasm32"))]
 
 mod activation;

@@ -3,6 +3,8 @@
 //! Without an argument it shows what differs, and fails if a difference has no reason. With `--renew` it also writes
 //! the answers and versions of this machine into the record. A case with a reason keeps what it has.
 
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
+
 use std::{
     env, fs,
     path::Path,

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use hsm_dojo::{
     cloud::{Cluster, Fault},
     cmu::{COMMANDS, Command, ParamKind},
-    event::ToolEvent,
     host::{Flavour, Preset, World},
     hsm::{Client, HsmError, User},
 };
@@ -246,10 +245,11 @@ fn every_answer_at_every_prompt_is_handled() {
             // The answers to a failure may be in either case. A confirmation needs lower case (`docs/reference/cmu.md`
             // 6.3, 6.4).
             let letter = if kind == "confirm" { understood.to_owned() } else { understood.to_lowercase() };
-            let answered = utility.events.iter().rev().find_map(|event| match event {
-                ToolEvent::PromptAnswered { prompt, answer } if *prompt == kind => Some(*answer),
-                _ => None,
-            });
+            let answered = utility
+                .events
+                .iter()
+                .rev()
+                .find_map(|event| event.field("answer").filter(|_| event.field("prompt") == Some(kind)));
             if takes.contains(&letter.as_str()) {
                 assert_eq!(answered, Some(letter.as_str()), "{lines:?} {answer:?}");
                 finish(&mut utility, &mut world, if kind == "rollback" { "B" } else { "A" });

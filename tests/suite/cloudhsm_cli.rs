@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use hsm_dojo::{
     cloud::Fault,
-    host::{Flavour, NodeChange, Preset},
+    host::{ClientPaths, Flavour, NodeChange, Preset},
     hsm::UserType,
     lab::{Effect, FIRST_TERMINAL, Input, Start},
     saved::{self, Value},

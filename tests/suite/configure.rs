@@ -2,7 +2,7 @@
 
 use hsm_dojo::{
     cloud::Fault,
-    host::{Flavour, MachineId, Preset},
+    host::{ClientFiles, Flavour, MachineId, Preset},
     lab::{Input, Start},
 };
 

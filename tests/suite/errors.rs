@@ -5,7 +5,6 @@ use std::fs;
 
 use hsm_dojo::{
     cloud::Fault,
-    event::ToolEvent,
     host::{Flavour, Preset, World},
     hsm::{AuditEvent, Client, HsmError},
     hsm_text::RawRecord,
@@ -183,10 +182,7 @@ fn every_refusal_is_printed_reported_and_recorded() {
         typed.iter().for_each(|line| utility.enter(&mut world, line));
         let printed = utility.take_printed();
         assert!(printed.lines().any(|line| line == *says), "{id} {typed:?}: {printed}");
-        let refused = utility.events.iter().find_map(|event| match event {
-            ToolEvent::CommandRefused { command, reason, .. } => Some((command.as_str(), *reason)),
-            _ => None,
-        });
+        let refused = utility.events.iter().find_map(|event| event.field("command").zip(event.field("reason")));
         let (command, reason) = refused.expect(id);
         assert_eq!(reason, *id, "{typed:?}");
         assert!(command.is_empty() || typed[0].starts_with(command), "{typed:?}: {command}");

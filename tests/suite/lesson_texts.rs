@@ -1,7 +1,8 @@
 //! The texts of the lessons: what every one of them must have, and words that none of them may have.
 
-use crate::support::{authored, course_file};
 use hsm_dojo::course;
+
+use crate::support::{authored, course_file};
 
 /// The files of the lessons, with the shared one.
 fn files() -> Vec<(String, String)> {

@@ -3,11 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use proptest::{
-    strategy::{Strategy, ValueTree},
-    test_runner::TestRunner,
+use dojo_lesson::{
+    Goal as Claim, loader,
+    loader::{Authored, LessonError, Route, Trial},
 };
-
 use hsm_dojo::{
     cmu::PROMPTS,
     course::{self, Counter, Guide, Lesson, StepState},
@@ -15,13 +14,16 @@ use hsm_dojo::{
     lab::{FIRST_TERMINAL, Input, PromptKind},
     saved,
 };
+use proptest::{
+    strategy::{Strategy, ValueTree},
+    test_runner::TestRunner,
+};
 
 use crate::{
     effort,
     faults::play_in,
-    lesson::Goal as Claim,
-    loader::{self, Authored, LessonError, Route, Trial},
-    support::{self, START_COMMANDS, Terminal},
+    support,
+    support::{START_COMMANDS, Terminal},
 };
 
 /// The lessons with their scripts, which the app does not have. An author names one by `HSM_DOJO_LESSON`.

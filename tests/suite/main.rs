@@ -1,13 +1,6 @@
 //! The native suite: transcripts, models, lessons and rules for the source, in one binary.
 
-// The lessons are read with the modules that the build script uses.
-#[path = "../../src/course/document.rs"]
-mod document;
-#[allow(dead_code, reason = "only the scripts of a lesson are read here")]
-#[path = "../../src/course/lesson.rs"]
-mod lesson;
-#[path = "../../src/course/loader/mod.rs"]
-mod loader;
+#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
 
 // The entry points of the fuzzer, which are run here with other input.
 #[path = "../../fuzz/entries.rs"]
@@ -25,7 +18,6 @@ mod configure;
 mod damaged_saves;
 mod device_sharing;
 mod drills;
-mod edges;
 mod effort;
 mod encryption;
 mod errors;
@@ -55,7 +47,6 @@ mod random_shell;
 mod real_shell;
 mod real_time;
 mod reloads;
-mod rooms;
 mod saved;
 mod saved_parts;
 mod scripts;

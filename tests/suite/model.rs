@@ -1,8 +1,6 @@
 //! Property tests: two people use CMU and a third one CloudHSM CLI, on 1 to 3 HSMs with faults. A small model of each
 //! HSM predicts the results. Invariants hold for any input (`docs/reference/hsm-model.md` 13).
 
-use proptest::{prelude::*, sample::select};
-
 use hsm_dojo::{
     host::{Flavour, World},
     hsm::{Client, Hsm, HsmError, UserType},
@@ -10,6 +8,7 @@ use hsm_dojo::{
     saved,
     secret::Secret,
 };
+use proptest::{prelude::*, sample::select};
 
 use crate::{
     effort, model_cli as cli,
@@ -700,7 +699,7 @@ proptest! {
                 Step::EndCli(quit) => {
                     match quit {
                         true => tool.enter(&mut world, "quit"),
-                        false => tool.act(&mut world, |session, world, console| session.interrupt(world, None, console)),
+                        false => tool.act(&mut world, |session, world, console| session.interrupt(world, console)),
                     }
                     model.end(PEOPLE, if quit { "CN_CLOSE_SESSION" } else { "CN_APP_FINALIZE" });
                 }
@@ -713,7 +712,7 @@ proptest! {
                     model.end(person, "CN_CLOSE_SESSION");
                 }
                 Step::End(person, _) => {
-                    utilities[person].act(&mut world, |session, world, console| session.interrupt(world, None, console));
+                    utilities[person].act(&mut world, |session, world, console| session.interrupt(world, console));
                     model.end(person, "CN_APP_FINALIZE");
                 }
                 Step::Type(person, command, answer, luck) => {

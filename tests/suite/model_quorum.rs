@@ -4,10 +4,9 @@
 use hsm_dojo::{
     bytes::Bytes,
     clock::LabTime,
-    crypto::{Proof, Verdict},
     hsm::{
-        Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Reply, Service, SessionHandle, Token,
-        TokenScope, UserType,
+        Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Proof, Reply, Service, SessionHandle,
+        SignatureVerdict, Token, TokenScope, UserType,
     },
     secret::{Salt, Secret},
 };
@@ -28,7 +27,7 @@ enum Step {
     /// The session ends, and another one begins.
     Reopen,
     /// An officer registers a key for quorum.
-    Register(usize, u8, Verdict),
+    Register(usize, u8, SignatureVerdict),
     SetValue(Service, u32),
     GetToken(Service),
     /// Officers approve the last token of a session, each with a key. The first of them may sign something else.
@@ -43,7 +42,7 @@ enum Step {
 fn step() -> impl Strategy<Value = (usize, Step)> {
     let (officer, key) = (|| 0..OFFICERS.len(), || 1..4u8);
     let service = || select(Service::ALL.to_vec());
-    let verdict = prop_oneof![6 => Just(Verdict::Valid), 1 => Just(Verdict::Invalid), 1 => Just(Verdict::BadKey)];
+    let verdict = prop_oneof![6 => Just(SignatureVerdict::Valid), 1 => Just(SignatureVerdict::Invalid), 1 => Just(SignatureVerdict::BadKey)];
     let step = prop_oneof![
         6 => (officer(), prop::option::of(key())).prop_map(|(officer, key)| Step::Login(officer, key)),
         1 => Just(Step::Logout),
@@ -126,9 +125,9 @@ impl Model {
                 }
                 match verdict {
                     _ if self.factors[*officer].is_some() => return Err(HsmError::TwoFactorEnabled),
-                    Verdict::Valid => self.keys[*officer] = Some(*key),
-                    Verdict::Invalid => return Err(HsmError::BadSignature),
-                    Verdict::BadKey => return Err(HsmError::BadPublicKey),
+                    SignatureVerdict::Valid => self.keys[*officer] = Some(*key),
+                    SignatureVerdict::Invalid => return Err(HsmError::BadSignature),
+                    SignatureVerdict::BadKey => return Err(HsmError::BadPublicKey),
                 }
             }
             Step::SetValue(service, value) => {
@@ -207,7 +206,7 @@ fn pem(key: u8) -> String {
     format!("the key {key}")
 }
 
-fn proof(key: u8, text: &[u8], verdict: Verdict) -> Proof {
+fn proof(key: u8, text: &[u8], verdict: SignatureVerdict) -> Proof {
     Proof { key: pem(key), digest: Bytes(Sha256::digest(text).to_vec()), verdict }
 }
 
@@ -241,7 +240,7 @@ impl Device {
     fn factor(&mut self, session: usize, key: Option<u8>) -> Option<Proof> {
         let key = key?;
         let Ok(Reply::Challenge(record)) = self.perform(session, &Operation::Challenge) else { panic!("no challenge") };
-        Some(proof(key, &record, Verdict::Valid))
+        Some(proof(key, &record, SignatureVerdict::Valid))
     }
 
     fn act(&mut self, session: usize, step: &Step, password: &Secret) -> Result<Reply, HsmError> {
@@ -276,7 +275,7 @@ impl Device {
                     // A signature is compared with the key that the device has.
                     let own = self.hsm.user(user_type, OFFICERS[*officer]).and_then(|user| user.quorum_key());
                     let is_own = own.and_then(|own| own.pem()).is_some_and(|own| own == pem(*key));
-                    let verdict = if is_own { Verdict::Valid } else { Verdict::Invalid };
+                    let verdict = if is_own { SignatureVerdict::Valid } else { SignatureVerdict::Invalid };
                     Approval { user_type, name: OFFICERS[*officer].to_owned(), proof: proof(*key, text, verdict) }
                 };
                 let approvals: Vec<_> = approvers.iter().enumerate().map(approval).collect();

@@ -7,7 +7,7 @@ use hsm_dojo::{
     bytes::Bytes,
     clock::LabTime,
     course::{Fact, Goal},
-    crypto::{self, Answer, Job, KeyKind, Search},
+    crypto::{Answer, Job, KeyKind, Search},
     host::{MachineId, Preset},
     lab::{Effect, FIRST_TERMINAL, Input},
 };
@@ -223,7 +223,7 @@ fn a_front_end_can_run_the_jobs_itself() {
     let mut jobs = 0;
     while let Some(Effect::RunJob(job)) = effects.pop() {
         jobs += 1;
-        let answer = crypto::run(&job);
+        let answer = dojo_jobs::run(&job);
         effects = terminal.lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Job(job, answer));
     }
     assert!(jobs > 1, "{effects:?}");
@@ -305,7 +305,7 @@ fn options_that_are_not_simulated_are_named() {
 
 /// Runs one part of a search. Returns the next one, or the primes of the key.
 fn searched(search: &Value) -> Result<Value, Vec<BoxedUint>> {
-    match crypto::run(&Job::Search(serde_json::from_value(search.clone()).unwrap())) {
+    match dojo_jobs::run(&Job::Search(serde_json::from_value(search.clone()).unwrap())) {
         Answer::Searched { next, .. } => Ok(serde_json::to_value(next).unwrap()),
         Answer::Found { key: Bytes(key), .. } => {
             let key = rsa::PrivateKey::from_pkcs8_der(&key).unwrap();
@@ -517,7 +517,7 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
     }
     let is_signed = |name: &str| {
         let [key, digest, signature] = ["key.pub", "digest", name].map(|name| Bytes(both.bytes(name)));
-        match crypto::run(&Job::Verify { key, digest, signature }) {
+        match dojo_jobs::run(&Job::Verify { key, digest, signature }) {
             Answer::Verified { kind: KeyKind::Rsa(2_048), is_valid } => is_valid,
             other => panic!("{other:?}"),
         }

@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use hsm_dojo::course;
 use rexpect::{
     process::{PtyProcess, WaitStatus},
     session::{PtySession, spawn_command},
@@ -18,8 +19,6 @@ use rustix::{
     process::{Pid, Signal, kill_process},
     termios::{LocalModes, tcgetattr},
 };
-
-use hsm_dojo::course;
 
 use crate::pipe::{CONFIG, Native, PROGRAM, run};
 

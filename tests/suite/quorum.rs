@@ -11,7 +11,6 @@ use hsm_dojo::{
     hsm::{Client, Token},
     lab::Input,
 };
-
 use sha2::{Digest, Sha256};
 
 use crate::support::{Terminal, Utility, file, load, run_job};
@@ -470,12 +469,8 @@ fn an_admin_gives_the_second_factor_up() {
 }
 
 /// The ids of the refusals that a tool has reported.
-pub fn reasons(tool: &Utility) -> Vec<&'static str> {
-    let refused = |event: &ToolEvent| match event {
-        ToolEvent::CommandRefused { reason, .. } => Some(*reason),
-        _ => None,
-    };
-    tool.events.iter().filter_map(refused).collect()
+pub fn reasons(tool: &Utility) -> Vec<&str> {
+    tool.events.iter().filter_map(|event| event.field("reason")).collect()
 }
 
 #[test]

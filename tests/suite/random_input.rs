@@ -3,14 +3,13 @@
 
 use std::fs;
 
-use proptest::prelude::*;
-
 use hsm_dojo::{
     cmu,
     host::{Preset, World},
     lab::Input,
     saved,
 };
+use proptest::prelude::*;
 
 use crate::{
     effort, entries,

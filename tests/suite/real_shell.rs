@@ -10,7 +10,6 @@ use hsm_dojo::{
     host::{Flavour, Preset},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
 };
-
 use record::{Answer, Case, Entry};
 
 use crate::support;

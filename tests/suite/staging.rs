@@ -2,20 +2,18 @@
 
 use std::rc::Rc;
 
+use dojo_lesson::loader;
 use hsm_dojo::{
     clock::LabTime,
     cloud::{Fault, Faults},
     course::{self, Change, Condition, Exercise, WorldChange},
-    host::{Flavour, Preset, World},
+    host::{ClientFiles, Flavour, Preset, World},
     hsm::{Client, HsmError, Opcode, User, UserType},
     lab::{Input, Lab, Start, staging},
     secret::Secret,
 };
 
-use crate::{
-    loader,
-    support::{Terminal, file},
-};
+use crate::support::{Terminal, file};
 
 const FIRST: &str = "10.0.2.9";
 const SECOND: &str = "10.0.3.11";

@@ -7,23 +7,23 @@ use std::{
     sync::{Mutex, PoisonError},
 };
 
+use dojo_lesson::{loader, loader::Authored};
 use hsm_dojo::{
     assets::Certificates,
     clock::LabTime,
     cloudhsm_cli::Environment,
     console::Console,
-    course::{self, Exercise, Fact, Lesson, Scene},
-    crypto::{self, Answer, Job},
+    course,
+    course::{Exercise, Fact, Lesson, Scene},
+    crypto::{Answer, Job},
     event::ToolEvent,
-    host::{Flavour, Preset, Session, Tool, World},
+    host::{ClientFiles, Flavour, Preset, Session, Tool, World},
     hsm::Client,
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, PromptKind, SavedLab, Start, TerminalId},
     program::{FileFailure, FileRequest, Waiting},
     saved,
     view::Screen,
 };
-
-use crate::loader::{self, Authored};
 
 /// The lesson of a start, as it is written now: after a change of its file nothing has to be compiled.
 fn lesson(start: &Start) -> Option<Rc<Lesson>> {
@@ -75,7 +75,7 @@ pub fn run_job(job: &Job) -> Answer {
     let name = format!("{job:?}");
     let known = answers().get(&name).cloned();
     known.unwrap_or_else(|| {
-        let answer = crypto::run(job);
+        let answer = dojo_jobs::run(job);
         answers().insert(name, answer.clone());
         answer
     })
@@ -403,7 +403,7 @@ impl Utility {
     pub fn start(client: Client, world: &mut World) -> Self {
         let mut console = Console::default();
         let config = [world.instance.cmu_config().to_owned()];
-        let session = Session::cmu(client, &config, world, &mut console);
+        let session = Session::alone(Tool::Cmu, client, &config, Environment::default(), world, &mut console);
         Self::opened(session, world, console)
     }
 
@@ -423,7 +423,7 @@ impl Utility {
 
     /// Types a line.
     pub fn enter(&mut self, world: &mut World, line: &str) {
-        self.act(world, |session, world, console| session.line(line, world, None, console));
+        self.act(world, |session, world, console| session.line(line, world, console));
     }
 
     pub fn act(&mut self, world: &mut World, act: impl FnOnce(&mut Session, &mut World, &mut Console)) {
@@ -438,11 +438,11 @@ impl Utility {
             match self.session.waiting(world) {
                 Some(Waiting::Time(due)) => {
                     world.clock = world.clock.max(due);
-                    self.session.tick(world, None, &mut console);
+                    self.session.tick(world, &mut console);
                 }
                 Some(Waiting::File(FileRequest::Read { path })) => {
                     let file = file(world, &path);
-                    self.session.file(file, world, None, &mut console);
+                    self.session.file(file, world, &mut console);
                 }
                 Some(Waiting::File(FileRequest::Write { path, bytes })) => {
                     let (place, clock) = (world.instance.files.style().path(&path), world.clock);
@@ -451,9 +451,9 @@ impl Utility {
                         false => world.instance.files.write(&place, bytes, "root", clock).map_err(|_| FileFailure),
                     };
                     let written = written.map(|_| Vec::new());
-                    self.session.file(written, world, None, &mut console);
+                    self.session.file(written, world, &mut console);
                 }
-                Some(Waiting::Job(job)) => self.session.job(&job, run_job(&job), world, None, &mut console),
+                Some(Waiting::Job(job)) => self.session.job(&job, run_job(&job), world, &mut console),
                 _ => break,
             }
         }

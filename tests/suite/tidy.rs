@@ -171,7 +171,7 @@ fn root() -> PathBuf {
 /// Returns the Rust files of the program, its tests and its benchmarks, with their text.
 fn sources() -> Vec<(PathBuf, String)> {
     let mut found = vec![root().join("build.rs")];
-    ["src", "tests", "benches"].into_iter().for_each(|folder| collect(&root().join(folder), &mut found));
+    ["src", "crates", "tests", "benches"].into_iter().for_each(|folder| collect(&root().join(folder), &mut found));
     found.sort();
     found.into_iter().map(|path| (path.clone(), fs::read_to_string(path).unwrap())).collect()
 }
@@ -201,6 +201,43 @@ fn assert_none(flaws: &[String]) {
 }
 
 #[test]
+fn no_test_file_is_forgotten() {
+    for (suite, folder) in
+        [("suite", "suite"), ("browser", "browser"), ("journey", "journey"), ("journey", "journey/shipped")]
+    {
+        let tests = root().join("tests");
+        let main = fs::read_to_string(tests.join(suite).join("main.rs")).unwrap();
+        for entry in fs::read_dir(tests.join(folder)).unwrap() {
+            let path = entry.unwrap().path();
+            if path.extension().is_none_or(|extension| extension != "rs") {
+                continue;
+            }
+            let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
+            assert!(
+                name == "main" || main.contains(&format!("mod {name};")),
+                "tests/{folder}/{name} is not in main.rs"
+            );
+        }
+    }
+}
+
+#[test]
+fn every_file_has_a_header_and_a_maximum_length() {
+    for (path, text) in sources() {
+        assert!(text.starts_with("//!"), "{} does not open with its purpose", path.display());
+        assert!(text.lines().count() <= 800, "{} has more than one subject", path.display());
+    }
+}
+
+/// The compiler keeps the types of the cluster out. It does not see a path or a name in a text.
+#[test]
+fn the_machine_has_never_heard_of_an_hsm() {
+    let of_machine = sources().into_iter().filter(|(path, _)| path.starts_with(root().join("crates/machine")));
+    let flaws = of_machine.filter(|(_, text)| text.to_lowercase().contains("hsm"));
+    assert_none(&flaws.map(|(path, _)| path.display().to_string()).collect::<Vec<_>>());
+}
+
+#[test]
 fn no_comment_is_too_wide() {
     let flaws = |(path, text): &(PathBuf, String)| {
         let path = path.strip_prefix(root()).unwrap().display().to_string();
@@ -209,13 +246,15 @@ fn no_comment_is_too_wide() {
     assert_none(&sources().iter().flat_map(flaws).collect::<Vec<_>>());
 }
 
-/// The deserializer of saved state gives a struct its fields in their order (`src/saved/tree.rs`). Untagged and
+/// The deserializer of saved state gives a struct its fields in their order (`saved/tree.rs`). Untagged and
 /// flattened forms would work, but bring a second deserializer into the page.
 #[test]
 fn saved_types_have_only_attributes_that_their_deserializer_honours() {
     const UNUSED: [&str; 5] = ["alias", "other", "deny_unknown_fields", "untagged", "flatten"];
     // Lessons in TOML are read when the program is built, by another deserializer.
-    let is_saved = |path: &Path| path.starts_with(root().join("src")) && !path.ends_with("raw.rs");
+    let is_saved = |path: &Path| {
+        ["src", "crates"].iter().any(|folder| path.starts_with(root().join(folder))) && !path.ends_with("raw.rs")
+    };
     let mut flaws = Vec::new();
     for (path, text) in sources().into_iter().filter(|(path, _)| is_saved(path)) {
         let lines: Vec<&str> = text.lines().map(str::trim).collect();

@@ -3,18 +3,17 @@
 
 use std::collections::BTreeSet;
 
-use proptest::prelude::*;
-
 use hsm_dojo::{
     clock::LabTime,
     cloudhsm_cli::{self, role_word},
     cmu,
-    host::{Flavour, Preset, Software},
+    host::{ClientFiles, Flavour, Preset, Software},
     hsm::{AuditLog, Hsm, UserType},
     hsm_text::user_type_word,
     lab::{FIRST_TERMINAL, Fault, Input, Lab, NodeChange, Start},
     view::{self, Area, AuditFilter, Picture, Pulses},
 };
+use proptest::prelude::*;
 
 use crate::{
     effort,

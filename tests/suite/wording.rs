@@ -105,7 +105,7 @@ fn every_line_of_the_activation_page_is_pinned_by_a_test_that_exists() {
 
 #[test]
 fn every_inferred_string_names_its_section_of_the_reference_and_is_used() {
-    let table = source("src/inferred.rs");
+    let table = source("crates/cluster/src/inferred.rs");
     let others = code_without_table();
     for (name, _) in inferred::ALL {
         let (before, _) = table.split_once(&format!("    {name} = ")).unwrap();
@@ -130,13 +130,14 @@ fn no_inferred_string_is_repeated_outside_its_table() {
     }
 }
 
-/// Returns all code of the crate except the table itself and unit tests.
+/// Returns all code of all crates except the table itself and unit tests.
 fn code_without_table() -> String {
     fn below(folder: std::path::PathBuf) -> Vec<std::path::PathBuf> {
         let entries = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
         entries.flat_map(|path| if path.is_dir() { below(path) } else { vec![path] }).collect()
     }
-    let files = below(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+    let files =
+        ["src", "crates"].map(|folder| below(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))).concat();
     let others = files.into_iter().filter(|path| !path.ends_with("inferred.rs"));
     others
         .map(|path| fs::read_to_string(path).unwrap().split("#[cfg(test)]\nmod tests").next().unwrap().to_owned())

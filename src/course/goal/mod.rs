@@ -2,17 +2,15 @@
 
 use std::rc::Rc;
 
-use super::{
-    Inline,
-    lesson::{EventPattern, Fact, Goal, Quantifier, Stream},
-};
-use crate::{
-    event::ToolEvent,
-    host::{Session, World},
+use dojo_base::event::ToolEvent;
+use dojo_cluster::{
     hsm::{AuditEvent, Hsm, PublicKey, Service, Token, User, UserType},
     hsm_text::user_type_word,
     secret::Secret,
 };
+use dojo_lesson::{EventPattern, Fact, Quantifier, Stream};
+
+use crate::host::{ClientFiles, Session, World};
 
 /// What a lesson sees of a lab.
 pub struct Scene<'a> {
@@ -31,7 +29,7 @@ pub struct MatchableEvent {
 
 impl From<&ToolEvent> for MatchableEvent {
     fn from(event: &ToolEvent) -> Self {
-        Self { stream: Stream::Keyboard, name: event.name(), fields: event.fields() }
+        Self { stream: Stream::Keyboard, name: event.name(), fields: event.fields().to_vec() }
     }
 }
 
@@ -44,73 +42,13 @@ impl MatchableEvent {
         }
         Self { stream: Stream::AuditLog, name: event.opcode.name(), fields }
     }
-}
 
-impl EventPattern {
-    /// Returns true if the event matches.
-    pub fn matches(&self, event: &MatchableEvent, scene: &Scene) -> bool {
+    /// Returns true if the event matches a pattern.
+    pub fn matches(&self, pattern: &EventPattern, scene: &Scene) -> bool {
         let has = |(key, value): &(String, String)| {
-            event.fields.iter().any(|(name, held)| name == key && is_value(key, held, scene.name(value)))
+            self.fields.iter().any(|(name, held)| name == key && is_value(key, held, scene.name(value)))
         };
-        self.stream == event.stream && self.name == event.name && self.fields.iter().all(has)
-    }
-}
-
-impl Goal {
-    /// Returns true if the goal is reached. `happened` tells for the index of an event of the goal whether it has
-    /// happened.
-    pub fn is_reached(&self, scene: &Scene, happened: &dyn Fn(usize) -> bool) -> bool {
-        self.evaluate(scene, happened, &mut 0)
-    }
-
-    /// Evaluates every part, without short circuits, so that each event keeps its index.
-    fn evaluate(&self, scene: &Scene, happened: &dyn Fn(usize) -> bool, index: &mut usize) -> bool {
-        let mut each =
-            |goals: &[Goal]| -> Vec<bool> { goals.iter().map(|goal| goal.evaluate(scene, happened, index)).collect() };
-        match self {
-            Self::AllOf(goals) => each(goals).into_iter().all(|reached| reached),
-            Self::AnyOf(goals) => each(goals).into_iter().any(|reached| reached),
-            Self::NoneOf(goals) => !each(goals).into_iter().any(|reached| reached),
-            Self::Holds(fact) => fact.holds(scene),
-            Self::Happened(_) => {
-                *index += 1;
-                happened(*index - 1)
-            }
-            Self::Worded(goal, _) => goal.evaluate(scene, happened, index),
-        }
-    }
-
-    /// Returns why the goal is not reached: a sentence for each part that is missing, in the order of the parts. Of
-    /// alternatives it is the first, which is the one that is taught.
-    pub fn missing(&self, scene: &Scene, happened: &dyn Fn(usize) -> bool) -> Vec<&[Inline]> {
-        let mut sentences = Vec::new();
-        self.add_missing(scene, happened, &mut 0, &mut sentences);
-        sentences
-    }
-
-    /// Adds the sentences of what is missing, and moves `index` over the events of the goal.
-    fn add_missing<'a>(
-        &'a self,
-        scene: &Scene,
-        happened: &dyn Fn(usize) -> bool,
-        index: &mut usize,
-        sentences: &mut Vec<&'a [Inline]>,
-    ) {
-        let start = *index;
-        if self.evaluate(scene, happened, index) {
-            return;
-        }
-        match self {
-            Self::Worded(_, why) if !sentences.contains(&why.as_slice()) => sentences.push(why),
-            Self::AllOf(goals) => {
-                let mut next = start;
-                goals.iter().for_each(|goal| goal.add_missing(scene, happened, &mut next, sentences));
-            }
-            Self::AnyOf(goals) => {
-                goals.iter().take(1).for_each(|goal| goal.add_missing(scene, happened, &mut { start }, sentences));
-            }
-            _ => {}
-        }
+        pattern.stream == self.stream && pattern.name == self.name && pattern.fields.iter().all(has)
     }
 }
 
@@ -136,104 +74,103 @@ fn has_word(line: &str, word: &str) -> bool {
     })
 }
 
-impl Fact {
-    /// Returns true if the fact holds now.
-    pub fn holds(&self, scene: &Scene) -> bool {
-        match self {
-            Self::ClusterState(state) => scene.world.cluster.state().word() == state,
-            Self::UserIs { name, user_type, on } => scene.user(on, name, &|_, user| is_of(user, user_type)),
-            Self::NoOtherUsers(names) => scene.device(&Quantifier::Everywhere, &|hsm| {
+impl dojo_lesson::Scene for Scene<'_> {
+    fn holds(&self, fact: &Fact) -> bool {
+        match fact {
+            Fact::ClusterState(state) => self.world.cluster.state().word() == state,
+            Fact::UserIs { name, user_type, on } => self.user(on, name, &|_, user| is_of(user, user_type)),
+            Fact::NoOtherUsers(names) => self.device(&Quantifier::Everywhere, &|hsm| {
                 let is_known = |user: &User| names.iter().any(|name| is_called(user, name));
                 hsm.users().iter().all(|user| user.user_type() == UserType::Au || is_known(user))
             }),
-            Self::LockedOut { name, on } => scene.user(on, name, &Hsm::is_locked),
-            Self::Failures { name, least, on } => scene.user(on, name, &|_, user| user.login_failures() >= *least),
-            Self::Officers { least, on } => scene.device(on, &|hsm| {
+            Fact::LockedOut { name, on } => self.user(on, name, &Hsm::is_locked),
+            Fact::Failures { name, least, on } => self.user(on, name, &|_, user| user.login_failures() >= *least),
+            Fact::Officers { least, on } => self.device(on, &|hsm| {
                 let free = |user: &&Rc<User>| user.user_type().is_officer() && !hsm.is_locked(user);
                 hsm.users().iter().filter(free).count() >= *least as usize
             }),
-            Self::OfficerLoggedIn(on) => {
-                scene.device(on, &|hsm| hsm.logged_in_users().any(|user| user.user_type().is_officer()))
+            Fact::OfficerLoggedIn(on) => {
+                self.device(on, &|hsm| hsm.logged_in_users().any(|user| user.user_type().is_officer()))
             }
-            Self::PasswordIs { name, password, on } => {
-                let secret = Secret::new(&scene.world.salt, password);
-                scene.user(on, name, &|_, user| user.has_password(&secret))
+            Fact::PasswordIs { name, password, on } => {
+                let secret = Secret::new(&self.world.salt, password);
+                self.user(on, name, &|_, user| user.has_password(&secret))
             }
-            Self::PasswordIsPlaceholder { name } => {
-                scene.user(&Quantifier::Somewhere, name, &|_, user| user.has_placeholder())
+            Fact::PasswordIsPlaceholder { name } => {
+                self.user(&Quantifier::Somewhere, name, &|_, user| user.has_placeholder())
             }
-            Self::ServersAgree { what, name } => {
-                let nodes = scene.world.cluster.nodes();
+            Fact::ServersAgree { what, name } => {
+                let nodes = self.world.cluster.nodes();
                 nodes.windows(2).all(|pair| agree(pair[0].hsm(), pair[1].hsm(), what, name.as_deref()))
             }
-            Self::Configured => scene.world.is_configured(),
-            Self::CliConfigured => scene.world.is_cli_configured(),
-            Self::CertificateRight => scene.world.has_right_certificate(),
-            Self::TrustAnchor(path) => scene.world.has_trust_anchor(path),
-            Self::Copied { path, folder } => scene.world.instance.files.has_copy(path, folder),
-            Self::LinesSaved(text) => scene.world.instance.files.has_lines_with(text),
-            Self::FileWith { name: None, text, .. } => scene.world.instance.files.has_text("", text),
-            Self::FileWith { name: Some(name), text, newer } => scene.world.has_file(name, text, newer.as_deref()),
-            Self::KeyRegistered { name, purpose, file, on } => scene.user(on, name, &|_, user| {
+            Fact::Configured => self.world.is_configured(),
+            Fact::CliConfigured => self.world.is_cli_configured(),
+            Fact::CertificateRight => self.world.has_right_certificate(),
+            Fact::TrustAnchor(path) => self.world.has_trust_anchor(path),
+            Fact::Copied { path, folder } => self.world.instance.files.has_copy(path, folder),
+            Fact::LinesSaved(text) => self.world.instance.files.has_lines_with(text),
+            Fact::FileWith { name: None, text, .. } => self.world.instance.files.has_text("", text),
+            Fact::FileWith { name: Some(name), text, newer } => self.world.has_file(name, text, newer.as_deref()),
+            Fact::KeyRegistered { name, purpose, file, on } => self.user(on, name, &|_, user| {
                 let key = if purpose == "quorum" { user.quorum_key() } else { user.two_factor() };
                 let is_in = |file: &String, key: &PublicKey| {
-                    key.pem().is_some_and(|pem| scene.world.has_file(file, pem.trim(), None))
+                    key.pem().is_some_and(|pem| self.world.has_file(file, pem.trim(), None))
                 };
                 key.is_some_and(|key| file.as_ref().is_none_or(|file| is_in(file, key)))
             }),
-            Self::MValue { service, value, on } => {
+            Fact::MValue { service, value, on } => {
                 let service = Service::find(u32::from(*service));
-                scene.device(on, &|hsm| service.is_some_and(|service| hsm.m_value(service) == *value))
+                self.device(on, &|hsm| service.is_some_and(|service| hsm.m_value(service) == *value))
             }
-            Self::EnoughApprovers => scene.device(&Quantifier::Everywhere, &|hsm| {
+            Fact::EnoughApprovers => self.device(&Quantifier::Everywhere, &|hsm| {
                 let approvers = hsm.users().iter().filter(|user| user.quorum_key().is_some()).count();
                 // With the m value 1 nobody has to approve.
                 Service::ALL.into_iter().all(|service| hsm.m_value(service) as usize <= approvers.max(1))
             }),
-            Self::PrivateKeyAsPublic => scene.world.instance.files.has_text(".pub", "PRIVATE KEY"),
-            Self::HasToken { service, approvals } => scene.terminal(|session| {
-                scene.device(&Quantifier::Everywhere, &|hsm| {
+            Fact::PrivateKeyAsPublic => self.world.instance.files.has_text(".pub", "PRIVATE KEY"),
+            Fact::HasToken { service, approvals } => self.terminal(|session| {
+                self.device(&Quantifier::Everywhere, &|hsm| {
                     let is_meant =
                         |token: &Token| token.service().number() == *service && token.approvers().len() >= *approvals;
                     hsm.tokens_of(session.client()).any(is_meant)
                 })
             }),
-            Self::Planned { fault, at } => {
-                scene.world.cluster.faults(at).is_some_and(|faults| faults.has_planned(fault))
+            Fact::Planned { fault, at } => {
+                self.world.cluster.faults(at).is_some_and(|faults| faults.has_planned(fault))
             }
-            Self::EachHealthy => scene.world.cluster.nodes().iter().all(|node| node.faults().is_healthy()),
-            Self::Connected(on) => scene.terminal(|session| {
-                let servers = session.logins(scene.world);
-                let nodes = scene.world.cluster.nodes().iter().map(|node| node.eni_ip.as_str());
+            Fact::EachHealthy => self.world.cluster.nodes().iter().all(|node| node.faults().is_healthy()),
+            Fact::Connected(on) => self.terminal(|session| {
+                let servers = session.logins(self.world);
+                let nodes = self.world.cluster.nodes().iter().map(|node| node.eni_ip.as_str());
                 let found = nodes.map(|node| (node, servers.iter().any(|(address, _)| *address == node)));
                 on.is_met(&found.collect::<Vec<_>>())
             }),
-            Self::ServerNumber { at, number } => {
-                scene.server_number(at).is_some_and(|found| found.to_string() == *number)
+            Fact::ServerNumber { at, number } => {
+                self.server_number(at).is_some_and(|found| found.to_string() == *number)
             }
-            Self::Restorable => scene.terminal(Session::can_restore),
-            Self::Mode(mode) => scene.terminal(|session| session.mode(scene.world) == mode),
-            Self::TopProgram(program) => scene.terminal(|session| session.program() == program),
-            Self::StandsOn(machine) => scene.terminal(|session| session.is_connected() == (machine == "instance")),
-            Self::InFolder(folder) => {
-                scene.terminal(|session| session.folder(scene.world).is_some_and(|here| here == *folder))
+            Fact::Restorable => self.terminal(Session::can_restore),
+            Fact::Mode(mode) => self.terminal(|session| session.mode(self.world) == mode),
+            Fact::TopProgram(program) => self.terminal(|session| session.program() == program),
+            Fact::StandsOn(machine) => self.terminal(|session| session.is_connected() == (machine == "instance")),
+            Fact::InFolder(folder) => {
+                self.terminal(|session| session.folder(self.world).is_some_and(|here| here == *folder))
             }
-            Self::WaitsFor(what) if what == "input" => scene.terminal(|session| session.reads_input(scene.world)),
-            Self::WaitsFor(what) if what == "hidden" => {
-                scene.terminal(|session| session.prompt(scene.world).is_some_and(|prompt| !prompt.echoes()))
+            Fact::WaitsFor(what) if what == "input" => self.terminal(|session| session.reads_input(self.world)),
+            Fact::WaitsFor(what) if what == "hidden" => {
+                self.terminal(|session| session.prompt(self.world).is_some_and(|prompt| !prompt.echoes()))
             }
-            Self::WaitsFor(what) => scene.terminal(|session| session.prompt_kind() == what),
-            Self::LoggedIn => scene.login(&Quantifier::Everywhere, &|_| true),
-            Self::OfficerHere(on) => scene.login(on, &|user| user.user_type().is_officer()),
-            Self::LoggedInElsewhere { name, user_type, on } => {
-                let is_meant = |user: &User| is_called(user, scene.name(name)) && is_of(user, user_type);
-                let here = scene.session.map(Session::client);
-                scene.device(on, &|hsm| {
+            Fact::WaitsFor(what) => self.terminal(|session| session.prompt_kind() == what),
+            Fact::LoggedIn => self.login(&Quantifier::Everywhere, &|_| true),
+            Fact::OfficerHere(on) => self.login(on, &|user| user.user_type().is_officer()),
+            Fact::LoggedInElsewhere { name, user_type, on } => {
+                let is_meant = |user: &User| is_called(user, self.name(name)) && is_of(user, user_type);
+                let here = self.session.map(Session::client);
+                self.device(on, &|hsm| {
                     hsm.sessions().any(|(client, user)| Some(client) != here && user.is_some_and(is_meant))
                 })
             }
-            Self::LoggedInAs { name, user_type, on } => {
-                scene.login(on, &|user| is_called(user, scene.name(name)) && is_of(user, user_type))
+            Fact::LoggedInAs { name, user_type, on } => {
+                self.login(on, &|user| is_called(user, self.name(name)) && is_of(user, user_type))
             }
         }
     }
@@ -289,17 +226,6 @@ impl Scene<'_> {
             let verdicts = logins.into_iter().map(|(address, user)| (address, user.is_some_and(test)));
             on.is_met(&verdicts.collect::<Vec<_>>())
         })
-    }
-}
-
-impl Quantifier {
-    /// Returns true if enough servers passed a test. `verdicts` has the results by address.
-    fn is_met(&self, verdicts: &[(&str, bool)]) -> bool {
-        match self {
-            Self::Everywhere => !verdicts.is_empty() && verdicts.iter().all(|(_, holds)| *holds),
-            Self::Somewhere => verdicts.iter().any(|(_, holds)| *holds),
-            Self::At(address) => verdicts.contains(&(address.as_str(), true)),
-        }
     }
 }
 

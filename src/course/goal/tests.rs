@@ -1,13 +1,14 @@
 //! Tests of goals: facts against worlds, events against records.
 
-use super::*;
-use crate::{
-    clock::LabTime,
+use dojo_base::{clock::LabTime, console::Console};
+use dojo_cluster::{
     cloud::{Cluster, Fault, Node},
-    console::Console,
-    host::{Flavour, MachineId, Preset},
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
+use dojo_lesson::Goal;
+
+use super::*;
+use crate::host::{Flavour, MachineId, Preset};
 
 fn pattern(name: &str, fields: &[(&str, &str)]) -> EventPattern {
     let fields = fields.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
@@ -266,10 +267,10 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
     let mut console = Console::default();
     let mut session = Session::shell(Client(1), MachineId::Instance, &world);
     let start = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
-    session.line(start, &mut world, None, &mut console);
+    session.line(start, &mut world, &mut console);
     while let Some(due) = session.due(&world) {
         world.clock = due;
-        session.tick(&mut world, None, &mut console);
+        session.tick(&mut world, &mut console);
     }
     let user = |name: &str, on| Fact::LoggedInAs { name: name.to_owned(), user_type: "CO".to_owned(), on };
     let reaches = || {
@@ -296,7 +297,7 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
         ("exit", "global", false, [false, true, true, false]),
         ("loginHSM CO admin co12345", "global", true, [true; 4]),
     ] {
-        session.line(line, &mut world, None, &mut console);
+        session.line(line, &mut world, &mut console);
         let scene = Scene { world: &world, session: Some(&session) };
         assert!(Fact::Mode(mode.to_owned()).holds(&scene), "{line}");
         assert_eq!(Fact::LoggedIn.holds(&scene), everywhere, "{line}");
@@ -326,30 +327,28 @@ fn events_keep_their_index_after_any_other_goals() {
 #[test]
 fn an_event_matches_when_all_named_fields_agree() {
     let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
-    let refused = ToolEvent::CommandRefused {
-        user: None,
-        program: "cloudhsm_mgmt_util",
-        command: "loginHSM".into(),
-        reason: "user-missing",
-        user_type: Some("CO".into()),
-        placeholder: false,
-        right_password: false,
-    };
+    let refused = ToolEvent::new("command-refused")
+        .with_some("user", None)
+        .with("program", "cloudhsm_mgmt_util")
+        .with("command", "loginHSM")
+        .with("reason", "user-missing")
+        .with_some("user-type", Some("CO".into()))
+        .with("placeholder", false)
+        .with("right-password", false);
     let event = MatchableEvent::from(&refused);
     let name = "command-refused";
-    assert!(pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]).matches(&event, scene));
-    assert!(!pattern(name, &[("reason", "user-missing"), ("user-type", "CU")]).matches(&event, scene));
-    assert!(!pattern(name, &[("right-password", "true")]).matches(&event, scene));
-    assert!(!pattern(name, &[("no-such-field", "x")]).matches(&event, scene));
-    assert!(!EventPattern { stream: Stream::AuditLog, ..pattern(name, &[]) }.matches(&event, scene));
+    assert!(event.matches(&pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]), scene));
+    assert!(!event.matches(&pattern(name, &[("reason", "user-missing"), ("user-type", "CU")]), scene));
+    assert!(!event.matches(&pattern(name, &[("right-password", "true")]), scene));
+    assert!(!event.matches(&pattern(name, &[("no-such-field", "x")]), scene));
+    assert!(!event.matches(&EventPattern { stream: Stream::AuditLog, ..pattern(name, &[]) }, scene));
 }
 
 #[test]
 fn printed_lines_match_by_whole_words() {
     let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
     let matches = |key: &str, value: &str, printed: &str| {
-        pattern("printed", &[(key, value)])
-            .matches(&MatchableEvent::from(&ToolEvent::Printed(printed.to_owned())), scene)
+        MatchableEvent::from(&ToolEvent::printed(printed)).matches(&pattern("printed", &[(key, value)]), scene)
     };
     let list = "-rw-r--r-- 1 root root 696 a.cfg\n-rw-r--r-- 1 root root 12 /etc/b.cfg\n";
     assert!(matches("line", "root b.cfg", list) && matches("lines", "root", list));

@@ -1,11 +1,12 @@
 //! The tab of the audit logs: to search, follow, copy and download them.
 
+use dojo_cluster::hsm_text::RawRecord;
 use yew::prelude::*;
 
 use super::controls::{copy, more, on_click, search};
 use crate::{
-    hsm_text::RawRecord,
-    view::{self, AuditFilter, AuditRow},
+    view,
+    view::{AuditFilter, AuditRow},
     web::{
         browser,
         elements::{button, element, group, keyed, select, text_element, toggle},

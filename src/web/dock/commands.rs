@@ -4,8 +4,8 @@ use yew::prelude::*;
 
 use super::controls::{copy, on_click, search, search_text};
 use crate::{
-    host::Session,
-    view::{self, CommandRow},
+    view,
+    view::CommandRow,
     web::{
         elements::{button, group, text_element, toggle},
         state::{Action, LabHandle, dock::DockChange},
@@ -16,7 +16,7 @@ use crate::{
 pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
     let tools = view::installed_tools(lab.world());
-    let running = lab.session(handle.terminal_id()).map_or("", Session::program);
+    let running = lab.session(handle.terminal_id()).map_or("", |session| session.program());
     let shown = shown(handle, &tools, running);
     let mut parts = Vec::new();
     if tools.len() > 1 {

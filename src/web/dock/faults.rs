@@ -1,11 +1,13 @@
 //! The tab of the faults, only in the sandbox: faults of HSMs, logins elsewhere, and adding and removing HSMs.
 
-use yew::prelude::*;
-
-use crate::{
+use dojo_cluster::{
     cloud::{Fault, Faults, Node},
     hsm::{HsmError, UserType},
     hsm_text::{parse_user_type, user_type_word},
+};
+use yew::prelude::*;
+
+use crate::{
     lab::{Input, NodeChange},
     view,
     web::{

@@ -1,14 +1,14 @@
 //! The tab of the machines' files: the simulator lets the learner read, edit, upload and download them.
 
+use dojo_base::program::FileFailure;
+use dojo_machine::files::{Contents, Entry};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::controls::{on_click, search};
 use crate::{
-    files::{Contents, Entry},
     host::{Machine, MachineId},
     lab::{Editing, FILE_MAX, Input},
-    program::FileFailure,
     view,
     web::{
         browser,

@@ -6,7 +6,8 @@
 use yew::{prelude::*, virtual_dom::VTag};
 
 use crate::{
-    view::{self, Area, Card, Gate},
+    view,
+    view::{Area, Card, Gate},
     web::{
         elements::{element, group, text_node},
         state::LabHandle,

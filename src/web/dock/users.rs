@@ -1,13 +1,12 @@
 //! The tab of the users: a table of one HSM, or of all HSMs with what differs between them.
 
+use dojo_cluster::{cloudhsm_cli, cloudhsm_cli::role_word, hsm::UserType, hsm_text::user_type_word};
 use yew::prelude::*;
 
 use super::controls::{more, search, search_text};
 use crate::{
-    cloudhsm_cli::{self, role_word},
-    hsm::UserType,
-    hsm_text::user_type_word,
-    view::{self, UserCell, UserRow},
+    view,
+    view::{UserCell, UserRow},
     web::{
         elements::{element, group, table, text_element, text_node, toggle},
         state::LabHandle,

@@ -6,13 +6,15 @@
 
 use std::{cell::RefCell, rc::Rc, sync::OnceLock};
 
+use dojo_base::{
+    crypto::{Answer, Job},
+    saved,
+};
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
-    crypto::{Answer, Job},
     lab::{Input, TerminalId},
-    saved,
     web::{
         browser::Worker,
         state::{Action, LabHandle},

@@ -8,7 +8,8 @@ use super::{prose::item, steps::CURRENT_STEP};
 use crate::{
     course::Exercise,
     lab::Input,
-    view::{self, Summary},
+    view,
+    view::Summary,
     web::{
         addresses,
         effects::then_focus,

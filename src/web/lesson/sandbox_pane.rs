@@ -1,10 +1,10 @@
 //! The sandbox beside its terminal: no goal, and a choice of worlds.
 
+use dojo_cluster::cmu;
 use yew::prelude::*;
 
 use super::{prose::prose, time_controls::time_controls};
 use crate::{
-    cmu,
     course::{Block, Document},
     host::{Flavour, Preset},
     view,

@@ -2,12 +2,10 @@
 
 use std::rc::Rc;
 
+use dojo_cluster::assets::{Certificates, DIGEST};
 use gloo::timers::callback::Timeout;
 
-use crate::{
-    assets::{Certificates, DIGEST},
-    web::browser,
-};
+use crate::web::browser;
 
 /// Milliseconds until the first try. The first prompt is more important.
 const DELAY: u32 = 1_000;

@@ -11,7 +11,8 @@ use yew::prelude::*;
 use crate::{
     course::{Exercise, Lesson},
     web::{
-        addresses::{self, LabAddress, Route},
+        addresses,
+        addresses::{LabAddress, Route},
         browser,
         elements::{button, element, group, link, text_element, text_node},
     },

@@ -5,14 +5,15 @@ use yew::prelude::*;
 use super::paths;
 use crate::{
     course::{
-        Exercise, SHELL_BASICS,
-        drill::{self, DrillId, Level},
+        Exercise, SHELL_BASICS, drill,
+        drill::{DrillId, Level},
     },
     view,
     web::{
         addresses, browser,
         elements::{element, group, link, quiet_button, text_element, text_node},
-        storage::{self, Attempt, ProgressBook},
+        storage,
+        storage::{Attempt, ProgressBook},
     },
 };
 

@@ -3,7 +3,8 @@
 use yew::prelude::*;
 
 use crate::{
-    course::{self, Entry, SHELL_BASICS, drill},
+    course,
+    course::{Entry, SHELL_BASICS, drill},
     web::{
         addresses::lesson_hash,
         elements::{element, group, link, text_element},

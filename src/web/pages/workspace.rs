@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
@@ -10,7 +11,6 @@ use super::{
     splitters::splitter,
 };
 use crate::{
-    assets::Certificates,
     course::Lesson,
     lab::Input,
     view::Settings,
@@ -22,7 +22,8 @@ use crate::{
         elements::{element, text_element},
         lesson::{demonstration, lesson_pane, notes, sandbox_pane, step_now, step_status},
         state::{Action, LabHandle, Model},
-        storage::{self, OpenedRecord},
+        storage,
+        storage::OpenedRecord,
         terminal::terminals,
     },
 };

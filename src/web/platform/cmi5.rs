@@ -2,6 +2,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
+use dojo_base::saved;
 use js_sys::{Date, Object, Reflect, encode_uri_component};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
@@ -13,7 +14,6 @@ use crate::{
         Report,
         cmi5::{Launch, LaunchData, Statement, Verb},
     },
-    saved,
     web::browser,
 };
 

@@ -1,16 +1,16 @@
 //! The records of this browser, beside those of the platform: whose they are, and which lab continues.
 
+use dojo_base::{bytes::to_hex, saved};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    bytes::to_hex,
     lab::SavedLab,
-    platform::{self, Newer, Record},
-    saved,
+    platform,
+    platform::{Newer, Record},
     web::{
         addresses::LabAddress,
-        browser,
-        storage::{self, BrowserStorage, Contents, LEARNER, PLATFORM, QuarantineReason},
+        browser, storage,
+        storage::{BrowserStorage, Contents, LEARNER, PLATFORM, QuarantineReason},
     },
 };
 

@@ -3,10 +3,11 @@
 use yew::prelude::*;
 
 use crate::web::{
-    browser,
-    elements::{self, element, group, text_element, text_node},
+    browser, elements,
+    elements::{element, group, text_element, text_node},
     state::LabHandle,
-    storage::{self, BrowserStorage, Quarantined},
+    storage,
+    storage::{BrowserStorage, Quarantined},
 };
 
 /// Size in MB of the largest file that is opened: more than a browser stores for a page.

@@ -2,11 +2,10 @@
 
 use std::rc::Rc;
 
+use dojo_cluster::assets::Certificates;
+
 use super::dock::DockChange;
-use crate::{
-    assets::Certificates,
-    lab::{Input, TerminalId},
-};
+use crate::lab::{Input, TerminalId};
 
 /// An action with its time and its terminal.
 #[derive(Clone, Debug)]

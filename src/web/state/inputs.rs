@@ -1,14 +1,14 @@
 //! How inputs reach the lab, and what their effects change on the page.
 
+use dojo_base::{clock::LabTime, crypto::Job};
+
 use super::{
     Model, NoteKind, Terminal,
     dock::{DockChange, DockTab},
     snapshots::ends,
 };
 use crate::{
-    clock::LabTime,
     course::HintLadder,
-    crypto::Job,
     lab::{Editing, Effect, FIRST_TERMINAL, Input, TerminalId},
 };
 

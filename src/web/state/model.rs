@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use dojo_base::clock::LabTime;
 use yew::Reducible;
 
 use super::{
@@ -13,8 +14,8 @@ use super::{
     snapshots::{Left, Screens, SnapshotScreens},
 };
 use crate::{
-    clock::LabTime,
-    course::{self, HintLadder, Hints},
+    course,
+    course::{HintLadder, Hints},
     lab::{Effect, FIRST_TERMINAL, Lab, TerminalId},
     view::{History, Pulses},
 };
@@ -186,7 +187,7 @@ impl Model {
 
     /// Returns true when the first terminal has reached the client instance.
     pub fn is_connected(&self) -> bool {
-        self.lab.session(FIRST_TERMINAL).is_some_and(crate::host::Session::is_connected)
+        self.lab.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected())
     }
 
     pub(super) fn due(&self) -> Option<LabTime> {

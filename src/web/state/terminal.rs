@@ -2,9 +2,9 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
+use dojo_base::{clock::LabTime, crypto::Job};
+
 use crate::{
-    clock::LabTime,
-    crypto::Job,
     lab::{Effect, LINE_MAX, PromptKind, TerminalId},
     view::{History, Screen},
 };

@@ -2,7 +2,7 @@
 
 use super::{Model, Terminal, snapshots::Screens};
 use crate::{
-    host::{MachineId, Session},
+    host::MachineId,
     lab::{FIRST_TERMINAL, PromptKind, TerminalId},
     view::Screen,
 };
@@ -31,7 +31,7 @@ impl Model {
     /// Lets the arrow keys recall the lines that the shells have saved.
     pub(super) fn restore_histories(&mut self) {
         for terminal in &mut self.terminals {
-            for (machine, line) in self.lab.session(terminal.id).into_iter().flat_map(Session::history) {
+            for (machine, line) in self.lab.session(terminal.id).into_iter().flat_map(|session| session.history()) {
                 terminal.set_owner(("shell", machine == MachineId::Instance));
                 terminal.history_mut().submit(line);
             }

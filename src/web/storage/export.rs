@@ -3,10 +3,11 @@
 //! The file of one lab is the lab in one text, so that the native program opens it, with its screens added. The file of
 //! everything has the records of this browser as they are.
 
+use dojo_base::saved;
 use serde::{Serialize, Serializer};
 
 use super::BrowserStorage;
-use crate::{lab::SAVE_FORMAT, saved};
+use crate::lab::SAVE_FORMAT;
 
 /// Said wherever a lab can be saved to a file.
 pub const READABLE: &str = "Whoever gets a saved lab can read the files in it and all that you typed into a shell, so use practice passwords only.";

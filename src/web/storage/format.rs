@@ -1,6 +1,6 @@
 //! The format version of a record.
 
-use crate::saved::{self, Value};
+use dojo_base::{saved, saved::Value};
 
 /// Version of the form of progress, and of screens in one text.
 pub const FORMAT: u32 = 1;

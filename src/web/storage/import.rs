@@ -1,5 +1,10 @@
 //! Import of files. A file may come from anywhere, so it is checked as a whole before anything changes.
 
+use dojo_base::{
+    saved,
+    saved::{Error, Value},
+};
+
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
     export::{PROGRAM, records_file},
@@ -17,7 +22,6 @@ use super::{
 use crate::{
     course::Exercise,
     lab::{ChunkReader, LoadError, SAVE_FORMAT, SavedLab},
-    saved::{self, Error, Value},
     web::addresses::LabAddress,
 };
 

@@ -5,6 +5,7 @@ use std::{
     iter,
 };
 
+use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -14,7 +15,7 @@ use super::{
     priority::write_important,
     quarantine::quarantine_record,
 };
-use crate::{course::Counter, lab::Lab, saved, web::addresses::LabAddress};
+use crate::{course::Counter, lab::Lab, web::addresses::LabAddress};
 
 /// Progress in all lessons.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

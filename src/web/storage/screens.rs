@@ -5,6 +5,7 @@
 
 use std::{collections::BTreeSet, fmt, rc::Rc};
 
+use dojo_base::{saved, saved::Value};
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,
     de::{MapAccess, Visitor},
@@ -18,7 +19,6 @@ use super::{
 };
 use crate::{
     lab::{ChunkKey, FIRST_TERMINAL, TerminalId},
-    saved::{self, Value},
     view::{Block, SAVED_LINES, Screen},
     web::{addresses::LabAddress, state::Left},
 };

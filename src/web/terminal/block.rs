@@ -2,12 +2,10 @@
 
 use std::rc::Rc;
 
+use dojo_base::text::{Meaning, Span, Text};
 use yew::prelude::*;
 
-use crate::{
-    text::{Meaning, Span, Text},
-    view::Block,
-};
+use crate::view::Block;
 
 /// Maximum number of lines of a block that are elements of their own.
 pub const LINES_PLAIN: usize = 1_000;

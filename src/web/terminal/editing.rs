@@ -2,9 +2,10 @@
 //!
 //! A browser counts the caret in UTF-16 units, so the text is split in those.
 
+use dojo_base::text::placeholder;
 use web_sys::HtmlInputElement;
 
-use crate::{text::placeholder, web::browser};
+use crate::web::browser;
 
 /// A change that a key makes to the line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use dojo_base::text::undirected;
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, HtmlInputElement};
 use yew::prelude::*;
@@ -14,7 +15,6 @@ use super::{
 };
 use crate::{
     lab::PromptKind,
-    text::undirected,
     web::{
         browser,
         elements::text_node,

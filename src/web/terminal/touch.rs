@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::editing;
 use crate::{
-    host::{Flavour, MachineId, Session},
+    host::{Flavour, MachineId},
     lab::TerminalId,
     web::{browser, elements::button_with, state::LabHandle},
 };
@@ -36,7 +36,7 @@ const ROW: [(&str, &str, Touch); 12] = [
 pub fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();
-    let is_connected = lab.session(terminal).is_some_and(Session::is_connected);
+    let is_connected = lab.session(terminal).is_some_and(|session| session.is_connected());
     let machine = lab.world().machine(if is_connected { MachineId::Instance } else { MachineId::Laptop });
     // Only paths of Windows have the first two signs.
     let is_of_machine =

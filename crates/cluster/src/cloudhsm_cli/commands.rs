@@ -1,0 +1,368 @@
+//! What the commands do. Each goes to all connected HSMs at once.
+//!
+//! There is no transaction. A command that has reached only some of the HSMs leaves a user who is not the same on all
+//! of them, and the same command finishes the work when it is given again (`docs/reference/cloudhsm-cli.md` 6.6 and
+//! 14).
+
+use dojo_base::event::ToolEvent;
+
+use super::{
+    CloudhsmCli, Context, PROGRAM,
+    answers::{Answers, succeeded},
+    replay::{Replay, Stop},
+    reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Strategy, UserRow, Users, role_word, success},
+    request::{Action, PASSWORD_LENGTH, Request, Role},
+    token_sign::Factors,
+};
+use crate::{
+    client::EventOrigin,
+    hsm::{Hsm, HsmError, KeyChange, Operation, Service, User, UserType},
+    inferred,
+    secret::Secret,
+};
+
+/// Name and password of the only user who can log in before the activation. The tool knows them by itself
+/// (`docs/reference/cloudhsm-cli.md` 5).
+const UNACTIVATED: (&str, &str) = ("admin", "password");
+
+impl CloudhsmCli {
+    /// Carries a command out, and returns what is printed.
+    pub(super) fn run(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        if self.single && request.action.needs_login() && replay.is_first() {
+            let environment = context.environment;
+            if let Some(login) = environment.credentials()? {
+                self.log_in(login.role, login.username, login.password, &Factors::new(), context)?;
+            }
+        }
+        let role = request.role.unwrap_or(Role::Admin);
+        let (user_type, name) = (role.user_type(), &*request.username);
+        let password = || request.password.as_ref().ok_or(HsmError::InvalidInput);
+        match request.action {
+            Action::Activate => return Ok(self.activate(password()?, context)?),
+            Action::HsmInfo => return Ok(self.hsm_info(context)?),
+            Action::ListUsers => return Ok(self.list_users(context)?),
+            Action::GenerateToken => return self.generate_token(request, replay, context),
+            Action::ListTokens => return self.list_tokens(context),
+            Action::ListQuorumValues => return self.list_quorum_values(context),
+            Action::ListTimeouts => return self.list_timeouts(context),
+            Action::DeleteTokens => return self.delete_tokens(request, context),
+            Action::SetQuorumValue => {
+                self.approve(request, replay, context)?;
+                return self.set_quorum_value(request, context);
+            }
+            Action::RegisterKey => {
+                let (username, user_type) = self.register_key(request, replay, context)?;
+                return Ok(success(&NamedUser { username, role: role_word(user_type) }));
+            }
+            Action::Logout => {
+                self.log_out(context)?;
+                return Ok(success("Logout successful"));
+            }
+            Action::Login | Action::LoginWithFactor => {
+                let factors = self.exchange_factors(request, false, replay, context)?;
+                self.log_in(role, name, password()?, &factors, context)?;
+            }
+            Action::CreateUser => {
+                let password = checked(password()?)?;
+                self.approve(request, replay, context)?;
+                let answers =
+                    self.perform(&Operation::CreateUser { user_type, name, password, second_factor: None }, context);
+                finished(&answers, HsmError::UserExists)?;
+            }
+            Action::ChangePassword | Action::ChangeFactor => {
+                let password = checked(password()?)?;
+                let factors = self.exchange_factors(request, true, replay, context)?;
+                self.approve(request, replay, context)?;
+                self.change_password(request, password, &factors, context)?;
+            }
+            Action::DeleteUser => {
+                self.approve(request, replay, context)?;
+                let answers = self.perform(&Operation::DeleteUser { user_type, name }, context);
+                finished(&answers, HsmError::NoSuchUser)?;
+            }
+            Action::Quit => {}
+        }
+        Ok(success(&NamedUser { username: name.to_ascii_lowercase(), role: role.word() }))
+    }
+
+    /// Performs an operation on all connected HSMs, and reports where it has succeeded.
+    pub(super) fn perform(&mut self, operation: &Operation, context: &mut Context) -> Answers {
+        let servers = self.connections.connected();
+        self.perform_on(&servers, operation, context)
+    }
+
+    pub(super) fn perform_on(&mut self, servers: &[usize], operation: &Operation, context: &mut Context) -> Answers {
+        // Before anything changes: the event tells who did it, and whether the password is a new one.
+        let events: Vec<_> = servers.iter().map(|index| self.event(*index, operation, context)).collect();
+        let answers = self.connections.perform_on(servers, operation, &mut context.network);
+        let done = events.into_iter().zip(&answers).filter(|(_, answer)| answer.is_ok());
+        done.filter_map(|(event, _)| event).for_each(|event| context.console.report(event));
+        answers
+    }
+
+    /// Returns the event of an operation that succeeds; `None` for one that has none.
+    fn event(&self, index: usize, operation: &Operation, context: &Context) -> Option<ToolEvent> {
+        let server = &self.connections.servers()[index];
+        let by = server.logged_in(context.network.cluster).map_or("", User::name).to_owned();
+        let address = server.hostname.clone();
+        let origin = EventOrigin { program: PROGRAM, by, address, alone: false, single: self.single };
+        let word = |user_type: UserType| role_word(user_type).to_owned();
+        Some(match *operation {
+            Operation::CreateUser { user_type, name, password, .. } => ToolEvent::new("user-created")
+                .with("user-type", word(user_type))
+                .with("user", name)
+                .with_all(origin.fields())
+                .with("placeholder", password.is_placeholder()),
+            Operation::DeleteUser { user_type, name } => ToolEvent::new("user-deleted")
+                .with("user-type", word(user_type))
+                .with("user", name)
+                .with_all(origin.fields()),
+            Operation::ChangePassword { user_type, name, password, .. } => {
+                let user = context.network.cluster.at(&origin.address).and_then(|hsm| hsm.user(user_type, name));
+                ToolEvent::new("password-set")
+                    .with("user-type", word(user_type))
+                    .with("user", name)
+                    .with_all(origin.fields())
+                    .with("unchanged", user.is_some_and(|user| user.has_password(password)))
+                    .with("placeholder", password.is_placeholder())
+            }
+            Operation::RegisterQuorumKey { name, .. } => {
+                ToolEvent::new("quorum-key-registered").with("user", name).with_all(origin.fields())
+            }
+            Operation::SetMValue { service, value } => ToolEvent::new("m-value-set")
+                .with("service", service.number())
+                .with("value", value)
+                .with_all(origin.fields()),
+            Operation::GetToken { service } => {
+                ToolEvent::new("token-issued").with("service", service.number()).with_all(origin.fields())
+            }
+            Operation::ApproveToken { approvals, .. } => {
+                ToolEvent::new("token-approved").with("approvals", approvals.len()).with_all(origin.fields())
+            }
+            Operation::DeleteTokens(_) => ToolEvent::new("token-deleted").with_all(origin.fields()),
+            _ => return None,
+        })
+    }
+
+    /// Gives the cluster its first admin (`docs/reference/cloudhsm-cli.md` 5).
+    fn activate(&mut self, password: &Secret, context: &mut Context) -> Result<String, Refusal> {
+        let (user_type, (name, initial)) = (UserType::Preco, UNACTIVATED);
+        let servers = self.reading("", context)?;
+        let is_new = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
+        let new: Vec<_> = servers.into_iter().filter(|index| self.hsm(*index, context).is_some_and(is_new)).collect();
+        if new.is_empty() {
+            return Err(Refusal::new("already-activated", "Cluster has already been activated"));
+        }
+        let password = checked(password)?;
+        let initial = &Secret::new(context.salt, initial);
+        succeeded(&self.perform_on(
+            &new,
+            &Operation::Login { user_type, name, password: initial, second_factor: None },
+            context,
+        ))?;
+        let changed = self.perform_on(
+            &new,
+            &Operation::ChangePassword { user_type, name, password, keys: KeyChange::Keep },
+            context,
+        );
+        self.perform_on(&new, &Operation::Logout, context);
+        succeeded(&changed)?;
+        Ok(success("Cluster activation successful"))
+    }
+
+    /// Logs a user in on all HSMs. One HSM checks the password first, each time the next one, so that a wrong password
+    /// counts on one HSM only (`docs/reference/cloudhsm-cli.md` 6.4).
+    fn log_in(
+        &mut self,
+        role: Role,
+        name: &str,
+        password: &Secret,
+        factors: &Factors,
+        context: &mut Context,
+    ) -> Result<(), Refusal> {
+        let servers = self.connections.connected();
+        if servers.iter().any(|index| self.logged_in(*index, context)) {
+            return Err(Refusal::new("logged-in", inferred::CLI_LOGGED_IN));
+        }
+        let user_type = role.user_type();
+        self.check_coverage(user_type, name, context)?;
+        let operation =
+            |index: usize| Operation::Login { user_type, name, password, second_factor: factors.get(&index) };
+        let first = servers.get(self.logins % servers.len().max(1)).copied().ok_or(HsmError::SessionLost)?;
+        self.logins = self.logins.wrapping_add(1);
+        // A lock on one HSM is enough to refuse the user.
+        let was_locked = servers.iter().any(|index| self.is_locked(*index, user_type, name, context));
+        let others: Vec<_> = servers.into_iter().filter(|index| *index != first).collect();
+        let mut outcome = succeeded(&self.perform_on(&[first], &operation(first), context));
+        if outcome.is_err() && self.is_locked(first, user_type, name, context) {
+            let (user_type, user) = (role.word().to_owned(), name.to_owned());
+            context.console.report(
+                ToolEvent::new("locked-out").with("user-type", user_type).with("user", user).with("new", !was_locked),
+            );
+        }
+        if outcome.is_ok() && !others.is_empty() {
+            // A signature is for one HSM. Without one, all are asked at once.
+            outcome = match factors.is_empty() {
+                true => succeeded(&self.perform_on(&others, &operation(first), context)),
+                false => others
+                    .into_iter()
+                    .try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index), context))),
+            };
+            if outcome.is_err() {
+                self.perform(&Operation::Logout, context);
+            }
+        }
+        // The tool does not learn that a second factor is missing. The event tells it to lessons.
+        let knows = |index: &usize| {
+            let user = self.hsm(*index, context).and_then(|hsm| hsm.user(user_type, name));
+            user.is_some_and(|user| user.has_two_factor() && user.has_password(password))
+        };
+        if outcome == Err(HsmError::LoginFailure) && factors.is_empty() && !was_locked && knows(&first) {
+            return Err(Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() });
+        }
+        // The tool does not say whether the user or the password is wrong.
+        outcome.map_err(|error| if error == HsmError::NoSuchUser { HsmError::LoginFailure } else { error })?;
+        Ok(())
+    }
+
+    fn log_out(&mut self, context: &mut Context) -> Result<(), HsmError> {
+        succeeded(&self.perform(&Operation::Logout, context))
+    }
+
+    /// Sets a password, and changes the keys of the user as the options say.
+    fn change_password(
+        &mut self,
+        request: &Request,
+        password: &Secret,
+        factors: &Factors,
+        context: &mut Context,
+    ) -> Result<(), Refusal> {
+        let (user_type, name) = (request.role.unwrap_or(Role::Admin).user_type(), &*request.username);
+        self.check_coverage(user_type, name, context)?;
+        let gives = |option| request.option(option).is_some_and(|value| value != "false");
+        let removed = KeyChange::Remove {
+            two_factor: gives("deregister-mfa") || gives("deregister"),
+            quorum: gives("deregister-quorum"),
+        };
+        let keys = |index| match factors.get(&index) {
+            Some(proof) => KeyChange::Register { proof, rotates_quorum: gives("change-quorum") },
+            None => removed,
+        };
+        let operation = |index| Operation::ChangePassword { user_type, name, password, keys: keys(index) };
+        if factors.is_empty() {
+            return Ok(succeeded(&self.perform(&operation(0), context))?);
+        }
+        for index in self.connections.connected() {
+            succeeded(&self.perform_on(&[index], &operation(index), context))?;
+        }
+        Ok(())
+    }
+
+    /// Refuses a user who exists on some of the HSMs only.
+    fn check_coverage(&self, user_type: UserType, name: &str, context: &Context) -> Result<(), Refusal> {
+        let servers = self.connections.connected();
+        let has_user =
+            |index: &&usize| self.hsm(**index, context).is_some_and(|hsm| hsm.user(user_type, name).is_some());
+        let count = servers.iter().filter(has_user).count();
+        if count == 0 || count == servers.len() {
+            return Ok(());
+        }
+        Err(Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster"))
+    }
+
+    /// Lists the users, sorted by role and name, with what differs between the HSMs.
+    fn list_users(&mut self, context: &mut Context) -> Result<String, Refusal> {
+        let servers = self.reading("listUsers", context)?;
+        let mut found = Vec::new();
+        let mut has_quorum = false;
+        for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
+            let key = |user: &User| (rank(user.user_type()), user.name().to_ascii_lowercase());
+            let keys = |user: &User| (user.has_two_factor(), user.has_quorum_key());
+            let users = hsm.users().iter();
+            found.extend(users.map(|user| (key(user), role_word(user.user_type()), hsm.is_locked(user), keys(user))));
+            has_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
+            has_quorum |= Service::ALL.into_iter().any(|service| hsm.m_value(service) > 1);
+        }
+        found.sort_by(|(one, ..), (other, ..)| one.cmp(other));
+        let users = found.chunk_by(|(one, ..), (other, ..)| one == other).map(|same| {
+            let ((_, name), role, locked, _) = &same[0];
+            let count = |has: fn(&(bool, bool)) -> bool| same.iter().filter(|(.., keys)| has(keys)).count();
+            let agree = |agrees: bool, word| if agrees { word } else { INCONSISTENT };
+            UserRow {
+                username: name.clone(),
+                role: agree(same.iter().all(|(_, other, ..)| other == role), *role),
+                locked: agree(
+                    same.iter().all(|(_, _, other, _)| other == locked),
+                    if *locked { "true" } else { "false" },
+                ),
+                mfa: Strategy::list(count(|(factor, _)| *factor), same.len()),
+                quorum: has_quorum.then(|| Strategy::list(count(|(_, quorum)| *quorum), same.len())),
+                cluster_coverage: agree(same.len() == servers.len(), "full"),
+            }
+        });
+        let users = users.collect();
+        for index in servers {
+            let address = self.connections.servers()[index].hostname.clone();
+            context.console.report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", address));
+        }
+        Ok(success(&Users { users }))
+    }
+
+    fn hsm_info(&mut self, context: &mut Context) -> Result<String, Refusal> {
+        let servers = self.reading("getHSMInfo", context)?;
+        let row = |index: &usize| self.hsm(*index, context).map(|hsm| HsmRow::new(hsm.serial_number()));
+        let hsms = servers.iter().filter_map(row).collect();
+        context.console.report(ToolEvent::new("hsm-info-shown"));
+        Ok(success(&Hsms { hsms }))
+    }
+
+    /// Reads from all HSMs for a command of [`cloud::COMMANDS`](crate::cloud::COMMANDS), and returns those that have
+    /// answered.
+    pub(super) fn reading(&mut self, command: &str, context: &mut Context) -> Result<Vec<usize>, HsmError> {
+        let refusals = self.connections.read_all(command, &mut context.network);
+        let answering = self.connections.connected();
+        match refusals.into_iter().find(|error| *error != HsmError::SessionLost) {
+            Some(refusal) => Err(refusal),
+            None if answering.is_empty() => Err(HsmError::SessionLost),
+            None => Ok(answering),
+        }
+    }
+
+    pub(super) fn hsm<'c>(&self, index: usize, context: &'c Context) -> Option<&'c Hsm> {
+        context.network.cluster.at(&self.connections.servers()[index].hostname)
+    }
+
+    fn logged_in(&self, index: usize, context: &Context) -> bool {
+        self.connections.servers()[index].logged_in(context.network.cluster).is_some()
+    }
+
+    fn is_locked(&self, index: usize, user_type: UserType, name: &str, context: &Context) -> bool {
+        let hsm = self.hsm(index, context);
+        hsm.is_some_and(|hsm| hsm.user(user_type, name).is_some_and(|user| hsm.is_locked(user)))
+    }
+}
+
+/// Returns the place of a user in the list: officers first.
+fn rank(user_type: UserType) -> u8 {
+    match user_type {
+        UserType::Preco | UserType::Co | UserType::Pco => 0,
+        UserType::Cu => 1,
+        UserType::Au => 2,
+    }
+}
+
+/// Refuses a new password of another length.
+fn checked(password: &Secret) -> Result<&Secret, HsmError> {
+    if PASSWORD_LENGTH.contains(&password.length()) { Ok(password) } else { Err(HsmError::PasswordLength) }
+}
+
+/// Returns the outcome of an operation that some HSMs may have carried out before. They refuse it with `done`.
+fn finished(answers: &Answers, done: HsmError) -> Result<(), HsmError> {
+    let news: Answers = answers.iter().filter(|answer| **answer != Err(done)).cloned().collect();
+    if news.is_empty() && !answers.is_empty() { Err(done) } else { succeeded(&news) }
+}

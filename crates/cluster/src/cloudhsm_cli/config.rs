@@ -1,0 +1,137 @@
+//! The configuration file of the tool: the HSMs that it asks for the cluster, and the trust anchor
+//! (`docs/reference/cloudhsm-cli.md` 2.4).
+
+use dojo_base::saved;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    client::{SDK_PORT, Server, is_host},
+    inferred,
+    inferred::fill,
+};
+
+/// The kind of HSMs in an emulated cluster. A tool that is configured for another kind reaches none.
+const HSM_TYPE: &str = "hsm1";
+
+/// What stands for an address in a file that nobody has configured yet.
+pub const NO_ADDRESS: &str = "%%HSM_IP_ADDRESS%%";
+
+/// What the file says.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Config {
+    clusters: Vec<Entry>,
+    /// Where the tool writes its log.
+    pub logging: Logging,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Entry {
+    r#type: String,
+    cluster: Cluster,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Cluster {
+    hsm_ca_file: String,
+    servers: Vec<Host>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Host {
+    hostname: String,
+    port: u16,
+    enable: bool,
+}
+
+/// How the tool writes its log. The lab has none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Logging {
+    log_type: String,
+    /// Path of the log.
+    pub log_file: String,
+    /// What is written: `error` to `trace`.
+    pub log_level: String,
+    /// When a new file begins: `daily` or `weekly`.
+    pub log_interval: String,
+}
+
+impl Config {
+    /// Returns the file as `configure-cli` writes it for HSMs at these addresses.
+    pub fn new(trust_anchor: &str, log_file: &str, addresses: &[&str]) -> Self {
+        let cluster = Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses) };
+        Self {
+            clusters: vec![Entry { r#type: HSM_TYPE.to_owned(), cluster }],
+            logging: Logging {
+                log_type: "file".to_owned(),
+                log_file: log_file.to_owned(),
+                log_level: "info".to_owned(),
+                log_interval: "daily".to_owned(),
+            },
+        }
+    }
+
+    /// Reads the file.
+    ///
+    /// # Errors
+    /// What is wrong where the text is not a configuration.
+    pub fn read(text: &str) -> Result<Self, saved::Error> {
+        saved::read(text)
+    }
+
+    /// Returns the text of the file.
+    pub fn text(&self) -> String {
+        saved::write_indented(self)
+    }
+
+    /// Replaces the addresses of the HSMs.
+    pub fn set_addresses(&mut self, addresses: &[&str]) {
+        self.clusters.iter_mut().for_each(|entry| entry.cluster.servers = hosts(addresses));
+    }
+
+    /// Replaces the path of the trust anchor.
+    pub fn set_trust_anchor(&mut self, path: &str) {
+        self.clusters.iter_mut().for_each(|entry| path.clone_into(&mut entry.cluster.hsm_ca_file));
+    }
+
+    /// Returns the HSMs that the tool asks for the cluster, and the path of the trust anchor.
+    ///
+    /// # Errors
+    /// What the tool says of a file that it cannot use.
+    pub fn servers(self) -> Result<(Vec<Server>, String), String> {
+        let invalid = |key: &str, value: &str| fill(INVALID_VALUE, &[("key", key), ("value", value)]);
+        let mut clusters = self.clusters.into_iter();
+        let (entry, more) = (clusters.next(), clusters.next());
+        let Entry { r#type, cluster } = entry.ok_or_else(|| invalid("clusters", "[]"))?;
+        if more.is_some() {
+            return Err(SEVERAL_CLUSTERS.to_owned());
+        }
+        let Cluster { hsm_ca_file: trust_anchor, mut servers } = cluster;
+        if let Some(wrong) = servers.iter().find(|host| !is_host(&host.hostname)) {
+            return Err(invalid("hostname", &wrong.hostname));
+        }
+        servers.retain(|host| host.enable && r#type == HSM_TYPE);
+        let server = |host: Host| Server::new(host.hostname.clone(), host.hostname, host.port, trust_anchor.clone());
+        Ok((servers.into_iter().map(server).collect(), trust_anchor))
+    }
+}
+
+/// A value that the tool cannot use (`docs/reference/cloudhsm-cli.md` 9).
+const INVALID_VALUE: &str = "Config key {key} has invalid value {value}";
+/// More than one cluster in the file (`docs/reference/cloudhsm-cli.md` 14).
+const SEVERAL_CLUSTERS: &str = "multiple clusters provided in configuration file. Please specify `cluster-id`";
+
+fn hosts(addresses: &[&str]) -> Vec<Host> {
+    let host = |address: &&str| Host { hostname: (*address).to_owned(), port: SDK_PORT, enable: true };
+    addresses.iter().map(host).collect()
+}
+
+/// Returns the addresses that a configuration file lists; empty where the tool cannot use it.
+pub fn configured_hosts(text: &str) -> Vec<String> {
+    let servers = Config::read(text).ok().and_then(|config| config.servers().ok());
+    servers.map_or_else(Vec::new, |(servers, _)| servers.into_iter().map(|server| server.hostname).collect())
+}
+
+/// Returns what the tool says of a file that it cannot read.
+pub(super) fn unreadable(path: &str) -> String {
+    fill(inferred::CLI_CONFIG_UNREADABLE, &[("path", path)])
+}

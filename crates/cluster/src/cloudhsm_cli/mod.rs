@@ -1,0 +1,331 @@
+//! CloudHSM CLI, the command line tool of Client SDK 5: a state machine between a terminal and the HSMs of a cluster.
+//!
+//! `table` has all commands, and `arguments` parses their lines. `start` finds the cluster, `commands` carries a
+//! command out on all HSMs at once, and `reply` words the answer as JSON. Every prompt, file and wait is a position
+//! that can be saved. The tool knows no lesson and no colour. Source: `docs/reference/cloudhsm-cli.md`.
+
+mod answers;
+mod commands;
+mod config;
+mod environment;
+mod help;
+pub mod line;
+mod replay;
+mod reply;
+mod request;
+mod start;
+pub mod table;
+mod token_sign;
+
+pub use config::{Config, NO_ADDRESS, configured_hosts};
+use dojo_base::{
+    arguments,
+    arguments::{Answer, Command, Name},
+    bytes::Bytes,
+    clock::LabTime,
+    console::{Console, Effect, Prompt, output_hiding},
+    crypto,
+    event::ToolEvent,
+    program::{Event, FileRequest, Outcome, Waiting},
+};
+pub use environment::{Environment, PIN, ROLE};
+use replay::{Given, Replay, Stop, Wants};
+use reply::Refusal;
+pub use reply::role_word;
+use request::Request;
+pub use request::{Action, OPTIONS_LATER, Role};
+use serde::{Deserialize, Serialize};
+use table::ROOT;
+
+use crate::{
+    client::{Connections, Network, Server},
+    cloud::Cluster,
+    hsm::{Closing, User},
+    secret::{Salt, Secret},
+};
+
+/// The name under which events speak of this program.
+pub const PROGRAM: &str = "cloudhsm-cli";
+
+/// The prompt of interactive mode (`docs/reference/cloudhsm-cli.md` 3.1).
+const PROMPT: &str = "aws-cloudhsm > ";
+
+/// Exit status after an interrupt (`docs/reference/README.md`, "Words and checks").
+const INTERRUPTED: i32 = 130;
+
+/// What the tool reaches while it handles one event.
+pub struct Context<'a> {
+    /// The cluster, the time, and the process that runs the tool.
+    pub network: Network<'a>,
+    /// Salt of the lab, for secrets.
+    pub salt: &'a Salt,
+    /// Path of the configuration that is read if the arguments name none.
+    pub config: &'a str,
+    /// The environment variables of the tool.
+    pub environment: &'a Environment,
+    /// Where output and events go.
+    pub console: &'a mut Console,
+}
+
+/// A running tool.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct CloudhsmCli {
+    #[serde(rename = "servers")]
+    connections: Connections,
+    state: State,
+    /// It was started for one command, and ends after it.
+    single: bool,
+    /// The number of logins that were tried. It decides which HSM checks the next password first.
+    logins: usize,
+}
+
+/// What the tool is doing.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum State {
+    /// It has not been started.
+    #[default]
+    New,
+    /// Wants its configuration file. A single command is carried out after the start.
+    Configuring { path: String, then: Option<Request> },
+    /// Connecting to the cluster; the outcome is known at `due`.
+    Connecting { trust_anchor: String, due: LabTime, then: Option<Request> },
+    /// Wants the trust anchor, to encrypt its sessions.
+    Encrypting { trust_anchor: String, then: Option<Request> },
+    /// At the prompt of interactive mode.
+    Ready,
+    /// Asks for the password of a command.
+    Asking { request: Request, entries: Vec<Secret> },
+    /// Waits for the slowest HSM.
+    Working { request: Request, due: LabTime },
+    /// In the middle of a command that needs more: with what it was given so far.
+    Replaying { request: Request, given: Vec<Given>, wants: Wants },
+}
+
+impl CloudhsmCli {
+    /// Handles one event. An event that the tool does not wait for changes nothing. Time comes only when it is due.
+    pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
+        match event {
+            Event::Started(arguments) => self.start(&arguments, context),
+            Event::Line(line) => self.line(&line, context),
+            Event::EndOfInput => self.end_of_input(context),
+            Event::Time => self.time(context),
+            Event::File(file) => self.file(file.ok(), context),
+            Event::Interrupt => self.end(INTERRUPTED, Closing::Lost, context),
+            Event::Job(answer) => self.job(answer, context),
+            Event::Bytes(_) | Event::ProgramsEnded(_) => Outcome::Running,
+        }
+    }
+
+    /// Returns what the tool waits for.
+    pub fn waiting(&self) -> Waiting {
+        let read = |path: &String| Waiting::File(FileRequest::Read { path: path.clone() });
+        match &self.state {
+            State::New => Waiting::Input,
+            State::Configuring { path, .. } => read(path),
+            State::Encrypting { trust_anchor, .. } => read(trust_anchor),
+            State::Connecting { due, .. } | State::Working { due, .. } => Waiting::Time(*due),
+            State::Ready => Waiting::Line(Prompt::command(PROMPT)),
+            State::Asking { request, entries } => Waiting::Line(Prompt::hidden(request.prompt(entries.len()))),
+            State::Replaying { wants, .. } => match wants.clone() {
+                Wants::Line(prompt) => Waiting::Line(Prompt::answer(prompt)),
+                Wants::Read(path) => Waiting::File(FileRequest::Read { path }),
+                Wants::Write { path, bytes } => Waiting::File(FileRequest::Write { path, bytes: bytes.0 }),
+                Wants::Job(job) => Waiting::Job(job),
+            },
+        }
+    }
+
+    /// Returns the kind of its present prompt, in the words of lessons; empty while it is working.
+    pub fn prompt_kind(&self) -> &'static str {
+        match self.state {
+            State::Ready => "command",
+            State::Asking { .. } => "hidden",
+            State::Replaying { wants: Wants::Line(_), .. } => "answer",
+            _ => "",
+        }
+    }
+
+    /// Returns who is logged in on each HSM that it is connected to, by address.
+    pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
+        let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
+        self.connections.servers().iter().filter(|server| server.is_connected(cluster)).map(login).collect()
+    }
+
+    fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
+        match std::mem::replace(&mut self.state, State::Ready) {
+            State::Ready => self.command(line, context),
+            State::Asking { request, mut entries } => {
+                // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
+                context.console.print("\n");
+                entries.push(Secret::new(context.salt, line));
+                self.ask(request, entries, context)
+            }
+            State::Replaying { request, given, wants: Wants::Line(_) } => {
+                self.carry_on(request, given, Given::Line(line.to_owned()), context)
+            }
+            other => self.stay(other),
+        }
+    }
+
+    /// Takes a line of interactive mode.
+    fn command(&mut self, line: &str, context: &mut Context) -> Outcome {
+        let words = match line::words(line) {
+            Ok(words) if words.is_empty() => return Outcome::Running,
+            Ok(words) => words,
+            Err(error) => {
+                context.console.error(&format!("{error}\n"));
+                context.console.report(ToolEvent::refused(PROGRAM, "", "usage"));
+                return Outcome::Running;
+            }
+        };
+        match parse(&ROOT, &words, Name::Hidden, &line::password_texts(line), context) {
+            Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
+            Ok(Some(request)) => self.ask(request, Vec::new(), context),
+            Ok(None) | Err(_) => Outcome::Running,
+        }
+    }
+
+    /// Asks for the password of a command as often as it wants it, and then carries the command out.
+    fn ask(&mut self, mut request: Request, entries: Vec<Secret>, context: &mut Context) -> Outcome {
+        if request.password.is_none() && entries.len() < request.action.entries() {
+            return self.stay(State::Asking { request, entries });
+        }
+        if entries.windows(2).any(|pair| pair[0] != pair[1]) {
+            return self.finish(&request, Err(Refusal::mismatch()), context);
+        }
+        request.password = request.password.or(entries.into_iter().next());
+        match self.connections.longest_latency(&context.network) {
+            0 => self.carry_out(request, Vec::new(), context),
+            latency => self.stay(State::Working { request, due: context.network.clock.plus_micros(latency) }),
+        }
+    }
+
+    /// Carries a command out, up to what it needs next.
+    fn carry_out(&mut self, request: Request, mut given: Vec<Given>, context: &mut Context) -> Outcome {
+        match self.run(&request, &mut Replay::new(&mut given), context) {
+            Ok(answer) => self.finish(&request, Ok(answer), context),
+            Err(Stop::Refused(refusal)) => self.finish(&request, Err(refusal), context),
+            Err(Stop::Wants(wants)) => self.stay(State::Replaying { request, given, wants }),
+        }
+    }
+
+    fn carry_on(&mut self, request: Request, mut given: Vec<Given>, next: Given, context: &mut Context) -> Outcome {
+        given.push(next);
+        self.carry_out(request, given, context)
+    }
+
+    /// Prints the answer to a command. A tool for one command ends.
+    fn finish(&mut self, request: &Request, outcome: Result<String, Refusal>, context: &mut Context) -> Outcome {
+        let status = i32::from(outcome.is_err());
+        let answer = outcome.unwrap_or_else(|refusal| {
+            context.console.report(request.refused(PROGRAM, &refusal, context.network.cluster));
+            reply::failure(&refusal)
+        });
+        context.console.line(&answer);
+        if self.single { self.quit(status, context) } else { Outcome::Running }
+    }
+
+    /// The end of a pipe, or Ctrl-D. At a password it gives the command up.
+    fn end_of_input(&mut self, context: &mut Context) -> Outcome {
+        match std::mem::replace(&mut self.state, State::Ready) {
+            State::Ready => self.quit(0, context),
+            State::Asking { .. } | State::Replaying { wants: Wants::Line(_), .. } => {
+                context.console.print("\n");
+                if self.single { self.quit(1, context) } else { Outcome::Running }
+            }
+            other => self.stay(other),
+        }
+    }
+
+    /// Continues when the time has come for which it waits.
+    fn time(&mut self, context: &mut Context) -> Outcome {
+        match std::mem::replace(&mut self.state, State::Ready) {
+            State::Connecting { trust_anchor, then, .. } => self.stay(State::Encrypting { trust_anchor, then }),
+            State::Working { request, .. } => self.carry_out(request, Vec::new(), context),
+            other => self.stay(other),
+        }
+    }
+
+    fn file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
+        match std::mem::replace(&mut self.state, State::Ready) {
+            State::Configuring { path, then } => self.configured(&path, file, then, context),
+            State::Encrypting { trust_anchor, then } => self.encrypted(&trust_anchor, file, then, context),
+            State::Replaying { request, given, wants: Wants::Read(_) | Wants::Write { .. } } => {
+                self.carry_on(request, given, Given::File(file.map(Bytes)), context)
+            }
+            other => self.stay(other),
+        }
+    }
+
+    fn job(&mut self, answer: crypto::Answer, context: &mut Context) -> Outcome {
+        match std::mem::replace(&mut self.state, State::Ready) {
+            State::Replaying { request, given, wants: Wants::Job(_) } => {
+                self.carry_on(request, given, Given::Job(answer), context)
+            }
+            other => self.stay(other),
+        }
+    }
+
+    /// Closes all sessions and ends the tool. It prints nothing (`docs/reference/cloudhsm-cli.md` 3.3).
+    fn quit(&mut self, status: i32, context: &mut Context) -> Outcome {
+        self.end(status, Closing::Quit, context)
+    }
+
+    fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
+        // What has not started has not ended.
+        if matches!(self.state, State::Ready | State::Asking { .. } | State::Working { .. } | State::Replaying { .. }) {
+            context.console.report(ToolEvent::new("program-ended").with("program", PROGRAM).with("status", status));
+        }
+        self.connections.close(closing, &mut context.network);
+        Outcome::Ended(status)
+    }
+
+    fn stay(&mut self, state: State) -> Outcome {
+        self.state = state;
+        Outcome::Running
+    }
+}
+
+/// Parses the words of a command, and prints what the parser answers by itself. Returns no request for interactive
+/// mode, and the exit status where there is nothing to do. An error may repeat one of the `passwords`.
+fn parse(
+    root: &'static Command,
+    words: &[String],
+    name: Name,
+    passwords: &[String],
+    context: &mut Context,
+) -> Result<Option<Request>, i32> {
+    let matches = arguments::parse(root, words, name).map_err(|Answer { text, status }| {
+        if status == 0 {
+            context.console.print(&text);
+        } else {
+            context.console.ask(Effect::PrintError(output_hiding(&text, passwords.iter().map(String::as_str))));
+            // No command of this tool has capitals. Most commands of CMU have.
+            let has_capitals = words.first().is_some_and(|word| word.contains(char::is_uppercase));
+            let reason = if has_capitals { "wrong-capitals" } else { "usage" };
+            context.console.report(ToolEvent::refused(PROGRAM, &command_of(root, words), reason));
+        }
+        status
+    })?;
+    if matches.command() == "interactive" {
+        return Ok(None);
+    }
+    Request::new(&matches, context.salt).map(Some).map_err(|name| {
+        let words = format!("The real tool knows {name}; HSM Dojo does not yet. Nothing was sent.");
+        context.console.not_simulated(words);
+        context.console.report(ToolEvent::refused(PROGRAM, &name, "not-yet"));
+        1
+    })
+}
+
+/// Returns the words at the beginning of a line that name a command.
+fn command_of(root: &Command, words: &[String]) -> String {
+    let (mut command, mut known) = (root, Vec::new());
+    for word in words {
+        let Some(next) = command.find(word) else { break };
+        command = next;
+        known.push(next.name);
+    }
+    known.join(" ")
+}

@@ -1,0 +1,205 @@
+//! The commands of the tool and their options (`docs/reference/cloudhsm-cli.md` 6).
+
+use dojo_base::arguments::{Command, Opt, Value};
+
+use super::{help, request::Action};
+use crate::inferred;
+
+/// The commands at the prompt of interactive mode.
+pub static ROOT: Command = Command { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, QUIT], ..TOOL };
+
+/// The commands in a shell.
+pub static PROGRAM: Command = Command { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY], ..TOOL };
+
+/// The commands that HSM Dojo has. The others are in the table, but come later.
+fn here() -> impl Iterator<Item = &'static str> {
+    Action::ALL.iter().map(|(_, command)| *command).chain(["help", "interactive"])
+}
+
+/// Returns true if HSM Dojo has the command that these words lead to.
+pub fn is_here(path: &[&Command]) -> bool {
+    here().any(|command| command == words(path))
+}
+
+/// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
+pub(super) fn leads_here(path: &[&Command]) -> bool {
+    let words = words(path);
+    let is_start =
+        |command: &&str| command.strip_prefix(&words).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
+    here().any(|command| is_start(&command))
+}
+
+fn words(path: &[&Command]) -> String {
+    path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ")
+}
+
+const TOOL: Command = Command { name: "cloudhsm-cli", version: "5.8.0", ..Command::PLAIN };
+
+const INTERACTIVE: Command = plain("interactive", inferred::ABOUT_INTERACTIVE);
+
+const CLUSTER: Command = Command {
+    commands: &[
+        Command { options: &[PASSWORD], ..published("activate", help::CLUSTER_ACTIVATE) },
+        plain("hsm-info", "List info about each HSM in the cluster"),
+    ],
+    ..plain("cluster", inferred::ABOUT_CLUSTER)
+};
+
+const LOGIN: Command = Command {
+    options: &[USERNAME, ROLE, PASSWORD, option("config", "CONFIG")],
+    commands: &[Command {
+        options: &[required("token", "TOKEN")],
+        ..published("mfa-token-sign", help::LOGIN_MFA_TOKEN_SIGN)
+    }],
+    ..published("login", help::LOGIN)
+};
+
+const LOGOUT: Command = published("logout", help::LOGOUT);
+
+const USER: Command = Command {
+    commands: &[
+        published("list", help::USER_LIST),
+        Command { options: &[USERNAME, ROLE, PASSWORD, APPROVAL], ..published("create", help::USER_CREATE) },
+        Command {
+            options: &[
+                USERNAME,
+                ROLE,
+                PASSWORD,
+                APPROVAL,
+                option("deregister-mfa", "DEREGISTER-MFA"),
+                option("deregister-quorum", "DEREGISTER-QUORUM"),
+            ],
+            ..published("change-password", help::USER_CHANGE_PASSWORD)
+        },
+        Command { options: &[USERNAME, ROLE, APPROVAL], ..published("delete", help::USER_DELETE) },
+        CHANGE_MFA,
+        CHANGE_QUORUM,
+    ],
+    ..plain("user", inferred::ABOUT_USER)
+};
+
+const CHANGE_MFA: Command = Command {
+    commands: &[Command {
+        options: &[
+            USERNAME,
+            ROLE,
+            option("change-password", "CHANGE_PASSWORD"),
+            Opt { either: true, ..option("token", "TOKEN") },
+            APPROVAL,
+            Opt { either: true, ..flag("deregister") },
+            flag("change-quorum"),
+        ],
+        ..published("token-sign", help::USER_CHANGE_MFA_TOKEN_SIGN)
+    }],
+    ..published("change-mfa", help::USER_CHANGE_MFA)
+};
+
+const CHANGE_QUORUM: Command = Command {
+    commands: &[Command {
+        commands: &[Command {
+            options: &[required("public-key", "PUBLIC_KEY"), required("signed-token", "SIGNED_TOKEN")],
+            ..published("register", help::USER_CHANGE_QUORUM_REGISTER)
+        }],
+        ..plain("token-sign", inferred::ABOUT_CHANGE_QUORUM_TOKEN_SIGN)
+    }],
+    ..plain("change-quorum", inferred::ABOUT_CHANGE_QUORUM)
+};
+
+const QUORUM: Command = Command {
+    commands: &[Command {
+        commands: &[
+            Command {
+                options: &[
+                    Opt { possible: &["user", "quorum", "registration"], ..required("service", "SERVICE") },
+                    required("token", "TOKEN"),
+                ],
+                ..published("generate", help::QUORUM_GENERATE)
+            },
+            published("list", help::QUORUM_LIST),
+            published("list-quorum-values", help::QUORUM_LIST_VALUES),
+            Command {
+                options: &[
+                    Opt { possible: &["user", "quorum"], ..required("service", "SERVICE") },
+                    required("value", "VALUE"),
+                    APPROVAL,
+                ],
+                ..published("set-quorum-value", help::QUORUM_SET_VALUE)
+            },
+            published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
+            Command {
+                options: &[
+                    Opt { either: true, ..option("generated", "GENERATED") },
+                    Opt { either: true, ..option("approved", "APPROVED") },
+                ],
+                ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
+            },
+            Command {
+                options: &[Opt { possible: &["user", "all"], ..required("scope", "SCOPE") }],
+                ..published("delete", help::QUORUM_DELETE)
+            },
+        ],
+        ..plain("token-sign", inferred::ABOUT_QUORUM_TOKEN_SIGN)
+    }],
+    ..plain("quorum", inferred::ABOUT_QUORUM)
+};
+
+/// The reference has the names of some of its subcommands, but not their options.
+const KEY: Command = Command { is_open: true, ..plain("key", inferred::ABOUT_KEY) };
+
+const QUIT: Command = plain("quit", inferred::ABOUT_QUIT);
+
+const USERNAME: Opt = required("username", "USERNAME");
+const ROLE: Opt = Opt { possible: &["crypto-user", "admin"], ..required("role", "ROLE") };
+const PASSWORD: Opt = option("password", "PASSWORD");
+const APPROVAL: Opt = option("approval", "APPROVAL");
+
+const fn plain(name: &'static str, about: &'static str) -> Command {
+    Command { name, about, ..Command::PLAIN }
+}
+
+/// Returns a command whose help is published. Its first line says what the command does.
+const fn published(name: &'static str, help: &'static str) -> Command {
+    let mut end = 0;
+    while help.as_bytes()[end] != b'\n' {
+        end += 1;
+    }
+    Command { help: Some(help), ..plain(name, help.split_at(end).0) }
+}
+
+const fn flag(name: &'static str) -> Opt {
+    Opt { name, ..Opt::PLAIN }
+}
+
+const fn option(name: &'static str, value: &'static str) -> Opt {
+    Opt { value: Value::One(value), ..flag(name) }
+}
+
+const fn required(name: &'static str, value: &'static str) -> Opt {
+    Opt { required: true, ..option(name, value) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks each command below one, and counts those that HSM Dojo has.
+    fn check(path: &[&'static Command], options: &[&str]) -> usize {
+        let command = path[path.len() - 1];
+        let names: Vec<&str> =
+            options.iter().copied().chain(command.options.iter().map(|option| option.name)).collect();
+        for (index, name) in names.iter().enumerate() {
+            assert!(!names[..index].contains(name), "--{name} has two meanings in one line");
+        }
+        let either = command.options.iter().filter(|option| option.either).count();
+        assert!([0, 2].contains(&either), "{}: errors name two options", command.name);
+        let below = command.commands.iter().map(|sub| check(&[path, &[sub]].concat(), &names));
+        usize::from(is_here(&path[1..])) + below.sum::<usize>()
+    }
+
+    #[test]
+    fn the_commands_that_hsm_dojo_has_are_in_the_tables() {
+        // `help` is in no table, and each of the two has a command of its own.
+        assert_eq!(check(&[&ROOT], &[]), here().count() - 2);
+        assert_eq!(check(&[&PROGRAM], &[]), here().count() - 2);
+    }
+}

@@ -1,0 +1,351 @@
+//! Signed tokens: the second factor, and quorum authentication (`docs/reference/cloudhsm-cli.md` 6.10 to 8).
+
+use std::collections::BTreeMap;
+
+use base64::{Engine, prelude::BASE64_STANDARD};
+use dojo_base::{event::ToolEvent, saved};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use super::{
+    CloudhsmCli, Context, PROGRAM,
+    answers::succeeded,
+    replay::{Replay, Stop},
+    reply::{INCONSISTENT, Refusal, Timeouts, TokenRow, TokenRows, success},
+    request::Request,
+};
+use crate::{
+    hsm::{Approval, HsmError, Operation, Proof, PublicKey, RECORD_LENGTH, Reply, Service, TokenScope, User, UserType},
+    inferred,
+};
+
+/// Question for the file with the signatures (`docs/reference/cloudhsm-cli.md` 6.10).
+const SIGNED_PATH: &str = "Enter signed token file path (press enter if same as the unsigned token file):";
+/// Question for the new key.
+const KEY_PATH: &str = "Enter public key PEM file path:";
+
+/// Version of the token files.
+const VERSION: &str = "2.0";
+
+/// The file of a second factor, and that of a registration (`docs/reference/cloudhsm-cli.md` 7 and 8.1).
+#[derive(Serialize, Deserialize)]
+struct TokenFile {
+    version: String,
+    tokens: Vec<UnsignedToken>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct UnsignedToken {
+    /// The records that were digested; a second factor has none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    approval_data: String,
+    /// The digest that is signed.
+    unsigned: String,
+    signed: String,
+}
+
+/// The file of a quorum token (`docs/reference/cloudhsm-cli.md` 8.2).
+#[derive(Serialize, Deserialize)]
+struct QuorumFile {
+    version: String,
+    approval_data: String,
+    token: String,
+    signatures: Vec<Signature>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Signature {
+    username: String,
+    signature: String,
+}
+
+/// The signatures of a second factor, by the index of the server.
+pub(super) type Factors = BTreeMap<usize, Proof>;
+
+fn digest(bytes: &[u8]) -> Vec<u8> {
+    Sha256::digest(bytes).to_vec()
+}
+
+fn text_of(file: &impl Serialize) -> String {
+    saved::write_indented(file) + "\n"
+}
+
+fn read_file<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Refusal> {
+    let file = saved::read(&String::from_utf8_lossy(bytes));
+    file.map_err(|_| Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE))
+}
+
+/// Returns the service that an option names.
+fn service(request: &Request) -> Service {
+    if request.option("service") == Some("quorum") { Service::Quorum } else { Service::Users }
+}
+
+const fn service_word(service: Service) -> &'static str {
+    match service {
+        Service::Users => "user",
+        Service::Quorum => "quorum",
+    }
+}
+
+impl CloudhsmCli {
+    /// Performs an operation on each connected server, and returns the records that they reply.
+    fn records(&mut self, operation: &Operation, context: &mut Context) -> Result<Vec<(usize, Vec<u8>)>, HsmError> {
+        let servers = self.connections.connected();
+        let answers = self.perform_on(&servers, operation, context);
+        let mut records = Vec::new();
+        for (server, answer) in servers.into_iter().zip(answers) {
+            match answer? {
+                Reply::Token(token) => records.push((server, token.record().to_vec())),
+                Reply::Challenge(record) => records.push((server, record)),
+                Reply::Done | Reply::MaskedUser(_) => {}
+            }
+        }
+        Ok(records)
+    }
+
+    /// Writes a file with a digest of each HSM, and has the signatures in it compared: with a new key, where the
+    /// command registers one, or else with that of the user on each HSM.
+    pub(super) fn exchange_factors(
+        &mut self,
+        request: &Request,
+        registers: bool,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<Factors, Stop> {
+        let Some(path) = request.option("token") else { return Ok(Factors::new()) };
+        let records = replay.keep(|| self.records(&Operation::Challenge, context))?;
+        let unsigned = |(_, record): &(usize, Vec<u8>)| UnsignedToken {
+            approval_data: String::new(),
+            unsigned: BASE64_STANDARD.encode(digest(record)),
+            signed: String::new(),
+        };
+        let file = TokenFile { version: VERSION.to_owned(), tokens: records.iter().map(unsigned).collect() };
+        replay.write(path, text_of(&file))?;
+        let answer = replay.line(SIGNED_PATH)?;
+        let signed: TokenFile =
+            read_file(&replay.read(if answer.trim().is_empty() { path } else { answer.trim() })?)?;
+        let new_key = match registers {
+            true => {
+                let path = replay.line(KEY_PATH)?;
+                Some(String::from_utf8_lossy(&replay.read(path.trim())?).into_owned())
+            }
+            false => None,
+        };
+        let mut factors = Factors::new();
+        for (server, record) in records {
+            let Some(key) = new_key.clone().or_else(|| self.factor_key(server, request, context)) else { continue };
+            let digest = digest(&record);
+            let own = BASE64_STANDARD.encode(&digest);
+            let signature =
+                signed.tokens.iter().find(|token| token.unsigned == own).map(|token| Proof::decoded(&token.signed));
+            let answer = replay.job(Proof::job(&key, digest.clone(), signature.unwrap_or_default()))?;
+            factors.insert(server, Proof::new(&key, digest, &answer));
+        }
+        Ok(factors)
+    }
+
+    /// Returns the key of the second factor that the user of a request has on a server.
+    fn factor_key(&self, server: usize, request: &Request, context: &Context) -> Option<String> {
+        let user = self.hsm(server, context)?.user(request.role?.user_type(), &request.username)?;
+        user.two_factor()?.pem().map(str::to_owned)
+    }
+
+    /// Hands in the approvals of the file that `--approval` names, if the request has one.
+    pub(super) fn approve(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<(), Stop> {
+        let Some(path) = request.option("approval") else { return Ok(()) };
+        let file: QuorumFile = read_file(&replay.read(path)?)?;
+        if file.signatures.is_empty() {
+            return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
+        }
+        let records = Proof::decoded(&file.approval_data);
+        let digest = digest(&records);
+        let mut handed_in = Vec::new();
+        for server in self.connections.connected() {
+            let mut approvals = Vec::new();
+            for Signature { username, signature } in &file.signatures {
+                let user = self.hsm(server, context).and_then(|hsm| hsm.user(UserType::Co, username));
+                let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default().to_owned();
+                let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(signature)))?;
+                let proof = Proof::new(&key, digest.clone(), &answer);
+                approvals.push(Approval { user_type: UserType::Co, name: username.clone(), proof });
+            }
+            handed_in.push((server, approvals));
+        }
+        // The command begins again after each job. So the HSMs are asked when no job is left.
+        let mut is_known = false;
+        for (server, approvals) in handed_in {
+            let operation = Operation::ApproveToken { records: &records, approvals: &approvals };
+            match succeeded(&self.perform_on(&[server], &operation, context)) {
+                Ok(()) => is_known = true,
+                // An HSM that has carried the command out before has used its token up.
+                Err(HsmError::NoSuchToken) => {}
+                Err(error) => {
+                    return Err(self.approval_refused(error, server, &records, approvals.len(), context).into());
+                }
+            }
+        }
+        if is_known { Ok(()) } else { Err(HsmError::NoSuchToken.into()) }
+    }
+
+    /// Returns the refusal of an approval in the words of this tool (`docs/reference/cloudhsm-cli.md` 10).
+    fn approval_refused(
+        &self,
+        error: HsmError,
+        server: usize,
+        records: &[u8],
+        approvals: usize,
+        context: &Context,
+    ) -> Refusal {
+        let is_meant = |record: &&[u8]| records.chunks(RECORD_LENGTH).any(|other| other == *record);
+        match (error, self.hsm(server, context)) {
+            (HsmError::QuorumMissing, Some(hsm)) => {
+                let token = hsm.tokens().iter().find(|token| is_meant(&token.record()));
+                let needed = token.map_or(0, |token| hsm.m_value(token.service()));
+                let words = format!(
+                    "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
+                );
+                Refusal::new("approval-too-few", words)
+            }
+            (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
+                Refusal::new(error.id(), "Invalid username-signature pair for quorum authorization")
+            }
+            _ => error.into(),
+        }
+    }
+
+    /// `quorum token-sign generate`.
+    pub(super) fn generate_token(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let path = request.option("token").unwrap_or_default();
+        let registers = request.option("service") == Some("registration");
+        self.require_officer(context)?;
+        let operation =
+            if registers { Operation::Challenge } else { Operation::GetToken { service: service(request) } };
+        let records = replay.keep(|| self.records(&operation, context))?;
+        let records: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
+        let (approval_data, token) = (BASE64_STANDARD.encode(&records), BASE64_STANDARD.encode(digest(&records)));
+        let version = VERSION.to_owned();
+        let text = match registers {
+            true => {
+                let tokens = vec![UnsignedToken { approval_data, unsigned: token, signed: String::new() }];
+                text_of(&TokenFile { version, tokens })
+            }
+            false => text_of(&QuorumFile { version, approval_data, token, signatures: Vec::new() }),
+        };
+        replay.write(path, text)?;
+        Ok(success(&BTreeMap::from([("filepath", path)])))
+    }
+
+    /// `user change-quorum token-sign register`.
+    pub(super) fn register_key(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<(String, UserType), Stop> {
+        let path = |name| request.option(name).unwrap_or_default();
+        let key = String::from_utf8_lossy(&replay.read(path("public-key"))?).into_owned();
+        let file: TokenFile = read_file(&replay.read(path("signed-token"))?)?;
+        let token = file.tokens.first().ok_or_else(|| Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE))?;
+        let digest = Proof::decoded(&token.unsigned);
+        let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(&token.signed)))?;
+        let proof = &Proof::new(&key, digest, &answer);
+        let user = self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
+        let (name, user_type) = (user.name().to_owned(), user.user_type());
+        let operation = Operation::RegisterQuorumKey { user_type, name: &name, proof };
+        succeeded(&self.perform(&operation, context))?;
+        Ok((name, user_type))
+    }
+
+    /// Returns the user who is logged in on the first HSM.
+    fn user_here<'c>(&self, context: &'c Context) -> Option<&'c User> {
+        let servers = self.connections.servers().iter();
+        servers.filter_map(|server| server.logged_in(context.network.cluster)).next()
+    }
+
+    /// Refuses if no admin is logged in. The tool knows that by itself.
+    fn require_officer(&self, context: &Context) -> Result<(), HsmError> {
+        match self.user_here(context) {
+            None => Err(HsmError::NotLoggedIn),
+            Some(user) if !user.user_type().is_officer() => Err(HsmError::NotPermitted),
+            Some(_) => Ok(()),
+        }
+    }
+
+    /// `quorum token-sign set-quorum-value`.
+    pub(super) fn set_quorum_value(&mut self, request: &Request, context: &mut Context) -> Result<String, Stop> {
+        let value = request.option("value").and_then(|value| value.parse().ok()).ok_or(HsmError::InvalidInput)?;
+        succeeded(&self.perform(&Operation::SetMValue { service: service(request), value }, context))?;
+        Ok(success("Set Quorum Value successful"))
+    }
+
+    /// `quorum token-sign delete`.
+    pub(super) fn delete_tokens(&mut self, request: &Request, context: &mut Context) -> Result<String, Stop> {
+        let scope = if request.option("scope") == Some("all") { TokenScope::All } else { TokenScope::Own };
+        succeeded(&self.perform(&Operation::DeleteTokens(scope), context))?;
+        Ok(success("Deletion of quorum token(s) successful"))
+    }
+
+    /// `quorum token-sign list-quorum-values`. It needs no login.
+    pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
+        let servers = self.reading("getMValue", context)?;
+        let mut values = Vec::new();
+        for service in Service::ALL {
+            let of = |index: &usize| self.hsm(*index, context).map(|hsm| hsm.m_value(service));
+            let found: Vec<u32> = servers.iter().filter_map(of).collect();
+            let agree = found.windows(2).all(|pair| pair[0] == pair[1]);
+            let value = if agree { found.first().copied().into() } else { saved::Value::from(INCONSISTENT) };
+            values.push((service_word(service).to_owned(), value));
+            for index in &servers {
+                let address = self.connections.servers()[*index].hostname.clone();
+                context
+                    .console
+                    .report(ToolEvent::new("m-value-shown").with("service", service.number()).with("address", address));
+            }
+        }
+        Ok(success(&saved::Value::Object(values.into_iter().collect())))
+    }
+
+    /// `quorum token-sign list-timeouts`. It needs no login.
+    pub(super) fn list_timeouts(&mut self, context: &mut Context) -> Result<String, Stop> {
+        self.reading("", context)?;
+        Ok(success(&Timeouts::default()))
+    }
+
+    /// `quorum token-sign list`. A token is on every HSM that has one for the same user and service at the same place.
+    pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
+        self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
+        let (servers, now) = (self.reading("listTokens", context)?, *context.network.clock);
+        let mut rows: Vec<(usize, TokenRow)> = Vec::new();
+        for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
+            let mut passed: Vec<(u32, Service)> = Vec::new();
+            for token in hsm.tokens() {
+                let same = |(user, service): &&(u32, Service)| (*user, *service) == (token.user(), token.service());
+                let place = passed.iter().filter(same).count();
+                passed.push((token.user(), token.service()));
+                let username = hsm.user_by_id(token.user()).map_or_else(String::new, |user| user.name().to_owned());
+                let row = TokenRow::new(username, service_word(token.service()), hsm, token, now);
+                let is_it = |(_, other): &&mut (usize, TokenRow)| other.is_for(&row);
+                match rows.iter_mut().filter(is_it).nth(place) {
+                    Some((count, _)) => *count += 1,
+                    None => rows.push((1, row)),
+                }
+            }
+        }
+        for index in &servers {
+            let address = self.connections.servers()[*index].hostname.clone();
+            context.console.report(ToolEvent::new("tokens-listed").with("program", PROGRAM).with("address", address));
+        }
+        let covered = |(count, row): (usize, TokenRow)| if count == servers.len() { row } else { row.on_some() };
+        Ok(success(&TokenRows { tokens: rows.into_iter().map(covered).collect() }))
+    }
+}

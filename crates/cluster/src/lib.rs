@@ -1,0 +1,16 @@
+//! A simulated cluster of hardware security modules, with its tools. From the bottom up:
+//!
+//! - [`hsm`]: one device, with its users, sessions and audit log;
+//! - [`cloud`]: the cluster, with the addresses and faults of its devices;
+//! - [`client`]: the connections of a tool;
+//! - [`cmu`] and [`cloudhsm_cli`]: the tools. They ask for files, so they run on an emulated machine or on a real one.
+
+pub mod assets;
+pub mod client;
+pub mod cloud;
+pub mod cloudhsm_cli;
+pub mod cmu;
+pub mod hsm;
+pub mod hsm_text;
+pub mod inferred;
+pub mod secret;

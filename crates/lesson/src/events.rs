@@ -1,0 +1,140 @@
+//! Events: what a goal can ask about the past, and the table of those that programs report.
+
+use serde::{Deserialize, Serialize};
+
+/// The source of an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Stream {
+    /// The tools.
+    Keyboard,
+    /// The audit log of a device.
+    AuditLog,
+}
+
+/// A pattern for events: the fields that must agree.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct EventPattern {
+    /// The source.
+    pub stream: Stream,
+    /// The name of the event.
+    pub name: String,
+    /// Id of a step. The event counts only after the step was reached.
+    pub after: Option<String>,
+    /// Names and values of the fields, as text.
+    pub fields: Vec<(String, String)>,
+}
+
+/// An event that programs report.
+pub struct EventKind {
+    /// Its name.
+    pub name: &'static str,
+    /// Its own fields.
+    pub fields: &'static [&'static str],
+    /// It is a change on a server, and also has the fields that say who made it and where.
+    pub has_origin: bool,
+}
+
+const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
+
+/// The fields of a record of the audit log. Its name is that of its operation, such as `CN_LOGIN`.
+const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
+
+const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind {
+    EventKind { name, fields, has_origin: false }
+}
+
+const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKind {
+    EventKind { name, fields, has_origin: true }
+}
+
+/// Every event that programs report.
+pub static EVENTS: &[EventKind] = &[
+    // The terminal has reached the client instance.
+    event("connected", &[]),
+    // It has left the client instance again.
+    event("disconnected", &[]),
+    // A tool is up: CMU once it has connected to every server.
+    event("program-started", &["program"]),
+    event("program-ended", &["program", "status"]),
+    // A program has ended that read a file, a pipe or a here-document.
+    event("script-ended", &["program"]),
+    // One `line` of the output has these words, all `lines` have them, or the `result` is its last word.
+    event("printed", &["line", "lines", "result"]),
+    // The shell was asked for the exit status of the last command.
+    event("status-read", &["failed"]),
+    event("here-document", &[]),
+    // A line of a here-document looks like its end, and is not.
+    event("document-end-missed", &[]),
+    // `openssl` has written a key.
+    event("key-written", &[]),
+    // A line for a shell has a word in angle brackets.
+    event("placeholder-typed", &[]),
+    // The screen shows a password: `alone` on its line, or else behind `--password`.
+    event("password-shown", &["alone"]),
+    // A line for a tool is a command of a shell.
+    event("shell-command-typed", &[]),
+    // The answer as it was understood, in lower case, or `invalid`. Any other text is `given` or `blank`.
+    event("prompt-answered", &["prompt", "answer"]),
+    // `reason` is an id of `docs/reference/errors.md` 4. A `right-password` is that of the user on some server.
+    event("command-refused", &["program", "command", "reason", "user-type", "user", "placeholder", "right-password"]),
+    // A login was refused because the user is locked; `new` if this login has locked it.
+    event("locked-out", &["user-type", "user", "new"]),
+    event("mode-entered", &["mode", "address"]),
+    event("e2e-enabled", &[]),
+    event("users-listed", &["program", "address"]),
+    event("server-info-shown", &["address"]),
+    event("hsm-info-shown", &[]),
+    event("certificate-saved", &["kind"]),
+    event("m-value-shown", &["service", "address"]),
+    event("tokens-listed", &["program", "address"]),
+    // The terminal had a quorum token, and has none any more.
+    event("token-gone", &[]),
+    // A `placeholder` is a password in angle brackets.
+    change("user-created", &["user-type", "user", "placeholder"]),
+    change("user-deleted", &["user-type", "user"]),
+    // CMU has rolled a deletion back.
+    change("user-restored", &["user"]),
+    // The address is that of the destination.
+    change("user-synced", &["id", "user"]),
+    change("password-set", &["user-type", "user", "unchanged", "placeholder"]),
+    change("quorum-key-registered", &["user"]),
+    change("m-value-set", &["service", "value"]),
+    change("token-issued", &["service"]),
+    change("token-approved", &["approvals"]),
+    change("token-deleted", &[]),
+];
+
+/// Checks that there is an event of this name, with these fields.
+///
+/// # Errors
+/// What is unknown.
+pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Item = &'a str>) -> Result<(), String> {
+    let known = match (stream, EVENTS.iter().find(|kind| kind.name == name)) {
+        (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
+        (Stream::Keyboard, Some(kind)) if kind.has_origin => [kind.fields, ORIGIN_FIELDS].concat(),
+        (Stream::Keyboard, Some(kind)) => kind.fields.to_vec(),
+        (Stream::Keyboard, None) => return Err(format!("there is no event {name}")),
+    };
+    fields
+        .find(|field| !known.contains(field))
+        .map_or(Ok(()), |field| Err(format!("the event {name} has no field {field}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_misspelt_event_or_field_is_named() {
+        for (stream, name, field, error) in [
+            (Stream::Keyboard, "user-created", "by", None),
+            (Stream::Keyboard, "user-made", "by", Some("there is no event user-made")),
+            (Stream::Keyboard, "users-listed", "by", Some("the event users-listed has no field by")),
+            (Stream::AuditLog, "CN_LOGIN", "type", None),
+            (Stream::AuditLog, "CN_LOGIN", "user-type", Some("the event CN_LOGIN has no field user-type")),
+        ] {
+            assert_eq!(check_event(stream, name, [field].into_iter()).err().as_deref(), error);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! The format of lessons. Authors write TOML with Markdown. The build reads that (`loader`) and writes each [`Lesson`]
+//! as JSON, so the app needs neither parser. A [`Goal`] is made of [`FACTS`] and [`EVENTS`].
+
+mod document;
+mod events;
+mod facts;
+mod goal;
+mod lesson;
+#[cfg(feature = "loader")]
+pub mod loader;
+
+pub use document::{Block, Document, Inline};
+pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
+pub use facts::{FACTS, Fact, FactKind, Quantifier, Scene};
+pub use goal::Goal;
+pub use lesson::{Aside, Change, Condition, Lesson, Note, Situation, Step, WorldChange};

@@ -1,0 +1,56 @@
+//! An emulated computer that can be saved in the middle of anything: files, users, processes, pipes, terminals, bash,
+//! cmd, PowerShell and about a hundred programs. It does no input or output, and has no clock of its own.
+//!
+//! A [`World`] has two machines: a laptop, and an instance to log in to. A [`Session`] is the processes of one
+//! terminal. Both are plain values.
+//!
+//! ```
+//! use dojo_base::{console::{Console, Effect}, saved};
+//! use dojo_machine::{Extension, Flavour, MachineId, Machines, SavedSession, Session};
+//!
+//! let (mut world, mut console) = (Machines::new(Flavour::Linux), Console::default());
+//! let mut session = Session::shell(1, MachineId::Instance, &world);
+//! for line in ["sort | tr a-z A-Z", "pear"] {
+//!     session.line(line, &mut world, &mut console);
+//! }
+//!
+//! // Save everything while `sort` still reads, and go on from the saved text.
+//! let text = saved::write(&(&world, &session));
+//! let (mut world, session): (Machines, SavedSession) = saved::read(&text).unwrap();
+//! let mut session = session.open(&Extension::NONE).unwrap();
+//! session.line("apple", &mut world, &mut console);
+//! session.end_of_input(&mut world, &mut console);
+//!
+//! let [Effect::Print(printed)] = &console.into_effects()[..] else { panic!("there is one output") };
+//! assert_eq!(printed.plain(), "APPLE\nPEAR\n");
+//! ```
+//!
+//! A simulator implements [`World`] for a type of its own, and adds programs, services and packages by an
+//! [`Extension`]. Source of what is printed: `docs/reference/host.md`.
+
+pub mod files;
+mod kernel;
+mod programs;
+mod shell;
+mod support;
+mod system;
+mod world;
+
+pub use kernel::{
+    context::ProgramContext,
+    installed::Installed,
+    program::Code,
+    run::{Interactive, Run, SimpleProgram, View},
+    session::{SavedSession, Session},
+};
+pub use programs::registry::{BASIC_CODE, OTHER_CODE};
+pub use system::{
+    flavour::Flavour,
+    machine::{LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS},
+    packages::Package,
+    services::{Daemon, Service},
+};
+pub use world::{Extension, Machines, World};
+
+#[cfg(test)]
+mod tests;

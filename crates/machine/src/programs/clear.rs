@@ -1,0 +1,17 @@
+//! `clear` of Linux and `cls` of Windows: an empty screen.
+
+use dojo_base::console::Effect;
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+
+/// `clear`, or `cls`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Clear;
+
+impl SimpleProgram for Clear {
+    fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
+        context.console.ask(Effect::Clear);
+        0
+    }
+}

@@ -1,0 +1,38 @@
+//! `hostname`: the name of a machine (`docs/reference/host.md` 2).
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    kernel::{context::ProgramContext, run::SimpleProgram},
+    support::options::{flag, parse},
+};
+
+/// `hostname`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Hostname;
+
+impl SimpleProgram for Hostname {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let known = [flag('s', "short"), flag('f', "fqdn"), flag('i', "ip-address"), flag('I', "all-ip-addresses")];
+        let options = match parse("hostname", arguments, &known, "aAbdFyv", context) {
+            Ok(options) => options,
+            Err(status) => return status,
+        };
+        if !options.operands.is_empty() {
+            if context.user == "root" {
+                return context.report_unsupported("hostname with a new name");
+            }
+            context.error_line("hostname: you must be root to change the host name");
+            return 1;
+        }
+        let machine = context.machine();
+        let line = match () {
+            () if options.has('s') => machine.host_name.clone(),
+            () if options.has('i') => machine.address.clone(),
+            () if options.has('I') => format!("{} ", machine.address),
+            () => machine.full_host_name(),
+        };
+        context.line(&line);
+        0
+    }
+}

@@ -1,0 +1,27 @@
+//! `man`: the simulator has no manual pages, and says so.
+
+use dojo_base::SIMULATOR;
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+
+/// `man`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Man;
+
+impl SimpleProgram for Man {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let Some(name) = arguments.last() else {
+            context.error_line("What manual page do you want?");
+            return 1;
+        };
+        if context.path_of(name).is_none() && !context.is_built_in(name) {
+            context.error_line(&format!("No manual entry for {name}"));
+            return 16;
+        }
+        context.console.not_simulated(format!(
+            "A real machine has a manual page about {name}. {SIMULATOR} has none: its lessons explain the commands that they use."
+        ));
+        0
+    }
+}

@@ -1,0 +1,377 @@
+//! What a command of `openssl` asks of its context. The command begins again after each answer, so everything here
+//! happens once, and then only returns what it returned before.
+
+use std::collections::BTreeMap;
+
+use dojo_base::{
+    bytes::Bytes,
+    clock::LabTime,
+    crypto,
+    crypto::{Answer, Encryption, Form, Job, KeyKind, Refusal, Search},
+};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    messages::{self, messages},
+    options::{Known, Options, Wrong},
+};
+use crate::{
+    files::FileError,
+    kernel::{context::ProgramContext, streams::Sink},
+    support::filter::Kept,
+};
+
+/// Characters of the shortest passphrase.
+const SHORTEST: usize = 4;
+/// Characters of the longest passphrase for which a command asks.
+const LONGEST: usize = 1_023;
+
+/// Why a command stops.
+pub(super) enum Stop {
+    /// It has ended with this exit status.
+    Ended(i32),
+    /// It waits, and begins again afterwards.
+    Waits(Need),
+}
+
+/// What a command waits for.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Need {
+    /// The end of standard input.
+    Input,
+    /// A line of standard input.
+    Line,
+    /// A passphrase from the keyboard, at this prompt.
+    Passphrase(String),
+    /// The answer to a job.
+    Job(Job),
+}
+
+/// What came at a prompt.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Entry {
+    /// A line.
+    Line(String),
+    /// Ctrl-C.
+    Interrupt,
+    /// Ctrl-D, or the end of a pipe.
+    End,
+}
+
+/// How far a command has come.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Progress {
+    /// When it was started: chance comes from it.
+    pub started: LabTime,
+    /// The search for a new key.
+    pub search: Option<Search>,
+    /// The new key.
+    pub key: Option<Bytes>,
+    /// Standard input.
+    pub input: Kept,
+    pub input_has_ended: bool,
+    /// The files that it has read. The result may go into one of them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    files: BTreeMap<String, Bytes>,
+    /// Lines that it has written to standard error, and must not write again.
+    #[serde(default)]
+    said: usize,
+    /// What the command waits for; `None` before it has begun. Records of earlier versions lack this field and those
+    /// below, so their command asks again.
+    pub waits_for: Option<Need>,
+    /// What came at its prompts.
+    #[serde(default)]
+    pub entries: Vec<Entry>,
+    /// Jobs with their answers. A job always gives the same.
+    #[serde(default)]
+    pub answers: Vec<(Job, Answer)>,
+    /// Where its result goes.
+    output: Option<Sink>,
+}
+
+/// A key that a command reads.
+pub(super) struct KeyFile<'a> {
+    /// The file; `None` for standard input.
+    pub file: Option<&'a str>,
+    /// The form, such as `DER`; `None` for PEM.
+    pub form: Option<&'a str>,
+    /// It is a public key.
+    pub is_public: bool,
+    /// What an argument says of its passphrase.
+    pub passphrase: Option<String>,
+    /// What the command calls it.
+    pub name: &'a str,
+}
+
+/// A key that was read.
+pub(super) struct Key {
+    pub kind: KeyKind,
+    /// In DER.
+    pub bytes: Bytes,
+    /// The modulus of an RSA key.
+    pub modulus: Vec<u8>,
+}
+
+/// A call of a command.
+pub(super) struct Call<'a, 'b> {
+    progress: &'a mut Progress,
+    /// The name of the command.
+    pub name: &'a str,
+    arguments: &'a [String],
+    pub context: &'a mut ProgramContext<'b>,
+    /// Lines that the command has written to standard error, in this call or before it.
+    said: usize,
+    /// Entries that it has taken in this call.
+    taken: usize,
+}
+
+impl<'a, 'b> Call<'a, 'b> {
+    pub fn new(
+        progress: &'a mut Progress,
+        name: &'a str,
+        arguments: &'a [String],
+        context: &'a mut ProgramContext<'b>,
+    ) -> Self {
+        Self { progress, name, arguments, context, said: 0, taken: 0 }
+    }
+
+    /// Reads the arguments.
+    pub fn options(&mut self, known: &Known) -> Result<Options, Stop> {
+        Options::read(self.arguments, known).map_err(|wrong| match wrong {
+            Wrong::Missing(option) => self.report_unsupported(&option),
+            Wrong::Usage(words) => self.usage(&words),
+        })
+    }
+
+    /// Says that the arguments are wrong, and ends the command.
+    pub fn usage(&mut self, words: &str) -> Stop {
+        self.context.refuse("openssl", "usage");
+        self.fail(words)
+    }
+
+    /// Says that only the real command has this, and ends the command.
+    pub fn report_unsupported(&mut self, what: &str) -> Stop {
+        Stop::Ended(self.context.report_unsupported(&format!("openssl {} {what}", self.name)))
+    }
+
+    /// Writes a line to standard error.
+    pub fn say(&mut self, line: &str) {
+        self.said += 1;
+        if self.said > self.progress.said {
+            self.progress.said = self.said;
+            self.context.error_line(line);
+        }
+    }
+
+    /// Says why the command cannot do its work, and ends it.
+    pub fn fail(&mut self, lines: &str) -> Stop {
+        self.say(lines);
+        Stop::Ended(1)
+    }
+
+    /// Opens the file for the result, which is empty from then on, or standard output.
+    pub fn open(&mut self, file: Option<&str>, complaint: impl FnOnce(&str, FileError) -> String) -> Result<(), Stop> {
+        if self.progress.output.is_some() {
+            return Ok(());
+        }
+        let output = match file {
+            Some(file) => self.context.open(file, false).map_err(|error| self.fail(&complaint(file, error)))?,
+            None => self.context.streams.output.clone(),
+        };
+        self.progress.output = Some(output);
+        Ok(())
+    }
+
+    /// Writes the result.
+    pub fn write(&mut self, bytes: &[u8]) {
+        let output = self.progress.output.clone().unwrap_or_default();
+        self.context.write_to(&output, bytes);
+    }
+
+    /// Returns the bytes of a file.
+    pub fn read(&mut self, file: &str) -> Result<Vec<u8>, FileError> {
+        if let Some(Bytes(bytes)) = self.progress.files.get(file) {
+            return Ok(bytes.clone());
+        }
+        let bytes = self.context.read(file)?.to_vec();
+        self.progress.files.insert(file.to_owned(), Bytes(bytes.clone()));
+        Ok(bytes)
+    }
+
+    /// Returns the whole of standard input.
+    pub fn input(&mut self) -> Result<Vec<u8>, Stop> {
+        match self.progress.input_has_ended {
+            true => Ok(self.progress.input.bytes.0.clone()),
+            false => Err(Stop::Waits(Need::Input)),
+        }
+    }
+
+    /// Returns the answer to a job.
+    pub fn job(&mut self, job: Job) -> Result<Answer, Stop> {
+        let answers = &self.progress.answers;
+        let known = answers.iter().find(|(known, _)| *known == job).map(|(_, answer)| answer.clone());
+        known.ok_or(Stop::Waits(Need::Job(job)))
+    }
+
+    /// Returns 32 bytes of chance. They are the same for the same words.
+    pub fn chance(&self, words: &str) -> [u8; 32] {
+        self.context.world.chance(&format!("{} {words}", self.progress.started.micros()))
+    }
+
+    /// Makes an RSA key of a size that is offered. The progress is shown while it is searched.
+    pub fn new_rsa_key(&mut self, bits: u32) -> Result<Bytes, Stop> {
+        if let Some(key) = &self.progress.key {
+            return Ok(key.clone());
+        }
+        let search = self.progress.search.clone().unwrap_or_else(|| Search::new(bits, self.chance("key")));
+        Err(Stop::Waits(Need::Job(Job::Search(search))))
+    }
+
+    /// Writes a key in this form, behind what the command has to say before.
+    pub fn write_key(&mut self, before: &str, key: Bytes, form: Form) -> Result<(), Stop> {
+        match self.job(Job::Write { key, form })? {
+            Answer::Made(Bytes(bytes)) => {
+                self.write(&[before.as_bytes(), &bytes].concat());
+                Ok(())
+            }
+            _ => Err(self.fail("unable to write key")),
+        }
+    }
+
+    /// Returns how a key is to be protected with a passphrase.
+    pub fn encryption(&self, passphrase: String) -> Encryption {
+        Encryption { passphrase, vector: Bytes(self.chance("vector")[..16].to_vec()) }
+    }
+
+    /// Reads a key, and asks for its passphrase.
+    pub fn read_key(&mut self, key: KeyFile) -> Result<Key, Stop> {
+        let KeyFile { file, form, is_public, passphrase, name } = key;
+        let is_der = match form.map(|form| form.as_bytes().first().map(u8::to_ascii_uppercase)) {
+            None | Some(Some(b'P')) => false,
+            Some(Some(b'D' | b'A')) => true,
+            _ => return Err(self.fail(&format!("bad input format specified for key file\nunable to load {name}"))),
+        };
+        let bytes = match file.map(|file| (file, self.read(file))) {
+            None => self.input()?,
+            Some((_, Ok(bytes))) => bytes,
+            // Nothing can be read from a folder, but it can be opened.
+            Some((_, Err(FileError::IsAFolder))) => Vec::new(),
+            Some((file, Err(error))) => {
+                let why = messages::not_opened(file, "r", error);
+                return Err(self.fail(&format!("Error opening {name} {file}\n{why}\nunable to load {name}")));
+            }
+        };
+        let has_form = is_der != messages::has_start(&bytes, is_public);
+        let is_protected = has_form && !is_public && crypto::is_protected(&bytes);
+        let passphrase = match passphrase {
+            None if is_protected => match self.ask_passphrase(file, false)? {
+                None => {
+                    let why = messages(&[messages::NO_PASSPHRASE]);
+                    return Err(self.fail(&format!("unable to load {name}\n{why}")));
+                }
+                asked => asked,
+            },
+            given => given,
+        };
+        let job = Job::Read { key: Bytes(bytes.clone()), passphrase, is_public };
+        let answer = if has_form { self.job(job)? } else { Answer::Refused(Refusal::NotAKey) };
+        let why = match answer {
+            Answer::Read { kind, key, modulus } => return Ok(Key { kind, bytes: key, modulus: modulus.0 }),
+            Answer::Refused(Refusal::WrongPassphrase) => messages::bad_decrypt(&bytes),
+            // `dgst` does not say why.
+            _ if is_public && self.name == "dgst" => String::new(),
+            _ => messages::no_key(&bytes, is_der, is_public),
+        };
+        Err(self.fail(format!("unable to load {name}\n{why}").trim_end()))
+    }
+
+    /// Returns the passphrase that an argument such as `pass:` names.
+    pub fn given_passphrase(&mut self, given: Option<&str>) -> Result<Option<String>, Stop> {
+        let Some(given) = given else { return Ok(None) };
+        let (source, rest) = given.split_once(':').unwrap_or((given, ""));
+        let wrong = match source {
+            "pass" => return Ok(Some(rest.to_owned())),
+            "env" => match self.context.variable(rest) {
+                Some(value) => return Ok(Some(value)),
+                None => format!("Can't read environment variable {rest}"),
+            },
+            "file" => match self.read(rest).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()) {
+                Ok(text) if !text.is_empty() => return Ok(text.lines().next().map(str::to_owned)),
+                Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
+                Err(_) => format!("Can't open file {rest}"),
+            },
+            "stdin" => match self.entry(Need::Line)? {
+                Entry::Line(line) => return Ok(Some(line)),
+                Entry::Interrupt | Entry::End => "Error reading password from BIO".to_owned(),
+            },
+            "fd" => return Err(self.report_unsupported(&format!("with {given}"))),
+            _ => format!("Invalid password argument \"{given}\""),
+        };
+        let what = if ["rsa", "pkey"].contains(&self.name) { "passwords" } else { "password" };
+        Err(self.fail(&format!("{wrong}\nError getting {what}")))
+    }
+
+    /// Asks for the passphrase of a file, again where its length is wrong, and for a new one twice. `None` after the
+    /// command has said that there is none.
+    pub fn ask_passphrase(&mut self, file: Option<&str>, is_new: bool) -> Result<Option<String>, Stop> {
+        let prompt = file.map_or("Enter pass phrase:".to_owned(), |file| format!("Enter pass phrase for {file}:"));
+        let again = format!("Verifying - {prompt}");
+        loop {
+            let mut first = None;
+            for prompt in [&prompt, &again].into_iter().take(1 + usize::from(is_new)) {
+                let entry = match self.entry(Need::Passphrase(prompt.to_owned()))? {
+                    Entry::Line(line) => line,
+                    Entry::Interrupt => return Ok(self.say_nothing_came("aborted!")),
+                    Entry::End => return Ok(self.say_nothing_came("User interface error")),
+                };
+                if !(SHORTEST..=LONGEST).contains(&entry.len()) {
+                    self.say(&messages(&[&format!("{}{LONGEST} characters", messages::LENGTH)]));
+                    first = None;
+                    break;
+                }
+                if first.as_ref().is_some_and(|first| *first != entry) {
+                    return Ok(self.say_nothing_came("Verify failure\nUser interface error"));
+                }
+                first = Some(entry);
+            }
+            if first.is_some() {
+                return Ok(first);
+            }
+        }
+    }
+
+    fn say_nothing_came(&mut self, words: &str) -> Option<String> {
+        self.say(words);
+        None
+    }
+
+    /// Asks for a new passphrase as the library does it, which gives up at once. Then it returns why.
+    pub fn ask_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
+        let prompt = "Enter PEM pass phrase:";
+        let not_asked = || messages(&[messages::NOT_ASKED]);
+        let mut first = None;
+        for prompt in [prompt, &format!("Verifying - {prompt}")] {
+            let Entry::Line(entry) = self.entry(Need::Passphrase(prompt.to_owned()))? else {
+                return Ok(Err(not_asked()));
+            };
+            if !(SHORTEST..=LONGEST + 1).contains(&entry.len()) {
+                let length = format!("{}{} characters", messages::LENGTH, LONGEST + 1);
+                return Ok(Err(messages(&[&length, messages::NOT_ASKED])));
+            }
+            if first.as_ref().is_some_and(|first| *first != entry) {
+                self.say("Verify failure");
+                return Ok(Err(not_asked()));
+            }
+            first = Some(entry);
+        }
+        Ok(first.ok_or_else(not_asked))
+    }
+
+    /// Returns what came next at a prompt.
+    fn entry(&mut self, prompt: Need) -> Result<Entry, Stop> {
+        self.taken += 1;
+        self.progress.entries.get(self.taken - 1).cloned().ok_or(Stop::Waits(prompt))
+    }
+}

@@ -1,0 +1,17 @@
+//! `pwd`: the working directory.
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+
+/// `pwd`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Pwd;
+
+impl SimpleProgram for Pwd {
+    fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let folder = context.files().style().display(&context.folder);
+        context.line(&folder);
+        0
+    }
+}

@@ -1,0 +1,191 @@
+//! The registry of programs. A line has the id under which a program is saved, its type, and how a shell finds it.
+
+use super::*;
+use crate::{
+    Code, Installed,
+    support::{each_file::EachFile, filter::FilterProgram},
+};
+
+macro_rules! registry {
+    ($($(#[$doc:meta])* $list:ident { $($id:literal => $type:ty, $found:ident($how:expr)$(.$limit:ident())*;)+ })+) => {
+        /// Every program of the machines.
+        pub static INSTALLED: &[Installed] = &[$($(Installed::$found($id, $how)$(.$limit())*,)+)+];
+
+        $($(#[$doc])* pub static $list: &[Code] = &[$(Code::of::<$type>($id)),+];)+
+    };
+}
+
+registry! {
+    /// The code of the programs that people type first.
+    BASIC_CODE {
+        "cat" => FilterProgram<cat::Cat>, linux(&["cat"]);
+        "clear" => clear::Clear, linux(&["clear"]);
+        "cls" => clear::Clear, cmd(&["cls"]);
+        "cp" => EachFile<cp::Cp>, linux(&["cp"]);
+        "echo" => echo::Echo, linux(&["echo"]);
+        "ls" => ls::Ls, linux(&["ls"]);
+        "mstsc" => mstsc::Mstsc, windows(&["mstsc", "mstsc.exe"]).on_laptop();
+        "pwd" => pwd::Pwd, linux(&["pwd"]);
+        "ssh" => ssh::Ssh, linux(&["ssh"]).on_laptop();
+        "sudo" => sudo::Sudo, linux(&["sudo"]);
+        "dir" => windows::dir::Dir, cmd(&["dir"]);
+        "type" => windows::r#type::Type, cmd(&["type"]);
+    }
+    /// The code of all other programs.
+    OTHER_CODE {
+        "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
+        "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);
+        "basename" => basename::Basename, linux(&["basename"]);
+        "bash" => bash::Bash, linux(&["bash", "sh"]);
+        "[" => test::Bracket, linux(&["["]);
+        "chmod" => EachFile<chmod::Chmod>, linux(&["chmod"]);
+        "chown" => EachFile<chown::Chown>, linux(&["chown"]);
+        "cmp" => FilterProgram<cmp::Cmp>, linux(&["cmp"]);
+        "column" => FilterProgram<column::Column>, linux(&["column"]);
+        "curl" => curl::Curl, linux(&["curl"]);
+        "cut" => FilterProgram<cut::Cut>, linux(&["cut"]);
+        "date" => date::Date, linux(&["date"]);
+        "df" => df::Df, linux(&["df"]);
+        "diff" => FilterProgram<diff::Diff>, linux(&["diff"]);
+        "dirname" => basename::Dirname, linux(&["dirname"]);
+        "egrep" => grep::With<'E'>, linux(&["egrep"]).not_completed();
+        "env" => env::Env, linux(&["env"]);
+        "expr" => expr::Expr, linux(&["expr"]);
+        "false" => r#true::False, linux(&["false"]);
+        "fgrep" => grep::With<'F'>, linux(&["fgrep"]).not_completed();
+        "file" => file::File, linux(&["file"]);
+        "find" => find::Find, linux(&["find"]);
+        "free" => free::Free, linux(&["free"]);
+        "grep" => FilterProgram<grep::Grep>, linux(&["grep"]);
+        "head" => FilterProgram<head::Head>, linux(&["head"]);
+        "hostname" => hostname::Hostname, linux(&["hostname"]);
+        "id" => id::Id, linux(&["id"]);
+        "journalctl" => journalctl::Journalctl, linux(&["journalctl"]);
+        "jq" => FilterProgram<jq::Jq>, linux(&["jq"]);
+        "kill" => kill::Kill, linux(&["kill"]);
+        "less" => pager::Pager<false>, linux(&["less"]);
+        "man" => man::Man, linux(&["man"]);
+        "md5sum" => FilterProgram<sum::Sum<128>>, linux(&["md5sum"]);
+        "mkdir" => EachFile<mkdir::Mkdir>, linux(&["mkdir"]);
+        "mktemp" => mktemp::Mktemp, linux(&["mktemp"]);
+        "more" => pager::Pager<true>, linux(&["more"]);
+        "mv" => EachFile<mv::Mv>, linux(&["mv"]);
+        "nano" => editor::Nano, linux(&["nano"]);
+        "nl" => FilterProgram<nl::Nl>, linux(&["nl"]);
+        "nohup" => nohup::Nohup, linux(&["nohup"]);
+        "od" => FilterProgram<od::Od>, linux(&["od"]);
+        "openssl" => openssl::Openssl, linux(&["openssl"]);
+        "paste" => FilterProgram<paste::Paste>, linux(&["paste"]);
+        "printenv" => printenv::Printenv, linux(&["printenv"]);
+        "printf" => printf::Printf, linux(&["printf"]);
+        "ps" => ps::Ps, linux(&["ps"]);
+        "readlink" => readlink::Readlink<false>, linux(&["readlink"]);
+        "realpath" => readlink::Readlink<true>, linux(&["realpath"]);
+        "rev" => FilterProgram<rev::Rev>, linux(&["rev"]);
+        "rm" => EachFile<rm::Rm>, linux(&["rm"]);
+        "rmdir" => EachFile<rmdir::Rmdir>, linux(&["rmdir"]);
+        "rpm" => rpm::Rpm, linux(&["rpm"]);
+        "sed" => FilterProgram<sed::Sed>, linux(&["sed"]);
+        "seq" => seq::Seq, linux(&["seq"]);
+        "service" => service::Service, linux(&["service"]);
+        "sha256sum" => FilterProgram<sum::Sum<256>>, linux(&["sha256sum"]);
+        "sleep" => sleep::Sleep, linux(&["sleep"]);
+        "sort" => FilterProgram<sort::Sort>, linux(&["sort"]);
+        "stat" => stat::Stat, linux(&["stat"]);
+        "su" => su::Su, linux(&["su"]);
+        "systemctl" => systemctl::Systemctl, linux(&["systemctl"]);
+        "tac" => FilterProgram<tac::Tac>, linux(&["tac"]);
+        "tail" => tail::Tail, linux(&["tail"]);
+        "tee" => FilterProgram<tee::Tee>, linux(&["tee"]);
+        "test" => test::Test, linux(&["test"]);
+        "timeout" => timeout::Timeout, linux(&["timeout"]);
+        "touch" => EachFile<touch::Touch>, linux(&["touch"]);
+        "tr" => FilterProgram<tr::Tr>, linux(&["tr"]);
+        "true" => r#true::True, linux(&["true"]);
+        "uname" => uname::Uname, linux(&["uname"]);
+        "uniq" => FilterProgram<uniq::Uniq>, linux(&["uniq"]);
+        "uptime" => uptime::Uptime, linux(&["uptime"]);
+        "vim" => editor::Vim, linux(&["vim", "vi"]);
+        "wc" => FilterProgram<wc::Wc>, linux(&["wc"]);
+        "wget" => wget::Wget, linux(&["wget"]);
+        "which" => which::Which, linux(&["which"]);
+        "who" => who::Who, linux(&["who"]);
+        "whoami" => whoami::Whoami, linux(&["whoami"]);
+        "xargs" => xargs::Xargs, linux(&["xargs"]);
+        "xxd" => FilterProgram<xxd::Xxd>, linux(&["xxd"]);
+        "yes" => yes::Yes, linux(&["yes"]);
+        "yum" => yum::Yum, linux(&["yum"]);
+        // The commands of Windows.
+        "certutil" => windows::certutil::Certutil, windows(&["certutil"]);
+        "cmdlet" => windows::cmdlets::Cmdlet, file("cmdlet");
+        "copy" => EachFile<windows::copy::Copy>, cmd(&["copy"]).not_completed();
+        "windows-date" => windows::clock::Date, cmd(&["date"]);
+        "del" => EachFile<windows::del::Del>, cmd(&["del", "erase"]);
+        "fc" => windows::fc::Fc, windows(&["fc"]);
+        "windows-find" => FilterProgram<windows::find::Find>, windows(&["find"]);
+        "findstr" => FilterProgram<windows::findstr::Findstr>, windows(&["findstr"]);
+        "windows-hostname" => windows::names::Hostname, windows(&["hostname"]);
+        "md" => windows::md::Md, cmd(&["md", "mkdir"]);
+        "windows-more" => FilterProgram<windows::more::More>, windows(&["more"]);
+        "move" => EachFile<windows::r#move::Move>, cmd(&["move"]);
+        "net" => windows::net::Net, windows(&["net"]);
+        "notepad" => editor::Notepad, windows(&["notepad"]);
+        "rd" => EachFile<windows::rd::Rd>, cmd(&["rd", "rmdir"]);
+        "ren" => windows::ren::Ren, cmd(&["ren", "rename"]);
+        "sc" => windows::sc::Sc, windows(&["sc"]);
+        "windows-sort" => FilterProgram<windows::sort::Sort>, windows(&["sort"]);
+        "tasklist" => windows::tasklist::Tasklist, windows(&["tasklist"]);
+        "windows-time" => windows::clock::Time, cmd(&["time"]);
+        "ver" => windows::names::Ver, cmd(&["ver"]);
+        "vol" => windows::names::Vol, cmd(&["vol"]);
+        "where" => windows::r#where::Where, windows(&["where"]);
+        "windows-whoami" => windows::names::Whoami, windows(&["whoami"]);
+    }
+}
+
+/// Returns a program that a shell starts by itself, and not because its name was typed.
+pub fn by_id(id: &str) -> &'static Installed {
+    INSTALLED.iter().find(|installed| installed.id == id).expect("a shell names only programs of the registry")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        Flavour, MachineId,
+        kernel::installed::{available_names, completions, find},
+    };
+
+    #[test]
+    fn names_are_found_on_the_machines_that_have_them() {
+        let found =
+            |name, flavour, machine, quoted| find(&crate::Extension::NONE, name, flavour, machine, quoted).is_some();
+        assert!(found("ls", Flavour::Linux, MachineId::Instance, true));
+        assert!(!found("ls", Flavour::Windows, MachineId::Instance, false));
+        assert!(found("ssh", Flavour::Linux, MachineId::Laptop, false));
+        assert!(!found("ssh", Flavour::Linux, MachineId::Instance, false));
+        assert!(found("mstsc.exe", Flavour::Windows, MachineId::Laptop, true));
+        assert!(found("dir", Flavour::Windows, MachineId::Laptop, false));
+        assert!(!found("dir", Flavour::Windows, MachineId::Laptop, true), "a command of cmd itself");
+    }
+
+    #[test]
+    fn a_program_has_the_name_that_finds_it() {
+        for (id, name) in [("ssh", "ssh"), ("mstsc", "mstsc"), ("cat", "cat"), ("cls", "cls"), ("windows-find", "find")]
+        {
+            assert_eq!(by_id(id).name(), name);
+        }
+    }
+
+    #[test]
+    fn lists_of_names_are_complete_and_sorted() {
+        let linux = available_names(&crate::Extension::NONE, Flavour::Linux);
+        assert!(linux.is_sorted_by(|one, next| one < next), "{linux:?}");
+        assert!(["cat", "cd", "ls", "ssh", "sudo"].iter().all(|name| linux.contains(name)), "{linux:?}");
+        let windows = available_names(&crate::Extension::NONE, Flavour::Windows);
+        assert!(windows.is_sorted_by(|one, next| one < next), "{windows:?}");
+        assert!(["cd", "dir", "findstr", "set"].iter().all(|name| windows.contains(name)), "{windows:?}");
+        assert_eq!(completions(&crate::Extension::NONE, Flavour::Linux, "cl"), ["clear"]);
+        assert_eq!(completions(&crate::Extension::NONE, Flavour::Windows, "ce"), ["certutil"]);
+    }
+}

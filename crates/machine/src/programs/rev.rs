@@ -1,0 +1,37 @@
+//! `rev`: each line backwards.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    files::FileError,
+    kernel::context::ProgramContext,
+    support::{
+        filter::{Filter, Wants},
+        options::parse,
+        wording,
+    },
+};
+
+/// `rev`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Rev;
+
+impl Filter for Rev {
+    const NAME: &'static str = "rev";
+
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+        Ok(parse(Self::NAME, arguments, &[], "hV", context)?.operands)
+    }
+
+    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        for line in String::from_utf8_lossy(bytes).split_inclusive('\n') {
+            let (text, end) = line.strip_suffix('\n').map_or((line, ""), |text| (text, "\n"));
+            context.print(&(text.chars().rev().collect::<String>() + end));
+        }
+        Wants::More
+    }
+
+    fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
+        (format!("cannot open {file}: {}", wording::linux(error)), 1)
+    }
+}

@@ -1,0 +1,71 @@
+//! `su`: a shell of another user, for whoever knows the password of that user. No account here has one, so only root
+//! gets through.
+
+use dojo_base::{
+    console::Prompt,
+    program::{Event, Outcome, Waiting},
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    kernel::{
+        context::ProgramContext,
+        run::{INTERRUPTED, Interactive, Run, View},
+    },
+    shell::Shell,
+    support::options::{flag, parse, value},
+};
+
+/// `su`. It waits for a password, or for the shell that it has started.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Su;
+
+impl Interactive for Su {
+    fn waiting(&self, _view: View) -> Waiting {
+        Waiting::Keyboard(Prompt::hidden("Password: "))
+    }
+}
+
+impl Run for Su {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        match event {
+            Event::Started(arguments) => begin(&arguments, context),
+            Event::ProgramsEnded(status) => Outcome::Ended(status),
+            Event::Line(_) | Event::EndOfInput => {
+                context.error_line("\nsu: Authentication failure");
+                context.refuse("su", "permission-denied");
+                Outcome::Ended(1)
+            }
+            _ => Outcome::Ended(INTERRUPTED),
+        }
+    }
+}
+
+fn begin(arguments: &[String], context: &mut ProgramContext) -> Outcome {
+    let known = [flag('l', "login"), value('c', "command"), flag('m', "preserve-environment"), flag('p', "")];
+    let options = match parse("su", arguments, &known, "fgGs", context) {
+        Ok(options) => options,
+        Err(status) => return Outcome::Ended(status),
+    };
+    let (dashes, names): (Vec<&String>, Vec<&String>) = options.operands.iter().partition(|word| *word == "-");
+    let is_login = options.has('l') || !dashes.is_empty();
+    let user = names.first().map_or("root", |name| name).to_owned();
+    if context.user_number(&user).is_none() {
+        context.error_line(&format!("su: user {user} does not exist"));
+        return Outcome::Ended(1);
+    }
+    if context.user != "root" {
+        return Outcome::Running;
+    }
+    if is_login {
+        (context.variables, context.derived, context.clear_env) = Default::default();
+        context.folder = context.machine().home_of(&user);
+    }
+    let shell = match options.get('c') {
+        Some(command) => Shell::for_script("bash", command, context),
+        None if is_login => Shell::for_user(context),
+        None => Shell::for_lines(context),
+    };
+    context.start_shell(shell, Vec::new(), Some(user));
+    Outcome::Running
+}

@@ -1,0 +1,52 @@
+//! `tee`: standard input on standard output, and into files.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    kernel::{context::ProgramContext, streams::Sink},
+    support::{
+        filter::{Filter, Wants},
+        options::{flag, parse},
+        wording,
+    },
+};
+
+/// `tee`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Tee {
+    sinks: Vec<Sink>,
+    /// A file could not be opened.
+    has_failed: bool,
+}
+
+impl Filter for Tee {
+    const NAME: &'static str = "tee";
+    const BY_LINES: bool = false;
+
+    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+        let known = [flag('a', "append"), flag('i', "ignore-interrupts")];
+        let options = parse(Self::NAME, arguments, &known, "p", context)?;
+        for file in &options.operands {
+            match context.open(file, options.has('a')) {
+                Ok(sink) => self.sinks.push(sink),
+                Err(error) => {
+                    context.error_line(&format!("tee: {file}: {}", wording::linux(error)));
+                    self.has_failed = true;
+                }
+            }
+        }
+        Ok(Vec::new())
+    }
+
+    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        context.write(bytes);
+        for sink in &self.sinks {
+            context.write_to(sink, bytes);
+        }
+        Wants::More
+    }
+
+    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+        i32::from(self.has_failed)
+    }
+}

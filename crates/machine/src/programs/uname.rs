@@ -1,0 +1,47 @@
+//! `uname`: which system runs on a machine.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    kernel::{context::ProgramContext, run::SimpleProgram},
+    support::options::{flag, parse},
+};
+
+/// `uname`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Uname;
+
+impl SimpleProgram for Uname {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        let known = [
+            flag('a', "all"),
+            flag('s', "kernel-name"),
+            flag('n', "nodename"),
+            flag('r', "kernel-release"),
+            flag('v', "kernel-version"),
+            flag('m', "machine"),
+            flag('p', "processor"),
+            flag('i', "hardware-platform"),
+            flag('o', "operating-system"),
+        ];
+        let options = match parse("uname", arguments, &known, "", context) {
+            Ok(options) => options,
+            Err(status) => return status,
+        };
+        let name = context.machine().full_host_name();
+        let all = [
+            ('s', "Linux"),
+            ('n', &name),
+            ('r', "5.10.178-162.673.amzn2.x86_64"),
+            ('v', "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
+            ('m', "x86_64"),
+            ('p', "x86_64"),
+            ('i', "x86_64"),
+            ('o', "GNU/Linux"),
+        ];
+        let is_shown = |letter| options.has('a') || options.has(letter) || options.given.is_empty() && letter == 's';
+        let shown = all.iter().filter(|(letter, _)| is_shown(*letter)).map(|(_, word)| *word);
+        context.line(&shown.collect::<Vec<_>>().join(" "));
+        0
+    }
+}

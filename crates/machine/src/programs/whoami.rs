@@ -1,0 +1,21 @@
+//! `whoami`: who types here.
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+
+/// `whoami`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Whoami;
+
+impl SimpleProgram for Whoami {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if let Some(extra) = arguments.first() {
+            context.error_line(&format!("whoami: extra operand ‘{extra}’\nTry 'whoami --help' for more information."));
+            return 1;
+        }
+        let user = context.user.clone();
+        context.line(&user);
+        0
+    }
+}

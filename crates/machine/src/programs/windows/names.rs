@@ -1,0 +1,56 @@
+//! The commands that say who and where somebody is: `whoami`, `hostname`, `ver` and `vol`.
+
+use serde::{Deserialize, Serialize};
+
+use crate::kernel::{context::ProgramContext, run::SimpleProgram};
+
+/// What the machine says of its drive.
+pub(super) const VOLUME: &str = " Volume in drive C has no label.\n Volume Serial Number is 4CA1-F3B2\n";
+
+/// `whoami`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Whoami;
+
+impl SimpleProgram for Whoami {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if let Some(option) = arguments.first() {
+            return context.report_unsupported(&format!("whoami {option}"));
+        }
+        let name = format!(r"{}\{}", context.machine().host_name, context.user);
+        context.line(&name.to_lowercase());
+        0
+    }
+}
+
+/// `hostname`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Hostname;
+
+impl SimpleProgram for Hostname {
+    fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
+        context.line(&context.machine().host_name.clone());
+        0
+    }
+}
+
+/// `ver`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Ver;
+
+impl SimpleProgram for Ver {
+    fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
+        context.line("\nMicrosoft Windows [Version 10.0.17763.4252]");
+        0
+    }
+}
+
+/// `vol`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Vol;
+
+impl SimpleProgram for Vol {
+    fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
+        context.print(VOLUME);
+        0
+    }
+}

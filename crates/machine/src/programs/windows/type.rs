@@ -1,0 +1,59 @@
+//! `type` of cmd: prints files (`docs/reference/host.md` 14.4).
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    files::FileError,
+    kernel::{context::ProgramContext, run::SimpleProgram, streams::Sink},
+    support::{
+        encoding,
+        wording::{DENIED, NO_FILE, SYNTAX},
+    },
+};
+
+/// `type`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Type;
+
+impl SimpleProgram for Type {
+    fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if arguments.is_empty() {
+            context.error_line(SYNTAX);
+            return 1;
+        }
+        let matching = |argument: &String| Some(context.matching(argument)).filter(|found| !found.is_empty());
+        let files: Vec<String> = arguments
+            .iter()
+            .flat_map(|argument| matching(argument).unwrap_or_else(|| vec![argument.clone()]))
+            .collect();
+        let mut status = 0;
+        for file in &files {
+            match context.read(file).map(<[u8]>::to_vec) {
+                Ok(bytes) => {
+                    if files.len() > 1 {
+                        context.error(&format!("\n{file}\n\n\n"));
+                    }
+                    print(&bytes, context);
+                }
+                Err(error) => {
+                    let denied = matches!(error, FileError::Denied | FileError::IsAFolder);
+                    context.error_line(if denied { DENIED } else { NO_FILE });
+                    status = 1;
+                }
+            }
+        }
+        status
+    }
+}
+
+/// Prints a file. One without a line break at its end leaves the cursor there; cmd moves on by itself.
+fn print(bytes: &[u8], context: &mut ProgramContext) {
+    if context.streams.output != Sink::Terminal {
+        return context.write(bytes);
+    }
+    let text = encoding::decode(bytes);
+    context.print(&text);
+    if !text.ends_with('\n') {
+        context.print("\n");
+    }
+}

@@ -1,0 +1,11 @@
+//! What a machine has besides its programs: names, accounts, services and packages.
+
+pub mod flavour;
+pub mod greeting;
+pub mod internet;
+pub mod linux;
+pub mod machine;
+pub mod packages;
+pub mod running;
+pub mod services;
+pub mod windows;

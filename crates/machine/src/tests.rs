@@ -1,0 +1,168 @@
+//! The machines with a simulator around them: its program and its service, and code that comes late.
+
+use dojo_base::{
+    clock::LabTime,
+    console::{Console, Effect},
+    program::Waiting,
+    saved,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{files::Contents, *};
+
+/// A program that counts its calls in the world.
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Count;
+
+impl SimpleProgram for Count {
+    fn run(&self, _: &[String], context: &mut ProgramContext) -> i32 {
+        let simulator: &mut Simulator = <dyn std::any::Any>::downcast_mut(context.world).unwrap();
+        simulator.count += 1;
+        let line = format!("call {}", simulator.count);
+        context.line(&line);
+        0
+    }
+}
+
+const DAEMON: Daemon = Daemon { program: "countd", command: "/opt/countd -f", user: "root", pid: 4321 };
+const CODE: &[Code] = &[Code::of::<Count>("count")];
+
+const WHOLE: Extension = Extension {
+    programs: &[Installed::linux("count", &["count"])],
+    code: |id| Code::find(&[BASIC_CODE, OTHER_CODE, CODE], id),
+    services: &[(Flavour::Linux, Service { name: "counter", title: "Counter", daemon: Some(DAEMON) })],
+    ..Extension::NONE
+};
+
+const WITHOUT_CODE: Extension = Extension { code: Extension::NONE.code, ..WHOLE };
+
+struct Simulator {
+    machines: Machines,
+    extension: &'static Extension,
+    count: u32,
+}
+
+impl World for Simulator {
+    fn machine(&self, id: MachineId) -> &Machine {
+        self.machines.machine(id)
+    }
+
+    fn machine_mut(&mut self, id: MachineId) -> &mut Machine {
+        self.machines.machine_mut(id)
+    }
+
+    fn now(&self) -> LabTime {
+        self.machines.now()
+    }
+
+    fn advance(&mut self, micros: u64) {
+        self.machines.advance(micros);
+    }
+
+    fn chance(&self, words: &str) -> [u8; 32] {
+        self.machines.chance(words)
+    }
+
+    fn extension(&self) -> &'static Extension {
+        self.extension
+    }
+
+    fn service_started(&mut self, _: MachineId, _: &Service) {
+        self.count += 100;
+    }
+}
+
+fn start(extension: &'static Extension) -> (Session, Simulator) {
+    let world = Simulator { machines: Machines::new(Flavour::Linux), extension, count: 0 };
+    (Session::shell(1, MachineId::Instance, &world), world)
+}
+
+fn printed(act: impl FnOnce(&mut Console)) -> String {
+    let mut console = Console::default();
+    act(&mut console);
+    let text = |effect| if let Effect::Print(text) = effect { text.plain() } else { String::new() };
+    console.into_effects().into_iter().map(text).collect()
+}
+
+fn run(session: &mut Session, line: &str, world: &mut Simulator) -> String {
+    printed(|console| session.line(line, world, console))
+}
+
+fn open(text: &str) -> Result<Session, String> {
+    saved::read::<SavedSession>(text).map_err(|error| error.to_string())?.open(&WHOLE)
+}
+
+#[test]
+fn an_added_program_reaches_its_simulator_and_works_in_a_pipe() {
+    let (mut session, mut world) = start(&WHOLE);
+    assert_eq!(run(&mut session, "count; count | rev", &mut world), "call 1\n2 llac\n");
+}
+
+#[test]
+fn an_added_service_runs_after_it_was_started_and_where_it_is_installed() {
+    let (mut session, mut world) = start(&WHOLE);
+    assert!(run(&mut session, "sudo systemctl start counter", &mut world).contains("Unit not found"));
+    let program = Contents::Program { name: DAEMON.program.into(), size: 1 };
+    world.machine_mut(MachineId::Instance).files.put("/opt/countd", program, "root", 0o755, LabTime::default());
+    assert!(!run(&mut session, "ps -ef", &mut world).contains(DAEMON.command));
+    assert_eq!(run(&mut session, "sudo systemctl start counter; count", &mut world), "call 101\n");
+    world.machines = saved::read(&saved::write(&world.machines)).unwrap();
+    assert!(run(&mut session, "ps -ef", &mut world).contains(DAEMON.command));
+}
+
+#[test]
+fn a_line_waits_for_code_and_can_be_saved_meanwhile() {
+    for is_saved in [false, true] {
+        let (mut session, mut world) = start(&WITHOUT_CODE);
+        assert_eq!(run(&mut session, "echo a; count | rev; count", &mut world), "a\n");
+        assert_eq!(printed(|console| session.tick(&mut world, console)), "");
+        assert_eq!(session.waiting(&world), Some(Waiting::Code));
+        if is_saved {
+            session = open(&saved::write(&session)).unwrap();
+        }
+        world.extension = &WHOLE;
+        assert_eq!(session.due(&world), Some(world.now()));
+        assert_eq!(printed(|console| session.tick(&mut world, console)), "1 llac\ncall 2\n");
+    }
+}
+
+#[test]
+fn ctrl_c_ends_the_wait_for_code() {
+    for line in ["count", "sudo count", "cat | count", "for i in 1 2; do count; done", "echo $(count)"] {
+        let (mut session, mut world) = start(&WITHOUT_CODE);
+        run(&mut session, line, &mut world);
+        session.interrupt(&mut world, &mut Console::default());
+        assert_eq!(run(&mut session, "echo $?", &mut world), "130\n", "{line}");
+    }
+}
+
+#[test]
+fn a_damaged_program_is_named() {
+    let (mut session, mut world) = start(&WHOLE);
+    run(&mut session, "su", &mut world);
+    let text = saved::write(&session);
+    for (program, error) in [
+        (r#"{"gone":null}"#, "gone: there is no such program"),
+        (r#"{"ssh":7}"#, "ssh: invalid type: integer `7`, expected struct Ssh"),
+        ("{}", "stack.1: invalid length 0"),
+        (r#"{"su":null,"ls":null}"#, "stack.1: invalid length 2"),
+    ] {
+        assert_eq!(open(&text.replace(r#"{"su":null}"#, program)), Err(error.to_owned()));
+    }
+}
+
+#[test]
+fn a_cleared_environment_stays_so_in_both_saved_forms() {
+    let (mut session, mut world) = start(&WHOLE);
+    run(&mut session, "env -i A=1 bash", &mut world);
+    let text = saved::write(&session);
+    let unnamed = text
+        .replace(r#""clear_env":true,"#, "")
+        .replace(r#"["A","1"]"#, r#"["",""],["A","1"]"#)
+        .replace(r#""A":{"#, r#""":{"text":"","exported":true},"A":{"#);
+    for text in [text, unnamed] {
+        let mut opened = open(&text).unwrap();
+        assert_eq!(opened, session);
+        assert_eq!(run(&mut opened, "env", &mut world), "A=1\n");
+    }
+}

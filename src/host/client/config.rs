@@ -1,0 +1,128 @@
+//! The configurations of the client, as `configure` writes them (`docs/reference/host.md` 3).
+
+use dojo_base::saved;
+use dojo_cluster::cloudhsm_cli::{Config, NO_ADDRESS};
+use dojo_machine::Flavour;
+
+use super::ClientPaths;
+
+/// Returns the configuration of CloudHSM CLI for HSMs at these addresses. The package comes with a placeholder for them
+/// (`docs/reference/cloudhsm-cli.md` 2.4).
+pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
+    Config::new(flavour.customer_ca(), flavour.cli_log(), addresses)
+}
+
+/// Returns the configuration of CloudHSM CLI as its package brings it.
+pub fn cli_as_installed(flavour: Flavour) -> String {
+    cli(flavour, &[NO_ADDRESS]).text()
+}
+
+/// Returns a text as JSON writes it, with its quotes.
+fn json(text: &str) -> String {
+    saved::write(text)
+}
+
+/// Returns CMU's configuration file as `configure` writes it for servers with these names and addresses: four blanks a
+/// level, no line break at the end (`docs/reference/host.md` 3.3).
+pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
+    let server = |(name, hostname): &(String, String)| {
+        format!(
+            r#"        {{
+            "CAfile": "",
+            "CApath": {ca_path},
+            "certificate": {certificate},
+            "e2e_encryption": {{
+                "enable": "yes",
+                "owner_cert_path": {owner}
+            }},
+            "enable": "yes",
+            "hostname": {hostname},
+            "name": {name},
+            "pkey": {key},
+            "port": 2225,
+            "server_ssl": "yes",
+            "ssl_ciphers": ""
+        }}"#,
+            ca_path = json(&format!("{}certs", flavour.etc())),
+            certificate = json(&format!("{}client.crt", flavour.etc())),
+            owner = json(flavour.customer_ca()),
+            hostname = json(hostname),
+            name = json(name),
+            key = json(&format!("{}client.key", flavour.etc())),
+        )
+    };
+    let servers: Vec<_> = servers.iter().map(server).collect();
+    format!(
+        r#"{{
+    "scard": {{
+        "certificate": "cert-sc",
+        "enable": "no",
+        "pkey": "pkey-sc",
+        "port": 2225
+    }},
+    "servers": [
+{}
+    ]
+}}"#,
+        servers.join(",\n")
+    )
+}
+
+/// Returns the daemon's configuration file (`docs/reference/host.md` 3.2); `sucess_rate_weight` is spelled so in the
+/// real one.
+pub fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
+    let hostname = servers.first().map_or("", |(_, hostname)| hostname);
+    let socket = match flavour {
+        Flavour::Linux => "UNIXSOCKET",
+        Flavour::Windows => "TCPSOCKET",
+    };
+    format!(
+        r#"{{
+    "client": {{
+        "CriticalAlertScript": "",
+        "create_object_minimum_nodes": 1,
+        "daemon_id": 1,
+        "e2e_owner_crt_path": {owner},
+        "enable_3des_key_reuse": "no",
+        "log_level": "INFO",
+        "reconnect_attempts": -1,
+        "reconnect_interval": 3,
+        "socket_type": "{socket}",
+        "sslreneg": 0,
+        "tcp_port": 1111,
+        "workers": 1,
+        "zoneid": 0
+    }},
+    "dualfactor": {{
+        "certificate": "certificate.crt",
+        "dualfactor_ch_ssl_ciphers": "default",
+        "dualfactor_ssl": "yes",
+        "enable": "no",
+        "pkey": "pkey.pem",
+        "port": 2225
+    }},
+    "loadbalance": {{
+        "enable": "yes",
+        "prefer_same_zone": "no",
+        "relative_idleness_weight": 1,
+        "sucess_rate_weight": 1
+    }},
+    "server": {{
+        "hostname": {hostname},
+        "port": 2223
+    }},
+    "ssl": {{
+        "CApath": {ca_path},
+        "certificate": {certificate},
+        "pkey": {key},
+        "server_ch_ssl_ciphers": "default",
+        "server_ssl": "yes"
+    }}
+}}"#,
+        owner = json(flavour.customer_ca()),
+        hostname = json(hostname),
+        ca_path = json(&format!("{}certs", flavour.etc())),
+        certificate = json(&format!("{}client.crt", flavour.etc())),
+        key = json(&format!("{}client.key", flavour.etc())),
+    )
+}

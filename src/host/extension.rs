@@ -1,0 +1,86 @@
+//! What the app adds to the machines, and how they reach its world.
+
+use dojo_base::{clock::LabTime, saved::Value};
+use dojo_cluster::cloudhsm_cli::{PIN, ROLE};
+use dojo_machine::{Code, Extension, Machine, MachineId, Service};
+
+use super::{
+    World,
+    client::{daemon, install},
+    tools,
+};
+
+pub(super) static EXTENSION: Extension = Extension {
+    programs: tools::INSTALLED,
+    code,
+    services: daemon::SERVICES,
+    packages: install::PACKAGES,
+    refuses_download: install::refuses_download,
+    accounts: &[install::ACCOUNT],
+    key_file: install::KEY_FILE,
+};
+
+#[cfg(not(in_parts))]
+fn code(id: &str) -> Option<&'static Code> {
+    Code::find(&[tools::TOOL_CODE, dojo_machine::BASIC_CODE, dojo_machine::OTHER_CODE], id)
+}
+
+#[cfg(in_parts)]
+fn code(id: &str) -> Option<&'static Code> {
+    LOADED.with_borrow(|lists| Code::find(lists, id))
+}
+
+#[cfg(target_arch = "wasm32")]
+thread_local! {
+    /// The code that has come so far, in a page that loads it in parts.
+    static LOADED: std::cell::RefCell<Vec<&'static [Code]>> = const { std::cell::RefCell::new(Vec::new()) };
+}
+
+/// Makes the code of some programs known.
+#[cfg(target_arch = "wasm32")]
+pub fn register_deferred(code: &'static [Code]) {
+    LOADED.with_borrow_mut(|lists| lists.push(code));
+}
+
+impl dojo_machine::World for World {
+    fn machine(&self, id: MachineId) -> &Machine {
+        self.machine(id)
+    }
+
+    fn machine_mut(&mut self, id: MachineId) -> &mut Machine {
+        self.machine_mut(id)
+    }
+
+    fn now(&self) -> LabTime {
+        self.clock
+    }
+
+    fn advance(&mut self, micros: u64) {
+        self.clock = self.clock.plus_micros(micros);
+    }
+
+    fn chance(&self, words: &str) -> [u8; 32] {
+        self.salt.chance(words)
+    }
+
+    fn extension(&self) -> &'static Extension {
+        &EXTENSION
+    }
+
+    fn service_started(&mut self, machine: MachineId, _: &Service) {
+        daemon::list_hsms(self, machine);
+    }
+
+    fn service_log(&self, machine: MachineId, _: &Service) -> Option<&'static str> {
+        daemon::log_line(self, machine)
+    }
+
+    /// CloudHSM CLI reads its variables from here, because some saved labs have its password only as this digest.
+    fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
+        if [ROLE, PIN].contains(&name) {
+            let mut environment = tools::environment(derived);
+            environment.set(name, value, &self.salt);
+            *derived = tools::derived(&environment);
+        }
+    }
+}

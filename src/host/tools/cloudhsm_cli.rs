@@ -1,0 +1,59 @@
+//! CloudHSM CLI as a program of a machine: the only module that knows how to run the tool.
+
+use std::ops::Range;
+
+use dojo_base::{
+    console::{Console, PromptKind},
+    program::{Event, Outcome, Waiting},
+};
+use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client};
+use dojo_machine::{Interactive, ProgramContext, Run, View};
+use serde::{Deserialize, Serialize};
+
+use super::{lab_world, lab_world_mut};
+use crate::host::ClientPaths;
+
+/// The tool.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Cli {
+    pub cli: CloudhsmCli,
+}
+
+impl Run for Cli {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        let mut console = Console::default();
+        let config = context.flavour().cli_config();
+        let world = lab_world_mut(context.world);
+        let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
+        let environment = &super::environment(&context.derived);
+        let mut tool_context = cli::Context { network, salt: &world.salt, config, environment, console: &mut console };
+        let outcome = self.cli.handle(event, &mut tool_context);
+        context.pass_on(console);
+        outcome
+    }
+}
+
+impl Interactive for Cli {
+    fn waiting(&self, _view: View) -> Waiting {
+        self.cli.waiting()
+    }
+
+    fn prompt_kind(&self) -> &'static str {
+        self.cli.prompt_kind()
+    }
+
+    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+        let cluster = &lab_world(view.world).cluster;
+        let own = cli::line::passwords(line);
+        // People type the commands of the other tool here, too.
+        if own.is_empty() && !cli::line::is_command(line) { cmu::passwords(line, cluster) } else { own }
+    }
+
+    fn complete(&self, line: &str, view: View) -> Vec<String> {
+        match self.waiting(view) {
+            Waiting::Line(prompt) if prompt.kind == PromptKind::Command => cli::line::complete(line),
+            _ => Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The CloudHSM Management Utility as a program of a machine: the only module that knows how to run the utility.
+
+use std::ops::Range;
+
+use dojo_base::{
+    console::{Console, PromptKind},
+    event::ToolEvent,
+    program::{Event, Outcome, Waiting},
+};
+use dojo_cluster::{client::Network, cloudhsm_cli, cmu, cmu::Cmu, hsm::Client};
+use dojo_machine::{Interactive, ProgramContext, Run, View};
+use serde::{Deserialize, Serialize};
+
+use super::{lab_world, lab_world_mut};
+
+/// The utility.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct CloudhsmMgmtUtil {
+    pub cmu: Cmu,
+}
+
+impl Run for CloudhsmMgmtUtil {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        let mut console = Console::default();
+        let outcome = self.cmu.handle(event, &mut tool_context(context, &mut console));
+        context.pass_on(console);
+        if let Outcome::Ended(status) = outcome {
+            // What has not started has not ended.
+            if !self.cmu.servers().is_empty() {
+                context
+                    .console
+                    .report(ToolEvent::new("program-ended").with("program", cmu::PROGRAM).with("status", status));
+            }
+        }
+        outcome
+    }
+}
+
+impl Interactive for CloudhsmMgmtUtil {
+    fn waiting(&self, _view: View) -> Waiting {
+        self.cmu.waiting()
+    }
+
+    fn prompt_kind(&self) -> &'static str {
+        self.cmu.prompt_kind()
+    }
+
+    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+        let cluster = &lab_world(view.world).cluster;
+        let own = cmu::passwords(line, cluster);
+        // People type the commands of the other tool here, too. Its `login` is also short for `loginHSM`.
+        if line.starts_with("login --") || own.is_empty() && line.contains("--") {
+            cloudhsm_cli::line::passwords(line)
+        } else {
+            own
+        }
+    }
+
+    fn complete(&self, line: &str, view: View) -> Vec<String> {
+        match self.waiting(view) {
+            Waiting::Line(prompt) if prompt.kind == PromptKind::Command => {
+                cmu::complete(line).into_iter().map(str::to_owned).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+fn tool_context<'a>(context: &'a mut ProgramContext, console: &'a mut Console) -> cmu::Context<'a> {
+    let world = lab_world_mut(context.world);
+    let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
+    cmu::Context { network, salt: &world.salt, certificates: world.certificates.as_deref(), console }
+}
