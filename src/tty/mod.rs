@@ -16,7 +16,7 @@
 //! lab_clock     lab time
 //! lookup        finds presets, lessons and HSMs by name
 //! environment   environment variables
-//! options       command line
+//! options       options and subcommands
 //! origin        how a world began
 //! lock_file     locks beside a state file
 //! journal       the file of a world with a long audit log
@@ -38,7 +38,7 @@
 //! tool          CMU and CloudHSM CLI without a shell
 //! shell         the host shell
 //! help          --help, --list, --version, the man page
-//! completions   completions for shells
+//! command_line  their parser, and completions for shells
 //! mod           chooses what to run
 //! ```
 
@@ -47,7 +47,7 @@
 mod audit;
 mod audit_view;
 mod coach;
-mod completions;
+mod command_line;
 mod config_file;
 mod configure;
 mod editor;
@@ -127,12 +127,12 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
             )));
         }
     }
-    match options::parse(args)? {
+    match command_line::parse(args)? {
         Task::Help => print(&help::help()),
         Task::Version => print(&help::version()),
         Task::List(json) => print(&if json { help::list_as_json() } else { help::list() }),
         Task::Generate(None) => Screen::new().print(&help::manual()).map(|()| 0),
-        Task::Generate(Some(shell)) => Screen::new().print(&completions::script(shell)).map(|()| 0),
+        Task::Generate(Some(shell)) => Screen::new().print(&command_line::completions(shell)).map(|()| 0),
         Task::Tool(tool, given, args) => run_tool(tool, Settings::new(given, None)?, &args),
         Task::Command(command, request) => run_command(command, request),
         Task::Shell(options) => shell::run(options),

@@ -1,20 +1,16 @@
-//! Parses and checks the command line before anything runs.
+//! The options and subcommands of the program.
 //!
 //! [`FLAGS`] has every option. The parser refuses any other, and the help, the man page and the completions show these.
 //!
 //! The options that say which world a command is for ([`Given`]) may stand before or after the name of a subcommand.
 //! What follows them at the name of a tool, such as `cmu`, belongs to that tool.
 
-use std::{
-    ffi::{OsStr, OsString},
-    path::PathBuf,
-};
+use std::{ffi::OsString, path::PathBuf};
 
 use clap_complete::Shell;
 use dojo_cluster::{cloudhsm_cli, cmu};
-use lexopt::{Arg, Parser, ValueExt};
 
-use super::{environment, failure::Failure, lookup};
+use super::{failure::Failure, lookup};
 use crate::{
     course::{Exercise, drill::Level},
     host::{Flavour, Preset, Tool},
@@ -73,7 +69,7 @@ pub(super) enum Value {
     File,
     /// One of these words, which the help calls by this name.
     Word(&'static str, fn() -> Vec<&'static str>),
-    /// The same, or nothing. The word follows `=`.
+    /// The same, or nothing for the first of them. The word follows `=`.
     OptionalWord(&'static str, fn() -> Vec<&'static str>),
 }
 
@@ -232,6 +228,11 @@ impl Command {
     /// Every subcommand.
     pub const ALL: [Self; 5] = [Self::Init, Self::Install, Self::Audit, Self::Users, Self::Fault];
 
+    /// Finds a subcommand by its word.
+    pub fn find(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|own| own.name() == word)
+    }
+
     /// Returns the word that selects it.
     pub fn name(self) -> &'static str {
         match self {
@@ -273,266 +274,7 @@ impl Command {
     }
 }
 
-impl Given {
-    /// Parses an option and its value.
-    fn take(&mut self, name: &str, parser: &mut Parser) -> Result<(), Failure> {
-        match name {
-            "state" => self.state = Some(parser.value().map_err(usage)?.into()),
-            "preset" | "sandbox" => self.preset = Some(lookup::preset(&value(parser)?)?),
-            "seed" => {
-                let text = value(parser)?;
-                self.seed = Some(environment::number(&text).map_err(|why| Failure::Usage(format!("--seed: {why}")))?);
-            }
-            "host" => self.flavour = Some(lookup::flavour(&value(parser)?)?),
-            "strict" => self.strict = true,
-            "real-time" => self.real_time = true,
-            _ => return Err(usage(Arg::Long(name).unexpected())),
-        }
-        Ok(())
-    }
-
-    /// Returns true for an argument that this type parses, with or without a value behind `=`.
-    fn knows(arg: &OsStr) -> bool {
-        let text = arg.to_string_lossy();
-        let name = text.split('=').next().and_then(|option| option.strip_prefix("--"));
-        FLAGS.iter().any(|flag| flag.is_for_tools() && name == Some(flag.name))
-    }
-}
-
-/// Parses the arguments after the name of the program.
-pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failure> {
-    let mut parser = Parser::from_args(args.collect::<Vec<_>>());
-    let mut shell = ShellOptions::default();
-    while let Some(arg) = parser.next().map_err(usage)? {
-        match arg {
-            Arg::Long(name) if !is_known(name, None) => return Err(usage(arg.unexpected())),
-            Arg::Short('h') | Arg::Long("help") => return Ok(Task::Help),
-            Arg::Short('V') | Arg::Long("version") => return Ok(Task::Version),
-            Arg::Long("generate") => return text(&value(&mut parser)?),
-            Arg::Long("list") => shell.list = true,
-            Arg::Long("json") => shell.json = true,
-            Arg::Long("lesson") => shell.lesson = Some(lookup::lesson(&value(&mut parser)?)?),
-            Arg::Long("drill") => {
-                let level = parser.optional_value().map(|word| lookup::level(&word.to_string_lossy())).transpose()?;
-                shell.drill = Some(level.unwrap_or(Level::Easy));
-            }
-            Arg::Long(name) => {
-                let name = name.to_owned();
-                shell.sandbox |= matches!(&*name, "sandbox" | "preset");
-                shell.given.take(&name, &mut parser)?;
-            }
-            Arg::Value(word) => return subcommand(&word, shell, parser),
-            other => return Err(usage(other.unexpected())),
-        }
-    }
-    shell.check()
-}
-
-/// Parses what follows the name of a subcommand.
-fn subcommand(word: &OsStr, shell: ShellOptions, mut parser: Parser) -> Result<Task, Failure> {
-    let unexpected = || usage(Arg::Value(word.to_owned()).unexpected());
-    let tool = TOOLS.into_iter().find(|(_, subcommand, _)| word == *subcommand);
-    let command = Command::ALL.into_iter().find(|command| word == command.name());
-    if shell.is_for_shell() && (tool.is_some() || command.is_some()) {
-        return Err(Failure::Usage(format!(
-            "--lesson, --drill, --list and --json do not go before {}.",
-            word.to_string_lossy()
-        )));
-    }
-    match (tool, command) {
-        (Some((tool, ..)), _) => {
-            let mut given = shell.given;
-            let rest = tool_arguments(&mut given, &mut parser)?;
-            Ok(Task::Tool(tool, given, rest))
-        }
-        (_, Some(command)) => request(command, shell.given, parser),
-        _ => Err(unexpected()),
-    }
-}
-
-/// Parses the options in front of a tool's own arguments, and returns those. A `--` ends the options.
-fn tool_arguments(given: &mut Given, parser: &mut Parser) -> Result<Vec<OsString>, Failure> {
-    loop {
-        let rest = parser.raw_args().map_err(usage)?;
-        match rest.peek() {
-            Some(arg) if Given::knows(arg) => {}
-            Some(arg) if arg == "--" => return Ok(rest.skip(1).collect()),
-            _ => return Ok(rest.collect()),
-        }
-        if let Some(Arg::Long(name)) = parser.next().map_err(usage)? {
-            let name = name.to_owned();
-            given.take(&name, parser)?;
-        }
-    }
-}
-
 /// Returns the name of every text of `--generate`.
 fn texts() -> Vec<&'static str> {
     TEXTS.map(|(name, _)| name).to_vec()
-}
-
-/// Returns the task for the value of `--generate`.
-fn text(word: &str) -> Result<Task, Failure> {
-    let found = TEXTS.into_iter().find(|(name, _)| *name == word);
-    let unknown = || lookup::unknown("text", word, texts());
-    found.map(|(_, shell)| Task::Generate(shell)).ok_or_else(unknown)
-}
-
-/// Returns true if a subcommand takes the option of this name.
-fn is_known(name: &str, command: Option<Command>) -> bool {
-    FLAGS.iter().any(|flag| flag.name == name && flag.is_for(command))
-}
-
-/// Parses the arguments of a subcommand.
-fn request(command: Command, given: Given, mut parser: Parser) -> Result<Task, Failure> {
-    let wrong = |error: lexopt::Error| command.usage(&error.to_string());
-    let mut request = Request { given, ..Request::default() };
-    while let Some(arg) = parser.next().map_err(wrong)? {
-        match arg {
-            Arg::Long(name) if !is_known(name, Some(command)) => return Err(wrong(arg.unexpected())),
-            Arg::Short('h') | Arg::Long("help") => return Ok(Task::Help),
-            Arg::Long("json") => request.json = true,
-            Arg::Long("force") => request.force = true,
-            Arg::Long(name) => {
-                let name = name.to_owned();
-                request.given.take(&name, &mut parser)?;
-            }
-            Arg::Value(word) => request.words.push(word),
-            other => return Err(wrong(other.unexpected())),
-        }
-    }
-    Ok(Task::Command(command, request))
-}
-
-/// The options before it is known whether a subcommand follows.
-#[derive(Default)]
-struct ShellOptions {
-    lesson: Option<Exercise>,
-    drill: Option<Level>,
-    sandbox: bool,
-    list: bool,
-    json: bool,
-    given: Given,
-}
-
-impl ShellOptions {
-    fn is_for_shell(&self) -> bool {
-        self.lesson.is_some() || self.drill.is_some() || self.list || self.json
-    }
-
-    /// Checks the options of the shell, or of `--list`.
-    fn check(self) -> Result<Task, Failure> {
-        let wrong = |why: &str| Err(Failure::Usage(why.to_owned()));
-        if self.list {
-            return Ok(Task::List(self.json));
-        }
-        if self.json {
-            return wrong("--json is for --list, audit, fault and users.");
-        }
-        let has_lesson = self.lesson.is_some() || self.drill.is_some();
-        if self.lesson.is_some() && self.drill.is_some() {
-            return wrong("--lesson and --drill exclude each other; give one.");
-        }
-        if has_lesson && self.sandbox {
-            return wrong("--lesson and --sandbox exclude each other; give one.");
-        }
-        if has_lesson && self.given.flavour.is_some() {
-            return wrong("--host is for the sandbox; a lesson brings its own machines.");
-        }
-        Ok(Task::Shell(Options { lesson: self.lesson, drill: self.drill, given: self.given }))
-    }
-}
-
-fn value(parser: &mut Parser) -> Result<String, Failure> {
-    parser.value().and_then(|value| value.string()).map_err(usage)
-}
-
-fn usage(error: lexopt::Error) -> Failure {
-    Failure::Usage(format!("{error}."))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn parsed(args: &[&str]) -> Result<Task, Failure> {
-        parse(args.iter().map(OsString::from))
-    }
-
-    #[test]
-    fn options_are_parsed_in_any_order_and_a_tool_gets_the_remaining_arguments() {
-        let Ok(Task::Shell(options)) = parsed(&["--state=x", "--host", "windows", "--sandbox", "single"]) else {
-            panic!("not understood")
-        };
-        assert_eq!((options.given.preset, options.given.flavour), (Some(Preset::Single), Some(Flavour::Windows)));
-        for (args, tool, rest) in [
-            (&["cmu", "--help", "x"][..], Tool::Cmu, &["--help", "x"][..]),
-            (&["--strict", "cmu", "--state", "w", "--seed=7", "x", "--seed"], Tool::Cmu, &["x", "--seed"]),
-            (&["configure", "-a", "10.0.0.1"], Tool::Configure, &["-a", "10.0.0.1"]),
-            (&["configure", "--", "--state"], Tool::Configure, &["--state"]),
-            (&["cli", "--state=w", "user", "list"], Tool::Cli, &["user", "list"]),
-            (&["configure-cli", "-a", "10.0.0.1"], Tool::ConfigureCli, &["-a", "10.0.0.1"]),
-        ] {
-            let Ok(Task::Tool(found, given, arguments)) = parsed(args) else { panic!("{args:?}") };
-            assert_eq!((found, arguments.as_slice()), (tool, &*rest.iter().map(OsString::from).collect::<Vec<_>>()));
-            assert_eq!((given.strict, given.seed), (args[0] == "--strict", (args[0] == "--strict").then_some(7)));
-        }
-    }
-
-    #[test]
-    fn a_subcommand_takes_the_options_of_its_world_on_both_sides() {
-        for args in [
-            &["--state", "w", "fault", "10.0.2.9", "slow", "--json"][..],
-            &["fault", "10.0.2.9", "slow", "--json", "--state=w"],
-        ] {
-            let Ok(Task::Command(Command::Fault, request)) = parsed(args) else { panic!("{args:?}") };
-            assert_eq!((request.given.state, request.json), (Some("w".into()), true));
-            assert_eq!(request.words, ["10.0.2.9", "slow"]);
-        }
-        for command in Command::ALL {
-            let Err(failure) = parsed(&[command.name(), "w", "--xml"]) else { panic!("{command:?}") };
-            assert!(failure.to_string().contains(command.form()), "{failure}");
-        }
-    }
-
-    #[test]
-    fn every_option_of_the_table_is_parsed_where_it_belongs() {
-        for flag in &FLAGS {
-            let option = match flag.value {
-                Value::None => format!("--{}", flag.name),
-                Value::Number | Value::File => format!("--{}=1", flag.name),
-                Value::Word(_, words) | Value::OptionalWord(_, words) => format!("--{}={}", flag.name, words()[0]),
-            };
-            for command in [None].into_iter().chain(Command::ALL.map(Some)) {
-                let args: Vec<_> = command.map(Command::name).into_iter().chain([option.as_str()]).collect();
-                let unknown = parsed(&args).is_err_and(|failure| failure.to_string().contains("invalid option"));
-                assert_eq!(unknown, !flag.is_for(command), "{args:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn an_error_names_the_wrong_argument_and_the_valid_ones() {
-        for (args, words) in [
-            (&["--sandbox", "x"][..], "activation, single, three-hsms"),
-            (&["--preset", "x"], "activation, single, three-hsms"),
-            (&["--lesson", "x"], "activate-linux, activate-windows"),
-            (&["--host", "mac"], "linux, windows"),
-            (&["--seed", "-1"], "\"-1\" is not a number of 0 to"),
-            (&["--state"], "--state"),
-            (&["--nonsense"], "--nonsense"),
-            (&["nonsense"], "nonsense"),
-            (&["--json"], "--list, audit, fault and users"),
-            (&["init", "w", "--json"], "--json"),
-            (&["audit", "w", "--force"], "--force"),
-            (&["--lesson", "activate-linux", "audit", "w"], "before audit"),
-            (&["--lesson", "activate-linux", "--sandbox", "single"], "exclude each other"),
-            (&["--lesson", "activate-linux", "--drill"], "exclude each other"),
-            (&["--drill", "--preset", "single"], "exclude each other"),
-            (&["--lesson", "activate-linux", "--host", "linux"], "--host"),
-        ] {
-            let Err(failure) = parsed(args) else { panic!("{args:?} was accepted") };
-            assert!(failure.status() == 2 && failure.to_string().contains(words), "{args:?}: {failure}");
-        }
-    }
 }

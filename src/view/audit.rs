@@ -44,11 +44,10 @@ impl AuditRow<'_> {
     /// Returns the columns of this record.
     pub fn columns(&self) -> AuditColumns {
         let AuditEvent { at, sequence, response, about, .. } = self.event;
-        let time = at.utc().time();
         // The text before the colon only says that this is a response.
         let text = response_text(response).rsplit(": ").next().unwrap_or_default();
         AuditColumns {
-            time: format!("{:02}:{:02}:{:02}", time.hour(), time.minute(), time.second()),
+            time: at.format("%T"),
             sequence: format!("{sequence:#x}"),
             about: about
                 .as_ref()

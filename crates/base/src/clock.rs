@@ -4,7 +4,7 @@
 //! microseconds since the lab began and passes them on. This module turns them into the dates that tools print.
 
 use serde::{Deserialize, Serialize};
-use time::OffsetDateTime;
+use time::{OffsetDateTime, format_description::parse_strftime_borrowed};
 
 /// Unix time, in seconds, at which every lab begins: 2023-05-12T14:02:11Z (`docs/reference/README.md`, "Data").
 const LAB_BEGINS_UNIX_SECONDS: u64 = 1_683_900_131;
@@ -47,22 +47,19 @@ impl LabTime {
     pub const fn subsecond_micros(self) -> u64 {
         self.unix_micros() % 1_000_000
     }
+
+    /// Returns date and time of day in a format of `strftime`, such as `%F %T`.
+    ///
+    /// # Panics
+    /// Where the format is none. It is a constant of the program.
+    pub fn format(self, format: &'static str) -> String {
+        strftime(self.utc(), format).expect("a format of strftime")
+    }
 }
 
-/// English month names cut to three letters, January first, as Unix tools print them.
-pub const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-
-/// English weekday names cut to three letters, Monday first.
-pub const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
-
-/// Returns the three-letter month of a date.
-pub fn month(date: OffsetDateTime) -> &'static str {
-    MONTHS[usize::from(u8::from(date.month())) - 1]
-}
-
-/// Returns the three-letter weekday of a date.
-pub fn weekday(date: OffsetDateTime) -> &'static str {
-    WEEKDAYS[usize::from(date.weekday().number_days_from_monday())]
+/// Returns a date in a format of `strftime`; `None` where the format is none.
+pub fn strftime(date: OffsetDateTime, format: &str) -> Option<String> {
+    date.format(&parse_strftime_borrowed(format).ok()?).ok()
 }
 
 #[cfg(test)]
@@ -71,10 +68,7 @@ mod tests {
 
     #[test]
     fn a_lab_begins_on_the_documented_second() {
-        let start = LabTime::default().utc();
-        assert_eq!((start.year(), month(start), start.day()), (2023, "May", 12));
-        assert_eq!((start.hour(), start.minute(), start.second()), (14, 2, 11));
-        assert_eq!(weekday(start), "Fri");
+        assert_eq!(LabTime::default().format("%a %b %e %T %Y"), "Fri May 12 14:02:11 2023");
     }
 
     #[test]

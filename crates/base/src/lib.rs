@@ -8,6 +8,7 @@ pub mod console;
 pub mod crypto;
 pub mod event;
 pub mod program;
+pub mod replay;
 pub mod saved;
 pub mod text;
 

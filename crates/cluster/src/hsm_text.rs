@@ -81,19 +81,8 @@ pub struct RawRecord<'a>(pub &'a AuditEvent);
 impl fmt::Display for RawRecord<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let event = self.0;
-        let date = event.at.utc();
-        writeln!(
-            f,
-            "Time: {:02}/{:02}/{:02} {:02}:{:02}:{:02}.{:06}, usecs:{}",
-            u8::from(date.month()),
-            date.day(),
-            date.year() % 100,
-            date.hour(),
-            date.minute(),
-            date.second(),
-            event.at.subsecond_micros(),
-            event.at.unix_micros()
-        )?;
+        let at = event.at;
+        writeln!(f, "Time: {}.{:06}, usecs:{}", at.format("%D %T"), at.subsecond_micros(), at.unix_micros())?;
         writeln!(f, "Sequence No\t\t: {:#x}", event.sequence)?;
         writeln!(f, "Reboot counter\t\t: {:#x}", event.reboot_counter)?;
         writeln!(f, "Command Type(hex)\t: CN_MGMT_CMD (0x0)")?;

@@ -9,7 +9,7 @@ use dojo_base::event::ToolEvent;
 use super::{
     CloudhsmCli, Context, PROGRAM,
     answers::{Answers, succeeded},
-    replay::{Replay, Stop},
+    given::{Replay, Stop},
     reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Strategy, UserRow, Users, role_word, success},
     request::{Action, PASSWORD_LENGTH, Request, Role},
     token_sign::Factors,
@@ -33,7 +33,7 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        if self.single && request.action.needs_login() && replay.is_first() {
+        if self.single && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(login) = environment.credentials()? {
                 self.log_in(login.role, login.username, login.password, &Factors::new(), context)?;

@@ -8,9 +8,9 @@ mod answers;
 mod commands;
 mod config;
 mod environment;
+mod given;
 mod help;
 pub mod line;
-mod replay;
 mod reply;
 mod request;
 mod start;
@@ -27,9 +27,10 @@ use dojo_base::{
     crypto,
     event::ToolEvent,
     program::{Event, FileRequest, Outcome, Waiting},
+    replay::Need,
 };
 pub use environment::{Environment, PIN, ROLE};
-use replay::{Given, Replay, Stop, Wants};
+use given::{Given, Replay, Stop};
 use reply::Refusal;
 pub use reply::role_word;
 use request::Request;
@@ -99,7 +100,7 @@ enum State {
     /// Waits for the slowest HSM.
     Working { request: Request, due: LabTime },
     /// In the middle of a command that needs more: with what it was given so far.
-    Replaying { request: Request, given: Vec<Given>, wants: Wants },
+    Replaying { request: Request, given: Vec<Given>, wants: Need },
 }
 
 impl CloudhsmCli {
@@ -127,12 +128,7 @@ impl CloudhsmCli {
             State::Connecting { due, .. } | State::Working { due, .. } => Waiting::Time(*due),
             State::Ready => Waiting::Line(Prompt::command(PROMPT)),
             State::Asking { request, entries } => Waiting::Line(Prompt::hidden(request.prompt(entries.len()))),
-            State::Replaying { wants, .. } => match wants.clone() {
-                Wants::Line(prompt) => Waiting::Line(Prompt::answer(prompt)),
-                Wants::Read(path) => Waiting::File(FileRequest::Read { path }),
-                Wants::Write { path, bytes } => Waiting::File(FileRequest::Write { path, bytes: bytes.0 }),
-                Wants::Job(job) => Waiting::Job(job),
-            },
+            State::Replaying { wants, .. } => wants.clone().into(),
         }
     }
 
@@ -141,7 +137,7 @@ impl CloudhsmCli {
         match self.state {
             State::Ready => "command",
             State::Asking { .. } => "hidden",
-            State::Replaying { wants: Wants::Line(_), .. } => "answer",
+            State::Replaying { wants: Need::Line(_), .. } => "answer",
             _ => "",
         }
     }
@@ -161,7 +157,7 @@ impl CloudhsmCli {
                 entries.push(Secret::new(context.salt, line));
                 self.ask(request, entries, context)
             }
-            State::Replaying { request, given, wants: Wants::Line(_) } => {
+            State::Replaying { request, given, wants: Need::Line(_) } => {
                 self.carry_on(request, given, Given::Line(line.to_owned()), context)
             }
             other => self.stay(other),
@@ -203,10 +199,14 @@ impl CloudhsmCli {
 
     /// Carries a command out, up to what it needs next.
     fn carry_out(&mut self, request: Request, mut given: Vec<Given>, context: &mut Context) -> Outcome {
-        match self.run(&request, &mut Replay::new(&mut given), context) {
+        let mut replay = Replay::new(&given);
+        let outcome = self.run(&request, &mut replay, context);
+        let kept = replay.into_kept();
+        given.extend(kept);
+        match outcome {
             Ok(answer) => self.finish(&request, Ok(answer), context),
-            Err(Stop::Refused(refusal)) => self.finish(&request, Err(refusal), context),
-            Err(Stop::Wants(wants)) => self.stay(State::Replaying { request, given, wants }),
+            Err(Stop::Ended(refusal)) => self.finish(&request, Err(refusal), context),
+            Err(Stop::Waits(wants)) => self.stay(State::Replaying { request, given, wants }),
         }
     }
 
@@ -230,7 +230,7 @@ impl CloudhsmCli {
     fn end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),
-            State::Asking { .. } | State::Replaying { wants: Wants::Line(_), .. } => {
+            State::Asking { .. } | State::Replaying { wants: Need::Line(_), .. } => {
                 context.console.print("\n");
                 if self.single { self.quit(1, context) } else { Outcome::Running }
             }
@@ -251,7 +251,7 @@ impl CloudhsmCli {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Configuring { path, then } => self.configured(&path, file, then, context),
             State::Encrypting { trust_anchor, then } => self.encrypted(&trust_anchor, file, then, context),
-            State::Replaying { request, given, wants: Wants::Read(_) | Wants::Write { .. } } => {
+            State::Replaying { request, given, wants: Need::Read(_) | Need::Write { .. } } => {
                 self.carry_on(request, given, Given::File(file.map(Bytes)), context)
             }
             other => self.stay(other),
@@ -260,7 +260,7 @@ impl CloudhsmCli {
 
     fn job(&mut self, answer: crypto::Answer, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Replaying { request, given, wants: Wants::Job(_) } => {
+            State::Replaying { request, given, wants: Need::Job(_) } => {
                 self.carry_on(request, given, Given::Job(answer), context)
             }
             other => self.stay(other),

@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 use super::{
     CloudhsmCli, Context, PROGRAM,
     answers::succeeded,
-    replay::{Replay, Stop},
+    given::{self, Replay, Stop},
     reply::{INCONSISTENT, Refusal, Timeouts, TokenRow, TokenRows, success},
     request::Request,
 };
@@ -113,21 +113,21 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<Factors, Stop> {
         let Some(path) = request.option("token") else { return Ok(Factors::new()) };
-        let records = replay.keep(|| self.records(&Operation::Challenge, context))?;
+        let records = given::keep(replay, || self.records(&Operation::Challenge, context))?;
         let unsigned = |(_, record): &(usize, Vec<u8>)| UnsignedToken {
             approval_data: String::new(),
             unsigned: BASE64_STANDARD.encode(digest(record)),
             signed: String::new(),
         };
         let file = TokenFile { version: VERSION.to_owned(), tokens: records.iter().map(unsigned).collect() };
-        replay.write(path, text_of(&file))?;
+        given::write(replay, path, text_of(&file))?;
         let answer = replay.line(SIGNED_PATH)?;
         let signed: TokenFile =
-            read_file(&replay.read(if answer.trim().is_empty() { path } else { answer.trim() })?)?;
+            read_file(given::read(replay, if answer.trim().is_empty() { path } else { answer.trim() })?)?;
         let new_key = match registers {
             true => {
                 let path = replay.line(KEY_PATH)?;
-                Some(String::from_utf8_lossy(&replay.read(path.trim())?).into_owned())
+                Some(String::from_utf8_lossy(given::read(replay, path.trim())?).into_owned())
             }
             false => None,
         };
@@ -139,7 +139,7 @@ impl CloudhsmCli {
             let signature =
                 signed.tokens.iter().find(|token| token.unsigned == own).map(|token| Proof::decoded(&token.signed));
             let answer = replay.job(Proof::job(&key, digest.clone(), signature.unwrap_or_default()))?;
-            factors.insert(server, Proof::new(&key, digest, &answer));
+            factors.insert(server, Proof::new(&key, digest, answer));
         }
         Ok(factors)
     }
@@ -158,7 +158,7 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<(), Stop> {
         let Some(path) = request.option("approval") else { return Ok(()) };
-        let file: QuorumFile = read_file(&replay.read(path)?)?;
+        let file: QuorumFile = read_file(given::read(replay, path)?)?;
         if file.signatures.is_empty() {
             return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
         }
@@ -171,7 +171,7 @@ impl CloudhsmCli {
                 let user = self.hsm(server, context).and_then(|hsm| hsm.user(UserType::Co, username));
                 let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default().to_owned();
                 let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(signature)))?;
-                let proof = Proof::new(&key, digest.clone(), &answer);
+                let proof = Proof::new(&key, digest.clone(), answer);
                 approvals.push(Approval { user_type: UserType::Co, name: username.clone(), proof });
             }
             handed_in.push((server, approvals));
@@ -230,7 +230,7 @@ impl CloudhsmCli {
         self.require_officer(context)?;
         let operation =
             if registers { Operation::Challenge } else { Operation::GetToken { service: service(request) } };
-        let records = replay.keep(|| self.records(&operation, context))?;
+        let records = given::keep(replay, || self.records(&operation, context))?;
         let records: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
         let (approval_data, token) = (BASE64_STANDARD.encode(&records), BASE64_STANDARD.encode(digest(&records)));
         let version = VERSION.to_owned();
@@ -241,7 +241,7 @@ impl CloudhsmCli {
             }
             false => text_of(&QuorumFile { version, approval_data, token, signatures: Vec::new() }),
         };
-        replay.write(path, text)?;
+        given::write(replay, path, text)?;
         Ok(success(&BTreeMap::from([("filepath", path)])))
     }
 
@@ -253,12 +253,12 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<(String, UserType), Stop> {
         let path = |name| request.option(name).unwrap_or_default();
-        let key = String::from_utf8_lossy(&replay.read(path("public-key"))?).into_owned();
-        let file: TokenFile = read_file(&replay.read(path("signed-token"))?)?;
+        let key = String::from_utf8_lossy(given::read(replay, path("public-key"))?).into_owned();
+        let file: TokenFile = read_file(given::read(replay, path("signed-token"))?)?;
         let token = file.tokens.first().ok_or_else(|| Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE))?;
         let digest = Proof::decoded(&token.unsigned);
         let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(&token.signed)))?;
-        let proof = &Proof::new(&key, digest, &answer);
+        let proof = &Proof::new(&key, digest, answer);
         let user = self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
         let (name, user_type) = (user.name().to_owned(), user.user_type());
         let operation = Operation::RegisterQuorumKey { user_type, name: &name, proof };

@@ -9,7 +9,7 @@ use super::{
     ANSWER, Cmu, Context, Request, State, commands,
     line::{self, Parsed},
     table::{Availability, FailurePrompt, Run, Servers},
-    task::{Answer, Collected, ConfirmAnswer, FailureAnswer, Item, Next, Refusal, Stage, Target, Task, WaitsFor},
+    task::{Answer, Collected, ConfirmAnswer, FailureAnswer, Item, Next, Refusal, Stage, Stop, Target, Task, WaitsFor},
     wording,
 };
 use crate::{client::Server, hsm::Operation, inferred, secret::Secret};
@@ -67,13 +67,17 @@ impl Cmu {
         loop {
             let command = task.request.command;
             let next = match (task.stage, &command.run) {
-                (Stage::Password, _) => enter_password(&mut task, context),
+                (Stage::Password, _) => Ok(enter_password(&mut task, context)),
                 (Stage::Prepare, _) => (command.prepare)(self, &mut task, context),
                 (_, Run::Once(run)) => run(self, &mut task, context),
                 (Stage::Before, Run::Servers(servers)) => (servers.before)(self, &mut task, context),
-                (Stage::Server(index), Run::Servers(servers)) => self.run_on(index, servers, &mut task, context),
+                (Stage::Server(index), Run::Servers(servers)) => Ok(self.run_on(index, servers, &mut task, context)),
                 (Stage::After, Run::Servers(servers)) => (servers.after)(self, &mut task, context),
             };
+            let next = next.unwrap_or_else(|stop| match stop {
+                Stop::Waits(need) => Next::Wait(need.into()),
+                Stop::Ended(refusal) => commands::stop(&task.request, &refusal, context),
+            });
             match next {
                 // Only on a server does the command continue after a failure.
                 Next::Failed if !matches!(task.stage, Stage::Server(_)) => return Outcome::Running,
@@ -127,7 +131,8 @@ impl Cmu {
         }
         let next = match (servers.each)(&mut self.target(index), task, context) {
             Ok(next) => next,
-            Err(refusal) => {
+            Err(Stop::Waits(need)) => Next::Wait(need.into()),
+            Err(Stop::Ended(refusal)) => {
                 self.fail(&task.request, servers.second_line, &refusal, index, context);
                 if servers.failure != FailurePrompt::None {
                     task.failed = true;

@@ -6,7 +6,7 @@
 use super::{
     Cmu, Context, Request,
     commands::{self, certificates, encryption, help, info, login, quorum, sync, users},
-    task::{Next, Refusal, Target, Task},
+    task::{Next, Stop, Target, Task},
     wording,
 };
 
@@ -109,7 +109,7 @@ pub(super) enum Run {
 }
 
 /// One stage of a command. It is called again after each answer to what it needs, with all answers so far.
-pub(super) type StageFn = fn(&mut Cmu, &mut Task, &mut Context) -> Next;
+pub(super) type StageFn = fn(&mut Cmu, &mut Task, &mut Context) -> Result<Next, Stop>;
 
 /// A command that runs on servers.
 #[derive(Debug)]
@@ -120,7 +120,7 @@ pub(super) struct Servers {
     /// What happens before the first server, after the opening.
     pub before: StageFn,
     /// The operation on one server, after its latency. It is called again after each answer, like a stage.
-    pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Refusal>,
+    pub each: fn(&mut Target, &mut Task, &mut Context) -> Result<Next, Stop>,
     /// What happens after the last server.
     pub after: StageFn,
     /// `<command> success` is printed after each server on which the command has succeeded.

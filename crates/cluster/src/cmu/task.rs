@@ -1,16 +1,14 @@
 //! A command in the middle of its run: what it has been given so far, and what it waits for.
 //!
-//! A command is a few functions, one for each [`Stage`]. A function is called again from its start after each answer,
-//! with all answers so far. So a command that reads three files and asks twice has no states of its own; only its place
-//! is saved. It asks for what it needs before it performs anything, because what comes before a question is done again
-//! after it. What must not be done twice, such as an operation of a device whose reply the question is about, is put
-//! among the answers as [`Answer::Kept`]. What is for a later stage is put into [`Task::collected`].
+//! A command is a few functions, one for each [`Stage`]. Each is [replayed](replay) with the answers of its
+//! stage. What is for a later stage is put into [`Task::collected`].
 //!
 //! A command that does not succeed says so in one of these ways:
 //!
 //! | where | its function returns | who prints and reports why | what follows |
 //! | --- | --- | --- | --- |
 //! | on a server | `Err(refusal)` | `run` | the question of the command, if it has one, or the next server |
+//! | elsewhere | `Err(refusal)` | `run` | the command ends |
 //! | on a server | [`Next::Failed`] | the function | the next server |
 //! | anywhere | [`Next::Stop`] | the function, by `commands::stop` | the command ends |
 //!
@@ -18,7 +16,12 @@
 
 use std::fmt;
 
-use dojo_base::{clock::LabTime, crypto, crypto::Job};
+use dojo_base::{
+    clock::LabTime,
+    crypto,
+    crypto::Job,
+    replay::{self, Need, Recorded, Replay},
+};
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,
     de::{SeqAccess, Visitor, value::SeqAccessDeserializer},
@@ -91,6 +94,17 @@ pub(super) enum WaitsFor {
     Job(Box<Job>),
 }
 
+impl From<Need> for WaitsFor {
+    fn from(need: Need) -> Self {
+        match need {
+            Need::Line(prompt) => Self::Line { prompt, hidden: false },
+            Need::Read(path) => Self::Read { path },
+            Need::Write { path, bytes } => Self::Write { path, bytes: Bytes(bytes.0) },
+            Need::Job(job) => Self::Job(Box::new(job)),
+        }
+    }
+}
+
 /// What a command was given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -105,6 +119,35 @@ pub(super) enum Answer {
     Job(crypto::Answer),
     /// What the command has kept itself, such as the reply of a device.
     Kept(Bytes),
+}
+
+impl Recorded for Answer {
+    fn line(&self) -> Option<&str> {
+        if let Self::Line(line) = self { Some(line) } else { None }
+    }
+
+    fn file(&self) -> Option<Option<&[u8]>> {
+        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
+    }
+
+    fn job(&self) -> Option<&crypto::Answer> {
+        if let Self::Job(output) = self { Some(output) } else { None }
+    }
+}
+
+/// Why a command does not go on.
+pub(super) type Stop = replay::Stop<Refusal>;
+
+impl From<Refusal> for Stop {
+    fn from(refusal: Refusal) -> Self {
+        Self::Ended(refusal)
+    }
+}
+
+impl From<HsmError> for Stop {
+    fn from(error: HsmError) -> Self {
+        Self::Ended(error.into())
+    }
 }
 
 /// Bytes, such as those of a file. They are saved as a text where they are one, or else as a list of numbers.
@@ -178,24 +221,12 @@ pub(super) enum Next {
     Done,
     /// The command has not succeeded on this server, and has said so.
     Failed,
-    /// The function is called again with the answer.
+    /// The utility asks a question of its own, or waits for a server.
     Wait(WaitsFor),
     /// The command stops; it has said why. What follows the last server is left out.
     Stop,
     /// The utility ends with this status.
     Exit(i32),
-}
-
-impl Next {
-    /// Asks for the bytes of a file.
-    pub fn read(path: impl Into<String>) -> Self {
-        Self::Wait(WaitsFor::Read { path: path.into() })
-    }
-
-    /// Asks for a file to have these bytes.
-    pub fn write(path: impl Into<String>, bytes: Vec<u8>) -> Self {
-        Self::Wait(WaitsFor::Write { path: path.into(), bytes: Bytes(bytes) })
-    }
 }
 
 /// Why a command failed on one server: the id of the situation (`docs/reference/errors.md` 4) and the text after
@@ -251,15 +282,14 @@ impl Task {
         &self.answers[self.earlier_answers..]
     }
 
+    /// Begins a call of the function of the present stage.
+    pub fn replay(&self) -> Replay<'_, Answer> {
+        Replay::new(self.stage_answers())
+    }
+
     /// Returns the bytes of the files that it was given, in their order.
     pub fn files(&self) -> Vec<&[u8]> {
-        fn file(answer: &Answer) -> Option<&[u8]> {
-            match answer {
-                Answer::File(Some(Bytes(bytes))) => Some(bytes),
-                _ => None,
-            }
-        }
-        self.answers.iter().filter_map(file).collect()
+        self.answers.iter().filter_map(Answer::file).flatten().collect()
     }
 
     pub fn with(mut self, answer: Answer) -> Self {

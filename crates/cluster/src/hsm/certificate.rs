@@ -4,6 +4,10 @@
 //! `scripts/chain` made them in advance. A device knows their names; the texts are assets. The serial numbers of the
 //! cards and the digest of the owner's certificate are here, because they are always needed.
 
+use base64::{
+    Engine, alphabet,
+    engine::{GeneralPurpose, general_purpose::NO_PAD},
+};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -183,24 +187,10 @@ fn first_certificate(text: &str) -> Option<Vec<u8>> {
 
 /// Decodes base64 up to its padding, and skips blanks. The caller checks whether the content is complete.
 fn base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
-    let (mut bytes, mut bits, mut count) = (Vec::new(), 0_u32, 0);
-    for digit in lines.flat_map(str::bytes).filter(|byte| *byte != b' ').take_while(|byte| *byte != b'=') {
-        let value = match digit {
-            b'A'..=b'Z' => digit - b'A',
-            b'a'..=b'z' => digit - b'a' + 26,
-            b'0'..=b'9' => digit - b'0' + 52,
-            b'+' => 62,
-            b'/' => 63,
-            _ => return None,
-        };
-        bits = bits << 6 | u32::from(value);
-        count += 6;
-        if count >= 8 {
-            count -= 8;
-            bytes.push((bits >> count) as u8);
-        }
-    }
-    Some(bytes)
+    const LENIENT: GeneralPurpose =
+        GeneralPurpose::new(&alphabet::STANDARD, NO_PAD.with_decode_allow_trailing_bits(true));
+    let digits = lines.flat_map(str::bytes).filter(|byte| *byte != b' ').take_while(|byte| *byte != b'=');
+    LENIENT.decode(digits.collect::<Vec<_>>()).ok()
 }
 
 /// Returns true if the bytes are one SEQUENCE of DER and nothing else, as a certificate is.

@@ -1,8 +1,6 @@
 //! `date`: the time of the lab, which begins on the same day for everybody (`docs/reference/README.md`, "Data").
 
-use std::fmt::Write;
-
-use dojo_base::clock::{month, weekday};
+use dojo_base::clock::strftime;
 use serde::{Deserialize, Serialize};
 use time::{Duration, OffsetDateTime};
 
@@ -90,12 +88,9 @@ fn meant(written: &str, now: OffsetDateTime) -> Option<OffsetDateTime> {
     now.checked_add(Duration::days(days))?.checked_add(Duration::seconds(seconds))
 }
 
-const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
-
 /// Returns a date in a format of `date`.
 fn formatted(format: &str, date: OffsetDateTime, micros: u64) -> String {
     let (mut shown, mut rest) = (String::new(), format.chars());
-    let twelve = |hour: u8| (hour + 11) % 12 + 1;
     while let Some(character) = rest.next() {
         if character != '%' {
             shown.push(character);
@@ -114,52 +109,17 @@ fn formatted(format: &str, date: OffsetDateTime, micros: u64) -> String {
             };
             continue;
         }
-        let name = WEEKDAYS[usize::from(date.weekday().number_days_from_monday())];
-        // Writing to a text does not fail.
-        let _ = match letter {
-            'Y' => write!(shown, "{}", date.year()),
-            'y' => write!(shown, "{:02}", date.year() % 100),
-            'm' => write!(shown, "{:02}", u8::from(date.month())),
-            'd' => write!(shown, "{:02}", date.day()),
-            'e' => write!(shown, "{:>2}", date.day()),
-            'j' => write!(shown, "{:03}", date.ordinal()),
-            'H' => write!(shown, "{:02}", date.hour()),
-            'I' => write!(shown, "{:02}", twelve(date.hour())),
-            'k' => write!(shown, "{:>2}", date.hour()),
-            'l' => write!(shown, "{:>2}", twelve(date.hour())),
-            'U' => write!(shown, "{:02}", date.sunday_based_week()),
-            'W' => write!(shown, "{:02}", date.monday_based_week()),
-            'V' => write!(shown, "{:02}", date.iso_week()),
-            'G' => write!(shown, "{}", date.to_iso_week_date().0),
-            'C' => write!(shown, "{:02}", date.year() / 100),
-            'M' => write!(shown, "{:02}", date.minute()),
-            'S' => write!(shown, "{:02}", date.second()),
-            'N' => write!(shown, "{micros:06}000"),
-            's' => write!(shown, "{}", date.unix_timestamp()),
-            'p' => write!(shown, "{}", if date.hour() < 12 { "AM" } else { "PM" }),
-            'P' => write!(shown, "{}", if date.hour() < 12 { "am" } else { "pm" }),
-            'r' => write!(shown, "{}", formatted("%I:%M:%S %p", date, micros)),
+        shown += &match letter {
+            'N' => format!("{micros:06}000"),
+            'Z' => "UTC".to_owned(),
             ':' if rest.as_str().starts_with('z') => {
                 rest.next();
-                write!(shown, "+00:00")
+                "+00:00".to_owned()
             }
-            'a' => write!(shown, "{}", weekday(date)),
-            'A' => write!(shown, "{name}"),
-            'b' | 'h' => write!(shown, "{}", month(date)),
-            'B' => write!(shown, "{}", date.month()),
-            'u' => write!(shown, "{}", date.weekday().number_from_monday()),
-            'w' => write!(shown, "{}", date.weekday().number_days_from_sunday()),
-            'F' => write!(shown, "{}", formatted("%Y-%m-%d", date, micros)),
-            'T' | 'X' => write!(shown, "{}", formatted("%H:%M:%S", date, micros)),
-            'R' => write!(shown, "{}", formatted("%H:%M", date, micros)),
-            'D' | 'x' => write!(shown, "{}", formatted("%m/%d/%y", date, micros)),
-            'c' => write!(shown, "{}", formatted("%a %b %e %T %Y", date, micros)),
-            'z' => write!(shown, "+0000"),
-            'Z' => write!(shown, "UTC"),
-            'n' => writeln!(shown),
-            't' => write!(shown, "\t"),
-            '%' => write!(shown, "%"),
-            other => write!(shown, "%{other}"),
+            letter => {
+                let written = format!("%{letter}");
+                strftime(date, &written).unwrap_or(written)
+            }
         };
     }
     shown

@@ -222,8 +222,5 @@ fn unified(group: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>)
 fn changed(file: &str, context: &ProgramContext) -> String {
     let entry = context.files().find(&context.resolve(file), "root");
     let time = entry.map_or(context.now(), |entry| entry.modified);
-    let (date, nanos) = (time.utc(), time.subsecond_micros() * 1000);
-    let (year, month, day) = (date.year(), u8::from(date.month()), date.day());
-    let (hour, minute, second) = (date.hour(), date.minute(), date.second());
-    format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{nanos:09} +0000")
+    format!("{}.{:06}000 +0000", time.format("%F %T"), time.subsecond_micros())
 }

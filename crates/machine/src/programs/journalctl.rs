@@ -1,7 +1,7 @@
 //! `journalctl`: the log of the system, in which a daemon writes (`docs/reference/host.md` 3.6 and 10).
 
 use dojo_base::{
-    clock::{LabTime, month, weekday},
+    clock::LabTime,
     program::{Event, Outcome},
 };
 use serde::{Deserialize, Serialize};
@@ -76,16 +76,12 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         context.line("-- No entries --");
     }
     for (at, line) in lines {
-        let date = at.utc();
-        let time = format!("{:02}:{:02}:{:02}", date.hour(), date.minute(), date.second());
-        context.line(&format!("{} {:02} {time} {host} {line}", month(date), date.day()));
+        context.line(&format!("{} {host} {line}", at.format("%b %d %T")));
     }
     Ok(options.has('f'))
 }
 
 /// Returns a date as the first line of the log has it.
 fn full(at: LabTime) -> String {
-    let date = at.utc();
-    let day = format!("{}-{:02}-{:02}", date.year(), u8::from(date.month()), date.day());
-    format!("{} {day} {:02}:{:02}:{:02} UTC", weekday(date), date.hour(), date.minute(), date.second())
+    at.format("%a %F %T UTC")
 }

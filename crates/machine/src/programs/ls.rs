@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use dojo_base::clock::{LabTime, month};
+use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -213,12 +213,8 @@ impl Listing<'_, '_> {
     /// Returns month, day and time of day; the year instead of the time for a change more than half a year ago.
     fn when(&self, modified: LabTime) -> String {
         const HALF_A_YEAR_MICROS: u64 = 15_778_476 * 1_000_000;
-        let date = modified.utc();
-        let (month, day) = (month(date), date.day());
-        match self.context.now().micros().saturating_sub(modified.micros()) < HALF_A_YEAR_MICROS {
-            true => format!("{month} {day:>2} {:02}:{:02}", date.hour(), date.minute()),
-            false => format!("{month} {day:>2}  {}", date.year()),
-        }
+        let is_recent = self.context.now().micros().saturating_sub(modified.micros()) < HALF_A_YEAR_MICROS;
+        modified.format(if is_recent { "%b %e %R" } else { "%b %e  %Y" })
     }
 }
 

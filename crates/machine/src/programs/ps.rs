@@ -23,8 +23,7 @@ impl SimpleProgram for Ps {
         rows.push(Row { user, number: 3241, parent: 3187, terminal: "pts/0", command });
         let is_all = letters.contains(['e', 'A', 'a', 'x']);
         rows.retain(|row| is_all || row.terminal != "?");
-        let date = context.now().utc();
-        let started = format!("{:02}:{:02}", date.hour(), date.minute());
+        let started = context.now().format("%R");
         let (title, form): (_, &dyn Fn(&Row) -> String) = match () {
             () if letters.contains('u') => {
                 ("USER       PID %CPU %MEM    VSZ   RSS TTY      STAT START   TIME COMMAND", &|row| {

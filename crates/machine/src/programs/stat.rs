@@ -54,7 +54,6 @@ impl SimpleProgram for Stat {
 /// Returns a file in a format; the letter that is not known here where there is one.
 fn shown(format: &str, file: &str, entry: &Entry, context: &ProgramContext) -> Result<String, char> {
     let (mut text, mut rest) = (String::new(), format.chars());
-    let date = entry.modified.utc();
     while let Some(character) = rest.next() {
         if character != '%' {
             text.push(character);
@@ -75,12 +74,8 @@ fn shown(format: &str, file: &str, entry: &Entry, context: &ProgramContext) -> R
             's' => entry.size().to_string(),
             'U' | 'G' => entry.owner.clone(),
             'u' | 'g' => context.user_number(&entry.owner).unwrap_or_default().to_string(),
-            'Y' => date.unix_timestamp().to_string(),
-            'y' => {
-                let time =
-                    format!("{:02}:{:02}:{:02}.{:09}", date.hour(), date.minute(), date.second(), date.nanosecond());
-                format!("{} {time} +0000", date.date())
-            }
+            'Y' => entry.modified.format("%s"),
+            'y' => entry.modified.format("%F %T.000000000 +0000"),
             other => return Err(other),
         };
     }

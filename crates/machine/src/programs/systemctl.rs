@@ -1,6 +1,6 @@
 //! `systemctl`: starts and stops services, and tells about them (`docs/reference/host.md` 10).
 
-use dojo_base::clock::{LabTime, weekday};
+use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -215,11 +215,9 @@ fn status(name: &str, service: Option<&Service>, since: Option<LabTime>, context
         context.line("   Active: inactive (dead)");
         return 3;
     };
-    let date = since.utc();
-    let day = format!("{} {}-{:02}-{:02}", weekday(date), date.year(), u8::from(date.month()), date.day());
-    let time = format!("{:02}:{:02}:{:02}", date.hour(), date.minute(), date.second());
+    let time = since.format("%a %F %T");
     let ago = ago((context.now().micros() - since.micros()) / 1_000_000);
-    context.line(&format!("   Active: active (running) since {day} {time} UTC; {ago} ago"));
+    context.line(&format!("   Active: active (running) since {time} UTC; {ago} ago"));
     if let Some(Daemon { program, command, pid, .. }) = service.daemon {
         context.line(&format!(
             " Main PID: {pid} ({program})\n   CGroup: /system.slice/{name}.service\n           └─{pid} {command}"

@@ -22,8 +22,7 @@ impl SimpleProgram for Uptime {
             days => format!("{days} days, "),
         };
         let time = if hours == 0 { format!("{minutes} min") } else { format!("{hours:>2}:{minutes:02}") };
-        let date = now.utc();
-        let clock = format!("{:02}:{:02}:{:02}", date.hour(), date.minute(), date.second());
+        let clock = now.format("%T");
         context.line(&format!(" {clock} up {days}{time},  1 user,  load average: 0.00, 0.01, 0.00"));
         0
     }

@@ -42,9 +42,7 @@ impl SimpleProgram for Wget {
         if matches!(found, Found::Unsupported) {
             return say_not_here(address, context);
         }
-        let date = context.now().utc();
-        let day = format!("{}-{:02}-{:02}", date.year(), u8::from(date.month()), date.day());
-        let time = format!("{day} {:02}:{:02}:{:02}", date.hour(), date.minute(), date.second());
+        let time = context.now().format("%F %T");
         let say = |text: &str, context: &mut ProgramContext| {
             if !options.has('q') && !options.has('\0') {
                 context.error(text);

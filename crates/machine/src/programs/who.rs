@@ -14,10 +14,8 @@ pub struct Who;
 impl SimpleProgram for Who {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
         let machine = context.machine();
-        let date = machine.last_login.unwrap_or_default().utc();
-        let day = format!("{}-{:02}-{:02}", date.year(), u8::from(date.month()), date.day());
-        let time = format!("{:02}:{:02}", date.hour(), date.minute());
-        let line = format!("{:<8} pts/0        {day} {time} ({LEARNER_ADDRESS})", machine.user);
+        let time = machine.last_login.unwrap_or_default().format("%F %R");
+        let line = format!("{:<8} pts/0        {time} ({LEARNER_ADDRESS})", machine.user);
         context.line(&line);
         0
     }

@@ -1,6 +1,6 @@
 //! The messages of both systems about files, which shells and programs share.
 
-use dojo_base::clock::{LabTime, weekday};
+use dojo_base::clock::LabTime;
 
 use crate::files::FileError;
 
@@ -43,25 +43,20 @@ pub fn windows(error: FileError) -> &'static str {
 
 /// Returns a day as lists of files show it: `05/12/2023`.
 pub fn windows_day(at: LabTime) -> String {
-    let date = at.utc();
-    format!("{:02}/{:02}/{}", u8::from(date.month()), date.day(), date.year())
+    at.format("%m/%d/%Y")
 }
 
 /// Returns a time of day as lists of files show it: `02:02 PM`.
 pub fn windows_minute(at: LabTime) -> String {
-    let date = at.utc();
-    let half = if date.hour() < 12 { "AM" } else { "PM" };
-    format!("{:02}:{:02} {half}", (date.hour() + 11) % 12 + 1, date.minute())
+    at.format("%I:%M %p")
 }
 
 /// Returns a date as cmd shows it: `Fri 05/12/2023`.
 pub fn windows_date(at: LabTime) -> String {
-    format!("{} {}", weekday(at.utc()), windows_day(at))
+    at.format("%a %m/%d/%Y")
 }
 
 /// Returns a time of day as cmd shows it, with hundredths of a second: `14:02:11.50`, ` 9:02:11.50`.
 pub fn windows_time(at: LabTime) -> String {
-    let date = at.utc();
-    let hundredths = at.subsecond_micros() / 10_000;
-    format!("{:>2}:{:02}:{:02}.{hundredths:02}", date.hour(), date.minute(), date.second())
+    format!("{}.{:02}", at.format("%k:%M:%S"), at.subsecond_micros() / 10_000)
 }

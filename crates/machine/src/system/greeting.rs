@@ -1,9 +1,6 @@
 //! What a machine prints when somebody arrives or leaves (`docs/reference/host.md` 2 and 14.1).
 
-use dojo_base::{
-    clock::{LabTime, month, weekday},
-    console::Console,
-};
+use dojo_base::{clock::LabTime, console::Console};
 
 use super::{
     flavour::Flavour,
@@ -25,11 +22,7 @@ pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
 }
 
 fn last_login(last: LabTime) -> String {
-    let date = last.utc();
-    let (weekday, month) = (weekday(date), month(date));
-    let (day, hour, minute, second) = (date.day(), date.hour(), date.minute(), date.second());
-    let year = date.year();
-    format!("Last login: {weekday} {month} {day:>2} {hour:02}:{minute:02}:{second:02} {year} from {LEARNER_ADDRESS}")
+    format!("Last login: {} from {LEARNER_ADDRESS}", last.format("%a %b %e %T %Y"))
 }
 
 /// Prints what is left on the learner's own screen when the connection closes.

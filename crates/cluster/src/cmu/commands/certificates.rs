@@ -6,9 +6,9 @@ use super::{file_failure, param, stop};
 use crate::{
     assets,
     cmu::{
-        Command, Context, ParamKind, Request, line,
+        Command, Context, ParamKind, line,
         table::{Availability, Run, Servers},
-        task::{Answer, Next, Refusal, Target, Task},
+        task::{Next, Stop, Target, Task},
         wording,
     },
     hsm::{CertificateKind, HsmError},
@@ -29,31 +29,24 @@ pub static GET_CERT: Command = Command {
 };
 
 /// Reads the certificate from the server, and asks for it to be written.
-fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    if let [.., Answer::File(file)] = task.stage_answers() {
-        return Ok(saved(request, file.is_some(), context));
-    }
-    let kind = line::number(request.word(1)).and_then(CertificateKind::from_number).ok_or(HsmError::InvalidInput)?;
-    let Some(name) = target.read(request.command.name, context)?.certificate(kind) else {
-        return Err(HsmError::NoCertificate.into());
-    };
-    match assets::installed(&name).or_else(|| context.certificates?.text(&name)) {
-        Some(text) => Ok(Next::write(request.word(0), text.as_bytes().to_vec())),
-        None => {
+    let (mut replay, path, number) = (task.replay(), request.word(0), line::number(request.word(1)));
+    let mut bytes = Vec::new();
+    // The server is asked once. In a later call the file is written already.
+    if replay.is_caught_up() {
+        let kind = number.and_then(CertificateKind::from_number).ok_or(HsmError::InvalidInput)?;
+        let name = target.read(request.command.name, context)?.certificate(kind).ok_or(HsmError::NoCertificate)?;
+        let Some(text) = assets::installed(&name).or_else(|| context.certificates?.text(&name)) else {
             context.console.notice("The simulator is still fetching its certificates. Nothing was saved; try again.");
-            Ok(Next::Stop)
-        }
+            return Ok(Next::Stop);
+        };
+        bytes = text.into();
     }
-}
-
-/// Prints whether the file was written.
-fn saved(request: &Request, is_written: bool, context: &mut Context) -> Next {
-    if !is_written {
-        return stop(request, &file_failure("file-write", request.word(0)), context);
+    if !replay.write(path, bytes)? {
+        return Ok(stop(request, &file_failure("file-write", path), context));
     }
     context.console.line(wording::GET_CERT_SUCCESS);
-    let kind = line::number(request.word(1)).unwrap_or_default();
-    context.console.report(ToolEvent::new("certificate-saved").with("kind", kind));
-    Next::Done
+    context.console.report(ToolEvent::new("certificate-saved").with("kind", number.unwrap_or_default()));
+    Ok(Next::Done)
 }

@@ -8,7 +8,7 @@ use crate::{
     cmu::{
         Cmu, Command, Context, Request,
         table::{Run, Servers},
-        task::{Answer, Next, Refusal, Target, Task},
+        task::{Next, Refusal, Stop, Target, Task},
         wording,
     },
     inferred,
@@ -22,17 +22,14 @@ pub static ENABLE_E2E: Command = Command {
     ..Command::PLAIN
 };
 
-fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
-    let [.., Answer::File(file)] = task.stage_answers() else {
-        return Ok(Next::read(&target.server().owner_cert_path));
-    };
-    let file = file.as_ref().map(|file| file.0.as_slice());
+fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    let file = task.replay().read(&target.server().owner_cert_path)?;
     Ok(if encrypt(target, file, context)? { Next::Done } else { Next::Failed })
 }
 
-fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     conclude(&task.request, task.failed, context);
-    Next::Done
+    Ok(Next::Done)
 }
 
 /// Encrypts the session with a server, and prints how that went. Returns true if it is encrypted now.

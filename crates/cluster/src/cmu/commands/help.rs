@@ -5,7 +5,7 @@ use crate::{
     cmu::{
         COMMANDS, Cmu, Command, Context, Param, ParamKind, table,
         table::{Availability, Run},
-        task::{Next, Task},
+        task::{Next, Stop, Task},
     },
     inferred,
 };
@@ -19,12 +19,12 @@ pub static HELP: Command = Command {
     ..Command::PLAIN
 };
 
-fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     match task.request.words.first() {
         None => list(context),
         Some(word) => help_on(word, cmu.server_mode.is_some(), context),
     }
-    Next::Done
+    Ok(Next::Done)
 }
 
 fn list(context: &mut Context) {

@@ -6,7 +6,7 @@ use crate::{
     cmu::{
         Command, Context, PROGRAM, Request,
         table::{Run, Servers},
-        task::{Next, Refusal, Target, Task},
+        task::{Next, Stop, Target, Task},
         wording,
     },
     inferred,
@@ -27,7 +27,7 @@ pub static GET_HSM_INFO: Command = Command {
     ..Command::PLAIN
 };
 
-fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let users = target.read(LIST_USERS.name, context)?.users();
     let mut block = wording::users_on(target, users.len());
     users.iter().for_each(|user| block.push_str(&wording::user_row(user)));
@@ -42,7 +42,7 @@ fn getting_hsm_info(_: &Request, nodes: usize, _: bool) -> String {
     wording::getting_hsm_info(nodes)
 }
 
-fn hsm_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn hsm_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let serial = target.read(GET_HSM_INFO.name, context)?.serial_number();
     context.console.print(&wording::hsm_info(target, serial));
     context.console.report(ToolEvent::new("hsm-info-shown"));

@@ -8,7 +8,7 @@ use crate::{
     cmu::{
         Cmu, Command, Context, ParamKind,
         table::{Availability, Run, Servers},
-        task::{Next, Refusal, Target, Task},
+        task::{Next, Refusal, Stop, Target, Task},
         wording,
     },
     hsm::{HsmError, Operation, PublicKey, User},
@@ -72,8 +72,8 @@ pub static INFO: Command = Command {
     ..Command::PLAIN
 };
 
-fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let Some((index, server)) = cmu.named_server(task.request.word(0)) else { return Next::Stop };
+fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    let Some((index, server)) = cmu.named_server(task.request.word(0)) else { return Ok(Next::Stop) };
     // A lost connection is reported by the next command.
     let plain = server.is_plain(context.network.cluster);
     let mode = if plain { inferred::SERVER_MODE_PLAIN } else { wording::SERVER_MODE };
@@ -81,47 +81,47 @@ fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
     enter_mode(cmu, Some(index), context)
 }
 
-fn exit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Next {
+fn exit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     enter_mode(cmu, None, context)
 }
 
-fn enter_mode(cmu: &mut Cmu, server: Option<usize>, context: &mut Context) -> Next {
+fn enter_mode(cmu: &mut Cmu, server: Option<usize>, context: &mut Context) -> Result<Next, Stop> {
     cmu.server_mode = server;
     let address = server.map(|index| cmu.servers()[index].hostname.clone());
     let mode = if address.is_some() { "server" } else { "global" };
     context.console.report(ToolEvent::new("mode-entered").with("mode", mode).with_some("address", address));
-    Next::Done
+    Ok(Next::Done)
 }
 
-fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Next {
+fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     match cmu.quit(context) {
-        Outcome::Ended(status) => Next::Exit(status),
-        Outcome::Running => Next::Done,
+        Outcome::Ended(status) => Ok(Next::Exit(status)),
+        Outcome::Running => Ok(Next::Done),
     }
 }
 
 /// `info server` (`docs/reference/cmu.md` 9.2) prints what the utility knows of its connection, and asks the server
 /// nothing.
-fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let Some((index, server)) = cmu.named_server(task.request.word(1)) else { return Next::Stop };
+fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    let Some((index, server)) = cmu.named_server(task.request.word(1)) else { return Ok(Next::Stop) };
     let cluster = &*context.network.cluster;
     let (partition, user) = (server.hsm_id(cluster), server.logged_in(cluster));
     let lines = wording::server_info(index, server, partition, user, server.is_connected(cluster));
     context.console.print(&lines);
     let address = server.hostname.clone();
     context.console.report(ToolEvent::new("server-info-shown").with("address", address));
-    Next::Done
+    Ok(Next::Done)
 }
 
 /// Asks for the signatures of the second factor, unless the servers refuse the type.
-fn exchange_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn exchange_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     match users::user_type(task.request.word(0)) {
         Ok(_) => two_factor::exchange_file(cmu, task, context),
-        Err(_) => Next::Done,
+        Err(_) => Ok(Next::Done),
     }
 }
 
-fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let user_type = users::user_type(request.word(0))?;
     let (name, address) = (request.word(1), target.server().hostname.clone());
@@ -133,10 +133,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
     // Without two-factor authentication the second factor does not matter.
     let key = target.known_user(user_type, name, context).and_then(User::two_factor).and_then(PublicKey::pem);
     let second_factor = match key.filter(|_| request.authdata().is_some()) {
-        Some(key) => match two_factor::proof(target, task, Some(key)) {
-            Ok(proof) => Some(proof),
-            Err(next) => return Ok(next),
-        },
+        Some(key) => Some(two_factor::proof(target, task, Some(key))?),
         None => None,
     };
     let operation =
@@ -156,13 +153,13 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         && !was_locked
         && target.known_user(user_type, name, context).is_some_and(knows)
     {
-        return Err(Refusal::from(HsmError::LoginFailure).called("2fa-required"));
+        return Err(Refusal::from(HsmError::LoginFailure).called("2fa-required").into());
     }
     answer?;
     Ok(Next::Done)
 }
 
-fn logout(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn logout(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.perform(&Operation::Logout, context)?;
     Ok(Next::Done)
 }

@@ -15,6 +15,7 @@ pub(super) mod users;
 use dojo_base::{
     console::{Effect, output_hiding},
     event::ToolEvent,
+    replay::Replay,
 };
 
 use super::{
@@ -22,7 +23,7 @@ use super::{
     table::{self, Param, ParamKind},
     task::{Answer, Next, Refusal, Task},
 };
-use crate::{hsm_text::parse_user_type, inferred, inferred::fill, secret::Secret};
+use crate::{cmu::task::Stop, hsm_text::parse_user_type, inferred, inferred::fill, secret::Secret};
 
 const fn param(kind: ParamKind, syntax: &'static str, help: &'static str) -> Param {
     Param { syntax, help: Some(help), kind }
@@ -47,8 +48,8 @@ fn empty_line(request: &Request, _: usize, _: bool) -> String {
 }
 
 /// A stage that does nothing.
-pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Next {
-    Next::Done
+pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+    Ok(Next::Done)
 }
 
 /// Answers an unknown command. The event names a command that the word resembles: one of the other mode, or one with
@@ -102,14 +103,14 @@ fn file_failure(id: &'static str, path: &str) -> Refusal {
     Refusal { id, reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]) }
 }
 
-/// Reads these files one after the other. Returns what the command waits for; `None` when all are there. Later files
-/// may have been read, too.
-fn read_files(task: &Task, paths: &[String], context: &mut Context) -> Option<Next> {
-    let answers = task.stage_answers();
-    match (answers, answers.len().checked_sub(1).and_then(|last| paths.get(last))) {
-        ([.., Answer::File(None)], Some(path)) => Some(stop(&task.request, &file_failure("file-read", path), context)),
-        _ => paths.get(answers.len()).map(Next::read),
-    }
+/// Reads a file, or refuses the command.
+fn read_file<'a>(replay: &mut Replay<'a, Answer>, path: &str) -> Result<&'a [u8], Stop> {
+    replay.read(path)?.ok_or_else(|| file_failure("file-read", path).into())
+}
+
+/// Writes a file, or refuses the command.
+fn write_file(replay: &mut Replay<Answer>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
+    replay.write(path, bytes)?.then_some(()).ok_or_else(|| file_failure("file-write", path).into())
 }
 
 /// Reports the refusal of a request.
@@ -185,59 +186,38 @@ mod tests {
         ..Command::PLAIN
     };
 
-    fn prepare(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-        match task.stage_answers() {
-            [Answer::File(Some(_))] => Next::Done,
-            [Answer::File(None)] => {
-                stop(&task.request, &Refusal { id: "file-read", reason: "no file".into() }, context)
-            }
-            _ => Next::read("first"),
-        }
+    fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+        task.replay().read("first")?.ok_or(Refusal { id: "file-read", reason: "no file".into() })?;
+        Ok(Next::Done)
     }
 
-    fn gather(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Next {
-        match task.stage_answers() {
-            [] => ask("Enter filename:", false),
-            [Answer::Line(path)] => Next::read(path),
-            [_, _] => ask("Enter pass phrase:", true),
-            _ => Next::Done,
-        }
+    fn gather(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+        let mut replay = task.replay();
+        let path = replay.line("Enter filename:")?;
+        read_file(&mut replay, path)?;
+        let hidden = WaitsFor::Line { prompt: "Enter pass phrase:".to_owned(), hidden: true };
+        Ok(if replay.is_caught_up() { Next::Wait(hidden) } else { Next::Done })
     }
 
-    fn ask(prompt: &str, hidden: bool) -> Next {
-        Next::Wait(WaitsFor::Line { prompt: prompt.to_owned(), hidden })
+    fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+        if task.replay().is_caught_up() {
+            let id = target.read(COLLECT.name, context)?.id().into();
+            task.answers.push(Answer::Kept(Bytes(id)));
+        }
+        let mut replay = task.replay();
+        let id = replay.take(|given| if let Answer::Kept(id) = given { Some(id.clone()) } else { None }).unwrap();
+        if replay.line(&format!("Take {}?", String::from_utf8_lossy(&id.0)))? != "yes" {
+            return Ok(stop(&task.request, &Refusal { id: "stopped", reason: "stopped".into() }, context));
+        }
+        task.collected.push(Collected { server: target.index, item: Item::Bytes(id) });
+        Ok(Next::Done)
     }
 
-    fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
-        match task.stage_answers() {
-            [Answer::Kept(id), Answer::Line(line)] if line == "yes" => {
-                task.collected.push(Collected { server: target.index, item: Item::Bytes(id.clone()) });
-                Ok(Next::Done)
-            }
-            [_, _] => Ok(stop(&task.request, &Refusal { id: "stopped", reason: "stopped".into() }, context)),
-            _ => {
-                let id = target.read(COLLECT.name, context)?.id().to_owned();
-                let question = format!("Take {id}?");
-                task.answers.push(Answer::Kept(Bytes(id.into_bytes())));
-                Ok(ask(&question, false))
-            }
-        }
-    }
-
-    fn write(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-        if let [Answer::File(file)] = task.stage_answers() {
-            context.console.line(if file.is_some() { "written" } else { "not written" });
-            return Next::Done;
-        }
-        let read = task.answers.iter().filter_map(|answer| match answer {
-            Answer::File(Some(file)) => Some(&file.0),
-            _ => None,
-        });
-        let collected = task.collected.iter().filter_map(|collected| match &collected.item {
-            Item::Bytes(bytes) => Some(&bytes.0),
-            Item::User(_) => None,
-        });
-        Next::write("all", read.chain(collected).flatten().copied().collect())
+    fn write(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+        let parts = task.files().into_iter().chain(task.collected.iter().map(Collected::bytes));
+        let is_written = task.replay().write("all", parts.flatten().copied().collect())?;
+        context.console.line(if is_written { "written" } else { "not written" });
+        Ok(Next::Done)
     }
 
     struct Fixture {

@@ -4,14 +4,14 @@
 use dojo_base::event::ToolEvent;
 use sha2::{Digest, Sha256};
 
-use super::{file_failure, param, read_files, stop, users};
+use super::{param, read_file, users, write_file};
 use crate::{
     cmu::{
         Cmu, Command, Context, ParamKind, Request,
         approval_file::ApprovalFile,
         line,
         table::{Run, Servers},
-        task::{Answer, Bytes, Collected, Item, Next, Refusal, Target, Task, WaitsFor},
+        task::{Bytes, Collected, Item, Next, Refusal, Stop, Target, Task},
         wording,
     },
     hsm::{Approval, HsmError, Operation, Proof, PublicKey, Reply, Service, TokenScope, User},
@@ -93,27 +93,23 @@ pub static SET_M_VALUE: Command = Command {
 const SERVICE_PARAM: crate::cmu::Param = param(ParamKind::Number, "<service>", inferred::HELP_ARG_SERVICE);
 
 /// Reads the token, its signature and the public key.
-fn read_registration(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let paths = [2, 3, 4].map(|param| task.request.word(param).to_owned());
-    if let Some(next) = read_files(task, &paths, context) {
-        return next;
+fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+    let mut replay = task.replay();
+    let token = read_file(&mut replay, task.request.word(2))?;
+    read_file(&mut replay, task.request.word(3))?;
+    read_file(&mut replay, task.request.word(4))?;
+    if token.len() > REGISTRATION_TOKEN_MAX {
+        let reason = inferred::REGISTRATION_TOKEN_TOO_LONG.to_owned();
+        return Err(Refusal { id: "token-file-too-long", reason }.into());
     }
-    match task.files()[..] {
-        [token, ..] if token.len() > REGISTRATION_TOKEN_MAX => {
-            let reason = inferred::REGISTRATION_TOKEN_TOO_LONG.to_owned();
-            stop(&task.request, &Refusal { id: "token-file-too-long", reason }, context)
-        }
-        _ => Next::Done,
-    }
+    Ok(Next::Done)
 }
 
-fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (user_type, name) = (users::user_type(task.request.word(0))?, task.request.word(1));
     let [token, signature, key] = task.files()[..] else { return Err(HsmError::InvalidInput.into()) };
     let (key, digest) = (String::from_utf8_lossy(key), Sha256::digest(token).to_vec());
-    let [Answer::Job(answer)] = task.stage_answers() else {
-        return Ok(Next::Wait(WaitsFor::Job(Box::new(Proof::job(&key, digest, signature.to_vec())))));
-    };
+    let answer = task.replay().job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, answer);
     target.perform(&Operation::RegisterQuorumKey { user_type, name, proof }, context)?;
     let (user, origin) = (name.to_owned(), target.origin(context));
@@ -125,7 +121,7 @@ fn service(word: &str) -> Result<Service, Refusal> {
     line::number(word).and_then(Service::find).ok_or_else(|| HsmError::BadService.into())
 }
 
-fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     target.require_login(true, context)?;
     let service = service(request.word(0))?;
@@ -148,30 +144,25 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
 }
 
 /// Writes the tokens of all servers to one file.
-fn write_tokens(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let path = task.request.word(2);
+fn write_tokens(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
     let records: Vec<u8> = task.collected.iter().flat_map(Collected::bytes).copied().collect();
-    match task.stage_answers() {
-        [] if !records.is_empty() => Next::write(path, records),
-        [Answer::File(None)] => stop(&task.request, &file_failure("file-write", path), context),
-        _ => Next::Done,
+    if !records.is_empty() {
+        write_file(&mut task.replay(), task.request.word(2), records)?;
     }
+    Ok(Next::Done)
 }
 
 /// Reads the approval file, and the files that it names.
-fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let path = task.request.word(0).to_owned();
-    let is_read = matches!(task.stage_answers(), [Answer::File(Some(_)), ..]);
-    if !is_read && let Some(next) = read_files(task, std::slice::from_ref(&path), context) {
-        return next;
+fn read_approvals(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+    let mut replay = task.replay();
+    read_file(&mut replay, task.request.word(0))?;
+    let damaged = || Refusal { id: "approval-file", reason: inferred::BAD_APPROVAL_FILE.to_owned() };
+    let file = approval_file(task).ok_or_else(damaged)?;
+    read_file(&mut replay, &file.token)?;
+    for approver in &file.approvers {
+        read_file(&mut replay, &approver.signature)?;
     }
-    let Some(file) = approval_file(task) else {
-        let refusal = Refusal { id: "approval-file", reason: inferred::BAD_APPROVAL_FILE.to_owned() };
-        return stop(&task.request, &refusal, context);
-    };
-    let signatures = file.approvers.into_iter().map(|approver| approver.signature);
-    let paths: Vec<String> = [path, file.token].into_iter().chain(signatures).collect();
-    read_files(task, &paths, context).unwrap_or(Next::Done)
+    Ok(Next::Done)
 }
 
 fn approval_file(task: &Task) -> Option<ApprovalFile> {
@@ -179,21 +170,19 @@ fn approval_file(task: &Task) -> Option<ApprovalFile> {
 }
 
 /// Compares each signature with the key that its approver has on this server, and hands them in.
-fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let files = task.files();
     let (Some(file), [_, records, signatures @ ..]) = (approval_file(task), &files[..]) else {
         return Err(HsmError::InvalidInput.into());
     };
     let digest = Sha256::digest(records).to_vec();
-    let mut answers = task.stage_answers().iter();
+    let mut replay = task.replay();
     let mut approvals = Vec::new();
     for (approver, signature) in file.approvers.into_iter().zip(signatures) {
         let user = target.known_user(approver.user_type, &approver.name, context);
         // The server refuses an approver without a key.
         let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default();
-        let Some(Answer::Job(answer)) = answers.next() else {
-            return Ok(Next::Wait(WaitsFor::Job(Box::new(Proof::job(key, digest, signature.to_vec())))));
-        };
+        let answer = replay.job(Proof::job(key, digest.clone(), signature.to_vec()))?;
         let proof = Proof::new(key, digest.clone(), answer);
         approvals.push(Approval { user_type: approver.user_type, name: approver.name, proof });
     }
@@ -208,7 +197,7 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
     Ok(Next::Done)
 }
 
-fn list_tokens(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn list_tokens(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
     let (now, index, name) = (*context.network.clock, target.index, target.server().name.clone());
     let lines = wording::tokens(index, &name, target.read(task.request.command.name, context)?, now);
@@ -220,14 +209,14 @@ fn list_tokens(target: &mut Target, task: &mut Task, context: &mut Context) -> R
     Ok(Next::Done)
 }
 
-fn tokens_listed(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn tokens_listed(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     if !task.failed {
         context.console.print(wording::TOKENS_LISTED);
     }
-    Next::Done
+    Ok(Next::Done)
 }
 
-fn delete_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn delete_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let id = line::number(task.request.word(0)).ok_or(HsmError::InvalidInput)?;
     target.perform(&Operation::DeleteTokens(TokenScope::One(id)), context)?;
     let origin = target.origin(context);
@@ -235,7 +224,7 @@ fn delete_token(target: &mut Target, task: &mut Task, context: &mut Context) -> 
     Ok(Next::Done)
 }
 
-fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
     let service = service(task.request.word(0))?;
     let value = target.read(task.request.command.name, context)?.m_value(service);
@@ -250,7 +239,7 @@ fn setting(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode { String::new() } else { wording::setting_m_value(request.word(1), request.word(0), nodes) }
 }
 
-fn set_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn set_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     target.require_login(true, context)?;
     let service = service(task.request.word(0))?;
     let value = line::number(task.request.word(1)).ok_or(HsmError::InvalidInput)?;

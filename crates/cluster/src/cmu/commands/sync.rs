@@ -5,12 +5,12 @@
 
 use dojo_base::event::ToolEvent;
 
-use super::{SERVER_PARAM, param, stop};
+use super::{SERVER_PARAM, param};
 use crate::{
     cmu::{
         Cmu, Command, Context, ParamKind, line,
         table::{Availability, Run},
-        task::{Next, Refusal, Task},
+        task::{Next, Refusal, Stop, Task},
         wording,
     },
     hsm::{HsmError, Operation, Reply},
@@ -27,15 +27,15 @@ pub static SYNC_USER: Command = Command {
     ..Command::PLAIN
 };
 
-fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let destination = cmu.server_number(request.word(1));
     let (Some(from), Some(id), Some(to)) = (cmu.server_mode, line::number(request.word(0)), destination) else {
-        return Next::Stop;
+        return Ok(Next::Stop);
     };
     if from == to {
         let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
-        return stop(request, &Refusal { id: "bad-server-number", reason }, context);
+        return Err(Refusal { id: "bad-server-number", reason }.into());
     }
     match copy_user(cmu, id, from, to, context) {
         Ok(user) => {
@@ -44,16 +44,16 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
             context
                 .console
                 .report(ToolEvent::new("user-synced").with("id", id).with("user", user).with_all(origin.fields()));
-            Next::Done
+            Ok(Next::Done)
         }
         Err((_, HsmError::UserExists)) => {
             context.console.line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
-            stop(request, &Refusal { id: "user-exists-on-destination", reason }, context)
+            Err(Refusal { id: "user-exists-on-destination", reason }.into())
         }
         Err((index, error)) => {
             cmu.fail(request, None, &error.into(), index, context);
-            Next::Stop
+            Ok(Next::Stop)
         }
     }
 }

@@ -9,11 +9,11 @@ use dojo_base::saved;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
-use super::{file_failure, stop};
+use super::{read_file, write_file};
 use crate::{
     cmu::{
         Cmu, Context,
-        task::{Answer, Bytes, Collected, Item, Next, Target, Task, WaitsFor},
+        task::{Answer, Bytes, Collected, Item, Next, Stop, Target, Task},
         wording,
     },
     hsm::{Operation, Proof, Reply},
@@ -38,37 +38,29 @@ struct Entry {
 impl Authdata {
     /// Reads the file that the operator has given. One that is damaged has no signature, so each server refuses it.
     fn of(task: &Task) -> Self {
-        let file = task.answers.iter().rev().find_map(|answer| match answer {
-            Answer::File(Some(Bytes(bytes))) => Some(bytes),
-            _ => None,
-        });
+        let file = task.files().pop();
         file.and_then(|file| saved::read(&String::from_utf8_lossy(file)).ok()).unwrap_or_default()
     }
 }
 
 /// Writes the file with the digests, and asks for the one with the signatures. It runs before the first server.
-pub fn exchange_file(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
-    let Some(path) = task.request.authdata().map(str::to_owned) else { return Next::Done };
-    match task.stage_answers() {
-        [] => {
-            let text = challenge(cmu, task, context);
-            task.answers.push(Answer::Kept(Bytes(Vec::new())));
-            Next::write(path, text.into_bytes())
-        }
-        [_, Answer::File(Some(_))] => {
-            context.console.print(&wording::authentication_data(&path));
-            Next::Wait(WaitsFor::Line { prompt: wording::ENTER_FILENAME.to_owned(), hidden: false })
-        }
-        [_, _, Answer::Line(line)] => Next::read(chosen(line, &path)),
-        [_, _, Answer::Line(line), Answer::File(None)] => {
-            stop(&task.request, &file_failure("file-read", chosen(line, &path)), context)
-        }
-        [_, _, _, _] => {
-            context.console.print("\n");
-            Next::Done
-        }
-        _ => stop(&task.request, &file_failure("file-write", &path), context),
+pub fn exchange_file(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+    let Some(path) = task.request.authdata().map(str::to_owned) else { return Ok(Next::Done) };
+    let mut text = String::new();
+    // The servers are asked once. In a later call the file is written already.
+    if task.replay().is_caught_up() {
+        text = challenge(cmu, task, context);
+        task.answers.push(Answer::Kept(Bytes(Vec::new())));
     }
+    let mut replay = task.replay();
+    write_file(&mut replay, &path, text.into_bytes())?;
+    if replay.is_caught_up() {
+        context.console.print(&wording::authentication_data(&path));
+    }
+    let answer = replay.line(wording::ENTER_FILENAME)?;
+    read_file(&mut replay, chosen(answer, &path))?;
+    context.console.print("\n");
+    Ok(Next::Done)
 }
 
 /// Returns the path that was answered. An empty answer means the first one.
@@ -91,9 +83,8 @@ fn challenge(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> String {
     wording::authentication_file(&data)
 }
 
-/// Returns the signature for one server, compared with a public key: that of the file, unless one is given. Until that
-/// is done, it returns what the command waits for.
-pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Next> {
+/// Returns the signature for one server, compared with a public key: that of the file, unless one is given.
+pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, Stop> {
     let file = Authdata::of(task);
     let key = key.unwrap_or(&file.public_key);
     let digest = task.collected.iter().find_map(|collected| match &collected.item {
@@ -101,11 +92,9 @@ pub fn proof(target: &Target, task: &Task, key: Option<&str>) -> Result<Proof, N
         _ => None,
     });
     let digest = digest.unwrap_or_default();
-    if let [.., Answer::Job(answer)] = task.stage_answers() {
-        return Ok(Proof::new(key, digest, answer));
-    }
     let own = BASE64_STANDARD.encode(&digest);
     let entry = file.data.iter().find(|entry| entry.digest == own);
     let signature = Proof::decoded(entry.map_or("", |entry| &entry.signature));
-    Err(Next::Wait(WaitsFor::Job(Box::new(Proof::job(key, digest, signature)))))
+    let answer = task.replay().job(Proof::job(key, digest.clone(), signature))?;
+    Ok(Proof::new(key, digest, answer))
 }

@@ -7,7 +7,7 @@ use crate::{
     cmu::{
         Cmu, Command, Context, ParamKind, Request,
         table::{FailurePrompt, Run, Servers},
-        task::{Collected, Item, Next, Refusal, Target, Task},
+        task::{Collected, Item, Next, Refusal, Stop, Target, Task},
         wording,
     },
     hsm::{HsmError, KeyChange, Operation, Proof, UserType},
@@ -84,7 +84,7 @@ fn creating(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode { String::new() } else { wording::creating(request.word(0), request.word(1), nodes) }
 }
 
-fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let user_type = match request.word(0) {
         "CU" => UserType::Cu,
@@ -92,13 +92,10 @@ fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
         _ => {
             // The device checks the login before anything about the words (`docs/reference/hsm-model.md` 12).
             target.require_login(true, context)?;
-            return Err(bad_user_type());
+            return Err(bad_user_type().into());
         }
     };
-    let factor = match new_factor(target, task, user_type, context)? {
-        Ok(factor) => factor,
-        Err(next) => return Ok(next),
-    };
+    let factor = new_factor(target, task, user_type, context)?;
     let (name, password, second_factor) = (request.word(1), secret(request)?, factor.as_ref());
     target.perform(&Operation::CreateUser { user_type, name, password, second_factor }, context)?;
     context.console.report(
@@ -115,11 +112,11 @@ fn deleting(request: &Request, nodes: usize, _: bool) -> String {
     wording::deleting(request.word(0), request.word(1), nodes)
 }
 
-fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (word, name) = (task.request.word(0), task.request.word(1));
     let Some(user_type) = parse_user_type(word) else {
         target.require_login(true, context)?;
-        return Err(bad_user_type());
+        return Err(bad_user_type().into());
     };
     // For rollBack: the restored user has what no tool could read, such as the password.
     let deleted = target.known_user(user_type, name, context).cloned();
@@ -137,10 +134,10 @@ fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
 
 /// Asks for the signatures of a new second factor. The servers refuse a wrong type, and a second factor for a crypto
 /// user, so there is nothing to sign then.
-fn exchange_new_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Next {
+fn exchange_new_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     match user_type(task.request.word(0)) {
         Ok(user_type) if user_type != UserType::Cu => two_factor::exchange_file(cmu, task, context),
-        _ => Next::Done,
+        _ => Ok(Next::Done),
     }
 }
 
@@ -149,17 +146,14 @@ fn changing(request: &Request, nodes: usize, server_mode: bool) -> String {
     if server_mode { String::new() } else { wording::changing(request.word(0), request.word(1), nodes) }
 }
 
-fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Refusal> {
+fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
     let known = user_type(request.word(0));
     if known.is_err() {
         target.require_login(false, context)?;
     }
     let (user_type, name, password) = (known?, request.word(1), secret(request)?);
-    let factor = match new_factor(target, task, user_type, context)? {
-        Ok(factor) => factor,
-        Err(next) => return Ok(next),
-    };
+    let factor = new_factor(target, task, user_type, context)?;
     let keys = match &factor {
         Some(proof) => KeyChange::Register { proof, rotates_quorum: true },
         None => KeyChange::EndTwoFactor,
@@ -178,23 +172,22 @@ fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     Ok(Next::Done)
 }
 
-/// Returns the second factor that a user gets, where the command has `-2fa`. Until its signature is compared, it
-/// returns what the command waits for.
+/// Returns the second factor that a user gets, where the command has `-2fa`.
 fn new_factor(
     target: &mut Target,
     task: &Task,
     user_type: UserType,
     context: &mut Context,
-) -> Result<Result<Option<Proof>, Next>, Refusal> {
+) -> Result<Option<Proof>, Stop> {
     if task.request.authdata().is_none() {
-        return Ok(Ok(None));
+        return Ok(None);
     }
     // Only officers have a second factor in this tool (`docs/reference/errors.md` 4, 2fa-not-co).
     if user_type == UserType::Cu {
         target.require_login(true, context)?;
-        return Err(Refusal::from(HsmError::InvalidInput).called("2fa-not-co"));
+        return Err(Refusal::from(HsmError::InvalidInput).called("2fa-not-co").into());
     }
-    Ok(two_factor::proof(target, task, None).map(Some))
+    two_factor::proof(target, task, None).map(Some)
 }
 
 /// Parses a type word. `AU` is no role for a learner (`docs/reference/cmu.md` 7.2), and is refused like an unknown

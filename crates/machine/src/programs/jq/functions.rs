@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use dojo_base::clock::strftime;
 use regex_lite::RegexBuilder;
 use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
@@ -160,8 +161,7 @@ const FUNCTIONS: &[(&str, usize, Function)] = &[
         let seconds = input.as_f64().ok_or("strftime/1 requires parsed datetime inputs")?;
         let date = OffsetDateTime::from_unix_timestamp(seconds as i64)
             .map_err(|_| "error converting number of seconds since epoch to datetime")?;
-        let time = format!("{:02}:{:02}:{:02}", date.hour(), date.minute(), date.second());
-        Ok(format!("{}T{time}Z", date.date()).into())
+        Ok(strftime(date, "%FT%TZ").into())
     }),
     ("tojson", 0, |input, _| Ok(write(&input, COMPACT).into())),
     ("tonumber", 0, |input, _| match &input {

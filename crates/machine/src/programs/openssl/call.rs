@@ -1,5 +1,5 @@
-//! What a command of `openssl` asks of its context. The command begins again after each answer, so everything here
-//! happens once, and then only returns what it returned before.
+//! What a command of `openssl` asks of its machine. A command is [replayed](replay), so everything here happens once,
+//! and then only returns what it returned before.
 
 use std::collections::BTreeMap;
 
@@ -8,6 +8,7 @@ use dojo_base::{
     clock::LabTime,
     crypto,
     crypto::{Answer, Encryption, Form, Job, KeyKind, Refusal, Search},
+    replay::{self, Replay},
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,13 +27,8 @@ const SHORTEST: usize = 4;
 /// Characters of the longest passphrase for which a command asks.
 const LONGEST: usize = 1_023;
 
-/// Why a command stops.
-pub(super) enum Stop {
-    /// It has ended with this exit status.
-    Ended(i32),
-    /// It waits, and begins again afterwards.
-    Waits(Need),
-}
+/// Why a command stops: it waits, or has ended with an exit status.
+pub(super) type Stop = replay::Stop<i32, Need>;
 
 /// What a command waits for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -123,18 +119,20 @@ pub(super) struct Call<'a, 'b> {
     pub context: &'a mut ProgramContext<'b>,
     /// Lines that the command has written to standard error, in this call or before it.
     said: usize,
-    /// Entries that it has taken in this call.
-    taken: usize,
+    entries: Replay<'a, Entry>,
+    jobs: Replay<'a, (Job, Answer)>,
 }
 
 impl<'a, 'b> Call<'a, 'b> {
     pub fn new(
         progress: &'a mut Progress,
+        entries: &'a [Entry],
+        jobs: &'a [(Job, Answer)],
         name: &'a str,
         arguments: &'a [String],
         context: &'a mut ProgramContext<'b>,
     ) -> Self {
-        Self { progress, name, arguments, context, said: 0, taken: 0 }
+        Self { progress, name, arguments, context, said: 0, entries: Replay::new(entries), jobs: Replay::new(jobs) }
     }
 
     /// Reads the arguments.
@@ -210,9 +208,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns the answer to a job.
     pub fn job(&mut self, job: Job) -> Result<Answer, Stop> {
-        let answers = &self.progress.answers;
-        let known = answers.iter().find(|(known, _)| *known == job).map(|(_, answer)| answer.clone());
-        known.ok_or(Stop::Waits(Need::Job(job)))
+        self.jobs.take(|(known, output)| (*known == job).then(|| output.clone())).ok_or(Stop::Waits(Need::Job(job)))
     }
 
     /// Returns 32 bytes of chance. They are the same for the same words.
@@ -371,7 +367,6 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns what came next at a prompt.
     fn entry(&mut self, prompt: Need) -> Result<Entry, Stop> {
-        self.taken += 1;
-        self.progress.entries.get(self.taken - 1).cloned().ok_or(Stop::Waits(prompt))
+        self.entries.take(Some).cloned().ok_or(Stop::Waits(prompt))
     }
 }

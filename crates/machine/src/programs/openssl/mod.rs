@@ -129,7 +129,8 @@ impl Openssl {
         let Some((_, command)) = COMMANDS.iter().find(|(known, _)| known == name) else {
             return Outcome::Ended(refuse(name, context));
         };
-        match command(&mut Call::new(&mut self.progress, name, arguments, context)) {
+        let (entries, jobs) = (self.progress.entries.clone(), self.progress.answers.clone());
+        match command(&mut Call::new(&mut self.progress, &entries, &jobs, name, arguments, context)) {
             Ok(()) => {
                 if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
                     context.console.report(ToolEvent::new("key-written"));

@@ -156,10 +156,7 @@ fn row(entry: &Entry) -> String {
 }
 
 fn moment(at: LabTime) -> String {
-    let date = at.utc();
-    let (half, hour) = (if date.hour() < 12 { "AM" } else { "PM" }, (date.hour() + 11) % 12 + 1);
-    let day = format!("{}/{}/{}", u8::from(date.month()), date.day(), date.year());
-    format!("{day:>10}  {:>8}", format!("{hour}:{:02} {half}", date.minute()))
+    format!("{:>10}  {:>8}", at.format("%-m/%-d/%Y"), at.format("%-I:%M %p"))
 }
 
 /// Lists the environment variables whose names match.

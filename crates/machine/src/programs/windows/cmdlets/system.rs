@@ -1,11 +1,7 @@
 //! Commands of PowerShell for services and the clock (`docs/reference/host.md` 14.3).
 
 use super::call::{Definition, Failure, Given, Refusal};
-use crate::{
-    kernel::context::ProgramContext,
-    support::{wildcards::matches, wording},
-    system::services::Service,
-};
+use crate::{kernel::context::ProgramContext, support::wildcards::matches, system::services::Service};
 
 const fn service(
     name: &'static str,
@@ -44,34 +40,18 @@ pub(super) const TABLE: &[Definition] = &[
         switches: &[],
         reads: false,
         run: |given, context| {
-            let date = context.now().utc();
+            let now = context.now();
             if let Some(format) = given.get("Format") {
-                let parts = [
-                    ("MM", u8::from(date.month())),
-                    ("dd", date.day()),
-                    ("HH", date.hour()),
-                    ("mm", date.minute()),
-                    ("ss", date.second()),
-                ];
-                let text = format.replace("yyyy", &date.year().to_string());
-                let text = parts.iter().fold(text, |text, (name, part)| text.replace(name, &format!("{part:02}")));
+                let parts = [("yyyy", "%Y"), ("MM", "%m"), ("dd", "%d"), ("HH", "%H"), ("mm", "%M"), ("ss", "%S")];
+                let text =
+                    parts.iter().fold(format.to_owned(), |text, (name, part)| text.replace(name, &now.format(part)));
                 if text.contains(char::is_alphabetic) {
                     return Err(Refusal::Unsupported(format!("Get-Date -Format {format}")));
                 }
                 context.line(&text);
                 return Ok(());
             }
-            let time = wording::windows_minute(context.now());
-            let (hour, half) = time.split_once(' ').unwrap_or_default();
-            let hour = hour.trim_start_matches('0');
-            let second = date.second();
-            context.line(&format!(
-                "\n{}, {} {}, {} {hour}:{second:02} {half}\n\n",
-                date.weekday(),
-                date.month(),
-                date.day(),
-                date.year()
-            ));
+            context.line(&now.format("\n%A, %B %-d, %Y %-I:%M:%S %p\n\n"));
             Ok(())
         },
     },

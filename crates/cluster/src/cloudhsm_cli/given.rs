@@ -1,0 +1,89 @@
+//! What a command of the tool was given while it runs, in its saved form. [`replay`] says how it is used.
+
+use dojo_base::{
+    bytes::Bytes,
+    crypto::Answer,
+    replay::{self, Recorded},
+};
+use serde::{Deserialize, Serialize};
+
+use super::reply::Refusal;
+use crate::{
+    hsm::HsmError,
+    inferred::{self, fill},
+};
+
+pub(super) type Replay<'a> = replay::Replay<'a, Given>;
+
+/// What a command was given.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Given {
+    /// A line.
+    Line(String),
+    /// A file: its bytes, none for a file that was written, and `None` where that failed.
+    File(Option<Bytes>),
+    /// What a job has given.
+    Job(Answer),
+    /// What the command has kept: bytes of each server, by its index.
+    Kept(Vec<(usize, Bytes)>),
+}
+
+impl Recorded for Given {
+    fn line(&self) -> Option<&str> {
+        if let Self::Line(line) = self { Some(line) } else { None }
+    }
+
+    fn file(&self) -> Option<Option<&[u8]>> {
+        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
+    }
+
+    fn job(&self) -> Option<&Answer> {
+        if let Self::Job(output) = self { Some(output) } else { None }
+    }
+}
+
+/// Why a command does not go on.
+pub(super) type Stop = replay::Stop<Refusal>;
+
+impl From<Refusal> for Stop {
+    fn from(refusal: Refusal) -> Self {
+        Self::Ended(refusal)
+    }
+}
+
+impl From<HsmError> for Stop {
+    fn from(error: HsmError) -> Self {
+        Self::Ended(error.into())
+    }
+}
+
+/// Reads a file, or refuses the command.
+pub(super) fn read<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], Stop> {
+    replay.read(path)?.ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
+}
+
+/// Writes a file, or refuses the command.
+pub(super) fn write(replay: &mut Replay, path: &str, text: String) -> Result<(), Stop> {
+    replay
+        .write(path, text.into_bytes())?
+        .then_some(())
+        .ok_or_else(|| failed("file-write", inferred::CLI_FILE_NOT_WRITTEN, path))
+}
+
+/// Asks the servers once, and keeps the bytes that each gives.
+pub(super) fn keep(
+    replay: &mut Replay,
+    ask: impl FnOnce() -> Result<Vec<(usize, Vec<u8>)>, HsmError>,
+) -> Result<Vec<(usize, Vec<u8>)>, Stop> {
+    if let Some(kept) = replay.take(|given| if let Given::Kept(kept) = given { Some(kept) } else { None }) {
+        return Ok(kept.iter().map(|(server, bytes)| (*server, bytes.0.clone())).collect());
+    }
+    let made = ask()?;
+    replay.keep(Given::Kept(made.iter().map(|(server, bytes)| (*server, Bytes(bytes.clone()))).collect()));
+    Ok(made)
+}
+
+fn failed(id: &'static str, text: &str, path: &str) -> Stop {
+    Refusal::new(id, fill(text, &[("path", path)])).into()
+}

@@ -1,0 +1,278 @@
+//! The command line as clap knows it, from the table of options: its parser, and its completions for shells.
+
+use std::ffi::{OsStr, OsString};
+
+use clap::{
+    Arg, ArgAction, ArgMatches, ValueHint,
+    builder::PossibleValuesParser,
+    error::{ContextKind, ErrorKind},
+    value_parser,
+};
+use clap_complete::Shell;
+
+use super::{
+    environment,
+    failure::Failure,
+    lookup,
+    options::{Command, FLAGS, Flag, Given, Options, Request, TEXTS, TOOLS, Task, Value},
+};
+
+const PROGRAM: &str = "hsm-dojo";
+
+/// Id of the arguments that are no options.
+const WORDS: &str = "files";
+
+/// Returns the whole command line, with what `argument` makes of each option.
+fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
+    let command = |name: &'static str, has: &dyn Fn(&Flag) -> bool| {
+        let command = clap::Command::new(name).args(FLAGS.iter().filter(|flag| has(flag)).map(argument));
+        command
+            .args_override_self(true)
+            .disable_help_flag(true)
+            .disable_help_subcommand(true)
+            .disable_version_flag(true)
+    };
+    let words = || {
+        Arg::new(WORDS)
+            .num_args(0..)
+            .action(ArgAction::Append)
+            .value_parser(value_parser!(OsString))
+            .value_hint(ValueHint::AnyPath)
+    };
+    let own =
+        Command::ALL.map(|own| command(own.name(), &|flag| flag.is_for(Some(own))).about(own.what()).arg(words()));
+    // From the first word that is no option of the simulator, everything is for the tool.
+    let for_tool = || words().trailing_var_arg(true).allow_hyphen_values(true);
+    let tools = TOOLS.map(|(_, word, name)| command(word, &Flag::is_for_tools).about(name).arg(for_tool()));
+    command(PROGRAM, &|flag| flag.is_for(None)).version(env!("CARGO_PKG_VERSION")).subcommands(own).subcommands(tools)
+}
+
+/// Returns an option that takes any value. `lookup` checks it, because the ids of drills are in no list.
+fn argument(flag: &Flag) -> Arg {
+    let arg = Arg::new(flag.name).long(flag.name).short(flag.letter()).help(flag.what);
+    let with_value =
+        |arg: Arg, name| arg.value_name(name).value_parser(value_parser!(OsString)).allow_hyphen_values(true);
+    match flag.value {
+        Value::None if flag.name == "help" => arg.action(ArgAction::Help),
+        Value::None if flag.name == "version" => arg.action(ArgAction::Version),
+        Value::None => arg.action(ArgAction::SetTrue),
+        Value::Number => with_value(arg, "NUMBER"),
+        Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
+        Value::Word(name, _) if flag.name == "sandbox" => with_value(arg, name).overrides_with("preset"),
+        Value::Word(name, _) => with_value(arg, name),
+        Value::OptionalWord(name, words) => {
+            with_value(arg, name).num_args(0..=1).require_equals(true).default_missing_value(words()[0])
+        }
+    }
+}
+
+/// Returns the completions for a shell.
+pub(super) fn completions(shell: Shell) -> String {
+    let with_words = |flag: &Flag| match flag.value {
+        Value::Word(_, words) | Value::OptionalWord(_, words) => {
+            argument(flag).value_parser(PossibleValuesParser::new(words()))
+        }
+        _ => argument(flag),
+    };
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut program(with_words), PROGRAM, &mut script);
+    String::from_utf8_lossy(&script).into_owned()
+}
+
+/// Parses and checks the arguments after the name of the program.
+pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failure> {
+    let mut args: Vec<_> = [PROGRAM.into()].into_iter().chain(args).collect();
+    // A subcommand may stand behind `--`, where clap looks for none.
+    let is_before_subcommand = |end: &usize| {
+        program(argument).try_get_matches_from(&args[..*end]).is_ok_and(|before| before.subcommand().is_none())
+    };
+    let is_before_word = |end: &usize| args.get(end + 1).is_some_and(|next| !next.to_string_lossy().starts_with('-'));
+    if let Some(end) = args.iter().position(|arg| arg == "--").filter(is_before_word).filter(is_before_subcommand) {
+        args.swap(end, end + 1);
+    }
+    let matches = match program(argument).try_get_matches_from(&args) {
+        Ok(matches) => matches,
+        Err(error) if error.kind() == ErrorKind::DisplayHelp => return Ok(Task::Help),
+        Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Task::Version),
+        Err(error) => return Err(refusal(&error, &args)),
+    };
+    if let Some(shell) = read(&matches, "generate", text)? {
+        return Ok(Task::Generate(shell));
+    }
+    let (lesson, drill) = (read(&matches, "lesson", lookup::lesson)?, read(&matches, "drill", lookup::level)?);
+    let options = Options { lesson, drill, given: given(&matches, Given::default())? };
+    let (list, json) = (has(&matches, "list"), has(&matches, "json"));
+    match matches.subcommand() {
+        Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
+            Err(Failure::Usage(format!("--lesson, --drill, --list and --json do not go before {name}.")))
+        }
+        Some((name, matches)) => Ok(subcommand(name, matches, given(matches, options.given)?)),
+        None if list => Ok(Task::List(json)),
+        None => shell(options, json),
+    }
+}
+
+fn subcommand(name: &str, matches: &ArgMatches, given: Given) -> Task {
+    let words = matches.get_many::<OsString>(WORDS).into_iter().flatten().cloned().collect();
+    if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
+        return Task::Tool(tool, given, words);
+    }
+    let own = Command::find(name).expect("clap knows only the tools and these subcommands");
+    Task::Command(own, Request { given, words, json: has(matches, "json"), force: has(matches, "force") })
+}
+
+/// Checks the options of the shell.
+fn shell(options: Options, json: bool) -> Result<Task, Failure> {
+    let Options { lesson, drill, given } = &options;
+    let has_lesson = lesson.is_some() || drill.is_some();
+    let conflicts = [
+        (json, "--json is for --list, audit, fault and users."),
+        (lesson.is_some() && drill.is_some(), "--lesson and --drill exclude each other; give one."),
+        (has_lesson && given.preset.is_some(), "--lesson and --sandbox exclude each other; give one."),
+        (has_lesson && given.flavour.is_some(), "--host is for the sandbox; a lesson brings its own machines."),
+    ];
+    match conflicts.into_iter().find(|(holds, _)| *holds) {
+        Some((_, why)) => Err(Failure::Usage(why.to_owned())),
+        None => Ok(Task::Shell(options)),
+    }
+}
+
+/// Returns the options that say which world is meant. They override those `before` the subcommand.
+fn given(matches: &ArgMatches, before: Given) -> Result<Given, Failure> {
+    let seed = |text: &str| environment::number(text).map_err(|why| Failure::Usage(format!("--seed: {why}")));
+    let preset = read(matches, "preset", lookup::preset)?.or(read(matches, "sandbox", lookup::preset)?);
+    Ok(Given {
+        state: value(matches, "state").map(Into::into).or(before.state),
+        preset: preset.or(before.preset),
+        seed: read(matches, "seed", seed)?.or(before.seed),
+        flavour: read(matches, "host", lookup::flavour)?.or(before.flavour),
+        strict: has(matches, "strict") || before.strict,
+        real_time: has(matches, "real-time") || before.real_time,
+    })
+}
+
+/// Returns the value of an option; `None` also for one that this subcommand does not have.
+fn value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a OsStr> {
+    matches.try_get_one::<OsString>(name).ok().flatten().map(OsString::as_os_str)
+}
+
+fn read<T>(matches: &ArgMatches, name: &str, find: impl Fn(&str) -> Result<T, Failure>) -> Result<Option<T>, Failure> {
+    value(matches, name).map(|value| find(&value.to_string_lossy())).transpose()
+}
+
+fn has(matches: &ArgMatches, name: &str) -> bool {
+    matches!(matches.try_get_one(name), Ok(Some(true)))
+}
+
+/// Finds what `--generate` is to print.
+fn text(word: &str) -> Result<Option<Shell>, Failure> {
+    let found = TEXTS.into_iter().find(|(name, _)| *name == word).map(|(_, shell)| shell);
+    found.ok_or_else(|| lookup::unknown("text", word, TEXTS.map(|(name, _)| name).to_vec()))
+}
+
+/// Words an error of clap. Its own words are those of CloudHSM CLI, and the simulator must not sound like the tool.
+fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
+    let named = error.get(ContextKind::InvalidArg).or(error.get(ContextKind::InvalidSubcommand));
+    let word = named.map(ToString::to_string).unwrap_or_default();
+    let option = word.split(' ').next().unwrap_or_default();
+    let why = match error.kind() {
+        ErrorKind::InvalidValue => format!("missing argument for option '{option}'"),
+        ErrorKind::TooManyValues => format!("unexpected argument for option '{option}'"),
+        _ if word.starts_with('-') => format!("invalid option '{word}'"),
+        _ => format!("unexpected argument {word:?}"),
+    };
+    let understood = program(argument).ignore_errors(true).try_get_matches_from(args).ok();
+    match understood.and_then(|matches| Command::find(matches.subcommand_name()?)) {
+        Some(own) => own.usage(&why),
+        None => Failure::Usage(format!("{why}.")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::host::{Flavour, Preset, Tool};
+
+    fn parsed(args: &[&str]) -> Result<Task, Failure> {
+        parse(args.iter().map(OsString::from))
+    }
+
+    #[test]
+    fn options_are_parsed_in_any_order_and_a_tool_gets_the_remaining_arguments() {
+        let Ok(Task::Shell(options)) = parsed(&["--state=x", "--host", "windows", "--sandbox", "single"]) else {
+            panic!("not understood")
+        };
+        assert_eq!((options.given.preset, options.given.flavour), (Some(Preset::Single), Some(Flavour::Windows)));
+        for (args, tool, rest) in [
+            (&["cmu", "--help", "x"][..], Tool::Cmu, &["--help", "x"][..]),
+            (&["--strict", "cmu", "--state", "w", "--seed=7", "x", "--seed"], Tool::Cmu, &["x", "--seed"]),
+            (&["configure", "-a", "10.0.0.1"], Tool::Configure, &["-a", "10.0.0.1"]),
+            (&["--", "cli", "user", "--", "-h"], Tool::Cli, &["user", "--", "-h"]),
+            (&["cli", "--config=x", "--strict"], Tool::Cli, &["--config=x", "--strict"]),
+            (&["configure", "--", "--state"], Tool::Configure, &["--state"]),
+            (&["cli", "--state=w", "user", "list"], Tool::Cli, &["user", "list"]),
+            (&["configure-cli", "-a", "10.0.0.1"], Tool::ConfigureCli, &["-a", "10.0.0.1"]),
+        ] {
+            let Ok(Task::Tool(found, given, arguments)) = parsed(args) else { panic!("{args:?}") };
+            assert_eq!((found, arguments.as_slice()), (tool, &*rest.iter().map(OsString::from).collect::<Vec<_>>()));
+            assert_eq!((given.strict, given.seed), (args[0] == "--strict", (args[0] == "--strict").then_some(7)));
+        }
+    }
+
+    #[test]
+    fn a_subcommand_takes_the_options_of_its_world_on_both_sides() {
+        for args in [
+            &["--state", "w", "fault", "10.0.2.9", "slow", "--json"][..],
+            &["fault", "10.0.2.9", "slow", "--json", "--state=w"],
+        ] {
+            let Ok(Task::Command(Command::Fault, request)) = parsed(args) else { panic!("{args:?}") };
+            assert_eq!((request.given.state, request.json), (Some("w".into()), true));
+            assert_eq!(request.words, ["10.0.2.9", "slow"]);
+        }
+        for command in Command::ALL {
+            let Err(failure) = parsed(&[command.name(), "w", "--xml"]) else { panic!("{command:?}") };
+            assert!(failure.to_string().contains(command.form()), "{failure}");
+        }
+    }
+
+    #[test]
+    fn every_option_of_the_table_is_parsed_where_it_belongs() {
+        for flag in &FLAGS {
+            let option = match flag.value {
+                Value::None => format!("--{}", flag.name),
+                Value::Number | Value::File => format!("--{}=1", flag.name),
+                Value::Word(_, words) | Value::OptionalWord(_, words) => format!("--{}={}", flag.name, words()[0]),
+            };
+            for command in [None].into_iter().chain(Command::ALL.map(Some)) {
+                let args: Vec<_> = command.map(Command::name).into_iter().chain([option.as_str()]).collect();
+                let unknown = parsed(&args).is_err_and(|failure| failure.to_string().contains("invalid option"));
+                assert_eq!(unknown, !flag.is_for(command), "{args:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn an_error_names_the_wrong_argument_and_the_valid_ones() {
+        for (args, words) in [
+            (&["--sandbox", "x"][..], "activation, single, three-hsms"),
+            (&["--preset", "x"], "activation, single, three-hsms"),
+            (&["--lesson", "x"], "activate-linux, activate-windows"),
+            (&["--host", "mac"], "linux, windows"),
+            (&["--seed", "-1"], "\"-1\" is not a number of 0 to"),
+            (&["--state"], "--state"),
+            (&["--nonsense"], "--nonsense"),
+            (&["nonsense"], "nonsense"),
+            (&["--json"], "--list, audit, fault and users"),
+            (&["init", "w", "--json"], "--json"),
+            (&["audit", "w", "--force"], "--force"),
+            (&["--lesson", "activate-linux", "audit", "w"], "before audit"),
+            (&["--lesson", "activate-linux", "--sandbox", "single"], "exclude each other"),
+            (&["--lesson", "activate-linux", "--drill"], "exclude each other"),
+            (&["--drill", "--preset", "single"], "exclude each other"),
+            (&["--lesson", "activate-linux", "--host", "linux"], "--host"),
+        ] {
+            let Err(failure) = parsed(args) else { panic!("{args:?} was accepted") };
+            assert!(failure.status() == 2 && failure.to_string().contains(words), "{args:?}: {failure}");
+        }
+    }
+}
