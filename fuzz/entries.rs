@@ -9,7 +9,7 @@ use hsm_dojo::{
     clock::LabTime,
     cloud::Fault,
     course,
-    crypto::{Answer, Encryption, Form, Job, KeyKind},
+    crypto::{Encryption, Form, Job, JobOutput, KeyKind},
     host::{ClientFiles, Flavour, NodeChange, Preset, World},
     hsm::{Client, HsmError},
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, SavedLab, Start, TerminalId},
@@ -155,7 +155,7 @@ pub fn pem(data: &[u8]) {
     }
     dojo_jobs::run(&Job::Read { key: key.clone(), passphrase: None, is_public: true });
     let job = Job::Read { key, passphrase, is_public: false };
-    let Answer::Read { kind, key, .. } = dojo_jobs::run(&job) else { return };
+    let JobOutput::Read { kind, key, .. } = dojo_jobs::run(&job) else { return };
     let encryption = Encryption { passphrase: "kiyomizu".to_owned(), vector: Bytes(vec![9; 16]) };
     for form in [
         Form::Traditional { pem: true, encryption: Some(encryption.clone()) },
@@ -164,20 +164,20 @@ pub fn pem(data: &[u8]) {
     ] {
         let written = made(Job::Write { key: key.clone(), form });
         let job = Job::Read { key: written, passphrase: Some("kiyomizu".to_owned()), is_public: false };
-        assert!(matches!(dojo_jobs::run(&job), Answer::Read { key: again, .. } if again == key));
+        assert!(matches!(dojo_jobs::run(&job), JobOutput::Read { key: again, .. } if again == key));
     }
     let public = made(Job::Write { key: key.clone(), form: Form::Public { pem: true } });
-    if let Answer::Made(signature) = dojo_jobs::run(&Job::Sign { key, digest: digest.clone() }) {
+    if let JobOutput::Made(signature) = dojo_jobs::run(&Job::Sign { key, digest: digest.clone() }) {
         let verified = dojo_jobs::run(&Job::Verify { key: public, digest, signature });
         // The library checks no public key that it derives, and reads none of less than 1,024 bits.
-        assert!(matches!(kind, KeyKind::Rsa(..1_024)) || verified == Answer::Verified { kind, is_valid: true });
+        assert!(matches!(kind, KeyKind::Rsa(..1_024)) || verified == JobOutput::Verified { kind, is_valid: true });
     }
 }
 
 /// Returns the file that a job makes.
 fn made(job: Job) -> Bytes {
     match dojo_jobs::run(&job) {
-        Answer::Made(bytes) => bytes,
+        JobOutput::Made(bytes) => bytes,
         other => panic!("a key that can be read can be written: {other:?}"),
     }
 }

@@ -55,14 +55,16 @@ impl StepState {
     }
 }
 
-/// What an input is to a lesson.
+/// Who an input comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// It was typed.
-    Typed,
-    /// The learner says that the current step is done.
+    /// The learner has typed it.
+    Learner,
+    /// A demonstration has typed it for the learner.
+    Demonstration,
+    /// The learner has said that the current step is done.
     Word,
-    /// A program goes on, or the lab is changed.
+    /// Nobody has typed it: a program goes on, or the lab is changed.
     Other,
 }
 
@@ -114,7 +116,7 @@ impl Progress {
         });
         let notes = without_overridden(said.collect());
         let current = self.current(lesson).map(|step| step.id.clone());
-        if cause == Cause::Typed {
+        if matches!(cause, Cause::Learner | Cause::Demonstration) {
             self.typed.clone_from(&current);
         }
         if self.typed == current && !events.is_empty() {

@@ -1,11 +1,14 @@
 //! What can happen to a lab.
 
 use dojo_base::{
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     program::FileFailure,
 };
 
-use crate::host::{MachineId, NodeChange};
+use crate::{
+    course::Cause,
+    host::{MachineId, NodeChange},
+};
 
 /// Something that happens to a lab.
 #[derive(Clone, Debug)]
@@ -41,7 +44,7 @@ pub enum Input {
     /// The result of the file request of an effect: the bytes of the file, none for one that was written.
     File(Result<Vec<u8>, FileFailure>),
     /// The answer to the job of an effect. It counts for the program that waits for such a job now, if there is one.
-    Job(Job, Answer),
+    Job(Job, JobOutput),
     /// The simulator changes an HSM: it fails, recovers, is in use by somebody else, or is removed.
     Fault {
         /// Address of the HSM.
@@ -59,27 +62,14 @@ pub enum Input {
     Reset,
 }
 
-/// Who an input comes from.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum By {
-    /// The learner has typed it.
-    Learner,
-    /// A demonstration has typed it for the learner.
-    Demonstration,
-    /// The learner has said that the current step is done.
-    Word,
-    /// Nobody has typed it: a program goes on, or the lab is changed.
-    Other,
-}
-
 impl Input {
     /// Returns who the input comes from.
-    pub(super) fn by(&self) -> By {
+    pub(super) fn cause(&self) -> Cause {
         match self {
-            Self::Show(_) => By::Demonstration,
-            Self::Line(_) | Self::Interrupt | Self::EndOfInput => By::Learner,
-            Self::Check => By::Word,
-            _ => By::Other,
+            Self::Show(_) => Cause::Demonstration,
+            Self::Line(_) | Self::Interrupt | Self::EndOfInput => Cause::Learner,
+            Self::Check => Cause::Word,
+            _ => Cause::Other,
         }
     }
 }

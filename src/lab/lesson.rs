@@ -3,7 +3,7 @@
 use dojo_base::console::{Console, Effect, PromptKind};
 use dojo_lesson::{Stream, check_event};
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, staging, state::State};
+use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
 use crate::{
     course,
     course::{
@@ -178,19 +178,19 @@ impl Lab {
 
     /// Finishes an input: updates the progress, and adds the effect for what the terminal waits for. Mistakes in a line
     /// that was shown to the learner are not counted.
-    pub(super) fn finish_input(&mut self, id: TerminalId, mut console: Console, by: By) -> Vec<Effect> {
+    pub(super) fn finish_input(&mut self, id: TerminalId, mut console: Console, cause: Cause) -> Vec<Effect> {
         for event in console.events() {
             debug_assert_eq!(
                 check_event(Stream::Keyboard, event.name(), event.fields().iter().map(|(name, _)| *name)),
                 Ok(())
             );
         }
-        if let Some(Observation { reached, notes }) = self.observe(id, &mut console, by) {
+        if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {
             if !reached.is_empty() {
                 console.ask(Effect::Progress);
             }
             for note in notes {
-                self.count(Counter::Note(&note), usize::from(by != By::Demonstration));
+                self.count(Counter::Note(&note), usize::from(cause != Cause::Demonstration));
                 console.ask(Effect::Coach(note));
             }
             self.count(Counter::Closed, usize::from(self.is_complete()));
@@ -201,15 +201,10 @@ impl Lab {
     }
 
     /// Lets the lesson look at what an input has led to, and makes the changes that reached steps bring about.
-    fn observe(&mut self, id: TerminalId, console: &mut Console, by: By) -> Option<Observation> {
+    fn observe(&mut self, id: TerminalId, console: &mut Console, cause: Cause) -> Option<Observation> {
         let lesson = self.lesson.as_deref()?;
         let State { world, sessions, progress } = &mut self.state;
         let (session, progress) = (sessions.get(&id), progress.as_mut()?);
-        let cause = match by {
-            By::Learner | By::Demonstration => Cause::Typed,
-            By::Word => Cause::Word,
-            By::Other => Cause::Other,
-        };
         if lesson.reads_output() {
             console.report_printed();
         }

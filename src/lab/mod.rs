@@ -20,7 +20,7 @@ pub use dojo_base::console::{Editing, Effect, Prompt, PromptKind};
 use dojo_base::{
     clock::LabTime,
     console::Console,
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
 };
 use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
@@ -46,9 +46,9 @@ pub const FIRST_TERMINAL: TerminalId = 1;
 
 /// What runs cryptographic jobs in place. The page leaves them to its worker.
 #[cfg(not(target_arch = "wasm32"))]
-const RUN_JOB: Option<fn(&Job) -> Answer> = Some(dojo_jobs::run);
+const RUN_JOB: Option<fn(&Job) -> JobOutput> = Some(dojo_jobs::run);
 #[cfg(target_arch = "wasm32")]
-const RUN_JOB: Option<fn(&Job) -> Answer> = None;
+const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 
 /// A world, its terminals, and the lesson with its progress.
 #[derive(Clone, Debug)]
@@ -62,7 +62,7 @@ pub struct Lab {
     /// them.
     certificates: Option<Rc<Certificates>>,
     /// Runs the cryptographic jobs of programs. Without it the front end does.
-    run_job: Option<fn(&Job) -> Answer>,
+    run_job: Option<fn(&Job) -> JobOutput>,
 }
 
 impl Lab {
@@ -75,12 +75,12 @@ impl Lab {
     }
 
     /// Returns the same without running any program, for a lesson before which nobody has typed anything
-    /// ([`Lesson::begins_typed`]). A front end can show it before it has the part that runs programs.
+    /// ([`Lesson::has_typed_lines`]). A front end can show it before it has the part that runs programs.
     ///
     /// # Panics
     /// As [`Lab::new`].
-    pub fn untyped(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        Self::begin(start, lesson, staging::apply_untyped)
+    pub fn new_without_prelude(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
+        Self::begin(start, lesson, staging::apply_without_programs)
     }
 
     fn begin(start: Start, lesson: Option<Rc<Lesson>>, apply: Apply) -> Self {
@@ -96,14 +96,14 @@ impl Lab {
     }
 
     /// Sets what runs the cryptographic jobs of programs. `None` leaves them to the front end, as the page does.
-    pub fn run_jobs_with(&mut self, run: Option<fn(&Job) -> Answer>) {
+    pub fn run_jobs_with(&mut self, run: Option<fn(&Job) -> JobOutput>) {
         self.run_job = run;
     }
 
     /// Handles an input for a terminal. `at` is the present lab time; a time before the lab's own counts as now.
     pub fn apply(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         self.set_clock(at);
-        let by = input.by();
+        let cause = input.cause();
         let mut console = Console::default();
         match input {
             Input::Undo => self.undo(&mut console),
@@ -116,7 +116,7 @@ impl Lab {
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
             input => self.pass_to_program(terminal, input, &mut console),
         }
-        self.finish_input(terminal, console, by)
+        self.finish_input(terminal, console, cause)
     }
 
     /// Moves the clock forward, and counts the time that has passed.

@@ -23,7 +23,7 @@ const TYPING_MICROS: u64 = 20_000_000;
 /// The name of the issuing certificate on today's pages (`docs/reference/cloudhsm-cli.md` 14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
-/// Makes a change: [`apply`] or [`apply_untyped`].
+/// Makes a change: [`apply`] or [`apply_without_programs`].
 pub(super) type Apply = fn(&Change, &mut World) -> bool;
 
 /// Makes the changes of a lesson that are due. `is_due` is given the step after which a change comes. A planned fault
@@ -57,12 +57,12 @@ pub fn apply(change: &Change, world: &mut World) -> bool {
             type_lines(lines, world);
             true
         }
-        _ => apply_untyped(change, world),
+        _ => apply_without_programs(change, world),
     }
 }
 
 /// Makes any change but typed lines, for which programs have to run.
-pub(super) fn apply_untyped(change: &Change, world: &mut World) -> bool {
+pub(super) fn apply_without_programs(change: &Change, world: &mut World) -> bool {
     match &change.what {
         WorldChange::Lists(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();

@@ -9,8 +9,11 @@ use dojo_base::{
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, input::By, slips::slips, state::State};
-use crate::host::{MachineId, Session, Tool, World};
+use super::{FIRST_TERMINAL, Input, Lab, TerminalId, slips::slips, state::State};
+use crate::{
+    course::Cause,
+    host::{MachineId, Session, Tool, World},
+};
 
 /// Characters of a line that a terminal driver passes on. The rest is cut off.
 pub const LINE_MAX: usize = 4095;
@@ -70,7 +73,7 @@ impl Lab {
         let mut console = Console::default();
         let opened = Session::alone(tool, client, args, environment, &mut self.state.world, &mut console);
         self.state.sessions.insert(terminal, opened);
-        self.finish_input(terminal, console, By::Other)
+        self.finish_input(terminal, console, Cause::Other)
     }
 
     /// Opens a terminal with a shell on the client instance. `client` names the process that holds its device sessions.

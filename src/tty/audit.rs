@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::{
     failure::Failure,
     lookup,
-    options::{Command, Request},
+    options::{Request, Subcommand},
     screen::Screen,
     target::Target,
 };
@@ -43,7 +43,7 @@ struct Record {
 
 /// Runs `hsm-dojo audit` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Command::Audit, request)?);
+    let (json, target) = (request.json, Target::new(Subcommand::Audit, request)?);
     let world = target.world()?;
     let log = log(&world, target.address()?)?;
     let printed = if json { data(&world, &log) } else { raw(&world, &log) };

@@ -14,7 +14,7 @@ use super::{
     environment,
     failure::Failure,
     lookup,
-    options::{Command, FLAGS, Flag, Given, Options, Request, TEXTS, TOOLS, Task, Value},
+    options::{FLAGS, Flag, Given, Options, Request, Subcommand, TEXTS, TOOLS, Task, Value},
 };
 
 const PROGRAM: &str = "hsm-dojo";
@@ -40,7 +40,7 @@ fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
             .value_hint(ValueHint::AnyPath)
     };
     let own =
-        Command::ALL.map(|own| command(own.name(), &|flag| flag.is_for(Some(own))).about(own.what()).arg(words()));
+        Subcommand::ALL.map(|own| command(own.name(), &|flag| flag.is_for(Some(own))).about(own.what()).arg(words()));
     // From the first word that is no option of the simulator, everything is for the tool.
     let for_tool = || words().trailing_var_arg(true).allow_hyphen_values(true);
     let tools = TOOLS.map(|(_, word, name)| command(word, &Flag::is_for_tools).about(name).arg(for_tool()));
@@ -117,7 +117,7 @@ fn subcommand(name: &str, matches: &ArgMatches, given: Given) -> Task {
     if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
         return Task::Tool(tool, given, words);
     }
-    let own = Command::find(name).expect("clap knows only the tools and these subcommands");
+    let own = Subcommand::find(name).expect("clap knows only the tools and these subcommands");
     Task::Command(own, Request { given, words, json: has(matches, "json"), force: has(matches, "force") })
 }
 
@@ -182,7 +182,7 @@ fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
         _ => format!("unexpected argument {word:?}"),
     };
     let understood = program(argument).ignore_errors(true).try_get_matches_from(args).ok();
-    match understood.and_then(|matches| Command::find(matches.subcommand_name()?)) {
+    match understood.and_then(|matches| Subcommand::find(matches.subcommand_name()?)) {
         Some(own) => own.usage(&why),
         None => Failure::Usage(format!("{why}.")),
     }
@@ -225,11 +225,11 @@ mod tests {
             &["--state", "w", "fault", "10.0.2.9", "slow", "--json"][..],
             &["fault", "10.0.2.9", "slow", "--json", "--state=w"],
         ] {
-            let Ok(Task::Command(Command::Fault, request)) = parsed(args) else { panic!("{args:?}") };
+            let Ok(Task::Command(Subcommand::Fault, request)) = parsed(args) else { panic!("{args:?}") };
             assert_eq!((request.given.state, request.json), (Some("w".into()), true));
             assert_eq!(request.words, ["10.0.2.9", "slow"]);
         }
-        for command in Command::ALL {
+        for command in Subcommand::ALL {
             let Err(failure) = parsed(&[command.name(), "w", "--xml"]) else { panic!("{command:?}") };
             assert!(failure.to_string().contains(command.form()), "{failure}");
         }
@@ -243,8 +243,8 @@ mod tests {
                 Value::Number | Value::File => format!("--{}=1", flag.name),
                 Value::Word(_, words) | Value::OptionalWord(_, words) => format!("--{}={}", flag.name, words()[0]),
             };
-            for command in [None].into_iter().chain(Command::ALL.map(Some)) {
-                let args: Vec<_> = command.map(Command::name).into_iter().chain([option.as_str()]).collect();
+            for command in [None].into_iter().chain(Subcommand::ALL.map(Some)) {
+                let args: Vec<_> = command.map(Subcommand::name).into_iter().chain([option.as_str()]).collect();
                 let unknown = parsed(&args).is_err_and(|failure| failure.to_string().contains("invalid option"));
                 assert_eq!(unknown, !flag.is_for(command), "{args:?}");
             }

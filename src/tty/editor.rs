@@ -8,7 +8,7 @@ use std::{cell::RefCell, fmt::Write, rc::Rc};
 use super::{
     failure::Failure,
     key::{self, Key},
-    keyboard::{Answer, Keyboard},
+    keyboard::{Keyboard, KeyboardInput},
     line::{Line, Position, position_after, shown},
     screen::Screen,
 };
@@ -66,14 +66,19 @@ impl LineEditor {
     }
 
     /// Prints a prompt and reads a line. Pasted text may contain several lines.
-    pub fn read(&mut self, keyboard: &mut Keyboard, screen: &mut Screen, prompt: &str) -> Result<Answer, Failure> {
+    pub fn read(
+        &mut self,
+        keyboard: &mut Keyboard,
+        screen: &mut Screen,
+        prompt: &str,
+    ) -> Result<KeyboardInput, Failure> {
         keyboard.read_keys();
         screen.print(MARK_PASTES[0])?;
         let mut drawing = Drawing { screen, prompt, line: Line::default(), at: Position::default(), changed: true };
         let answer = self.edit(keyboard, &mut drawing);
         screen.print(MARK_PASTES[1])?;
         keyboard.heed_control_keys();
-        if let Ok(Answer::Line(line)) = &answer {
+        if let Ok(KeyboardInput::Line(line)) = &answer {
             self.history.submit(line);
         }
         answer
@@ -81,23 +86,28 @@ impl LineEditor {
 
     /// Prints a prompt, reads one key, and removes the prompt. Returns the letter that stands for the key, or the line
     /// that `/` or `:` begins.
-    pub fn read_key(&self, keyboard: &mut Keyboard, screen: &mut Screen, prompt: &str) -> Result<Answer, Failure> {
+    pub fn read_key(
+        &self,
+        keyboard: &mut Keyboard,
+        screen: &mut Screen,
+        prompt: &str,
+    ) -> Result<KeyboardInput, Failure> {
         keyboard.read_keys();
         screen.prompt(prompt)?;
         let answer = letter(keyboard);
         screen.print(ERASE_ROW)?;
         keyboard.heed_control_keys();
-        let Answer::Line(first) = answer else { return Ok(answer) };
+        let KeyboardInput::Line(first) = answer else { return Ok(answer) };
         if !matches!(&*first, "/" | ":") {
-            return Ok(Answer::Line(first));
+            return Ok(KeyboardInput::Line(first));
         }
         Ok(match keyboard.ask(screen, &Prompt::answer(&*first))? {
-            Answer::Line(rest) => Answer::Line(first + &rest),
+            KeyboardInput::Line(rest) => KeyboardInput::Line(first + &rest),
             other => other,
         })
     }
 
-    fn edit(&mut self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<Answer, Failure> {
+    fn edit(&mut self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<KeyboardInput, Failure> {
         drawing.draw()?;
         loop {
             if !keyboard.has_keys() {
@@ -116,15 +126,15 @@ impl LineEditor {
             match pressed {
                 Key::Enter => {
                     drawing.finish("\n")?;
-                    return Ok(Answer::Line(std::mem::take(&mut drawing.line).text().to_owned()));
+                    return Ok(KeyboardInput::Line(std::mem::take(&mut drawing.line).text().to_owned()));
                 }
                 Key::Interrupt => {
                     drawing.finish("^C\n")?;
-                    return Ok(Answer::Interrupt);
+                    return Ok(KeyboardInput::Interrupt);
                 }
                 Key::EndOfInput if drawing.line.text().is_empty() => {
                     drawing.finish("")?;
-                    return Ok(Answer::EndOfInput);
+                    return Ok(KeyboardInput::EndOfInput);
                 }
                 Key::Suspend => {
                     drawing.finish("\n")?;
@@ -196,7 +206,7 @@ impl LineEditor {
     }
 
     /// Searches earlier lines for what is typed. Returns the key that ends the search, which is for the line found.
-    fn search(&self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<Result<Key, Answer>, Failure> {
+    fn search(&self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<Result<Key, KeyboardInput>, Failure> {
         let (mut text, mut skip) = (String::new(), 0);
         loop {
             let found = if text.is_empty() { None } else { self.history.find(&text, skip) };
@@ -313,10 +323,10 @@ impl Drawing<'_> {
 }
 
 /// Waits for a key that means something where text is shown page by page, and returns the letter that does the same.
-fn letter(keyboard: &mut Keyboard) -> Answer {
+fn letter(keyboard: &mut Keyboard) -> KeyboardInput {
     loop {
         let letter = match key::read(keyboard) {
-            Ok(Key::Character(character)) => return Answer::Line(character.to_string()),
+            Ok(Key::Character(character)) => return KeyboardInput::Line(character.to_string()),
             Ok(Key::Enter) => "",
             Ok(Key::Newer) => "j",
             Ok(Key::Older) => "k",
@@ -324,8 +334,8 @@ fn letter(keyboard: &mut Keyboard) -> Answer {
             Ok(Key::PageUp) => "b",
             Ok(Key::Home) => "g",
             Ok(Key::End) => "G",
-            Ok(Key::Interrupt) => return Answer::Interrupt,
-            Ok(Key::EndOfInput) => return Answer::EndOfInput,
+            Ok(Key::Interrupt) => return KeyboardInput::Interrupt,
+            Ok(Key::EndOfInput) => return KeyboardInput::EndOfInput,
             Ok(Key::Suspend) => {
                 keyboard.suspend();
                 continue;
@@ -333,7 +343,7 @@ fn letter(keyboard: &mut Keyboard) -> Answer {
             Ok(_) => continue,
             Err(answer) => return answer,
         };
-        return Answer::Line(letter.to_owned());
+        return KeyboardInput::Line(letter.to_owned());
     }
 }
 

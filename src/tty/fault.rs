@@ -13,7 +13,7 @@ use super::{
     exchange::Exchange,
     failure::Failure,
     lookup,
-    options::{Command, Request},
+    options::{Request, Subcommand},
     screen::{self, Screen},
     settings::Settings,
     target::Target,
@@ -37,13 +37,13 @@ pub(super) const CHANGES: &[(&str, &str)] = &[
 
 /// Runs `hsm-dojo fault` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Command::Fault, request)?);
+    let (json, target) = (request.json, Target::new(Subcommand::Fault, request)?);
     // A change may be one quoted argument.
     let words = target.words.join(" ");
     let input = parse(&words.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
     let world = target.world()?;
     match input {
-        Some(_) if json => return Err(Command::Fault.usage("--json is for the list")),
+        Some(_) if json => return Err(Subcommand::Fault.usage("--json is for the list")),
         Some(input) => screen::say(&format!("{}.", change(target.settings, input)?)),
         None if json => Screen::new().print(&data(&world))?,
         None => Screen::new().print(&(list(&world).join("\n") + "\n"))?,

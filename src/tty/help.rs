@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::{
     fault,
-    options::{Command, FLAGS, Flag, TOOLS, Value},
+    options::{FLAGS, Flag, Subcommand, TOOLS, Value},
     shell, wrap,
 };
 use crate::{course, course::Entry, host::Preset};
@@ -88,7 +88,7 @@ fn escaped(words: &str) -> String {
 fn sections() -> [(&'static str, String); 8] {
     let form = |form: &str, what: &str| format!("  {form}\n      {what}\n");
     let forms = FORMS.iter().map(|(line, what)| form(line, what));
-    let commands = Command::ALL.into_iter().map(|command| form(command.form(), command.what()));
+    let commands = Subcommand::ALL.into_iter().map(|command| form(command.form(), command.what()));
     let tools = TOOLS.into_iter().map(|(_, word, program)| {
         form(&format!("hsm-dojo {word} ARGUMENTS"), &format!("be {program}, as a link of that name to hsm-dojo is"))
     });

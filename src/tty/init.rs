@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use super::{
     failure::{Failure, Trouble},
-    options::{Command, Request, TOOLS},
+    options::{Request, Subcommand, TOOLS},
     screen,
     settings::{Settings, absolute, described},
     state_file::{SharedWorld, State, StateFile},
@@ -19,10 +19,10 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
         given.state = words.next().map(PathBuf::from);
     }
     if let Some(word) = words.next() {
-        return Err(Command::Init.usage(&format!("unexpected argument {word:?}")));
+        return Err(Subcommand::Init.usage(&format!("unexpected argument {word:?}")));
     }
     let settings = Settings::new(given, None)?;
-    let Some(path) = &settings.state else { return Err(Command::Init.usage("init needs a file")) };
+    let Some(path) = &settings.state else { return Err(Subcommand::Init.usage("init needs a file")) };
     let file = StateFile::open(path)?;
     let lock = file.lock()?;
     if !force && let Some(state) = lock.read()? {
@@ -38,10 +38,10 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
 /// Runs `hsm-dojo install` and returns the exit status.
 pub(super) fn install(request: Request) -> Result<i32, Failure> {
     let Request { given, words, .. } = request;
-    let [folder] = words.as_slice() else { return Err(Command::Install.usage("install needs one folder")) };
+    let [folder] = words.as_slice() else { return Err(Subcommand::Install.usage("install needs one folder")) };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(given, None)?;
-    let Some(state) = &settings.state else { return Err(Command::Install.usage("install needs a state file")) };
+    let Some(state) = &settings.state else { return Err(Subcommand::Install.usage("install needs a state file")) };
     let file = StateFile::open(state)?;
     if let Some(state) = file.read()? {
         settings.check(&file, &state)?;

@@ -1,17 +1,17 @@
 //! The keys of a terminal, decoded from the bytes that it sends.
 
-use super::keyboard::{Answer, Keyboard};
+use super::keyboard::{Keyboard, KeyboardInput};
 
 /// Where the bytes of keys come from.
 pub(super) trait Bytes {
     /// Returns the next byte, or why there is none.
-    fn next(&mut self) -> Result<u8, Answer>;
+    fn next(&mut self) -> Result<u8, KeyboardInput>;
     /// Takes a byte back. It belongs to the next key.
     fn put_back(&mut self, byte: u8);
 }
 
 impl Bytes for Keyboard {
-    fn next(&mut self) -> Result<u8, Answer> {
+    fn next(&mut self) -> Result<u8, KeyboardInput> {
         self.key_byte()
     }
 
@@ -61,7 +61,7 @@ pub(super) enum Key {
 }
 
 /// Reads a key, or returns why there is none.
-pub(super) fn read(bytes: &mut impl Bytes) -> Result<Key, Answer> {
+pub(super) fn read(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'\n' | b'\r' => Key::Enter,
         b'\t' => Key::Complete,
@@ -91,7 +91,7 @@ pub(super) fn read(bytes: &mut impl Bytes) -> Result<Key, Answer> {
 }
 
 /// Reads the rest of a key that begins with escape.
-fn escape(bytes: &mut impl Bytes) -> Result<Key, Answer> {
+fn escape(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     Ok(match bytes.next()? {
         b'[' => return control_sequence(bytes),
         b'O' => arrow(bytes.next()?, false),
@@ -109,7 +109,7 @@ fn escape(bytes: &mut impl Bytes) -> Result<Key, Answer> {
     })
 }
 
-fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, Answer> {
+fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     let mut parameters = Vec::new();
     let last = loop {
         match bytes.next()? {
@@ -149,7 +149,7 @@ fn arrow(last: u8, modified: bool) -> Key {
 }
 
 /// Reads pasted text up to its end mark. Line breaks become `\n`.
-fn paste(bytes: &mut impl Bytes) -> Result<String, Answer> {
+fn paste(bytes: &mut impl Bytes) -> Result<String, KeyboardInput> {
     let mut text = Vec::new();
     while !text.ends_with(PASTE_END) {
         text.push(bytes.next()?);
@@ -163,7 +163,7 @@ fn paste(bytes: &mut impl Bytes) -> Result<String, Answer> {
 }
 
 /// Reads the rest of a character. Bytes that are no UTF-8 become U+FFFD, and what follows them is another key.
-fn character(first: u8, bytes: &mut impl Bytes) -> Result<char, Answer> {
+fn character(first: u8, bytes: &mut impl Bytes) -> Result<char, KeyboardInput> {
     let length = match first {
         0xc2..=0xdf => 2,
         0xe0..=0xef => 3,
@@ -190,8 +190,8 @@ mod tests {
     use super::*;
 
     impl Bytes for VecDeque<u8> {
-        fn next(&mut self) -> Result<u8, Answer> {
-            self.pop_front().ok_or(Answer::EndOfInput)
+        fn next(&mut self) -> Result<u8, KeyboardInput> {
+            self.pop_front().ok_or(KeyboardInput::EndOfInput)
         }
 
         fn put_back(&mut self, byte: u8) {

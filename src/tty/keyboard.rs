@@ -54,7 +54,7 @@ const SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGCONT];
 
 /// Input from outside.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(super) enum KeyboardInput {
     /// A line without its line ending.
     Line(String),
     /// Ctrl-D, or the end of a pipe.
@@ -255,7 +255,7 @@ impl Keyboard {
     }
 
     /// Waits for the next byte of a key; why there is none, if input has ended or a signal has come.
-    pub fn key_byte(&mut self) -> Result<u8, Answer> {
+    pub fn key_byte(&mut self) -> Result<u8, KeyboardInput> {
         loop {
             if let Some(answer) = self.signal() {
                 return Err(answer);
@@ -265,7 +265,7 @@ impl Keyboard {
             }
             // What follows the line may be for the shell that started this program.
             if self.wait() && !self.fill_keys(1) {
-                return Err(Answer::EndOfInput);
+                return Err(KeyboardInput::EndOfInput);
             }
         }
     }
@@ -292,7 +292,7 @@ impl Keyboard {
     }
 
     /// Returns the signal received since the last call.
-    pub fn signal(&mut self) -> Option<Answer> {
+    pub fn signal(&mut self) -> Option<KeyboardInput> {
         if !self.shared.pending.load(SeqCst) {
             return None;
         }
@@ -301,7 +301,7 @@ impl Keyboard {
         let signal = self.inbox.read_exact(&mut byte).map_or(SIGTERM, |()| i32::from(byte[0]));
         self.shared.pending.store(false, SeqCst);
         if signal != SIGINT {
-            return Some(Answer::Ended(128 + signal));
+            return Some(KeyboardInput::Ended(128 + signal));
         }
         if self.is_terminal {
             // The terminal driver has discarded what was typed.
@@ -309,11 +309,11 @@ impl Keyboard {
             self.lines.clear();
             self.keys.clear();
         }
-        Some(Answer::Interrupt)
+        Some(KeyboardInput::Interrupt)
     }
 
     /// Prints a prompt and waits for a line or a signal. Echo is off during a hidden entry.
-    pub fn ask(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<Answer, Failure> {
+    pub fn ask(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         self.read_lines();
         let _hidden = (!prompt.echoes()).then(|| self.hide());
         screen.ask(prompt)?;
@@ -325,7 +325,7 @@ impl Keyboard {
 
     /// Takes an answer from the keys that were typed ahead, as the terminal driver would have: it edits the line and
     /// echoes it. What is no whole line yet is the start of the answer.
-    fn typed_ahead(&mut self, screen: &mut Screen, echoes: bool) -> Result<Option<Answer>, Failure> {
+    fn typed_ahead(&mut self, screen: &mut Screen, echoes: bool) -> Result<Option<KeyboardInput>, Failure> {
         if self.keys.is_empty() {
             return Ok(None);
         }
@@ -353,14 +353,14 @@ impl Keyboard {
         let Some(end) = end else { return Ok(None) };
         let line = text(&std::mem::take(&mut self.partial));
         Ok(Some(match end {
-            "^C" => Answer::Interrupt,
-            "" if line.is_empty() => Answer::EndOfInput,
-            _ => Answer::Line(line),
+            "^C" => KeyboardInput::Interrupt,
+            "" if line.is_empty() => KeyboardInput::EndOfInput,
+            _ => KeyboardInput::Line(line),
         }))
     }
 
     /// Lets real time pass. Returns the signal that ends it.
-    pub fn pause(&mut self, time: Duration) -> Option<Answer> {
+    pub fn pause(&mut self, time: Duration) -> Option<KeyboardInput> {
         if time.is_zero() {
             return None;
         }
@@ -383,18 +383,18 @@ impl Keyboard {
     }
 
     /// Waits for a line or a signal.
-    fn read(&mut self) -> Answer {
+    fn read(&mut self) -> KeyboardInput {
         loop {
             if let Some(answer) = self.signal() {
                 return answer;
             }
             if let Some(line) = self.lines.pop_front() {
-                return Answer::Line(line);
+                return KeyboardInput::Line(line);
             }
             if self.wait() && !self.fill() {
                 return match std::mem::take(&mut self.partial) {
-                    last if last.is_empty() => Answer::EndOfInput,
-                    last => Answer::Line(text(&last)),
+                    last if last.is_empty() => KeyboardInput::EndOfInput,
+                    last => KeyboardInput::Line(text(&last)),
                 };
             }
         }

@@ -90,7 +90,7 @@ use std::{
 
 use failure::Failure;
 use installation::Installation;
-use options::{Command, Given, Request, TOOLS, Task};
+use options::{Given, Request, Subcommand, TOOLS, Task};
 use screen::Screen;
 use settings::Settings;
 
@@ -147,13 +147,13 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
     }
 }
 
-fn run_command(command: Command, request: Request) -> Result<i32, Failure> {
+fn run_command(command: Subcommand, request: Request) -> Result<i32, Failure> {
     match command {
-        Command::Audit => audit::run(request),
-        Command::Fault => fault::run(request),
-        Command::Users => users::run(request),
-        Command::Init => init::init(request),
-        Command::Install => init::install(request),
+        Subcommand::Audit => audit::run(request),
+        Subcommand::Fault => fault::run(request),
+        Subcommand::Users => users::run(request),
+        Subcommand::Init => init::init(request),
+        Subcommand::Install => init::install(request),
     }
 }
 

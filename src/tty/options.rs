@@ -30,7 +30,7 @@ pub(super) enum Task {
     /// Run a tool of the real machine with these arguments.
     Tool(Tool, Given, Vec<OsString>),
     /// Run a subcommand on a state file.
-    Command(Command, Request),
+    Command(Subcommand, Request),
     /// Open the host shell.
     Shell(Options),
 }
@@ -78,7 +78,7 @@ enum Takers {
     /// All of them, the tools too.
     Every,
     /// These; `None` is the program without a subcommand.
-    Only(&'static [Option<Command>]),
+    Only(&'static [Option<Subcommand>]),
 }
 
 const fn flag(name: &'static str, value: Value, takers: Takers, what: &'static str) -> Flag {
@@ -88,13 +88,13 @@ const fn flag(name: &'static str, value: Value, takers: Takers, what: &'static s
 const SHELL: Takers = Takers::Only(&[None]);
 const NO_TOOL: Takers = Takers::Only(&[
     None,
-    Some(Command::Init),
-    Some(Command::Install),
-    Some(Command::Audit),
-    Some(Command::Users),
-    Some(Command::Fault),
+    Some(Subcommand::Init),
+    Some(Subcommand::Install),
+    Some(Subcommand::Audit),
+    Some(Subcommand::Users),
+    Some(Subcommand::Fault),
 ]);
-const LISTS: Takers = Takers::Only(&[None, Some(Command::Audit), Some(Command::Users), Some(Command::Fault)]);
+const LISTS: Takers = Takers::Only(&[None, Some(Subcommand::Audit), Some(Subcommand::Users), Some(Subcommand::Fault)]);
 
 /// Every option.
 pub(super) const FLAGS: [Flag; 15] = [
@@ -131,7 +131,7 @@ pub(super) const FLAGS: [Flag; 15] = [
     flag(
         "force",
         Value::None,
-        Takers::Only(&[Some(Command::Init)]),
+        Takers::Only(&[Some(Subcommand::Init)]),
         "replace the world that the file of 'init' has already",
     ),
     flag("list", Value::None, SHELL, "list lessons and presets"),
@@ -148,7 +148,7 @@ pub(super) const FLAGS: [Flag; 15] = [
 
 /// A subcommand on a state file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Command {
+pub(super) enum Subcommand {
     /// Print audit logs.
     Audit,
     /// List or change the conditions of HSMs.
@@ -211,7 +211,7 @@ impl Flag {
     }
 
     /// Returns true if this subcommand takes it; `None` is the program without a subcommand.
-    pub fn is_for(&self, command: Option<Command>) -> bool {
+    pub fn is_for(&self, command: Option<Subcommand>) -> bool {
         match self.takers {
             Takers::Every => true,
             Takers::Only(commands) => commands.contains(&command),
@@ -224,7 +224,7 @@ impl Flag {
     }
 }
 
-impl Command {
+impl Subcommand {
     /// Every subcommand.
     pub const ALL: [Self; 5] = [Self::Init, Self::Install, Self::Audit, Self::Users, Self::Fault];
 

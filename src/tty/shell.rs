@@ -18,7 +18,7 @@ use super::{
     exchange::Exchange,
     failure::{Failure, Trouble},
     fault, file_editor,
-    keyboard::{Answer, Keyboard},
+    keyboard::{Keyboard, KeyboardInput},
     lab_clock::{LabClock, Pace, passed, run_until_idle},
     lookup,
     options::Options,
@@ -140,7 +140,7 @@ struct Terminal<'a> {
     coach: Coach,
     clock: LabClock,
     /// A signal that has come while time passed.
-    signal: Option<Answer>,
+    signal: Option<KeyboardInput>,
     /// The text of a file that was edited and perhaps not saved.
     unsaved: Option<String>,
     storage: Storage<'a>,
@@ -206,10 +206,10 @@ impl<'a> Terminal<'a> {
             let effects = match (answer, &printed) {
                 (None, Waiting::Time(due)) => self.apply_at(self.clock.now().max(*due), Input::Tick)?,
                 (None, _) => self.apply(Input::Tick)?,
-                (Some(Answer::Ended(status)), _) => return Ok(status),
-                (Some(Answer::Line(line)), Waiting::Prompt(prompt)) => self.handle_line(line, prompt)?,
-                (Some(Answer::Line(_) | Answer::EndOfInput), _) => self.apply(Input::EndOfInput)?,
-                (Some(Answer::Interrupt), _) => self.apply(Input::Interrupt)?,
+                (Some(KeyboardInput::Ended(status)), _) => return Ok(status),
+                (Some(KeyboardInput::Line(line)), Waiting::Prompt(prompt)) => self.handle_line(line, prompt)?,
+                (Some(KeyboardInput::Line(_) | KeyboardInput::EndOfInput), _) => self.apply(Input::EndOfInput)?,
+                (Some(KeyboardInput::Interrupt), _) => self.apply(Input::Interrupt)?,
             };
             printed = self.print(&effects)?;
         }
@@ -237,11 +237,11 @@ impl<'a> Terminal<'a> {
 
     fn wants_to_edit_again(&mut self) -> Result<bool, Failure> {
         let answer = self.keyboard.ask(&mut self.screen, &Prompt::answer("Edit your text again (y/n)? "))?;
-        Ok(matches!(answer, Answer::Line(line) if line.trim().starts_with('y')))
+        Ok(matches!(answer, KeyboardInput::Line(line) if line.trim().starts_with('y')))
     }
 
     /// Lets real time pass until a lab time. Returns the signal that ends the wait.
-    fn pause_until(&mut self, due: LabTime) -> Option<Answer> {
+    fn pause_until(&mut self, due: LabTime) -> Option<KeyboardInput> {
         match due.micros().saturating_sub(self.clock.now().micros()) {
             0 => self.keyboard.signal(),
             left => self.keyboard.pause(self.clock.pace().real(left)),
@@ -258,14 +258,14 @@ impl<'a> Terminal<'a> {
         prompt.kind == PromptKind::Command && lab.session(self.at).is_some_and(|session| session.is_at_shell())
     }
 
-    fn ask(&mut self, prompt: &Prompt) -> Result<Answer, Failure> {
+    fn ask(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         if let Some(line) = self.keyboard.pasted() {
             // The terminal driver has not echoed a pasted line. A hidden entry is not echoed, nor is its line ending.
             self.screen.prompt(&prompt.text)?;
             if prompt.echoes() {
                 self.screen.print(&format!("{}\n", visible(&line)))?;
             }
-            return Ok(Answer::Line(line));
+            return Ok(KeyboardInput::Line(line));
         }
         if self.editor.is_some() && self.is_at_shell(prompt) {
             return self.read_edited(prompt);
@@ -274,21 +274,21 @@ impl<'a> Terminal<'a> {
             return editor.read_key(&mut self.keyboard, &mut self.screen, &prompt.text);
         }
         let answer = self.keyboard.ask(&mut self.screen, prompt)?;
-        if answer == Answer::Interrupt && self.keyboard.is_terminal() {
+        if answer == KeyboardInput::Interrupt && self.keyboard.is_terminal() {
             // The terminal driver has printed ^C without a line ending.
             self.screen.print("\n")?;
         }
         Ok(answer)
     }
 
-    fn read_edited(&mut self, prompt: &Prompt) -> Result<Answer, Failure> {
-        let Some(editor) = &mut self.editor else { return Ok(Answer::EndOfInput) };
+    fn read_edited(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
+        let Some(editor) = &mut self.editor else { return Ok(KeyboardInput::EndOfInput) };
         let answer = editor.read(&mut self.keyboard, &mut self.screen, &visible(&prompt.text))?;
-        let Answer::Line(text) = answer else { return Ok(answer) };
+        let KeyboardInput::Line(text) = answer else { return Ok(answer) };
         let mut lines = text.lines().map(str::to_owned);
         let first = lines.next().unwrap_or_default();
         self.keyboard.paste(lines);
-        Ok(Answer::Line(first))
+        Ok(KeyboardInput::Line(first))
     }
 
     /// Runs a command for the simulator, or passes any other line to the lab.

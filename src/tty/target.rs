@@ -2,7 +2,7 @@
 
 use super::{
     failure::{Failure, Trouble},
-    options::{Command, Request},
+    options::{Request, Subcommand},
     settings::Settings,
     state_file::StateFile,
 };
@@ -11,7 +11,7 @@ use crate::host::{Flavour, World};
 /// A state file, and the arguments that are not options.
 #[derive(Debug)]
 pub(super) struct Target {
-    command: Command,
+    command: Subcommand,
     file: StateFile,
     pub settings: Settings,
     /// The arguments behind the state file.
@@ -21,7 +21,7 @@ pub(super) struct Target {
 impl Target {
     /// Returns the state file that a request names: the one of `--state`, else its first word, else that of the
     /// environment.
-    pub fn new(command: Command, request: Request) -> Result<Self, Failure> {
+    pub fn new(command: Subcommand, request: Request) -> Result<Self, Failure> {
         let Request { mut given, words, .. } = request;
         let mut words = words.into_iter();
         if given.state.is_none() {
@@ -30,7 +30,7 @@ impl Target {
         let settings = Settings::new(given, None)?;
         let missing = || command.usage(&format!("{} needs a state file", command.name()));
         let file = StateFile::open(settings.state.as_deref().ok_or_else(missing)?)?;
-        let file = if command == Command::Audit { file } else { file.recent_records_only() };
+        let file = if command == Subcommand::Audit { file } else { file.recent_records_only() };
         let words = words.map(|word| word.to_string_lossy().into_owned()).collect();
         Ok(Self { command, file, settings, words })
     }
@@ -50,7 +50,7 @@ impl Target {
             Some(state) => {
                 self.settings.check(&self.file, &state)?;
                 let mut world = state.world().clone();
-                if self.command != Command::Audit {
+                if self.command != Subcommand::Audit {
                     // The log gets its records of these when the next command saves the world.
                     world.drop_lost_clients(|client| self.file.is_present(&state, client));
                 }

@@ -13,7 +13,7 @@ use super::{
     environment,
     exchange::Exchange,
     failure::Failure,
-    keyboard::{Answer, Keyboard},
+    keyboard::{Keyboard, KeyboardInput},
     lab_clock::{LabClock, Pace, passed, run_until_idle},
     local_file::{self, LocalFile},
     screen::{Screen, Waiting},
@@ -60,10 +60,10 @@ fn run_until_exit(process: &mut Process, keyboard: &mut Keyboard, mut effects: V
         };
         let (input, status) = match answer {
             None => (Input::Tick, None),
-            Some(Answer::Line(line)) => (Input::Line(line), None),
-            Some(Answer::EndOfInput) => (Input::EndOfInput, None),
-            Some(Answer::Interrupt) => (Input::Interrupt, None),
-            Some(Answer::Ended(status)) => (Input::Interrupt, Some(status)),
+            Some(KeyboardInput::Line(line)) => (Input::Line(line), None),
+            Some(KeyboardInput::EndOfInput) => (Input::EndOfInput, None),
+            Some(KeyboardInput::Interrupt) => (Input::Interrupt, None),
+            Some(KeyboardInput::Ended(status)) => (Input::Interrupt, Some(status)),
         };
         let interrupted = matches!(input, Input::Interrupt);
         effects = process.apply(now, input)?;

@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::{
     failure::Failure,
     lookup,
-    options::{Command, Request},
+    options::{Request, Subcommand},
     screen::Screen,
     target::Target,
 };
@@ -77,7 +77,7 @@ impl<'a> Row<'a> {
 
 /// Runs `hsm-dojo users` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
-    let (json, target) = (request.json, Target::new(Command::Users, request)?);
+    let (json, target) = (request.json, Target::new(Subcommand::Users, request)?);
     let world = target.world()?;
     let hsm = target.address()?.map(|address| lookup::hsm(&world, address)).transpose()?;
     Screen::new().print(&printed(&world, hsm, json)).map(|()| 0)

@@ -1,6 +1,6 @@
 //! The tools for HSMs, and their commands from their own tables.
 
-use dojo_base::arguments::{Command, Opt};
+use dojo_base::arguments::{CommandSpec, Opt};
 use dojo_cluster::{
     cloudhsm_cli,
     cloudhsm_cli::{OPTIONS_LATER, table},
@@ -47,7 +47,7 @@ pub fn commands(program: &str, find: &str) -> Vec<CommandRow> {
     rows
 }
 
-fn of_cmu(command: &cmu::Command) -> CommandRow {
+fn of_cmu(command: &cmu::CmuCommand) -> CommandRow {
     let params = command.params.iter().filter_map(|param| Some((param.syntax.to_owned(), param.help?.to_owned())));
     CommandRow {
         name: command.name.to_owned(),
@@ -58,7 +58,7 @@ fn of_cmu(command: &cmu::Command) -> CommandRow {
 }
 
 /// Adds the command at the end of a path that begins with the tool, and all below it.
-fn collect(path: &mut Vec<&'static Command>, rows: &mut Vec<CommandRow>) {
+fn collect(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
     let command = path[path.len() - 1];
     if table::is_here(&path[1..]) {
         rows.push(of_cli(&path[1..]));
@@ -70,7 +70,7 @@ fn collect(path: &mut Vec<&'static Command>, rows: &mut Vec<CommandRow>) {
     }
 }
 
-fn of_cli(path: &[&'static Command]) -> CommandRow {
+fn of_cli(path: &[&'static CommandSpec]) -> CommandRow {
     let command = path[path.len() - 1];
     let name = path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ");
     let options = command.options.iter().filter(|option| !OPTIONS_LATER.contains(&option.name));

@@ -60,8 +60,8 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let lesson = network::use_lesson(&route);
     let instead = use_later(&arrival, *needs_later || lesson.is_ok());
     // What somebody has typed before is carried out as what the learner types.
-    let begins_typed = matches!(&lesson, Ok(Some(lesson)) if lesson.begins_typed());
-    let waits = instead.is_some() && (*needs_later || begins_typed);
+    let has_typed_lines = matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
+    let waits = instead.is_some() && (*needs_later || has_typed_lines);
     let news = network::use_offline(instead.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
     let in_lesson = use_state_eq(|| false);

@@ -2,7 +2,7 @@
 //! worker is a fake, for which the test speaks.
 
 use hsm_dojo::{
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     lab::Input,
     saved,
     web::state::Action,
@@ -91,7 +91,7 @@ impl Workers {
             .unwrap();
     }
 
-    fn say(&self, answer: Option<Answer>) {
+    fn say(&self, answer: Option<JobOutput>) {
         self.send("message", &saved::write(&answer));
     }
 
@@ -247,6 +247,6 @@ async fn ctrl_c_ends_a_command_that_waits_in_vain_and_the_next_one_does_not_wait
 #[wasm_bindgen_test]
 fn an_answer_does_not_stop_a_demonstration() {
     let job = Job::Verify { key: Default::default(), digest: Default::default(), signature: Default::default() };
-    assert!(!Action::Input(Input::Job(job, Answer::Made(Default::default()))).is_learner_move());
+    assert!(!Action::Input(Input::Job(job, JobOutput::Made(Default::default()))).is_learner_move());
     assert!(!Action::JobsFailed.is_learner_move());
 }

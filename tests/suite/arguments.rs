@@ -2,7 +2,7 @@
 //! errors.
 
 use hsm_dojo::{
-    arguments::{Command, Matches, Name, Opt, Value, parse},
+    arguments::{CommandSpec, Matches, Name, Opt, Value, parse},
     cloudhsm_cli::{line, table},
 };
 use proptest::{
@@ -13,13 +13,18 @@ use proptest::{
 use crate::effort;
 
 /// A tool with what the tables of the program do not have: options of its own, and one with several values.
-static SAMPLE: Command = Command {
-    commands: &[Command { name: "add-cluster", about: "Add a cluster", is_open: true, ..Command::PLAIN }],
+static SAMPLE: CommandSpec = CommandSpec {
+    commands: &[CommandSpec {
+        name: "add-cluster",
+        about: "Add a cluster",
+        accepts_any_words: true,
+        ..CommandSpec::PLAIN
+    }],
     ..SIMPLE
 };
 
 /// The same without subcommands.
-const SIMPLE: Command = Command {
+const SIMPLE: CommandSpec = CommandSpec {
     name: "configure-sample",
     version: "1.2.3",
     options: &[
@@ -34,14 +39,14 @@ const SIMPLE: Command = Command {
         },
         Opt { name: "check", help: "Check whether keys are available", ..Opt::PLAIN },
     ],
-    ..Command::PLAIN
+    ..CommandSpec::PLAIN
 };
 
-const TOOLS: [(&Command, Name); 4] =
+const TOOLS: [(&CommandSpec, Name); 4] =
     [(&table::ROOT, Name::Hidden), (&table::PROGRAM, Name::Shown), (&SAMPLE, Name::Shown), (&SIMPLE, Name::Hidden)];
 
 /// Builds the command of clap for a tool.
-fn tool(root: &'static Command, name: Name) -> clap::Command {
+fn tool(root: &'static CommandSpec, name: Name) -> clap::Command {
     let tool = command(root).display_name(root.name).version(root.version);
     let tool = tool.subcommand_required(false).no_binary_name(true).propagate_version(true);
     match name {
@@ -50,8 +55,8 @@ fn tool(root: &'static Command, name: Name) -> clap::Command {
     }
 }
 
-fn command(command: &'static Command) -> clap::Command {
-    if command.is_open {
+fn command(command: &'static CommandSpec) -> clap::Command {
+    if command.accepts_any_words {
         let words = clap::Arg::new("words").num_args(0..).trailing_var_arg(true).allow_hyphen_values(true);
         let open = clap::Command::new(command.name).about(command.about).arg(words);
         return open.disable_help_flag(true).disable_version_flag(true);
@@ -92,7 +97,7 @@ fn option(option: &'static Opt) -> clap::Arg {
 }
 
 /// Returns what clap makes of a line, in words.
-fn expected(tool: &clap::Command, root: &'static Command, words: &[String]) -> String {
+fn expected(tool: &clap::Command, root: &'static CommandSpec, words: &[String]) -> String {
     match tool.clone().try_get_matches_from(words) {
         Err(error) => format!("{}\n{error}", error.exit_code()),
         Ok(matches) => {
@@ -115,14 +120,14 @@ fn expected(tool: &clap::Command, root: &'static Command, words: &[String]) -> S
     }
 }
 
-fn found(root: &'static Command, name: Name, words: &[String]) -> String {
+fn found(root: &'static CommandSpec, name: Name, words: &[String]) -> String {
     match parse(root, words, name) {
         Err(answer) => format!("{}\n{}", answer.status, answer.text),
         Ok(matches) => described(&matches, root),
     }
 }
 
-fn described(matches: &Matches, root: &'static Command) -> String {
+fn described(matches: &Matches, root: &'static CommandSpec) -> String {
     let path: Vec<&str> = matches.path.iter().map(|command| command.name).collect();
     let options = [root].into_iter().chain(matches.path.iter().copied()).flat_map(|command| command.options);
     let given = options.filter(|option| matches.has(option.name));
@@ -132,8 +137,8 @@ fn described(matches: &Matches, root: &'static Command) -> String {
 }
 
 /// The help of an open command is not known, while clap has one for all.
-fn is_comparable(root: &'static Command, words: &[String]) -> bool {
-    let open = |word: &&String| root.find(word).is_some_and(|command| command.is_open);
+fn is_comparable(root: &'static CommandSpec, words: &[String]) -> bool {
+    let open = |word: &&String| root.find(word).is_some_and(|command| command.accepts_any_words);
     !(words.iter().any(|word| word == "help") && words.iter().any(|word| open(&word)))
 }
 
@@ -265,13 +270,13 @@ fn the_help_of_every_command_is_that_of_clap() {
 }
 
 /// A command with the words that lead to it, and below it all others.
-fn commands(command: &'static Command, path: &[&'static str]) -> Vec<(Vec<&'static str>, &'static Command)> {
-    let below = |sub: &'static Command| commands(sub, &[path, &[sub.name]].concat());
+fn commands(command: &'static CommandSpec, path: &[&'static str]) -> Vec<(Vec<&'static str>, &'static CommandSpec)> {
+    let below = |sub: &'static CommandSpec| commands(sub, &[path, &[sub.name]].concat());
     [(path.to_vec(), command)].into_iter().chain(command.commands.iter().flat_map(below)).collect()
 }
 
 /// Words for a command: its options, their values and its subcommands, some with a slip, and words of any kind.
-fn any_words(path: &[&'static str], command: &'static Command) -> impl Strategy<Value = Vec<String>> + use<> {
+fn any_words(path: &[&'static str], command: &'static CommandSpec) -> impl Strategy<Value = Vec<String>> + use<> {
     let options = command.options.iter().flat_map(|option| {
         let name = if option.name.len() == 1 { format!("-{}", option.name) } else { format!("--{}", option.name) };
         let value = option.possible.first().unwrap_or(&"x");

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use hsm_dojo::{
     cloud::{Cluster, Fault},
-    cmu::{COMMANDS, Command, ParamKind},
+    cmu::{COMMANDS, CmuCommand, ParamKind},
     host::{Flavour, Preset, World},
     hsm::{Client, HsmError, User},
 };
@@ -48,7 +48,7 @@ const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
 const AFTER_OTHERS: [&str; 3] = ["getToken", "approveToken", "delToken"];
 
 /// Returns a correct word for a parameter of a command; `None` for an optional parameter.
-fn right(command: &Command, kind: ParamKind, syntax: &str) -> Option<String> {
+fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> {
     let word = match (kind, syntax) {
         (ParamKind::Literal(word), _) => word,
         (ParamKind::Number, "<m>") => "2",
@@ -67,7 +67,7 @@ fn right(command: &Command, kind: ParamKind, syntax: &str) -> Option<String> {
         (ParamKind::Word, "<public-key>") => PUBLIC_KEY,
         (ParamKind::Word, "<token file>" | "<approval file>") => "token",
         (ParamKind::Word, other) => panic!("what is right for {other}?"),
-        (ParamKind::OptionalWord | ParamKind::TwoFactor, _) => return None,
+        (ParamKind::OptionalCommandName | ParamKind::TwoFactor, _) => return None,
     };
     // A login needs the right password.
     let word = if command.name == "loginHSM" && kind == ParamKind::Password { "password1" } else { word };
@@ -87,7 +87,7 @@ fn wrong(kind: ParamKind, syntax: &str) -> Vec<String> {
         ParamKind::Word | ParamKind::UserType | ParamKind::User | ParamKind::NewUser => {
             &["-2fa", "CUCUCUCUCUCUCUCUCUCUCUCUCUCUCUCU", "a-b", "é", "\u{202e}bob", "../..", "\u{7f}", "'", "{cmd}"]
         }
-        ParamKind::OptionalWord => &["nonsense", "get", "-h", "loginHSM loginHSM"],
+        ParamKind::OptionalCommandName => &["nonsense", "get", "-h", "loginHSM loginHSM"],
         ParamKind::TwoFactor => &["-2fa", "-2fa authdata", "-2fa authdata more", "authdata"],
     };
     let long = "x".repeat(4_000);
@@ -95,7 +95,7 @@ fn wrong(kind: ParamKind, syntax: &str) -> Vec<String> {
 }
 
 /// Returns the line of a command with correct words, except for one changed word.
-fn line(command: &Command, changed: Option<(usize, &str)>) -> String {
+fn line(command: &CmuCommand, changed: Option<(usize, &str)>) -> String {
     let words = command.params.iter().enumerate().filter_map(|(index, param)| match changed {
         Some((other, word)) if other == index => Some(word.to_owned()),
         _ => right(command, param.kind, param.syntax),
@@ -284,19 +284,19 @@ fn faults() -> Vec<(Fault, bool)> {
 }
 
 /// The number of points of a command at which a fault can start: before its line, and before each of its answers.
-fn points(command: &Command) -> usize {
+fn points(command: &CmuCommand) -> usize {
     1 + command.hidden_prompts.len() + usize::from(command.before_caution.is_some())
 }
 
 /// The line of a command. A password is entered without echo, so that there are as many points as possible.
-fn hidden_line(command: &Command) -> String {
+fn hidden_line(command: &CmuCommand) -> String {
     let index = command.params.iter().position(|param| param.kind == ParamKind::Password);
     line(command, index.map(|index| (index, "-hpswd")))
 }
 
 /// Carries out a command in a mode, with a fault of one HSM from one point on. Returns the users after that.
 fn carry_out(
-    command: &Command,
+    command: &CmuCommand,
     mode: &str,
     fault: Option<(usize, &Fault, usize)>,
     failure: &str,

@@ -4,7 +4,7 @@
 use std::fs;
 
 use hsm_dojo::{
-    arguments::{Command, Name, parse},
+    arguments::{CommandSpec, Name, parse},
     cloudhsm_cli::{line, table},
     text::Text,
 };
@@ -48,8 +48,8 @@ proptest! {
 }
 
 /// Returns every command below one, with the words that lead to it.
-fn commands(command: &'static Command, path: &str) -> Vec<(String, &'static Command)> {
-    let below = |sub: &'static Command| {
+fn commands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
+    let below = |sub: &'static CommandSpec| {
         let path = format!("{path} {}", sub.name);
         [(path.clone(), sub)].into_iter().chain(commands(sub, &path)).collect::<Vec<_>>()
     };

@@ -7,7 +7,7 @@ use hsm_dojo::{
     bytes::Bytes,
     clock::LabTime,
     course::{Fact, Goal},
-    crypto::{Answer, Job, KeyKind, Search},
+    crypto::{Job, JobOutput, KeyKind, Search},
     host::{MachineId, Preset},
     lab::{Effect, FIRST_TERMINAL, Input},
 };
@@ -306,8 +306,8 @@ fn options_that_are_not_simulated_are_named() {
 /// Runs one part of a search. Returns the next one, or the primes of the key.
 fn searched(search: &Value) -> Result<Value, Vec<BoxedUint>> {
     match dojo_jobs::run(&Job::Search(serde_json::from_value(search.clone()).unwrap())) {
-        Answer::Searched { next, .. } => Ok(serde_json::to_value(next).unwrap()),
-        Answer::Found { key: Bytes(key), .. } => {
+        JobOutput::Searched { next, .. } => Ok(serde_json::to_value(next).unwrap()),
+        JobOutput::Found { key: Bytes(key), .. } => {
             let key = rsa::PrivateKey::from_pkcs8_der(&key).unwrap();
             assert_eq!(key.validate(), Ok(()));
             Err(key.primes().iter().map(|prime| prime.as_ref().clone()).collect())
@@ -518,7 +518,7 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
     let is_signed = |name: &str| {
         let [key, digest, signature] = ["key.pub", "digest", name].map(|name| Bytes(both.bytes(name)));
         match dojo_jobs::run(&Job::Verify { key, digest, signature }) {
-            Answer::Verified { kind: KeyKind::Rsa(2_048), is_valid } => is_valid,
+            JobOutput::Verified { kind: KeyKind::Rsa(2_048), is_valid } => is_valid,
             other => panic!("{other:?}"),
         }
     };

@@ -5,7 +5,7 @@ use hsm_dojo::{
     bytes::Bytes,
     cloud::Fault,
     course::{Fact, Goal},
-    crypto::{Answer, Form, Job, Search},
+    crypto::{Form, Job, JobOutput, Search},
     event::ToolEvent,
     host::{NodeChange, Preset, World},
     hsm::{Client, Token},
@@ -22,8 +22,8 @@ fn key(officer: usize) -> Vec<u8> {
     let mut search = Search::new(2_048, [officer as u8; 32]);
     loop {
         match run_job(&Job::Search(search)) {
-            Answer::Searched { next, .. } => search = next,
-            Answer::Found { key: Bytes(key), .. } => return key,
+            JobOutput::Searched { next, .. } => search = next,
+            JobOutput::Found { key: Bytes(key), .. } => return key,
             other => panic!("{other:?}"),
         }
     }
@@ -31,7 +31,7 @@ fn key(officer: usize) -> Vec<u8> {
 
 fn made(job: &Job) -> Vec<u8> {
     match run_job(job) {
-        Answer::Made(Bytes(bytes)) => bytes,
+        JobOutput::Made(Bytes(bytes)) => bytes,
         other => panic!("{other:?}"),
     }
 }

@@ -293,9 +293,10 @@ fn a_lesson_that_begins_without_typed_lines_starts_without_running_a_program() {
     let mut typed = Vec::new();
     for lesson in course::lessons().into_iter().map(Rc::new) {
         let start = || Start::lesson(Exercise::find(&lesson.id).unwrap(), 1).unwrap();
-        let [whole, untyped] = [Lab::new, Lab::untyped].map(|new| new(start(), Some(Rc::clone(&lesson))).save());
-        assert_eq!(whole != untyped, lesson.begins_typed(), "{}", lesson.id);
-        typed.extend(lesson.begins_typed().then(|| lesson.id.clone()));
+        let [whole, without_prelude] =
+            [Lab::new, Lab::new_without_prelude].map(|new| new(start(), Some(Rc::clone(&lesson))).save());
+        assert_eq!(whole != without_prelude, lesson.has_typed_lines(), "{}", lesson.id);
+        typed.extend(lesson.has_typed_lines().then(|| lesson.id.clone()));
     }
     assert_eq!(typed, ["audit-log", "quorum-in-use", "drill-quorum"]);
 }

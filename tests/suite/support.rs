@@ -15,7 +15,7 @@ use hsm_dojo::{
     console::Console,
     course,
     course::{Exercise, Fact, Lesson, Scene},
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     event::ToolEvent,
     host::{ClientFiles, Flavour, Preset, Session, Tool, World},
     hsm::Client,
@@ -69,8 +69,8 @@ fn equipped(mut lab: Lab) -> Lab {
 
 /// Runs a cryptographic job, and remembers the answer, which depends on nothing but the job. Many tests make the same
 /// keys, and the search for one takes a second.
-pub fn run_job(job: &Job) -> Answer {
-    static ANSWERS: Mutex<BTreeMap<String, Answer>> = Mutex::new(BTreeMap::new());
+pub fn run_job(job: &Job) -> JobOutput {
+    static ANSWERS: Mutex<BTreeMap<String, JobOutput>> = Mutex::new(BTreeMap::new());
     let answers = || ANSWERS.lock().unwrap_or_else(PoisonError::into_inner);
     let name = format!("{job:?}");
     let known = answers().get(&name).cloned();

@@ -9,7 +9,7 @@
 use crate::{
     clock::LabTime,
     console::Prompt,
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
 };
 
 /// Something that happens to a program.
@@ -32,7 +32,7 @@ pub enum Event {
     /// The file that it asked for: its bytes, none for a file that was written.
     File(Result<Vec<u8>, FileFailure>),
     /// What the job has given that it asked for.
-    Job(Answer),
+    Job(JobOutput),
 }
 
 /// What a program waits for.

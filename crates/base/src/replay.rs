@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     bytes::Bytes,
     console::Prompt,
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     program::{FileRequest, Waiting},
 };
 
@@ -68,7 +68,7 @@ pub trait Recorded {
     /// Returns the result of a file request that it is: the bytes, or `None` for a failure.
     fn file(&self) -> Option<Option<&[u8]>>;
     /// Returns the output of a job that it is.
-    fn job(&self) -> Option<&Answer>;
+    fn job(&self) -> Option<&JobOutput>;
 }
 
 /// Hands a command its answers so far, in their order.
@@ -124,7 +124,7 @@ impl<'a, A: Recorded> Replay<'a, A> {
     }
 
     /// Has a job run.
-    pub fn job(&mut self, job: Job) -> Result<&'a Answer, Need> {
+    pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
         self.take(A::job).ok_or(Need::Job(job))
     }
 }
@@ -147,7 +147,7 @@ mod tests {
             if let Self::File(file) = self { Some(*file) } else { None }
         }
 
-        fn job(&self) -> Option<&Answer> {
+        fn job(&self) -> Option<&JobOutput> {
             None
         }
     }

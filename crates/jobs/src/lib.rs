@@ -5,7 +5,7 @@ mod search;
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Answer, Form, Job, Refusal},
+    crypto::{Form, Job, JobOutput, Refusal},
 };
 use keys::{PrivateKey, PublicKey};
 use p256::ecdsa::signature::hazmat::{PrehashSigner, PrehashVerifier};
@@ -15,12 +15,12 @@ use rsa::{
 };
 
 /// Runs a job.
-pub fn run(job: &Job) -> Answer {
+pub fn run(job: &Job) -> JobOutput {
     let answer = match job {
         Job::Search(search) => return search::run(search),
         Job::NewEcKey(seed) => PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false })),
         Job::Read { key, passphrase, is_public } => {
-            return read(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(Answer::Refused);
+            return read(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused);
         }
         Job::Write { key, form } => match (PrivateKey::read(&key.0, None), form) {
             (Err(Refusal::NotAKey), Form::Public { pem }) => PublicKey::read(&key.0).and_then(|key| key.write(*pem)),
@@ -36,7 +36,7 @@ pub fn run(job: &Job) -> Answer {
             return verify(&key.0, Some(Pkcs1v15Sign::new_unprefixed()), &bytes.0, &signature.0);
         }
     };
-    answer.map_or_else(Answer::Refused, |bytes| Answer::Made(Bytes(bytes)))
+    answer.map_or_else(JobOutput::Refused, |bytes| JobOutput::Made(Bytes(bytes)))
 }
 
 /// Returns how a digest is padded: its length tells which one it is.
@@ -50,7 +50,7 @@ fn padding(digest: &[u8]) -> Option<Pkcs1v15Sign> {
     }
 }
 
-fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<Answer, Refusal> {
+fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOutput, Refusal> {
     let (public, key) = if is_public {
         let public = PublicKey::read(file)?;
         let key = public.write(false)?;
@@ -59,7 +59,7 @@ fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<Answer
         let private = PrivateKey::read(file, passphrase)?;
         (private.public(), private.write(&Form::Pkcs8 { pem: false })?)
     };
-    Ok(Answer::Read { kind: public.kind(), key: Bytes(key), modulus: Bytes(public.modulus()) })
+    Ok(JobOutput::Read { kind: public.kind(), key: Bytes(key), modulus: Bytes(public.modulus()) })
 }
 
 fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
@@ -73,10 +73,10 @@ fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refu
 }
 
 /// Compares a signature. Without a padding the bytes are no digest, and nothing is a signature over them.
-fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> Answer {
+fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> JobOutput {
     let key = match PublicKey::read(key) {
         Ok(key) => key,
-        Err(refusal) => return Answer::Refused(refusal),
+        Err(refusal) => return JobOutput::Refused(refusal),
     };
     let is_valid = match &key {
         PublicKey::Rsa(key) => padding.is_some_and(|padding| key.verify(padding, bytes, signature).is_ok()),
@@ -85,7 +85,7 @@ fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[
             signature.is_ok_and(|signature| key.verify_prehash(bytes, &signature).is_ok())
         }
     };
-    Answer::Verified { kind: key.kind(), is_valid }
+    JobOutput::Verified { kind: key.kind(), is_valid }
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@
 #[cfg(target_arch = "wasm32")]
 fn main() {
     use dojo_base::{
-        crypto::{Answer, Job},
+        crypto::{Job, JobOutput},
         saved,
     };
     use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
@@ -15,7 +15,7 @@ fn main() {
 
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
     let page = scope.clone();
-    let give = move |answer: Option<Answer>| {
+    let give = move |answer: Option<JobOutput>| {
         // Only a page that is gone takes no text.
         _ = page.post_message(&JsValue::from_str(&saved::write(&answer)));
     };

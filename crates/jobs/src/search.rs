@@ -9,7 +9,7 @@ use crypto_primes::{
 };
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Answer, Search},
+    crypto::{JobOutput, Search},
 };
 use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::{BoxedUint, pkcs8::EncodePrivateKey};
@@ -21,7 +21,7 @@ const CANDIDATES: u32 = 8;
 const EXPONENT: u32 = 65_537;
 
 /// Tests the next candidates.
-pub(super) fn run(search: &Search) -> Answer {
+pub(super) fn run(search: &Search) -> JobOutput {
     let bits = NonZeroU32::new(search.bits.clamp(Search::BITS[0], Search::BITS[1]) / 2).unwrap_or(NonZeroU32::MIN);
     let start = match &search.next {
         Some(next) => number(next, bits),
@@ -42,7 +42,7 @@ pub(super) fn run(search: &Search) -> Answer {
         return again(search, tested);
     }
     let next = Some(Bytes(next.to_be_bytes().into_vec()));
-    Answer::Searched { tested, next: Search { next, ..search.clone() } }
+    JobOutput::Searched { tested, next: Search { next, ..search.clone() } }
 }
 
 /// Returns where the search for the present prime begins.
@@ -57,15 +57,15 @@ fn random(search: &Search, bits: NonZeroU32) -> BoxedUint {
 }
 
 /// Begins the search for the present prime again, with other numbers.
-fn again(search: &Search, tested: u32) -> Answer {
+fn again(search: &Search, tested: u32) -> JobOutput {
     let seed = Bytes(search.seed.0.iter().map(|byte| byte.wrapping_add(1)).collect());
-    Answer::Searched { tested, next: Search { seed, next: None, ..search.clone() } }
+    JobOutput::Searched { tested, next: Search { seed, next: None, ..search.clone() } }
 }
 
-fn found(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> Answer {
+fn found(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> JobOutput {
     let bytes = Bytes(prime.to_be_bytes().into_vec());
     let Some(first) = &search.first else {
-        return Answer::Searched { tested, next: Search { first: Some(bytes), next: None, ..search.clone() } };
+        return JobOutput::Searched { tested, next: Search { first: Some(bytes), next: None, ..search.clone() } };
     };
     let mut primes = [number(first, bits), prime];
     // OpenSSL writes the larger one first.
@@ -73,7 +73,7 @@ fn found(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> An
     let [p, q] = primes;
     let key = rsa::PrivateKey::from_p_q(p, q, BoxedUint::from(EXPONENT));
     match key.ok().and_then(|key| key.to_pkcs8_der().ok()) {
-        Some(key) => Answer::Found { tested, key: Bytes(key.as_bytes().to_vec()) },
+        Some(key) => JobOutput::Found { tested, key: Bytes(key.as_bytes().to_vec()) },
         // The public exponent has no inverse for one of the primes, so the search begins with the first one.
         None => again(&Search { first: None, ..search.clone() }, tested),
     }

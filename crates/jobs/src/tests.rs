@@ -10,11 +10,11 @@ fn key(bits: u32) -> (Bytes, u32, u32) {
     loop {
         jobs += 1;
         match run(&Job::Search(search)) {
-            Answer::Searched { tested, next } => {
+            JobOutput::Searched { tested, next } => {
                 candidates += tested;
                 search = next;
             }
-            Answer::Found { tested, key } => return (key, jobs, candidates + tested),
+            JobOutput::Found { tested, key } => return (key, jobs, candidates + tested),
             other => panic!("{other:?}"),
         }
     }
@@ -22,7 +22,7 @@ fn key(bits: u32) -> (Bytes, u32, u32) {
 
 fn made(job: &Job) -> Vec<u8> {
     match run(job) {
-        Answer::Made(Bytes(bytes)) => bytes,
+        JobOutput::Made(Bytes(bytes)) => bytes,
         other => panic!("{other:?}"),
     }
 }
@@ -31,7 +31,7 @@ fn write(key: &[u8], form: Form) -> Job {
     Job::Write { key: Bytes(key.to_vec()), form }
 }
 
-fn is_signed(public: &[u8], digest: &[u8], signature: &[u8]) -> Answer {
+fn is_signed(public: &[u8], digest: &[u8], signature: &[u8]) -> JobOutput {
     run(&Job::Verify { key: Bytes(public.into()), digest: Bytes(digest.into()), signature: Bytes(signature.into()) })
 }
 
@@ -43,11 +43,11 @@ fn a_key_is_found_in_parts_and_signs() {
     assert!(public.starts_with(b"-----BEGIN PUBLIC KEY-----\n") && public.ends_with(b"-----END PUBLIC KEY-----\n"));
     let digest = [3; 32];
     let signature = made(&Job::Sign { key: Bytes(key), digest: Bytes(digest.into()) });
-    let verified = |is_valid| Answer::Verified { kind: KeyKind::Rsa(1_024), is_valid };
+    let verified = |is_valid| JobOutput::Verified { kind: KeyKind::Rsa(1_024), is_valid };
     assert_eq!(is_signed(&public, &digest, &signature), verified(true));
     assert_eq!(is_signed(&public, &[4; 32], &signature), verified(false));
     assert_eq!(is_signed(&public, &digest, &signature[1..]), verified(false));
-    assert_eq!(is_signed(b"no key", &digest, &signature), Answer::Refused(Refusal::NotAKey));
+    assert_eq!(is_signed(b"no key", &digest, &signature), JobOutput::Refused(Refusal::NotAKey));
 }
 
 #[test]
@@ -62,9 +62,9 @@ fn a_protected_key_needs_its_passphrase() {
         run(&Job::Read { key: Bytes(protected.clone()), passphrase: passphrase.map(str::to_owned), is_public: false })
     };
     for passphrase in [None, Some("kiyomizu7")] {
-        assert_eq!(read(passphrase), Answer::Refused(Refusal::WrongPassphrase));
+        assert_eq!(read(passphrase), JobOutput::Refused(Refusal::WrongPassphrase));
     }
-    assert!(matches!(read(Some("kiyomizu")), Answer::Read { key: Bytes(found), .. } if found == key));
+    assert!(matches!(read(Some("kiyomizu")), JobOutput::Read { key: Bytes(found), .. } if found == key));
 }
 
 #[test]
@@ -73,12 +73,12 @@ fn an_ec_key_signs() {
     let public = made(&write(&key, Form::Public { pem: true }));
     let signature = made(&Job::Sign { key: Bytes(key), digest: Bytes(vec![3; 32]) });
     let answer = is_signed(&public, &[3; 32], &signature);
-    assert_eq!(answer, Answer::Verified { kind: KeyKind::P256, is_valid: true });
+    assert_eq!(answer, JobOutput::Verified { kind: KeyKind::P256, is_valid: true });
 }
 
 #[test]
 fn what_is_no_digest_is_not_signed() {
     let key = made(&Job::NewEcKey(Bytes(vec![5; 32])));
     let job = Job::Sign { key: Bytes(key), digest: Bytes(vec![3; 33]) };
-    assert_eq!(run(&job), Answer::Refused(Refusal::NotADigest));
+    assert_eq!(run(&job), JobOutput::Refused(Refusal::NotADigest));
 }

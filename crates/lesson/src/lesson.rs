@@ -215,9 +215,9 @@ impl Lesson {
         step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
-    /// Returns true if somebody has typed lines before the learner begins.
-    pub fn begins_typed(&self) -> bool {
-        self.changes.iter().any(|change| change.after.is_none() && matches!(change.what, WorldChange::WasTyped(_)))
+    /// Returns true if somebody else types lines, at the start or later. Any program may run for them.
+    pub fn has_typed_lines(&self) -> bool {
+        self.changes.iter().any(|change| matches!(change.what, WorldChange::WasTyped(_)))
     }
 
     /// Returns the situation of a terminal while this step is current.

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     arguments,
-    arguments::{Answer, Command as Table, Matches, Name, Opt, Value},
+    arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value},
 };
 use dojo_cluster::{cloudhsm_cli::Config, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
@@ -43,12 +43,12 @@ const fn switch(name: &'static str) -> Opt {
     Opt { name, ..Opt::PLAIN }
 }
 
-const fn later(name: &'static str, about: &'static str) -> Table {
-    Table { name, about, is_open: true, ..Table::PLAIN }
+const fn later(name: &'static str, about: &'static str) -> CommandSpec {
+    CommandSpec { name, about, accepts_any_words: true, ..CommandSpec::PLAIN }
 }
 
 /// Its options (`docs/reference/cloudhsm-cli.md` 2.3). Those without a function in [`change`] are not simulated.
-pub static TABLE: Table = Table {
+pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
         Opt { name: "a", value: Value::Several("ENI IP address"), ..Opt::PLAIN },
@@ -70,7 +70,7 @@ pub static TABLE: Table = Table {
     commands: &[later("add-cluster", "Add a cluster"), later("remove-cluster", "Remove a cluster")],
     version: "5.8.0",
     help: Some(SYNTAX),
-    ..Table::PLAIN
+    ..CommandSpec::PLAIN
 };
 
 /// The AWS API gives the addresses of a cluster only to somebody who has credentials
@@ -81,11 +81,11 @@ impl SimpleProgram for ConfigureCli {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let matches = match arguments::parse(&TABLE, arguments, Name::Shown) {
             Ok(matches) => matches,
-            Err(Answer { text, status: 0 }) => {
+            Err(EarlyExit { text, status: 0 }) => {
                 context.print(&text);
                 return 0;
             }
-            Err(Answer { text, status }) => {
+            Err(EarlyExit { text, status }) => {
                 context.error(&text);
                 context.refuse(TABLE.name, "usage");
                 return status;

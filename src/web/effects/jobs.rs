@@ -7,7 +7,7 @@
 use std::{cell::RefCell, rc::Rc, sync::OnceLock};
 
 use dojo_base::{
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     saved,
 };
 use gloo::timers::callback::Timeout;
@@ -130,7 +130,7 @@ impl Runner {
 
     /// Takes what the worker says, or that it has failed.
     fn hear(&self, said: Option<String>) {
-        let answer = said.and_then(|text| saved::read::<Option<Answer>>(&text).ok());
+        let answer = said.and_then(|text| saved::read::<Option<JobOutput>>(&text).ok());
         let given = self.0.borrow_mut().given.take();
         match (given, answer) {
             // It has started.

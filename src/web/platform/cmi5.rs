@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortSignal, RequestInit, Response};
 
-use super::connection::{self, Answer, Connection, Launched};
+use super::connection::{self, Connection, Launched, Receipt};
 use crate::{
     platform::{
         Report,
@@ -166,24 +166,24 @@ impl Session {
     }
 
     /// Says what is due. Returns whether the platform has taken all of it, and what must not be said twice.
-    async fn say(&self, due: Vec<Statement>) -> Answer {
+    async fn say(&self, due: Vec<Statement>) -> Receipt {
         let mut told = Vec::new();
         for statement in due {
             // 409: the platform has it already, and only its answer was lost.
             if !matches!(self.put_statement(&statement).send(&limit()).await, Some((200..=299 | 409, _))) {
-                return Answer { is_taken: false, told };
+                return Receipt { is_taken: false, told };
             }
             self.said.borrow_mut().push(statement.verb);
             if statement.verb.is_final() {
                 told.push(statement.verb.name());
             }
         }
-        Answer { is_taken: true, told }
+        Receipt { is_taken: true, told }
     }
 }
 
 impl Connection for Session {
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Answer)>) {
+    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
         let due = self.due(Some(&report), false);
         yew::platform::spawn_local(async move {
             let mut answer = self.say(due).await;

@@ -6,7 +6,7 @@ use crate::platform::Report;
 
 /// What became of a report.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Answer {
+pub struct Receipt {
     /// The platform has taken all of it.
     pub is_taken: bool,
     /// What it has taken and must not be told twice.
@@ -16,7 +16,7 @@ pub struct Answer {
 /// A connection with a platform.
 pub trait Connection {
     /// Tells the platform how far the learner is. One report is under way at a time.
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Answer)>);
+    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>);
 
     /// Tells it a last time, because the page is being left. Without a report, no lab was open.
     fn leave(&self, report: Option<Report>);

@@ -7,7 +7,7 @@ use gloo::{events::EventListener, timers::callback::Timeout};
 
 use super::{
     cmi5,
-    connection::{Answer, Connection, Launch, Launched},
+    connection::{Connection, Launch, Launched, Receipt},
     records, scorm,
 };
 use crate::{
@@ -115,7 +115,7 @@ fn send() {
 }
 
 /// Notes what has become of a report. What has changed meanwhile follows at once.
-fn settle(answer: Answer) {
+fn settle(answer: Receipt) {
     let is_taken = answer.is_taken;
     if let Some(lab) = with(|reporter| reporter.settle(answer)) {
         lab.act(Action::Warn(NOT_TAKEN.to_owned()));
@@ -261,7 +261,7 @@ impl Reporter {
     }
 
     /// Notes what has become of a report. Returns the lab if the learner should be told that it was not taken.
-    fn settle(&mut self, answer: Answer) -> Option<LabHandle> {
+    fn settle(&mut self, answer: Receipt) -> Option<LabHandle> {
         self.is_busy = false;
         // What was told is part of the record that the platform keeps.
         self.is_due |= !answer.is_taken || !answer.told.is_empty();

@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::connection::{Answer, Connection, Launch, Launched};
+use super::connection::{Connection, Launch, Launched, Receipt};
 use crate::platform::{Edition, Element, Report};
 
 /// How often the platform is looked for, and the milliseconds between. It may be there a moment after the page.
@@ -131,8 +131,8 @@ impl Scorm {
 }
 
 impl Connection for Scorm {
-    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Answer)>) {
-        then(Answer { is_taken: self.set(&report), told: Vec::new() });
+    fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
+        then(Receipt { is_taken: self.set(&report), told: Vec::new() });
     }
 
     fn leave(&self, report: Option<Report>) {

@@ -76,7 +76,7 @@ pub fn is_stored(address: LabAddress) -> bool {
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     match RESTORE.get() {
         Some(restore) => restore(address, lesson),
-        None => OpenedLab::new(address, Lab::untyped(address.start(browser::seed()), lesson)),
+        None => OpenedLab::new(address, Lab::new_without_prelude(address.start(browser::seed()), lesson)),
     }
 }
 

@@ -4,13 +4,13 @@ use std::fmt;
 
 /// A command of a tool, or the tool itself.
 #[derive(Debug)]
-pub struct Command {
+pub struct CommandSpec {
     /// The word that is typed for it.
     pub name: &'static str,
     /// What it does, in one line; may be empty for the tool itself.
     pub about: &'static str,
     /// Its subcommands; `help` is added to them. Without options of its own, a command needs one of them.
-    pub commands: &'static [Command],
+    pub commands: &'static [CommandSpec],
     /// Its options; `--help` and `--version` are added to them.
     pub options: &'static [Opt],
     /// A published help text, printed as it is in place of the derived one.
@@ -18,7 +18,7 @@ pub struct Command {
     /// The version of the tool, in the tool itself.
     pub version: &'static str,
     /// It takes all words that follow and has no help, because its syntax is not known.
-    pub is_open: bool,
+    pub accepts_any_words: bool,
 }
 
 /// An option of a command.
@@ -50,8 +50,11 @@ pub enum Value {
 }
 
 /// The subcommand that clap adds to the others.
-static HELP: Command =
-    Command { name: "help", about: "Print this message or the help of the given subcommand(s)", ..Command::PLAIN };
+static HELP: CommandSpec = CommandSpec {
+    name: "help",
+    about: "Print this message or the help of the given subcommand(s)",
+    ..CommandSpec::PLAIN
+};
 
 /// The options that clap adds to those of each command. Their first letters stand for them, too.
 static BUILT_IN: [Opt; 2] = [
@@ -59,10 +62,10 @@ static BUILT_IN: [Opt; 2] = [
     Opt { name: "version", help: "Print version", ..Opt::PLAIN },
 ];
 
-impl Command {
+impl CommandSpec {
     /// What most commands have in common.
     pub const PLAIN: Self =
-        Self { name: "", about: "", commands: &[], options: &[], help: None, version: "", is_open: false };
+        Self { name: "", about: "", commands: &[], options: &[], help: None, version: "", accepts_any_words: false };
 
     /// Returns its subcommands, with `help`.
     pub fn all_commands(&self) -> Vec<&'static Self> {

@@ -1,21 +1,21 @@
 //! What is wrong with a line, and tips.
 
 use super::{
-    command::{Command, Opt},
-    place::{Answer, Place},
+    command::{CommandSpec, Opt},
+    usage::{CommandPath, EarlyExit},
 };
 
-impl Place {
+impl CommandPath {
     /// Returns an error in a line for this command: paragraphs, of which empty ones are left out.
-    pub fn error(&self, paragraphs: &[&str]) -> Answer {
+    pub fn error(&self, paragraphs: &[&str]) -> EarlyExit {
         // `help` is the only command without `--help`.
         let more = if self.command().is_help() { "" } else { "For more information, try '--help'." };
         let shown: Vec<&str> = paragraphs.iter().copied().chain([more]).filter(|text| !text.is_empty()).collect();
-        Answer { text: format!("error: {}\n", shown.join("\n\n")), status: 2 }
+        EarlyExit { text: format!("error: {}\n", shown.join("\n\n")), status: 2 }
     }
 
     /// Returns the error for a value that the option does not take. An empty one is none.
-    pub fn bad_value(&self, option: &Opt, value: &str) -> Answer {
+    pub fn bad_value(&self, option: &Opt, value: &str) -> EarlyExit {
         let mut message = match value {
             "" => format!("a value is required for '{option}' but none was supplied"),
             _ => format!("invalid value '{value}' for '{option}'"),
@@ -31,13 +31,13 @@ impl Place {
     }
 
     /// Returns the error for a value behind an option that takes none.
-    pub fn unexpected_value(&self, option: &'static Opt, value: &str, given: Vec<&'static Opt>) -> Answer {
+    pub fn unexpected_value(&self, option: &'static Opt, value: &str, given: Vec<&'static Opt>) -> EarlyExit {
         let message = format!("unexpected value '{value}' for '{option}' found; no more were expected");
         self.error(&[&message, &self.usage(&with(given, option))])
     }
 
     /// Returns the error for a word that is neither a command nor a value.
-    pub fn unexpected_word(&self, word: &str) -> Answer {
+    pub fn unexpected_word(&self, word: &str) -> EarlyExit {
         let command = self.command();
         if command.commands.is_empty() {
             return self.unexpected_argument(word, "");
@@ -53,7 +53,7 @@ impl Place {
     }
 
     /// Returns the error for a word behind `--`, where no command takes any.
-    pub fn unexpected_behind_hyphens(&self, word: &str) -> Answer {
+    pub fn unexpected_behind_hyphens(&self, word: &str) -> EarlyExit {
         match self.command().find(word) {
             Some(_) => {
                 let tip = format!("  tip: subcommand '{word}' exists; to use it, remove the '--' before it");
@@ -63,25 +63,26 @@ impl Place {
         }
     }
 
-    pub fn unknown_command(&self, word: &str, tip: &str) -> Answer {
+    pub fn unknown_command(&self, word: &str, tip: &str) -> EarlyExit {
         self.error(&[&format!("unrecognized subcommand '{word}'"), tip, &self.usage(&[])])
     }
 
-    pub fn unexpected_argument(&self, word: &str, tip: &str) -> Answer {
+    pub fn unexpected_argument(&self, word: &str, tip: &str) -> EarlyExit {
         self.error(&[&format!("unexpected argument '{word}' found"), tip, &self.usage(&[])])
     }
 
     /// Returns the error for a long option that the command does not have, behind those that have been `given`. A
     /// similar one may exist, also in a subcommand among the words that follow.
-    pub fn unknown_option(&self, name: &str, mut given: Vec<&'static Opt>, rest: &[String]) -> Answer {
+    pub fn unknown_option(&self, name: &str, mut given: Vec<&'static Opt>, rest: &[String]) -> EarlyExit {
         let command = self.command();
         let tip = if let Some(similar) = similar_option(command, name) {
             given = with(given, similar);
             format!("  tip: a similar argument exists: '--{}'", similar.name)
         } else {
-            let place = |command: &Command| rest.iter().position(|word| word == command.name);
-            let owner =
-                |command: &'static Command| Some((place(command)?, command.name, similar_option(command, name)?.name));
+            let place = |command: &CommandSpec| rest.iter().position(|word| word == command.name);
+            let owner = |command: &'static CommandSpec| {
+                Some((place(command)?, command.name, similar_option(command, name)?.name))
+            };
             let first = command.all_commands().into_iter().filter_map(owner).min();
             first.map_or(String::new(), |(_, command, option)| format!("  tip: '{command} --{option}' exists"))
         };
@@ -97,7 +98,7 @@ fn with(mut given: Vec<&'static Opt>, option: &'static Opt) -> Vec<&'static Opt>
     given
 }
 
-fn similar_option(command: &Command, name: &str) -> Option<&'static Opt> {
+fn similar_option(command: &CommandSpec, name: &str) -> Option<&'static Opt> {
     let mut options = command.all_options();
     options.retain(|option| option.is_long());
     let names: Vec<&str> = options.iter().map(|option| option.name).collect();

@@ -7,8 +7,8 @@
 mod command;
 mod errors;
 mod parse;
-mod place;
+mod usage;
 
-pub use command::{Command, Opt, Value};
+pub use command::{CommandSpec, Opt, Value};
 pub use parse::{Matches, parse};
-pub use place::{Answer, Name};
+pub use usage::{EarlyExit, Name};

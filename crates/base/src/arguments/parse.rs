@@ -1,15 +1,15 @@
 //! Reads the words of a line.
 
 use super::{
-    command::{Command, Opt, Value},
-    place::{Answer, Name, Place},
+    command::{CommandSpec, Opt, Value},
+    usage::{CommandPath, EarlyExit, Name},
 };
 
 /// What a line says. It has no `Debug`, because a value may be a password.
 #[derive(Default)]
 pub struct Matches {
     /// The command and its subcommands, without the tool itself.
-    pub path: Vec<&'static Command>,
+    pub path: Vec<&'static CommandSpec>,
     options: Vec<Given>,
 }
 
@@ -48,26 +48,26 @@ impl Matches {
 /// # Errors
 ///
 /// Returns what is printed in place of running a command: an error, help, or the version.
-pub fn parse(root: &'static Command, words: &[String], name: Name) -> Result<Matches, Answer> {
+pub fn parse(root: &'static CommandSpec, words: &[String], name: Name) -> Result<Matches, EarlyExit> {
     let mut matches = Matches::default();
-    Reader::new(Place::new(root, name)).read(words, &mut matches)?;
+    Reader::new(CommandPath::new(root, name)).read(words, &mut matches)?;
     Ok(matches)
 }
 
 /// Reads the words of one command, up to its subcommand.
 struct Reader {
-    place: Place,
+    place: CommandPath,
     given: Vec<Given>,
     /// The last option, while values may follow. clap judges them when the next option comes or the line ends.
     last: Option<Given>,
 }
 
 impl Reader {
-    fn new(place: Place) -> Self {
+    fn new(place: CommandPath) -> Self {
         Self { place, given: Vec::new(), last: None }
     }
 
-    fn read(mut self, mut words: &[String], matches: &mut Matches) -> Result<(), Answer> {
+    fn read(mut self, mut words: &[String], matches: &mut Matches) -> Result<(), EarlyExit> {
         while let Some((word, rest)) = words.split_first() {
             words = rest;
             let awaits_value = self.awaits_value();
@@ -89,7 +89,7 @@ impl Reader {
             }
         }
         if self.place.command().is_group() {
-            return Err(Answer { text: self.place.help(), status: 2 });
+            return Err(EarlyExit { text: self.place.help(), status: 2 });
         }
         self.finish(matches)
     }
@@ -100,19 +100,24 @@ impl Reader {
         self.last.as_ref().is_some_and(awaits)
     }
 
-    fn subcommand(&self, command: &'static Command, words: &[String], matches: &mut Matches) -> Result<(), Answer> {
+    fn subcommand(
+        &self,
+        command: &'static CommandSpec,
+        words: &[String],
+        matches: &mut Matches,
+    ) -> Result<(), EarlyExit> {
         if command.is_help() {
             return help(self.place.clone(), words, matches);
         }
         matches.path.push(command);
-        if command.is_open {
+        if command.accepts_any_words {
             return Ok(());
         }
         Reader::new(self.place.below(command)).read(words, matches)
     }
 
     /// Reads an option with two hyphens. `rest` is what follows it on the line.
-    fn long_option(&mut self, word: &str, rest: &[String]) -> Result<(), Answer> {
+    fn long_option(&mut self, word: &str, rest: &[String]) -> Result<(), EarlyExit> {
         let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
         let options = self.place.command().all_options();
         let Some(option) = options.into_iter().find(|option| option.is_long() && option.name == name) else {
@@ -129,7 +134,7 @@ impl Reader {
     }
 
     /// Reads an option with one hyphen. Its value may follow without a blank.
-    fn short_option(&mut self, letters: &str) -> Result<(), Answer> {
+    fn short_option(&mut self, letters: &str) -> Result<(), EarlyExit> {
         let letter = letters.chars().next();
         let options = self.place.command().all_options();
         let Some(option) = options.into_iter().find(|option| option.letter() == letter) else {
@@ -139,11 +144,11 @@ impl Reader {
         self.option(option, value.map(|value| value.strip_prefix('=').unwrap_or(value)))
     }
 
-    fn option(&mut self, option: &'static Opt, value: Option<&str>) -> Result<(), Answer> {
+    fn option(&mut self, option: &'static Opt, value: Option<&str>) -> Result<(), EarlyExit> {
         self.judge_last()?;
         match (option.name, value) {
-            ("help", _) => Err(Answer { text: self.place.help(), status: 0 }),
-            ("version", _) => Err(Answer { text: self.place.version(), status: 0 }),
+            ("help", _) => Err(EarlyExit { text: self.place.help(), status: 0 }),
+            ("version", _) => Err(EarlyExit { text: self.place.version(), status: 0 }),
             (_, Some(value)) => self.judge(option, vec![value.to_owned()]),
             _ if option.value == Value::None => self.judge(option, Vec::new()),
             _ => {
@@ -153,12 +158,12 @@ impl Reader {
         }
     }
 
-    fn judge_last(&mut self) -> Result<(), Answer> {
+    fn judge_last(&mut self) -> Result<(), EarlyExit> {
         self.last.take().map_or(Ok(()), |(option, values)| self.judge(option, values))
     }
 
     /// Takes an option with its values, or says what is wrong with them.
-    fn judge(&mut self, option: &'static Opt, values: Vec<String>) -> Result<(), Answer> {
+    fn judge(&mut self, option: &'static Opt, values: Vec<String>) -> Result<(), EarlyExit> {
         if values.is_empty() && option.value != Value::None {
             return Err(self.place.bad_value(option, ""));
         }
@@ -174,7 +179,7 @@ impl Reader {
     }
 
     /// Checks the options of the command as a whole, and hands them over.
-    fn finish(mut self, matches: &mut Matches) -> Result<(), Answer> {
+    fn finish(mut self, matches: &mut Matches) -> Result<(), EarlyExit> {
         self.judge_last()?;
         let (place, given) = (&self.place, self.given_options());
         let either: Vec<&&Opt> = given.iter().filter(|option| option.either).collect();
@@ -204,14 +209,14 @@ impl Reader {
 }
 
 /// Returns the help of the command that the words name; nothing for one whose help is not known.
-fn help(mut place: Place, words: &[String], matches: &mut Matches) -> Result<(), Answer> {
+fn help(mut place: CommandPath, words: &[String], matches: &mut Matches) -> Result<(), EarlyExit> {
     for word in words {
         let command = place.command().find(word).ok_or_else(|| place.unknown_command(word, ""))?;
         matches.path.push(command);
-        if command.is_open {
+        if command.accepts_any_words {
             return Ok(());
         }
         place = place.below(command);
     }
-    Err(Answer { text: place.help(), status: 0 })
+    Err(EarlyExit { text: place.help(), status: 0 })
 }

@@ -67,7 +67,7 @@ pub enum Job {
 /// What a job has given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Answer {
+pub enum JobOutput {
     /// The search goes on.
     Searched {
         /// The number of candidates that were tested.

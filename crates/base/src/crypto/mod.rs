@@ -1,12 +1,12 @@
 //! Cryptographic jobs: make a key, write it in another form, sign, verify.
 //!
-//! A [`Job`] is a plain value, and its [`Answer`] depends on nothing else: chance comes with it as a seed. A program
+//! A [`Job`] is a plain value, and its [`JobOutput`] depends on nothing else: chance comes with it as a seed. A program
 //! waits for a job as it waits for a file. The crate `dojo-jobs` runs it, so the page has only these types.
 
 mod job;
 mod search;
 
-pub use job::{Answer, Encryption, Form, Job, KeyKind, Refusal};
+pub use job::{Encryption, Form, Job, JobOutput, KeyKind, Refusal};
 pub use search::Search;
 
 /// Returns true if a passphrase protects the private key in a file.

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::Answer,
+    crypto::JobOutput,
     replay::{self, Recorded},
 };
 use serde::{Deserialize, Serialize};
@@ -24,7 +24,7 @@ pub(super) enum Given {
     /// A file: its bytes, none for a file that was written, and `None` where that failed.
     File(Option<Bytes>),
     /// What a job has given.
-    Job(Answer),
+    Job(JobOutput),
     /// What the command has kept: bytes of each server, by its index.
     Kept(Vec<(usize, Bytes)>),
 }
@@ -38,7 +38,7 @@ impl Recorded for Given {
         if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
     }
 
-    fn job(&self) -> Option<&Answer> {
+    fn job(&self) -> Option<&JobOutput> {
         if let Self::Job(output) = self { Some(output) } else { None }
     }
 }

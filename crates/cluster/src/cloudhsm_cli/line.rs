@@ -3,7 +3,7 @@
 use std::{iter::Peekable, ops::Range, str::CharIndices};
 
 use dojo_base::{
-    arguments::{Command, Opt, Value},
+    arguments::{CommandSpec, Opt, Value},
     text,
 };
 
@@ -75,12 +75,12 @@ fn is_blank(letter: char) -> bool {
 /// A position in a line: the command so far, and the option whose value is next.
 #[derive(Default)]
 struct Position {
-    path: Vec<&'static Command>,
+    path: Vec<&'static CommandSpec>,
     option: Option<&'static Opt>,
 }
 
 impl Position {
-    fn command(&self) -> &'static Command {
+    fn command(&self) -> &'static CommandSpec {
         self.path.last().copied().unwrap_or(&ROOT)
     }
 
@@ -117,7 +117,7 @@ pub fn complete(line: &str) -> Vec<String> {
         Some(option) => option.possible.iter().map(|value| (*value).to_owned()).collect(),
         None => {
             let command = position.command();
-            let leads_here = |sub: &&'static Command| table::leads_here(&[&position.path[..], &[*sub]].concat());
+            let leads_here = |sub: &&'static CommandSpec| table::leads_here(&[&position.path[..], &[*sub]].concat());
             let commands = command.all_commands().into_iter().filter(leads_here).map(|sub| sub.name.to_owned());
             let has_options = table::is_here(&position.path) && words[0] != "help";
             let options = command.options.iter().filter(|_| has_options).map(|option| format!("--{}", option.name));

@@ -20,7 +20,7 @@ mod token_sign;
 pub use config::{Config, NO_ADDRESS, configured_hosts};
 use dojo_base::{
     arguments,
-    arguments::{Answer, Command, Name},
+    arguments::{CommandSpec, EarlyExit, Name},
     bytes::Bytes,
     clock::LabTime,
     console::{Console, Effect, Prompt, output_hiding},
@@ -258,7 +258,7 @@ impl CloudhsmCli {
         }
     }
 
-    fn job(&mut self, answer: crypto::Answer, context: &mut Context) -> Outcome {
+    fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Replaying { request, given, wants: Need::Job(_) } => {
                 self.carry_on(request, given, Given::Job(answer), context)
@@ -290,13 +290,13 @@ impl CloudhsmCli {
 /// Parses the words of a command, and prints what the parser answers by itself. Returns no request for interactive
 /// mode, and the exit status where there is nothing to do. An error may repeat one of the `passwords`.
 fn parse(
-    root: &'static Command,
+    root: &'static CommandSpec,
     words: &[String],
     name: Name,
     passwords: &[String],
     context: &mut Context,
 ) -> Result<Option<Request>, i32> {
-    let matches = arguments::parse(root, words, name).map_err(|Answer { text, status }| {
+    let matches = arguments::parse(root, words, name).map_err(|EarlyExit { text, status }| {
         if status == 0 {
             context.console.print(&text);
         } else {
@@ -320,7 +320,7 @@ fn parse(
 }
 
 /// Returns the words at the beginning of a line that name a command.
-fn command_of(root: &Command, words: &[String]) -> String {
+fn command_of(root: &CommandSpec, words: &[String]) -> String {
     let (mut command, mut known) = (root, Vec::new());
     for word in words {
         let Some(next) = command.find(word) else { break };

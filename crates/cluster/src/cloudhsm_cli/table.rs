@@ -1,15 +1,16 @@
 //! The commands of the tool and their options (`docs/reference/cloudhsm-cli.md` 6).
 
-use dojo_base::arguments::{Command, Opt, Value};
+use dojo_base::arguments::{CommandSpec, Opt, Value};
 
 use super::{help, request::Action};
 use crate::inferred;
 
 /// The commands at the prompt of interactive mode.
-pub static ROOT: Command = Command { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, QUIT], ..TOOL };
+pub static ROOT: CommandSpec = CommandSpec { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, QUIT], ..TOOL };
 
 /// The commands in a shell.
-pub static PROGRAM: Command = Command { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY], ..TOOL };
+pub static PROGRAM: CommandSpec =
+    CommandSpec { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY], ..TOOL };
 
 /// The commands that HSM Dojo has. The others are in the table, but come later.
 fn here() -> impl Iterator<Item = &'static str> {
@@ -17,50 +18,50 @@ fn here() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns true if HSM Dojo has the command that these words lead to.
-pub fn is_here(path: &[&Command]) -> bool {
+pub fn is_here(path: &[&CommandSpec]) -> bool {
     here().any(|command| command == words(path))
 }
 
 /// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
-pub(super) fn leads_here(path: &[&Command]) -> bool {
+pub(super) fn leads_here(path: &[&CommandSpec]) -> bool {
     let words = words(path);
     let is_start =
         |command: &&str| command.strip_prefix(&words).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
     here().any(|command| is_start(&command))
 }
 
-fn words(path: &[&Command]) -> String {
+fn words(path: &[&CommandSpec]) -> String {
     path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ")
 }
 
-const TOOL: Command = Command { name: "cloudhsm-cli", version: "5.8.0", ..Command::PLAIN };
+const TOOL: CommandSpec = CommandSpec { name: "cloudhsm-cli", version: "5.8.0", ..CommandSpec::PLAIN };
 
-const INTERACTIVE: Command = plain("interactive", inferred::ABOUT_INTERACTIVE);
+const INTERACTIVE: CommandSpec = plain("interactive", inferred::ABOUT_INTERACTIVE);
 
-const CLUSTER: Command = Command {
+const CLUSTER: CommandSpec = CommandSpec {
     commands: &[
-        Command { options: &[PASSWORD], ..published("activate", help::CLUSTER_ACTIVATE) },
+        CommandSpec { options: &[PASSWORD], ..published("activate", help::CLUSTER_ACTIVATE) },
         plain("hsm-info", "List info about each HSM in the cluster"),
     ],
     ..plain("cluster", inferred::ABOUT_CLUSTER)
 };
 
-const LOGIN: Command = Command {
+const LOGIN: CommandSpec = CommandSpec {
     options: &[USERNAME, ROLE, PASSWORD, option("config", "CONFIG")],
-    commands: &[Command {
+    commands: &[CommandSpec {
         options: &[required("token", "TOKEN")],
         ..published("mfa-token-sign", help::LOGIN_MFA_TOKEN_SIGN)
     }],
     ..published("login", help::LOGIN)
 };
 
-const LOGOUT: Command = published("logout", help::LOGOUT);
+const LOGOUT: CommandSpec = published("logout", help::LOGOUT);
 
-const USER: Command = Command {
+const USER: CommandSpec = CommandSpec {
     commands: &[
         published("list", help::USER_LIST),
-        Command { options: &[USERNAME, ROLE, PASSWORD, APPROVAL], ..published("create", help::USER_CREATE) },
-        Command {
+        CommandSpec { options: &[USERNAME, ROLE, PASSWORD, APPROVAL], ..published("create", help::USER_CREATE) },
+        CommandSpec {
             options: &[
                 USERNAME,
                 ROLE,
@@ -71,15 +72,15 @@ const USER: Command = Command {
             ],
             ..published("change-password", help::USER_CHANGE_PASSWORD)
         },
-        Command { options: &[USERNAME, ROLE, APPROVAL], ..published("delete", help::USER_DELETE) },
+        CommandSpec { options: &[USERNAME, ROLE, APPROVAL], ..published("delete", help::USER_DELETE) },
         CHANGE_MFA,
         CHANGE_QUORUM,
     ],
     ..plain("user", inferred::ABOUT_USER)
 };
 
-const CHANGE_MFA: Command = Command {
-    commands: &[Command {
+const CHANGE_MFA: CommandSpec = CommandSpec {
+    commands: &[CommandSpec {
         options: &[
             USERNAME,
             ROLE,
@@ -94,9 +95,9 @@ const CHANGE_MFA: Command = Command {
     ..published("change-mfa", help::USER_CHANGE_MFA)
 };
 
-const CHANGE_QUORUM: Command = Command {
-    commands: &[Command {
-        commands: &[Command {
+const CHANGE_QUORUM: CommandSpec = CommandSpec {
+    commands: &[CommandSpec {
+        commands: &[CommandSpec {
             options: &[required("public-key", "PUBLIC_KEY"), required("signed-token", "SIGNED_TOKEN")],
             ..published("register", help::USER_CHANGE_QUORUM_REGISTER)
         }],
@@ -105,10 +106,10 @@ const CHANGE_QUORUM: Command = Command {
     ..plain("change-quorum", inferred::ABOUT_CHANGE_QUORUM)
 };
 
-const QUORUM: Command = Command {
-    commands: &[Command {
+const QUORUM: CommandSpec = CommandSpec {
+    commands: &[CommandSpec {
         commands: &[
-            Command {
+            CommandSpec {
                 options: &[
                     Opt { possible: &["user", "quorum", "registration"], ..required("service", "SERVICE") },
                     required("token", "TOKEN"),
@@ -117,7 +118,7 @@ const QUORUM: Command = Command {
             },
             published("list", help::QUORUM_LIST),
             published("list-quorum-values", help::QUORUM_LIST_VALUES),
-            Command {
+            CommandSpec {
                 options: &[
                     Opt { possible: &["user", "quorum"], ..required("service", "SERVICE") },
                     required("value", "VALUE"),
@@ -126,14 +127,14 @@ const QUORUM: Command = Command {
                 ..published("set-quorum-value", help::QUORUM_SET_VALUE)
             },
             published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
-            Command {
+            CommandSpec {
                 options: &[
                     Opt { either: true, ..option("generated", "GENERATED") },
                     Opt { either: true, ..option("approved", "APPROVED") },
                 ],
                 ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
             },
-            Command {
+            CommandSpec {
                 options: &[Opt { possible: &["user", "all"], ..required("scope", "SCOPE") }],
                 ..published("delete", help::QUORUM_DELETE)
             },
@@ -144,26 +145,26 @@ const QUORUM: Command = Command {
 };
 
 /// The reference has the names of some of its subcommands, but not their options.
-const KEY: Command = Command { is_open: true, ..plain("key", inferred::ABOUT_KEY) };
+const KEY: CommandSpec = CommandSpec { accepts_any_words: true, ..plain("key", inferred::ABOUT_KEY) };
 
-const QUIT: Command = plain("quit", inferred::ABOUT_QUIT);
+const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
 
 const USERNAME: Opt = required("username", "USERNAME");
 const ROLE: Opt = Opt { possible: &["crypto-user", "admin"], ..required("role", "ROLE") };
 const PASSWORD: Opt = option("password", "PASSWORD");
 const APPROVAL: Opt = option("approval", "APPROVAL");
 
-const fn plain(name: &'static str, about: &'static str) -> Command {
-    Command { name, about, ..Command::PLAIN }
+const fn plain(name: &'static str, about: &'static str) -> CommandSpec {
+    CommandSpec { name, about, ..CommandSpec::PLAIN }
 }
 
 /// Returns a command whose help is published. Its first line says what the command does.
-const fn published(name: &'static str, help: &'static str) -> Command {
+const fn published(name: &'static str, help: &'static str) -> CommandSpec {
     let mut end = 0;
     while help.as_bytes()[end] != b'\n' {
         end += 1;
     }
-    Command { help: Some(help), ..plain(name, help.split_at(end).0) }
+    CommandSpec { help: Some(help), ..plain(name, help.split_at(end).0) }
 }
 
 const fn flag(name: &'static str) -> Opt {
@@ -183,7 +184,7 @@ mod tests {
     use super::*;
 
     /// Checks each command below one, and counts those that HSM Dojo has.
-    fn check(path: &[&'static Command], options: &[&str]) -> usize {
+    fn check(path: &[&'static CommandSpec], options: &[&str]) -> usize {
         let command = path[path.len() - 1];
         let names: Vec<&str> =
             options.iter().copied().chain(command.options.iter().map(|option| option.name)).collect();

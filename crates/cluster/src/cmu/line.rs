@@ -6,7 +6,7 @@ use std::ops::Range;
 use dojo_base::text;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
-use super::table::{self, Command, Param, ParamKind};
+use super::table::{self, CmuCommand, Param, ParamKind};
 use crate::{
     cloud::Cluster,
     hsm::CertificateKind,
@@ -19,7 +19,7 @@ use crate::{
 pub struct Request {
     /// The command. Its saved form is its name.
     #[serde(serialize_with = "write_command", deserialize_with = "read_command")]
-    pub command: &'static Command,
+    pub command: &'static CmuCommand,
     /// The words in the order of the parameters, without the password.
     pub words: Vec<String>,
     /// The password, once it is known.
@@ -29,18 +29,18 @@ pub struct Request {
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "the form that serde asks for")]
-fn write_command<S: Serializer>(command: &&'static Command, serializer: S) -> Result<S::Ok, S::Error> {
+fn write_command<S: Serializer>(command: &&'static CmuCommand, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(command.name)
 }
 
-fn read_command<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static Command, D::Error> {
+fn read_command<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static CmuCommand, D::Error> {
     let name = String::deserialize(deserializer)?;
     table::find(&name).ok_or_else(|| D::Error::custom(format!("there is no command {name:?}")))
 }
 
 impl Request {
     /// Returns a command without arguments.
-    pub fn bare(command: &'static Command) -> Self {
+    pub fn bare(command: &'static CmuCommand) -> Self {
         Self { command, words: Vec::new(), secret: None, hpswd: false }
     }
 
@@ -72,7 +72,7 @@ impl Request {
     /// Returns true if the words fit the parameters of the command, as they do in a parsed line.
     pub fn is_complete(&self) -> bool {
         let all = self.command.params.iter().filter(|param| param.kind.is_word()).count();
-        let is_optional = |kind| matches!(kind, ParamKind::OptionalWord | ParamKind::TwoFactor);
+        let is_optional = |kind| matches!(kind, ParamKind::OptionalCommandName | ParamKind::TwoFactor);
         let optional = self.command.params.iter().filter(|param| is_optional(param.kind)).count();
         (all - optional..=all).contains(&self.words.len())
     }
@@ -92,7 +92,7 @@ pub enum Parsed {
     /// A command of the real tool that this program does not have.
     NotImplemented { name: &'static str },
     /// Too few or too many arguments.
-    Usage { command: &'static Command },
+    Usage { command: &'static CmuCommand },
 }
 
 /// Parses a line. Some commands exist in server mode only.
@@ -157,11 +157,11 @@ pub fn number(word: &str) -> Option<u32> {
 }
 
 /// Returns the kind of each argument; `None` where they do not fit the parameters.
-fn bind(command: &Command, arguments: &[&str]) -> Option<Vec<ParamKind>> {
+fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     let mut bound = Vec::with_capacity(arguments.len());
     for param in command.params {
         match (param.kind, arguments.get(bound.len())) {
-            (ParamKind::OptionalWord | ParamKind::TwoFactor, None) => {}
+            (ParamKind::OptionalCommandName | ParamKind::TwoFactor, None) => {}
             (_, None) => return None,
             // A tab does not divide words, so a password may be behind it. A password itself is judged by the device.
             (kind, Some(argument)) if kind != ParamKind::Password && argument.contains(char::is_control) => {
@@ -183,7 +183,7 @@ fn bind(command: &Command, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     (bound.len() == arguments.len()).then_some(bound)
 }
 
-fn request(command: &'static Command, arguments: &[&str], bound: &[ParamKind], salt: &Salt) -> Request {
+fn request(command: &'static CmuCommand, arguments: &[&str], bound: &[ParamKind], salt: &Salt) -> Request {
     let mut request = Request { command, words: Vec::new(), secret: None, hpswd: false };
     for (index, (argument, kind)) in arguments.iter().zip(bound).enumerate() {
         match kind {
@@ -217,9 +217,9 @@ mod tests {
         const fn param(kind: ParamKind) -> Param {
             Param { syntax: "", help: None, kind }
         }
-        static COPY: Command = Command {
+        static COPY: CmuCommand = CmuCommand {
             params: &[param(ParamKind::Word), param(ParamKind::Password), param(ParamKind::Server)],
-            ..Command::PLAIN
+            ..CmuCommand::PLAIN
         };
         let Some(bound) = bind(&COPY, &["bob", "secret12", "1"]) else { panic!("it does not fit") };
         let request = request(&COPY, &["bob", "secret12", "1"], &bound, &Salt::from_seed(1));

@@ -26,8 +26,8 @@ use dojo_base::{
 };
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};
-pub use table::{ALL_NAMES, COMMANDS, Command, Param, ParamKind, complete};
-use task::{Answer, Bytes, Task, WaitsFor};
+pub use table::{ALL_NAMES, COMMANDS, CmuCommand, Param, ParamKind, complete};
+use task::{Bytes, Given, Task, WaitsFor};
 
 use crate::{
     assets::Certificates,
@@ -215,16 +215,16 @@ impl Cmu {
             State::Configuring { path } => self.configured(&path, file, context),
             State::Encrypting { next } => self.encrypted(next, file, context),
             State::Running { task, waits_for: WaitsFor::Read { .. } | WaitsFor::Write { .. } } => {
-                self.proceed(task.with(Answer::File(file.map(Bytes))), context)
+                self.proceed(task.with(Given::File(file.map(Bytes))), context)
             }
             other => self.stay(other),
         }
     }
 
-    fn job(&mut self, answer: crypto::Answer, context: &mut Context) -> Outcome {
+    fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
         match self.take_state() {
             State::Running { task, waits_for: WaitsFor::Job(_) } => {
-                self.proceed(task.with(Answer::Job(answer)), context)
+                self.proceed(task.with(Given::Job(answer)), context)
             }
             other => self.stay(other),
         }
@@ -255,7 +255,7 @@ mod tests {
     #[test]
     fn every_kind_of_prompt_has_its_word() {
         let prompt_kind = |state: State| Cmu { state, ..Cmu::default() }.prompt_kind();
-        let running = |command: &'static Command, waits: WaitsFor| {
+        let running = |command: &'static CmuCommand, waits: WaitsFor| {
             prompt_kind(State::Running { task: Task::new(Request::bare(command)), waits_for: waits })
         };
         let line = |hidden: bool| WaitsFor::Line { prompt: String::new(), hidden };

@@ -9,7 +9,7 @@ use super::{
     ANSWER, Cmu, Context, Request, State, commands,
     line::{self, Parsed},
     table::{Availability, FailurePrompt, Run, Servers},
-    task::{Answer, Collected, ConfirmAnswer, FailureAnswer, Item, Next, Refusal, Stage, Stop, Target, Task, WaitsFor},
+    task::{Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Stage, Stop, Target, Task, WaitsFor},
     wording,
 };
 use crate::{client::Server, hsm::Operation, inferred, secret::Secret};
@@ -163,12 +163,12 @@ impl Cmu {
             WaitsFor::Line { hidden: true, .. } => {
                 // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
                 context.console.print("\n");
-                self.proceed(task.with(Answer::Secret(Secret::new(context.salt, line))), context)
+                self.proceed(task.with(Given::Secret(Secret::new(context.salt, line))), context)
             }
             WaitsFor::Line { hidden: false, .. } => {
                 let answer = if line.trim().is_empty() { "blank" } else { "given" };
                 context.console.report(ToolEvent::new("prompt-answered").with("prompt", ANSWER).with("answer", answer));
-                self.proceed(task.with(Answer::Line(line.to_owned())), context)
+                self.proceed(task.with(Given::Line(line.to_owned())), context)
             }
             WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => {
                 self.wait(task, waits_for)
@@ -298,7 +298,7 @@ fn enter_password(task: &mut Task, context: &mut Context) -> Next {
         return commands::stop(request, &refusal, context);
     }
     task.request.secret = match entries.last() {
-        Some(Answer::Secret(secret)) => Some(secret.clone()),
+        Some(Given::Secret(secret)) => Some(secret.clone()),
         _ => None,
     };
     Next::Done

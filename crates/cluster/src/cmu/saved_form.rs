@@ -10,7 +10,7 @@ use super::{
     Cmu, Request, State,
     commands::{certificates::GET_CERT, encryption::ENABLE_E2E},
     table::{FailurePrompt, Run},
-    task::{Answer, Bytes, Collected, Item, Stage, Task, WaitsFor},
+    task::{Bytes, Collected, Given, Item, Stage, Task, WaitsFor},
 };
 use crate::{
     client::Connections,
@@ -131,7 +131,7 @@ impl TryFrom<SavedForm> for Cmu {
             SavedState::Running { task, waits_for } => running(task, waits_for)?,
             SavedState::Hidden { request, entries } => {
                 let prompt = request.command.hidden_prompts.get(entries.len()).ok_or(IMPOSSIBLE)?;
-                let answers = entries.into_iter().map(Answer::Secret).collect();
+                let answers = entries.into_iter().map(Given::Secret).collect();
                 let waits_for = WaitsFor::Line { prompt: (*prompt).to_owned(), hidden: true };
                 running(Task { answers, ..Task::new(request) }, waits_for)?
             }
@@ -191,7 +191,7 @@ mod tests {
     use super::*;
     use crate::{
         cmu::{
-            Command,
+            CmuCommand,
             commands::{help, info, users},
             task::Item,
         },
@@ -203,13 +203,13 @@ mod tests {
         Cmu { connections: saved::read(&format!("[{server},{server}]")).unwrap(), state, server_mode: None }
     }
 
-    fn task(command: &'static Command, stage: Stage) -> Task {
+    fn task(command: &'static CmuCommand, stage: Stage) -> Task {
         let answers = vec![
-            Answer::Line("x".into()),
-            Answer::Secret(Secret::new(&Salt::from_seed(1), "secret12")),
-            Answer::File(None),
-            Answer::File(Some(Bytes(vec![0xff, 0]))),
-            Answer::Kept(Bytes(b"reply".to_vec())),
+            Given::Line("x".into()),
+            Given::Secret(Secret::new(&Salt::from_seed(1), "secret12")),
+            Given::File(None),
+            Given::File(Some(Bytes(vec![0xff, 0]))),
+            Given::Kept(Bytes(b"reply".to_vec())),
         ];
         let item = Item::Bytes(Bytes(b"text".to_vec()));
         let collected = vec![Collected { server: 1, item }];
@@ -218,7 +218,7 @@ mod tests {
         Task { stage, answers, earlier_answers: 3, collected, failed: true, waited: true, ..Task::new(request) }
     }
 
-    fn running(command: &'static Command, stage: Stage, waits_for: WaitsFor) -> State {
+    fn running(command: &'static CmuCommand, stage: Stage, waits_for: WaitsFor) -> State {
         State::Running { task: task(command, stage), waits_for }
     }
 

@@ -12,7 +12,7 @@ use super::{
 
 /// One command of the utility.
 #[derive(Debug)]
-pub struct Command {
+pub struct CmuCommand {
     /// Full name.
     pub name: &'static str,
     /// Parameters in the order of the syntax line.
@@ -35,13 +35,13 @@ pub struct Command {
 }
 
 /// Two records of one name are the same record.
-impl PartialEq for Command {
+impl PartialEq for CmuCommand {
     fn eq(&self, other: &Self) -> bool {
         self.name == other.name
     }
 }
 
-impl Eq for Command {}
+impl Eq for CmuCommand {}
 
 /// The modes in which a command works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,7 +87,7 @@ pub enum ParamKind {
     /// A password, or `-hpswd`.
     Password,
     /// A word that may be left out.
-    OptionalWord,
+    OptionalCommandName,
     /// `-2fa` and a path; may be left out.
     TwoFactor,
 }
@@ -155,7 +155,7 @@ impl Servers {
     };
 }
 
-impl Command {
+impl CmuCommand {
     /// What most commands have in common.
     pub(super) const PLAIN: Self = Self {
         name: "",
@@ -181,7 +181,7 @@ impl Command {
 }
 
 /// The commands that HSM Dojo has, in the order of `help` (`docs/reference/cmu.md` 9.1).
-pub static COMMANDS: &[&Command] = &[
+pub static COMMANDS: &[&CmuCommand] = &[
     &help::HELP,
     &login::INFO,
     &login::SERVER,
@@ -240,7 +240,7 @@ pub const ALL_NAMES: &[&str] = &[
 ];
 
 /// Returns the record of a command by its full name.
-pub fn find(name: &str) -> Option<&'static Command> {
+pub fn find(name: &str) -> Option<&'static CmuCommand> {
     let found = COMMANDS.iter().copied().find(|command| command.name == name);
     // Saved as any command, the one of the tests opens again.
     #[cfg(test)]
@@ -309,7 +309,7 @@ mod tests {
             assert!(!ALL_NAMES[..position].contains(name), "{name} twice");
             assert!(name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'), "{name}");
         }
-        let order = |command: &&Command| ALL_NAMES.iter().position(|name| *name == command.name).unwrap();
+        let order = |command: &&CmuCommand| ALL_NAMES.iter().position(|name| *name == command.name).unwrap();
         assert!(COMMANDS.iter().is_sorted_by_key(order), "help prints in the order of the reference");
     }
 
@@ -320,7 +320,7 @@ mod tests {
             assert_eq!(passwords > 0, !command.hidden_prompts.is_empty(), "{}: -hpswd needs its prompts", command.name);
             assert!(passwords <= 1, "{}", command.name);
             assert!(command.description.ends_with('.'), "{}", command.name);
-            let optional = |param: &&Param| matches!(param.kind, ParamKind::OptionalWord | ParamKind::TwoFactor);
+            let optional = |param: &&Param| matches!(param.kind, ParamKind::OptionalCommandName | ParamKind::TwoFactor);
             let first = command.params.iter().position(|param| optional(&param)).unwrap_or(command.params.len());
             assert!(command.params[first..].iter().all(|param| optional(&param)), "{}: optional last", command.name);
             for param in command.params {

@@ -45,7 +45,7 @@ pub(super) struct Task {
     pub request: Request,
     pub stage: Stage,
     /// The answers so far, oldest first. Answers on a server are dropped when the next stage begins.
-    pub answers: Vec<Answer>,
+    pub answers: Vec<Given>,
     /// Number of answers from earlier stages.
     pub earlier_answers: usize,
     /// What it has from the servers so far, for rollBack and for what follows the last server.
@@ -108,7 +108,7 @@ impl From<Need> for WaitsFor {
 /// What a command was given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Answer {
+pub(super) enum Given {
     /// A line.
     Line(String),
     /// A line that was hidden.
@@ -116,12 +116,12 @@ pub(super) enum Answer {
     /// A file: its bytes, none for a file that was written, and `None` where that failed.
     File(Option<Bytes>),
     /// What a job has given.
-    Job(crypto::Answer),
+    Job(crypto::JobOutput),
     /// What the command has kept itself, such as the reply of a device.
     Kept(Bytes),
 }
 
-impl Recorded for Answer {
+impl Recorded for Given {
     fn line(&self) -> Option<&str> {
         if let Self::Line(line) = self { Some(line) } else { None }
     }
@@ -130,7 +130,7 @@ impl Recorded for Answer {
         if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
     }
 
-    fn job(&self) -> Option<&crypto::Answer> {
+    fn job(&self) -> Option<&crypto::JobOutput> {
         if let Self::Job(output) = self { Some(output) } else { None }
     }
 }
@@ -278,21 +278,21 @@ impl Task {
     }
 
     /// Returns the answers of the present stage.
-    pub fn stage_answers(&self) -> &[Answer] {
+    pub fn stage_answers(&self) -> &[Given] {
         &self.answers[self.earlier_answers..]
     }
 
     /// Begins a call of the function of the present stage.
-    pub fn replay(&self) -> Replay<'_, Answer> {
+    pub fn replay(&self) -> Replay<'_, Given> {
         Replay::new(self.stage_answers())
     }
 
     /// Returns the bytes of the files that it was given, in their order.
     pub fn files(&self) -> Vec<&[u8]> {
-        self.answers.iter().filter_map(Answer::file).flatten().collect()
+        self.answers.iter().filter_map(Given::file).flatten().collect()
     }
 
-    pub fn with(mut self, answer: Answer) -> Self {
+    pub fn with(mut self, answer: Given) -> Self {
         self.answers.push(answer);
         self
     }

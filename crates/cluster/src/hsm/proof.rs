@@ -3,7 +3,7 @@
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Answer, Job, KeyKind},
+    crypto::{Job, JobOutput, KeyKind},
 };
 use serde::{Deserialize, Serialize};
 
@@ -46,10 +46,10 @@ impl Proof {
     }
 
     /// Returns what the answer to that job proves.
-    pub fn new(key: &str, digest: Vec<u8>, answer: &Answer) -> Self {
+    pub fn new(key: &str, digest: Vec<u8>, answer: &JobOutput) -> Self {
         let verdict = match answer {
-            Answer::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: true } => SignatureVerdict::Valid,
-            Answer::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: false } => SignatureVerdict::Invalid,
+            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: true } => SignatureVerdict::Valid,
+            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: false } => SignatureVerdict::Invalid,
             _ => SignatureVerdict::BadKey,
         };
         Self { key: key.to_owned(), digest: Bytes(digest), verdict }
@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn an_ec_key_is_none_for_an_hsm() {
-        let answer = Answer::Verified { kind: KeyKind::P256, is_valid: true };
+        let answer = JobOutput::Verified { kind: KeyKind::P256, is_valid: true };
         assert_eq!(Proof::new("key", vec![3; 32], &answer).verdict, SignatureVerdict::BadKey);
     }
 }

@@ -75,7 +75,7 @@ struct Key {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Bytes(Vec<u8>),
-    Text(collation::Place),
+    Text(collation::CollationKey),
     /// The unit, and the number in it.
     Number(i32, Decimal),
     /// What is no number, and the number behind it, again and again.

@@ -77,14 +77,14 @@ impl<'a> Options<'a> {
 
 /// An answer to the host-key question.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Answer {
+enum HostKeyAnswer {
     Yes,
     No,
     /// It is not understood, and `ssh` asks again.
     Invalid,
 }
 
-impl Answer {
+impl HostKeyAnswer {
     /// Parses a line. The fingerprint itself means yes.
     fn parse(line: &str) -> Self {
         let line = line.trim();
@@ -110,7 +110,7 @@ impl Run for Ssh {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
-            Event::Line(line) => self.answer(Answer::parse(&line), context),
+            Event::Line(line) => self.answer(HostKeyAnswer::parse(&line), context),
             Event::EndOfInput => {
                 context.print("\n");
                 distrust(context)
@@ -160,14 +160,14 @@ impl Ssh {
         Outcome::Running
     }
 
-    fn answer(&mut self, answer: Answer, context: &mut ProgramContext) -> Outcome {
+    fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Outcome {
         context
             .console
             .report(ToolEvent::new("prompt-answered").with("prompt", "host-key").with("answer", answer.word()));
         match answer {
-            Answer::Yes => self.trust(context),
-            Answer::No => distrust(context),
-            Answer::Invalid => {
+            HostKeyAnswer::Yes => self.trust(context),
+            HostKeyAnswer::No => distrust(context),
+            HostKeyAnswer::Invalid => {
                 self.asked_again = true;
                 Outcome::Running
             }

@@ -38,7 +38,7 @@ pub type Script = Rc<[Step]>;
 #[serde(rename_all = "lowercase")]
 pub enum Step {
     /// Carries out a simple command.
-    Command(Command),
+    Command(CommandStep),
     /// Runs scripts side by side. The output of each is the input of the next one.
     Pipeline(Vec<Script>),
     /// Runs a script in a shell of its own.
@@ -89,7 +89,7 @@ pub enum Step {
 
 /// A simple command: words, with what is in front of them and where its streams lead.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Command {
+pub struct CommandStep {
     /// Line of the script, from 1.
     pub line: usize,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -560,7 +560,7 @@ impl Steps {
     }
 
     fn simple(&mut self, simple: &SimpleCommand) -> Result<(), Problem> {
-        let mut command = Command { line: 1, ..Command::default() };
+        let mut command = CommandStep { line: 1, ..CommandStep::default() };
         for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
             match item {
                 Item::AssignmentWord(assignment, _) => command.variables.push(variable(assignment)?),
@@ -577,7 +577,7 @@ impl Steps {
     }
 }
 
-impl Command {
+impl CommandStep {
     fn take(&mut self, item: &Item) -> Result<(), Problem> {
         match item {
             Item::Word(word) | Item::AssignmentWord(_, word) => self.words.push(written(word)),

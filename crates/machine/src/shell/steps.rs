@@ -10,7 +10,7 @@ use super::{
     bash::Value,
     built_ins::is_name,
     expansion::{BYTES_MAX, Expansion, Halt},
-    grammar::{self, Command, Redirection, Script, Step, Variable},
+    grammar::{self, CommandStep, Redirection, Script, Step, Variable},
 };
 use crate::{
     kernel::{
@@ -476,7 +476,7 @@ impl Shell {
     }
 
     /// Carries out a simple command.
-    fn command(&mut self, command: Command, context: &mut ProgramContext) -> Result<Then, Halt> {
+    fn command(&mut self, command: CommandStep, context: &mut ProgramContext) -> Result<Then, Halt> {
         self.frame().line = command.line;
         let mut written = command.words;
         if let Some(alias) = written.first().and_then(|name| self.meaning(name)) {

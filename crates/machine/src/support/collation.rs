@@ -5,16 +5,16 @@ use crate::kernel::context::ProgramContext;
 
 /// The place of a text in that order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct CollationKey {
     letters: String,
     capitals: Vec<bool>,
     text: String,
 }
 
 /// Returns the place of a text.
-pub fn place(text: &str) -> Place {
+pub fn place(text: &str) -> CollationKey {
     let letters = || text.chars().filter(|letter| letter.is_ascii_alphanumeric() || !letter.is_ascii());
-    Place {
+    CollationKey {
         letters: letters().map(|letter| letter.to_ascii_lowercase()).collect(),
         capitals: letters().map(|letter| letter.is_ascii_uppercase()).collect(),
         text: text.to_owned(),

@@ -28,7 +28,7 @@ impl ProgramContext<'_> {
 
 /// Returns true if a name matches a pattern, in any capitals.
 pub fn matches(pattern: &str, name: &str) -> bool {
-    // Every name has a dot, as it once was.
+    // `*.*` also matches names without a dot.
     let pattern = if pattern == "*.*" { "*" } else { pattern };
     let (pattern, name): (Vec<char>, Vec<char>) =
         (pattern.to_lowercase().chars().collect(), name.to_lowercase().chars().collect());

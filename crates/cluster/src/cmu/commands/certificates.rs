@@ -6,7 +6,7 @@ use super::{file_failure, param, stop};
 use crate::{
     assets,
     cmu::{
-        Command, Context, ParamKind, line,
+        CmuCommand, Context, ParamKind, line,
         table::{Availability, Run, Servers},
         task::{Next, Stop, Target, Task},
         wording,
@@ -15,7 +15,7 @@ use crate::{
     inferred,
 };
 
-pub static GET_CERT: Command = Command {
+pub static GET_CERT: CmuCommand = CmuCommand {
     name: "getCert",
     params: &[
         param(ParamKind::Word, "<file-name>", inferred::HELP_ARG_FILE),
@@ -25,7 +25,7 @@ pub static GET_CERT: Command = Command {
     limited: true,
     availability: Availability::RefusedInGlobalMode,
     run: Run::Servers(Servers { each: get_cert, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 /// Reads the certificate from the server, and asks for it to be written.

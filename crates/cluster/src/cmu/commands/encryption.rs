@@ -6,7 +6,7 @@ use super::refused;
 use crate::{
     client::Encryption,
     cmu::{
-        Cmu, Command, Context, Request,
+        Cmu, CmuCommand, Context, Request,
         table::{Run, Servers},
         task::{Next, Refusal, Stop, Target, Task},
         wording,
@@ -14,12 +14,12 @@ use crate::{
     inferred,
 };
 
-pub static ENABLE_E2E: Command = Command {
+pub static ENABLE_E2E: CmuCommand = CmuCommand {
     name: "enable_e2e",
     description: inferred::HELP_ENABLE_E2E,
     limited: true,
     run: Run::Servers(Servers { each: enable, after: finish, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {

@@ -3,20 +3,20 @@
 use super::{ambiguous, not_implemented, unknown};
 use crate::{
     cmu::{
-        COMMANDS, Cmu, Command, Context, Param, ParamKind, table,
+        COMMANDS, Cmu, CmuCommand, Context, Param, ParamKind, table,
         table::{Availability, Run},
         task::{Next, Stop, Task},
     },
     inferred,
 };
 
-pub static HELP: Command = Command {
+pub static HELP: CmuCommand = CmuCommand {
     name: "help",
-    params: &[Param { syntax: "[Command]", help: None, kind: ParamKind::OptionalWord }],
+    params: &[Param { syntax: "[Command]", help: None, kind: ParamKind::OptionalCommandName }],
     description: inferred::HELP_HELP,
     limited: true,
     run: Run::Once(help),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -45,7 +45,7 @@ fn help_on(word: &str, server_mode: bool, context: &mut Context) {
     }
 }
 
-fn describe(command: &Command, context: &mut Context) {
+fn describe(command: &CmuCommand, context: &mut Context) {
     context.console.line(&command.syntax());
     let arguments: Vec<&str> = command.params.iter().filter_map(|param| param.help).collect();
     if !arguments.is_empty() {

@@ -4,7 +4,7 @@ use dojo_base::event::ToolEvent;
 
 use crate::{
     cmu::{
-        Command, Context, PROGRAM, Request,
+        CmuCommand, Context, PROGRAM, Request,
         table::{Run, Servers},
         task::{Next, Stop, Target, Task},
         wording,
@@ -12,19 +12,19 @@ use crate::{
     inferred,
 };
 
-pub static LIST_USERS: Command = Command {
+pub static LIST_USERS: CmuCommand = CmuCommand {
     name: "listUsers",
     description: inferred::HELP_LIST_USERS,
     run: Run::Servers(Servers { each: list_users, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static GET_HSM_INFO: Command = Command {
+pub static GET_HSM_INFO: CmuCommand = CmuCommand {
     name: "getHSMInfo",
     description: inferred::HELP_GET_HSM_INFO,
     limited: true,
     run: Run::Servers(Servers { opening: getting_hsm_info, each: hsm_info, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {

@@ -6,7 +6,7 @@ use dojo_base::{event::ToolEvent, program::Outcome};
 use super::{SERVER_PARAM, TWO_FACTOR_PARAM, empty_line, param, password_param, two_factor, users};
 use crate::{
     cmu::{
-        Cmu, Command, Context, ParamKind,
+        Cmu, CmuCommand, Context, ParamKind,
         table::{Availability, Run, Servers},
         task::{Next, Refusal, Stop, Target, Task},
         wording,
@@ -15,28 +15,33 @@ use crate::{
     inferred,
 };
 
-pub static SERVER: Command = Command {
+pub static SERVER: CmuCommand = CmuCommand {
     name: "server",
     params: &[param(ParamKind::Server, "<server-number>", inferred::HELP_ARG_SERVER)],
     description: inferred::HELP_SERVER,
     limited: true,
     run: Run::Once(server),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static EXIT: Command = Command {
+pub static EXIT: CmuCommand = CmuCommand {
     name: "exit",
     description: inferred::HELP_EXIT,
     limited: true,
     availability: Availability::UnknownInGlobalMode,
     run: Run::Once(exit),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static QUIT: Command =
-    Command { name: "quit", description: inferred::HELP_QUIT, limited: true, run: Run::Once(quit), ..Command::PLAIN };
+pub static QUIT: CmuCommand = CmuCommand {
+    name: "quit",
+    description: inferred::HELP_QUIT,
+    limited: true,
+    run: Run::Once(quit),
+    ..CmuCommand::PLAIN
+};
 
-pub static LOGIN: Command = Command {
+pub static LOGIN: CmuCommand = CmuCommand {
     name: "loginHSM",
     params: &[
         param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_LOGIN_TYPE),
@@ -53,23 +58,23 @@ pub static LOGIN: Command = Command {
         prints_success: true,
         ..Servers::PLAIN
     }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static LOGOUT: Command = Command {
+pub static LOGOUT: CmuCommand = CmuCommand {
     name: "logoutHSM",
     description: inferred::HELP_LOGOUT,
     run: Run::Servers(Servers { opening: empty_line, each: logout, prints_success: true, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static INFO: Command = Command {
+pub static INFO: CmuCommand = CmuCommand {
     name: "info",
     params: &[param(ParamKind::Literal("server"), "server", inferred::HELP_ARG_INFO), SERVER_PARAM],
     description: inferred::HELP_INFO,
     limited: true,
     run: Run::Once(info),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {

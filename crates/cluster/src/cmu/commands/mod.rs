@@ -19,9 +19,9 @@ use dojo_base::{
 };
 
 use super::{
-    Cmu, Command, Context, PROGRAM, Request,
+    Cmu, CmuCommand, Context, PROGRAM, Request,
     table::{self, Param, ParamKind},
-    task::{Answer, Next, Refusal, Task},
+    task::{Given, Next, Refusal, Task},
 };
 use crate::{cmu::task::Stop, hsm_text::parse_user_type, inferred, inferred::fill, secret::Secret};
 
@@ -86,7 +86,7 @@ pub(super) fn not_implemented(name: &str, context: &mut Context) {
 }
 
 /// Answers a line with the wrong arguments.
-pub(super) fn usage(command: &Command, context: &mut Context) {
+pub(super) fn usage(command: &CmuCommand, context: &mut Context) {
     context.console.line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
     report_refusal(command.name, "usage", None, context);
 }
@@ -104,12 +104,12 @@ fn file_failure(id: &'static str, path: &str) -> Refusal {
 }
 
 /// Reads a file, or refuses the command.
-fn read_file<'a>(replay: &mut Replay<'a, Answer>, path: &str) -> Result<&'a [u8], Stop> {
+fn read_file<'a>(replay: &mut Replay<'a, Given>, path: &str) -> Result<&'a [u8], Stop> {
     replay.read(path)?.ok_or_else(|| file_failure("file-read", path).into())
 }
 
 /// Writes a file, or refuses the command.
-fn write_file(replay: &mut Replay<Answer>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
+fn write_file(replay: &mut Replay<Given>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
     replay.write(path, bytes)?.then_some(()).ok_or_else(|| file_failure("file-write", path).into())
 }
 
@@ -161,7 +161,7 @@ mod tests {
         cloud::{Cluster, Fault, Node},
         cmu::{
             table::{FailurePrompt, Run, Servers},
-            task::{Answer, Bytes, Collected, Item, Target, WaitsFor},
+            task::{Bytes, Collected, Given, Item, Target, WaitsFor},
             wording,
         },
         hsm::{Client, Hsm, HsmError, Policy, UserType},
@@ -170,7 +170,7 @@ mod tests {
 
     /// A command that uses every stage: it reads a file before the CAUTION box, asks for another one and for a pass
     /// phrase, asks on every server about what the server has replied, and writes a file after the last one.
-    pub static COLLECT: Command = Command {
+    pub static COLLECT: CmuCommand = CmuCommand {
         name: "collect",
         prepare,
         before_caution: Some(""),
@@ -183,7 +183,7 @@ mod tests {
             failure: FailurePrompt::RetryIgnoreAbort,
             ..Servers::PLAIN
         }),
-        ..Command::PLAIN
+        ..CmuCommand::PLAIN
     };
 
     fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
@@ -202,10 +202,10 @@ mod tests {
     fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
         if task.replay().is_caught_up() {
             let id = target.read(COLLECT.name, context)?.id().into();
-            task.answers.push(Answer::Kept(Bytes(id)));
+            task.answers.push(Given::Kept(Bytes(id)));
         }
         let mut replay = task.replay();
-        let id = replay.take(|given| if let Answer::Kept(id) = given { Some(id.clone()) } else { None }).unwrap();
+        let id = replay.take(|given| if let Given::Kept(id) = given { Some(id.clone()) } else { None }).unwrap();
         if replay.line(&format!("Take {}?", String::from_utf8_lossy(&id.0)))? != "yes" {
             return Ok(stop(&task.request, &Refusal { id: "stopped", reason: "stopped".into() }, context));
         }

@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 use super::{param, read_file, users, write_file};
 use crate::{
     cmu::{
-        Cmu, Command, Context, ParamKind, Request,
+        Cmu, CmuCommand, Context, ParamKind, Request,
         approval_file::ApprovalFile,
         line,
         table::{Run, Servers},
@@ -21,7 +21,7 @@ use crate::{
 /// Bytes that a registration token has at most (`docs/reference/hsm-model.md` 11).
 const REGISTRATION_TOKEN_MAX: usize = 245;
 
-pub static REGISTER: Command = Command {
+pub static REGISTER: CmuCommand = CmuCommand {
     name: "registerQuorumPubKey",
     params: &[
         param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_OFFICER_TYPE),
@@ -34,10 +34,10 @@ pub static REGISTER: Command = Command {
     prepare: read_registration,
     before_caution: Some("\n"),
     run: Run::Servers(Servers { each: register, prints_success: true, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static GET_TOKEN: Command = Command {
+pub static GET_TOKEN: CmuCommand = CmuCommand {
     name: "getToken",
     params: &[
         SERVICE_PARAM,
@@ -46,48 +46,48 @@ pub static GET_TOKEN: Command = Command {
     ],
     description: inferred::HELP_GET_TOKEN,
     run: Run::Servers(Servers { each: get_token, after: write_tokens, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static APPROVE_TOKEN: Command = Command {
+pub static APPROVE_TOKEN: CmuCommand = CmuCommand {
     name: "approveToken",
     params: &[param(ParamKind::Word, "<approval file>", inferred::HELP_ARG_APPROVALS)],
     description: inferred::HELP_APPROVE_TOKEN,
     prepare: read_approvals,
     run: Run::Servers(Servers { each: approve, prints_success: true, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static LIST_TOKENS: Command = Command {
+pub static LIST_TOKENS: CmuCommand = CmuCommand {
     name: "listTokens",
     description: inferred::HELP_LIST_TOKENS,
     run: Run::Servers(Servers { each: list_tokens, after: tokens_listed, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static DELETE_TOKEN: Command = Command {
+pub static DELETE_TOKEN: CmuCommand = CmuCommand {
     name: "delToken",
     params: &[param(ParamKind::Number, "<token id>", inferred::HELP_ARG_TOKEN_ID)],
     description: inferred::HELP_DELETE_TOKEN,
     run: Run::Servers(Servers { each: delete_token, prints_success: true, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static GET_M_VALUE: Command = Command {
+pub static GET_M_VALUE: CmuCommand = CmuCommand {
     name: "getMValue",
     params: &[SERVICE_PARAM],
     description: inferred::HELP_GET_M_VALUE,
     run: Run::Servers(Servers { each: get_m_value, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static SET_M_VALUE: Command = Command {
+pub static SET_M_VALUE: CmuCommand = CmuCommand {
     name: "setMValue",
     params: &[SERVICE_PARAM, param(ParamKind::Number, "<m>", inferred::HELP_ARG_M)],
     description: inferred::HELP_SET_M_VALUE,
     before_caution: Some(""),
     run: Run::Servers(Servers { opening: setting, each: set_m_value, prints_success: true, ..Servers::PLAIN }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 const SERVICE_PARAM: crate::cmu::Param = param(ParamKind::Number, "<service>", inferred::HELP_ARG_SERVICE);

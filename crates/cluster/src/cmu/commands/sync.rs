@@ -8,7 +8,7 @@ use dojo_base::event::ToolEvent;
 use super::{SERVER_PARAM, param};
 use crate::{
     cmu::{
-        Cmu, Command, Context, ParamKind, line,
+        Cmu, CmuCommand, Context, ParamKind, line,
         table::{Availability, Run},
         task::{Next, Refusal, Stop, Task},
         wording,
@@ -18,13 +18,13 @@ use crate::{
     inferred::fill,
 };
 
-pub static SYNC_USER: Command = Command {
+pub static SYNC_USER: CmuCommand = CmuCommand {
     name: "syncUser",
     params: &[param(ParamKind::Number, "<user ID>", inferred::HELP_ARG_USER_ID), SERVER_PARAM],
     description: inferred::HELP_SYNC_USER,
     availability: Availability::RefusedInGlobalMode,
     run: Run::Once(sync_user),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {

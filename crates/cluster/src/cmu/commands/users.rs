@@ -5,7 +5,7 @@ use dojo_base::event::ToolEvent;
 use super::{TWO_FACTOR_PARAM, param, password_param, two_factor};
 use crate::{
     cmu::{
-        Cmu, Command, Context, ParamKind, Request,
+        Cmu, CmuCommand, Context, ParamKind, Request,
         table::{FailurePrompt, Run, Servers},
         task::{Collected, Item, Next, Refusal, Stop, Target, Task},
         wording,
@@ -16,7 +16,7 @@ use crate::{
     secret::Secret,
 };
 
-pub static CREATE_USER: Command = Command {
+pub static CREATE_USER: CmuCommand = CmuCommand {
     name: "createUser",
     params: &[
         param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_NEW_TYPE),
@@ -36,10 +36,10 @@ pub static CREATE_USER: Command = Command {
         failure: FailurePrompt::RetryIgnoreAbort,
         ..Servers::PLAIN
     }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static DELETE_USER: Command = Command {
+pub static DELETE_USER: CmuCommand = CmuCommand {
     name: "deleteUser",
     params: &[
         param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_NEW_TYPE),
@@ -53,10 +53,10 @@ pub static DELETE_USER: Command = Command {
         failure: FailurePrompt::RetryRollBackIgnore,
         ..Servers::PLAIN
     }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
-pub static CHANGE_PASSWORD: Command = Command {
+pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     name: "changePswd",
     params: &[
         param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_PRESENT_TYPE),
@@ -76,7 +76,7 @@ pub static CHANGE_PASSWORD: Command = Command {
         failure: FailurePrompt::RetryIgnoreAbort,
         ..Servers::PLAIN
     }),
-    ..Command::PLAIN
+    ..CmuCommand::PLAIN
 };
 
 /// The line that opens createUser; server mode has none (`docs/reference/README.md`, "Words and checks").

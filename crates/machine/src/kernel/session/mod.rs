@@ -10,7 +10,7 @@ mod status;
 
 use dojo_base::{
     console::Console,
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     program::{Event, FileFailure, Waiting},
     saved::Value,
 };
@@ -191,7 +191,7 @@ impl Session {
 
     /// Handles the answer to a job. It goes to a program that waits for this very job: a job always gives the same, so
     /// it does not matter who has asked for it.
-    pub fn job(&mut self, job: &Job, answer: Answer, world: &mut dyn World, console: &mut Console) {
+    pub fn job(&mut self, job: &Job, answer: JobOutput, world: &mut dyn World, console: &mut Console) {
         let waits = |process: &&Process| self.job_of(process.id, world).as_ref() == Some(job);
         if let Some(id) = self.processes.0.iter().find(waits).map(|process| process.id) {
             self.handle(id, Event::Job(answer), world, console);

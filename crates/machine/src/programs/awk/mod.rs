@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use self::{
     datum::{Datum, scientific},
-    program::{Expression, Mistake, Pattern, Place, Rule, Statement},
+    program::{Expression, LValue, Mistake, Pattern, Rule, Statement},
 };
 use crate::{
     files::FileError,
@@ -412,11 +412,11 @@ impl Awk {
     }
 
     /// Returns the name under which a place is kept; the number of a field.
-    fn place(&mut self, place: &Place) -> Run<Result<String, usize>> {
+    fn place(&mut self, place: &LValue) -> Run<Result<String, usize>> {
         Ok(match place {
-            Place::Variable(name) => Ok(name.as_str().into()),
-            Place::Element(array, key) => Ok(format!("{array}\n{}", self.value(key)?.text())),
-            Place::Field(number) => Err(self.value(number)?.number() as usize),
+            LValue::Variable(name) => Ok(name.as_str().into()),
+            LValue::Element(array, key) => Ok(format!("{array}\n{}", self.value(key)?.text())),
+            LValue::Field(number) => Err(self.value(number)?.number() as usize),
         })
     }
 
@@ -460,7 +460,7 @@ impl Awk {
             Expression::Number(number) => Datum::Number(*number),
             Expression::Text(text) => Datum::Text(text.as_str().into()),
             Expression::Regex(regex) => Datum::truth(regex.is_match(&self.record)),
-            Expression::Place(place) => {
+            Expression::LValue(place) => {
                 let place = self.place(place)?;
                 // An element is there as soon as somebody asks for it.
                 if let Ok(name) = &place
@@ -545,13 +545,13 @@ impl Awk {
             return Ok(Datum::Text(self.formatted(arguments)?));
         }
         let first = match arguments.first() {
-            Some(Expression::Place(Place::Variable(array))) if name == "length" && !self.keys(array).is_empty() => {
+            Some(Expression::LValue(LValue::Variable(array))) if name == "length" && !self.keys(array).is_empty() => {
                 return Ok(Datum::Number(self.keys(array).len() as f64));
             }
             Some(first) => self.value(first)?,
             None => Datum::Read(self.record.clone()),
         };
-        if let ("split", Some(Expression::Place(Place::Variable(array)))) = (name, arguments.get(1)) {
+        if let ("split", Some(Expression::LValue(LValue::Variable(array)))) = (name, arguments.get(1)) {
             let text = first.text();
             let parts = match arguments.get(2) {
                 Some(Expression::Regex(_)) if text.is_empty() => Vec::new(),
@@ -618,7 +618,7 @@ impl Awk {
         let Some(regex) = self.regex(&arguments[0])? else { return Ok(Datum::Number(0.0)) };
         let by = self.value(&arguments[1])?.text();
         let place = match arguments.get(2) {
-            Some(Expression::Place(place)) => self.place(place)?,
+            Some(Expression::LValue(place)) => self.place(place)?,
             _ => Err(0),
         };
         let text = self.get(&place).text();

@@ -38,7 +38,7 @@ pub enum Statement {
     },
     /// `for (key in array)`.
     ForKeys {
-        key: Place,
+        key: LValue,
         array: String,
         body: Vec<Statement>,
     },
@@ -55,12 +55,12 @@ pub enum Expression {
     Text(String),
     /// An expression, which stands for the records that match.
     Regex(Regex),
-    Place(Place),
+    LValue(LValue),
     /// `place = value`, or with an operator: `place += value`.
-    Assign(Place, Option<char>, Box<Expression>),
+    Assign(LValue, Option<char>, Box<Expression>),
     /// `++` and `--`. The value is the one before or after.
     Step {
-        place: Place,
+        place: LValue,
         by: f64,
         is_before: bool,
     },
@@ -78,7 +78,7 @@ pub enum Expression {
 }
 
 /// What can have a value.
-pub enum Place {
+pub enum LValue {
     Variable(String),
     Element(String, Box<Expression>),
     Field(Box<Expression>),
@@ -308,7 +308,7 @@ impl<'a> Program<'a> {
         if !key.is_empty() && self.takes_word("in") {
             let array = self.takes_name();
             if self.takes(")") {
-                return Ok(Statement::ForKeys { key: Place::Variable(key), array, body: self.loop_body()? });
+                return Ok(Statement::ForKeys { key: LValue::Variable(key), array, body: self.loop_body()? });
             }
         }
         self.at = start;
@@ -374,8 +374,8 @@ impl<'a> Program<'a> {
             "delete" => {
                 self.at += 6;
                 match self.value()? {
-                    Expression::Place(Place::Element(array, key)) => Statement::Delete(array, Some(*key)),
-                    Expression::Place(Place::Variable(array)) => Statement::Delete(array, None),
+                    Expression::LValue(LValue::Element(array, key)) => Statement::Delete(array, Some(*key)),
+                    Expression::LValue(LValue::Variable(array)) => Statement::Delete(array, None),
                     _ => return self.wrong(),
                 }
             }
@@ -447,14 +447,14 @@ impl<'a> Program<'a> {
 
     fn choice(&mut self) -> Read<Expression> {
         let condition = self.binary(0)?;
-        if let Expression::Place(place) = condition {
+        if let Expression::LValue(place) = condition {
             for sign in ["+=", "-=", "*=", "/=", "%=", "^=", "**=", "="] {
                 if !self.rest().starts_with("==") && self.takes(sign) {
                     let operator = if sign == "**=" { "^" } else { &sign[..sign.len() - 1] }.chars().next();
                     return Ok(Expression::Assign(place, operator, Box::new(self.expression()?)));
                 }
             }
-            return self.choice_after(Expression::Place(place));
+            return self.choice_after(Expression::LValue(place));
         }
         self.choice_after(condition)
     }
@@ -514,7 +514,7 @@ impl<'a> Program<'a> {
         self.skip_blanks();
         for (sign, by) in [("++", 1.0), ("--", -1.0)] {
             if self.takes(sign) {
-                let Expression::Place(place) = self.value()? else { return self.wrong() };
+                let Expression::LValue(place) = self.value()? else { return self.wrong() };
                 return Ok(Expression::Step { place, by, is_before: true });
             }
         }
@@ -534,13 +534,13 @@ impl<'a> Program<'a> {
 
     fn power(&mut self) -> Read<Expression> {
         let value = self.value()?;
-        if let Expression::Place(place) = value {
+        if let Expression::LValue(place) = value {
             for (sign, by) in [("++", 1.0), ("--", -1.0)] {
                 if self.takes(sign) {
                     return Ok(Expression::Step { place, by, is_before: false });
                 }
             }
-            return self.power_of(Expression::Place(place));
+            return self.power_of(Expression::LValue(place));
         }
         self.power_of(value)
     }
@@ -590,7 +590,7 @@ impl<'a> Program<'a> {
                     true => program.unary(),
                     false => program.value(),
                 })?;
-                Ok(Expression::Place(Place::Field(Box::new(field))))
+                Ok(Expression::LValue(LValue::Field(Box::new(field))))
             }
             Some('0'..='9' | '.') => {
                 let (number, length) = leading_number(rest);
@@ -647,9 +647,9 @@ impl<'a> Program<'a> {
             let mut keys = self.list()?;
             self.needs("]")?;
             let key = if keys.len() == 1 { keys.remove(0) } else { Expression::List(keys) };
-            return Ok(Expression::Place(Place::Element(name.to_owned(), Box::new(key))));
+            return Ok(Expression::LValue(LValue::Element(name.to_owned(), Box::new(key))));
         }
-        Ok(Expression::Place(Place::Variable(name.to_owned())))
+        Ok(Expression::LValue(LValue::Variable(name.to_owned())))
     }
 }
 

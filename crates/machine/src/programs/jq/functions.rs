@@ -7,7 +7,7 @@ use regex_lite::RegexBuilder;
 use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 
-use super::json::{COMPACT, DEPTH_MAX, NoValue, Place, Reader, number, write};
+use super::json::{COMPACT, DEPTH_MAX, LineColumn, NoValue, Reader, number, write};
 use crate::support::base64::encode;
 
 /// A function of its input and its arguments. An error is the message of a real `jq`.
@@ -238,7 +238,7 @@ fn string(value: &Value) -> Option<&str> {
 
 /// Reads the one value in a text.
 fn parse(text: &str) -> Result<Value, String> {
-    let value = Reader { rest: text, place: Place::default(), is_end: true }.next();
+    let value = Reader { rest: text, place: LineColumn::default(), is_end: true }.next();
     value.map_err(|why| match why {
         NoValue::End => format!("Expected JSON value (while parsing '{text}')"),
         NoValue::Mistake(words) => format!("{words} (while parsing '{text}')"),

@@ -116,12 +116,12 @@ fn digits(number: f64) -> String {
 
 /// A place in a text: how many line breaks are before it, and how many bytes after the last of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Place {
+pub struct LineColumn {
     pub line: usize,
     pub column: usize,
 }
 
-impl Place {
+impl LineColumn {
     fn pass(&mut self, character: char) {
         match character {
             '\n' => *self = Self { line: self.line + 1, column: 0 },
@@ -142,7 +142,7 @@ pub enum NoValue {
 /// Reads one value after the other.
 pub struct Reader<'t> {
     pub rest: &'t str,
-    pub place: Place,
+    pub place: LineColumn,
     /// No more text comes after this one.
     pub is_end: bool,
 }
@@ -160,7 +160,7 @@ impl Reader<'_> {
     /// [`NoValue`].
     pub fn next(&mut self) -> Result<Value, NoValue> {
         let (text, mut place) = (self.rest, self.place);
-        let mistake = |place: Place, words: &str| {
+        let mistake = |place: LineColumn, words: &str| {
             NoValue::Mistake(format!("{words} at line {}, column {}", place.line + 1, place.column))
         };
         let mut reading = Reading::default();

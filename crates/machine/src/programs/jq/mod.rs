@@ -10,7 +10,7 @@ use serde_json::Value;
 use self::{
     filter::Stop,
     functions::is_true,
-    json::{COMPACT, NoValue, Place, Reader, Style, write},
+    json::{COMPACT, LineColumn, NoValue, Reader, Style, write},
 };
 use crate::{
     files::FileError,
@@ -131,7 +131,7 @@ impl Jq {
                     return Err(complain(&words, context));
                 };
                 let value = if name == "arg" { write(&value.as_str().into(), COMPACT) } else { value.clone() };
-                let mut reader = Reader { rest: &value, place: Place::default(), is_end: true };
+                let mut reader = Reader { rest: &value, place: LineColumn::default(), is_end: true };
                 if reader.next().is_err() {
                     return Err(complain(&format!("Invalid JSON text passed to --{name}"), context));
                 }
@@ -164,7 +164,7 @@ impl Jq {
     /// Reads the values that are there, and runs the filter on each, or on all of them at the end.
     fn read(&mut self, is_end: bool, context: &mut ProgramContext) -> Wants {
         let text = std::mem::take(&mut self.rest);
-        let place = Place { line: self.place.0, column: self.place.1 };
+        let place = LineColumn { line: self.place.0, column: self.place.1 };
         let mut reader = Reader { rest: &text, place, is_end };
         let mut all = Vec::new();
         loop {
@@ -201,7 +201,7 @@ impl Jq {
         let (is_raw, end) = (self.has('r') || self.has('j'), if self.has('j') { "" } else { "\n" });
         // The argument was checked at the start, so only a damaged record has a wrong one.
         let value_of =
-            |text: &str| Reader { rest: text, place: Place::default(), is_end: true }.next().unwrap_or_default();
+            |text: &str| Reader { rest: text, place: LineColumn::default(), is_end: true }.next().unwrap_or_default();
         let arguments: Vec<_> = self.arguments.iter().map(|(name, text)| (name.clone(), value_of(text))).collect();
         let (mut last, mut output) = (self.last, String::new());
         let ended = filter::read(self.written(), |filter| {

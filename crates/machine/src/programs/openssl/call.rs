@@ -7,7 +7,7 @@ use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
     crypto,
-    crypto::{Answer, Encryption, Form, Job, KeyKind, Refusal, Search},
+    crypto::{Encryption, Form, Job, JobOutput, KeyKind, Refusal, Search},
     replay::{self, Replay},
 };
 use serde::{Deserialize, Serialize};
@@ -82,7 +82,7 @@ pub(super) struct Progress {
     pub entries: Vec<Entry>,
     /// Jobs with their answers. A job always gives the same.
     #[serde(default)]
-    pub answers: Vec<(Job, Answer)>,
+    pub answers: Vec<(Job, JobOutput)>,
     /// Where its result goes.
     output: Option<Sink>,
 }
@@ -120,14 +120,14 @@ pub(super) struct Call<'a, 'b> {
     /// Lines that the command has written to standard error, in this call or before it.
     said: usize,
     entries: Replay<'a, Entry>,
-    jobs: Replay<'a, (Job, Answer)>,
+    jobs: Replay<'a, (Job, JobOutput)>,
 }
 
 impl<'a, 'b> Call<'a, 'b> {
     pub fn new(
         progress: &'a mut Progress,
         entries: &'a [Entry],
-        jobs: &'a [(Job, Answer)],
+        jobs: &'a [(Job, JobOutput)],
         name: &'a str,
         arguments: &'a [String],
         context: &'a mut ProgramContext<'b>,
@@ -207,7 +207,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Returns the answer to a job.
-    pub fn job(&mut self, job: Job) -> Result<Answer, Stop> {
+    pub fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
         self.jobs.take(|(known, output)| (*known == job).then(|| output.clone())).ok_or(Stop::Waits(Need::Job(job)))
     }
 
@@ -228,7 +228,7 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Writes a key in this form, behind what the command has to say before.
     pub fn write_key(&mut self, before: &str, key: Bytes, form: Form) -> Result<(), Stop> {
         match self.job(Job::Write { key, form })? {
-            Answer::Made(Bytes(bytes)) => {
+            JobOutput::Made(Bytes(bytes)) => {
                 self.write(&[before.as_bytes(), &bytes].concat());
                 Ok(())
             }
@@ -272,10 +272,10 @@ impl<'a, 'b> Call<'a, 'b> {
             given => given,
         };
         let job = Job::Read { key: Bytes(bytes.clone()), passphrase, is_public };
-        let answer = if has_form { self.job(job)? } else { Answer::Refused(Refusal::NotAKey) };
+        let answer = if has_form { self.job(job)? } else { JobOutput::Refused(Refusal::NotAKey) };
         let why = match answer {
-            Answer::Read { kind, key, modulus } => return Ok(Key { kind, bytes: key, modulus: modulus.0 }),
-            Answer::Refused(Refusal::WrongPassphrase) => messages::bad_decrypt(&bytes),
+            JobOutput::Read { kind, key, modulus } => return Ok(Key { kind, bytes: key, modulus: modulus.0 }),
+            JobOutput::Refused(Refusal::WrongPassphrase) => messages::bad_decrypt(&bytes),
             // `dgst` does not say why.
             _ if is_public && self.name == "dgst" => String::new(),
             _ => messages::no_key(&bytes, is_der, is_public),

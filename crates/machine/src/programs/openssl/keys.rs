@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Answer, Form, Job, Search},
+    crypto::{Form, Job, JobOutput, Search},
 };
 
 use super::{
@@ -204,7 +204,7 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
 
 fn new_ec_key(call: &mut Call) -> Result<Bytes, Stop> {
     match call.job(Job::NewEcKey(Bytes(call.chance("key").to_vec())))? {
-        Answer::Made(key) => Ok(key),
+        JobOutput::Made(key) => Ok(key),
         _ => Err(call.fail("Error generating key")),
     }
 }

@@ -14,7 +14,7 @@ mod signing;
 
 use dojo_base::{
     console::Prompt,
-    crypto::{Answer, Job},
+    crypto::{Job, JobOutput},
     event::ToolEvent,
     program::{Event, Outcome, Waiting},
 };
@@ -31,9 +31,9 @@ use crate::{
 };
 
 /// A command: it ends, or it waits.
-type Command = fn(&mut Call) -> Result<(), Stop>;
+type CommandFn = fn(&mut Call) -> Result<(), Stop>;
 
-const COMMANDS: &[(&str, Command)] = &[
+const COMMANDS: &[(&str, CommandFn)] = &[
     ("base64", plain::base64),
     ("dgst", signing::dgst),
     ("ecparam", keys::ecparam),
@@ -146,15 +146,15 @@ impl Openssl {
     }
 
     /// Takes the answer to the job that it waits for.
-    fn take(&mut self, answer: Answer, context: &mut ProgramContext) {
+    fn take(&mut self, answer: JobOutput, context: &mut ProgramContext) {
         let Some(Need::Job(job)) = self.progress.waits_for.take() else { return };
         match (job, answer) {
-            (Job::Search(before), Answer::Searched { tested, next }) => {
+            (Job::Search(before), JobOutput::Searched { tested, next }) => {
                 let has_found = next.has_first() && !before.has_first();
                 context.error(&keys::progress(tested, has_found.then_some(before.bits)));
                 self.progress.search = Some(next);
             }
-            (Job::Search(before), Answer::Found { tested, key }) => {
+            (Job::Search(before), JobOutput::Found { tested, key }) => {
                 context.error(&keys::progress(tested, Some(before.bits)));
                 self.progress.key = Some(key);
             }

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::{Bytes, to_hex},
-    crypto::{Answer, Form, Job, KeyKind, Refusal},
+    crypto::{Form, Job, JobOutput, KeyKind, Refusal},
 };
 use md5::Md5;
 use sha2::{Digest, Sha224, Sha256, Sha384, Sha512};
@@ -83,11 +83,11 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     }
     let style = Style::new(&options, name, Some(key.kind));
     match call.job(Job::Sign { key: key.bytes, digest })? {
-        Answer::Made(Bytes(signature)) => {
+        JobOutput::Made(Bytes(signature)) => {
             call.write(&style.show(&signature, file));
             Ok(())
         }
-        Answer::Refused(Refusal::TooLong) => {
+        JobOutput::Refused(Refusal::TooLong) => {
             Err(call.fail(&format!("Error Signing Data\n{}", messages(&[messages::KEY_TOO_SMALL]))))
         }
         _ => Err(call.report_unsupported(&format!("-{name} -sign"))),
@@ -150,11 +150,11 @@ fn signature_size(key: &Key) -> usize {
 fn is_signed(call: &mut Call, key: Key, is_public: bool, job: impl FnOnce(Bytes) -> Job) -> Result<bool, Stop> {
     let form = Form::Public { pem: false };
     let public = match is_public {
-        true => Answer::Made(key.bytes),
+        true => JobOutput::Made(key.bytes),
         false => call.job(Job::Write { key: key.bytes, form })?,
     };
-    let Answer::Made(public) = public else { return Ok(false) };
-    Ok(matches!(call.job(job(public))?, Answer::Verified { is_valid: true, .. }))
+    let JobOutput::Made(public) = public else { return Ok(false) };
+    Ok(matches!(call.job(job(public))?, JobOutput::Verified { is_valid: true, .. }))
 }
 
 /// How a digest or a signature is shown.
@@ -245,13 +245,13 @@ pub(super) fn pkeyutl(call: &mut Call) -> Result<(), Stop> {
         true => Job::Sign { key: key.bytes, digest: bytes },
         false => Job::SignBytes { key: key.bytes, bytes },
     };
-    let answer = if has_length { call.job(job)? } else { Answer::Refused(Refusal::NotADigest) };
+    let answer = if has_length { call.job(job)? } else { JobOutput::Refused(Refusal::NotADigest) };
     let why = match answer {
-        Answer::Made(Bytes(signature)) => {
+        JobOutput::Made(Bytes(signature)) => {
             call.write(&signature);
             return Ok(());
         }
-        Answer::Refused(Refusal::TooLong) => messages::TOO_LONG,
+        JobOutput::Refused(Refusal::TooLong) => messages::TOO_LONG,
         _ => messages::DIGEST_LENGTH,
     };
     Err(call.fail(&format!("Public Key operation error\n{}", messages(&[why]))))

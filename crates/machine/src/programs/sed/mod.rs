@@ -11,7 +11,7 @@ use dojo_base::bytes::Bytes;
 use regex_lite::Regex;
 use serde::{Deserialize, Serialize};
 
-use self::script::{Action, Address, Command, End, Lines, Mistake, Part, Substitution};
+use self::script::{Action, Address, End, Lines, Mistake, Part, SedCommand, Substitution};
 use crate::{
     files::FileError,
     kernel::context::ProgramContext,
@@ -199,7 +199,7 @@ impl Sed {
     }
 
     /// Carries out the commands for the present line.
-    fn carry_out(&mut self, script: &[Command], is_end: bool) -> After {
+    fn carry_out(&mut self, script: &[SedCommand], is_end: bool) -> After {
         let mut prints = !self.is_quiet;
         let mut after = After::NextLine;
         while let Some(command) = script.get(self.at) {
@@ -271,7 +271,7 @@ impl Sed {
     }
 
     /// Returns true if a command is for the present line; `None` where that is not known before more input comes.
-    fn is_for_line(&mut self, command: &Command, is_end: bool) -> Option<bool> {
+    fn is_for_line(&mut self, command: &SedCommand, is_end: bool) -> Option<bool> {
         let (start, end) = match &command.lines {
             None => return Some(true),
             Some(Lines::One(address)) => return self.is_at(address, is_end),

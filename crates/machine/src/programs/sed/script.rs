@@ -5,7 +5,7 @@ use regex_lite::Regex;
 use crate::support::expression::{Syntax, Wrong, compile, translate};
 
 /// One command of a script.
-pub struct Command {
+pub struct SedCommand {
     /// The lines that it is for; `None` for all.
     pub lines: Option<Lines>,
     /// It is for the other lines instead.
@@ -104,7 +104,7 @@ type Read<T> = Result<T, Mistake>;
 ///
 /// # Errors
 /// [`Mistake`].
-pub fn read(script: &str, is_extended: bool) -> Read<Vec<Command>> {
+pub fn read(script: &str, is_extended: bool) -> Read<Vec<SedCommand>> {
     let syntax = if is_extended { Syntax::Extended } else { Syntax::Basic };
     let characters = script.chars().collect();
     let mut reader = Reader { characters, at: 0, syntax, last_regex: None, commands: Vec::new(), blocks: Vec::new() };
@@ -122,7 +122,7 @@ struct Reader {
     syntax: Syntax,
     /// The last expression, which an empty one repeats.
     last_regex: Option<Regex>,
-    commands: Vec<Command>,
+    commands: Vec<SedCommand>,
     /// The commands whose braces are open.
     blocks: Vec<usize>,
 }
@@ -190,7 +190,7 @@ impl Reader {
             _ => {}
         }
         let action = self.action(name)?;
-        self.commands.push(Command { lines, is_negated, action });
+        self.commands.push(SedCommand { lines, is_negated, action });
         Ok(true)
     }
 

@@ -1,10 +1,10 @@
 //! What is printed about a command: its usage and its help.
 
-use super::command::{Command, Opt};
+use super::command::{CommandSpec, Opt};
 
 /// What is printed in place of running a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answer {
+pub struct EarlyExit {
     /// Lines with their line breaks.
     pub text: String,
     /// The exit status: 0 for help and version, which go to standard output; 2 for errors, which go to standard error.
@@ -22,25 +22,25 @@ pub enum Name {
 
 /// A command with the words that lead to it.
 #[derive(Clone)]
-pub(super) struct Place {
+pub(super) struct CommandPath {
     /// The tool, its command, the subcommand and so on.
-    path: Vec<&'static Command>,
+    path: Vec<&'static CommandSpec>,
     name: Name,
 }
 
-impl Place {
-    pub fn new(root: &'static Command, name: Name) -> Self {
+impl CommandPath {
+    pub fn new(root: &'static CommandSpec, name: Name) -> Self {
         Self { path: vec![root], name }
     }
 
     /// Returns the place of a subcommand.
-    pub fn below(&self, command: &'static Command) -> Self {
+    pub fn below(&self, command: &'static CommandSpec) -> Self {
         let mut below = self.clone();
         below.path.push(command);
         below
     }
 
-    pub fn command(&self) -> &'static Command {
+    pub fn command(&self) -> &'static CommandSpec {
         self.path[self.path.len() - 1]
     }
 
@@ -112,7 +112,7 @@ impl Place {
 }
 
 /// Adds what a command needs to a usage line, and the other options that have been given.
-fn push_needed(usage: &mut String, command: &Command, given: &[&'static Opt]) {
+fn push_needed(usage: &mut String, command: &CommandSpec, given: &[&'static Opt]) {
     let needed = command.options.iter().filter(|option| option.required);
     for option in needed.chain(given.iter().copied().filter(|option| option.is_optional())) {
         *usage += &format!(" {option}");
