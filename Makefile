@@ -32,7 +32,8 @@ serve: ## Build the app, serve it at http://127.0.0.1:8080/ and rebuild it at ev
 	@scripts/setup rust
 	@echo 'HSM Dojo: http://127.0.0.1:8080/ as soon as it is built; Ctrl-C ends it'
 	@# The app is compiled while the tools are built.
-	@cargo build --locked --target $(WASM) --bins & scripts/setup wasm-bindgen trunk || { kill $$!; exit 1; }; wait
+	@for package in hsm-dojo dojo-jobs; do cargo build --locked --target $(WASM) --package $$package || exit; done & \
+		scripts/setup wasm-bindgen trunk || { wait; exit 1; }; wait
 	trunk serve --dist target/serve
 
 # The release build contains no path of the machine that built it.
@@ -86,7 +87,7 @@ test-native: ## The simulator and the native terminal; needs no browser
 test-web: ## The app's parts, in headless Chromium
 	@scripts/setup rust wasm-bindgen browser
 	$(DRIVER) CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner WASM_BINDGEN_TEST_TIMEOUT=300 \
-		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS)
+		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS) $(ONLY)
 
 test-plain: ## The page as Trunk alone builds it: an activation and a signature, in headless Chromium
 	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux an_officer_logs_in_with_a_key'

@@ -1,4 +1,4 @@
-//! Size and speed of the page: the release build in a real browser. BENCHMARKS.md has the results.
+//! Size and speed of the page: the release build in a real browser. docs/benchmarks.md has the results.
 //!
 //! Sizes are the bytes that the browser received, compressed by `gzip -9`. Times are measured in the page, on a warm
 //! server. `make bench` builds the app, fetches the tools and runs this bench. It never fails, because times depend on
@@ -28,12 +28,13 @@ mod transcript;
 use std::{fs, path::Path};
 
 use driver::Browser;
-use lesson::{CMU, LINUX};
+use lesson::{CMU, LINUX, WINDOWS};
 use page::Page;
 use serde_json::json;
 
-/// Budgets: the first load in kilobytes of 1,000 bytes, times in milliseconds.
-const FIRST_LOAD_MAX: f64 = 400.0;
+/// Budgets: the first answer in kilobytes of 1,000 bytes, times in milliseconds.
+const FIRST_ANSWER_MAX: f64 = 600.0;
+const SLOW_ANSWER_MAX: f64 = 4500.0;
 const PROMPT_MAX: f64 = 350.0;
 const ENTER_MAX: f64 = 16.0;
 const ROWS_MAX: f64 = 100.0;
@@ -95,11 +96,28 @@ const KEEP_MEMORY: &str = "
         return started;
     };";
 
-/// Part of the name of the file that is fetched after the first screen.
-const SECOND_FILE: &str = "-later-";
+/// The slow line: bits a second, and milliseconds for each request.
+const SLOW_LINE: (f64, u32) = (1.6e6, 150);
+
+/// Script that enters `LINE` at the first prompt. At the next one it records the time, and the kilobytes of all files
+/// that have come.
+const FIRST_ANSWER: &str = "
+    let first;
+    new MutationObserver(() => {
+        const prompt = document.querySelector('.prompt-line .prompt')?.textContent;
+        if (prompt && !first) {
+            first = prompt;
+            const input = document.querySelector('[aria-label=\"Terminal input\"]');
+            input.value = LINE;
+            input.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true, cancelable: true }));
+        } else if (prompt && prompt !== first) {
+            const files = [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')];
+            window.answered ??= [performance.now(), files.reduce((sum, file) => sum + file.encodedBodySize / 1000, 0)];
+        }
+    }).observe(document, { childList: true, subtree: true, characterData: true });";
 
 /// Script that records when a prompt first appears before the input of the terminal, and when the page first shows what
-/// comes with the second file.
+/// comes with the last part.
 const WATCH: &str = "
     const seen = () => {
         const input = document.querySelector('[aria-label=\"Terminal input\"]');
@@ -122,6 +140,7 @@ const WATCH_PICTURE: &str = "
     }).observe(document, { childList: true, subtree: true });";
 
 fn main() {
+    first_answers();
     loading();
     visits();
     enter();
@@ -135,7 +154,25 @@ fn main() {
     }
 }
 
-/// Measures the size of the first load and the time until the terminal has a prompt.
+/// Measures first visits on the slow line, each with a new profile, up to the answer to the first command.
+fn first_answers() {
+    for (route, line) in [(LINUX.route, LINUX.way[0].0), (WINDOWS.route, WINDOWS.way[0].0), ("#/sandbox", LINUX.start)]
+    {
+        let visit = |_| {
+            let page = Page::open_impatient();
+            page.throttle(SLOW_LINE.0, SLOW_LINE.1);
+            page.run_first(&FIRST_ANSWER.replace("LINE", &json!(line).to_string()));
+            page.visit(route);
+            page.wait_for("an answer", || page.ask::<Option<(f64, f64)>>("window.answered ?? null"))
+        };
+        let (mut times, mut sizes): (Vec<_>, Vec<_>) = (0..3).map(visit).unzip();
+        println!("first answer at {route}: {line}");
+        against("  files", median(&mut sizes), "KB", FIRST_ANSWER_MAX);
+        against("  time on the slow line", median(&mut times), "ms", SLOW_ANSWER_MAX);
+    }
+}
+
+/// Measures the size of each file and the time until the terminal has a prompt.
 fn loading() {
     let page = Page::open("#/");
     // Every load must be a first load, not one from the cache of a service worker.
@@ -159,8 +196,6 @@ fn loading() {
     for (name, kilobytes) in &files {
         println!("  {kilobytes:6.1} KB  {name}");
     }
-    let first = files.iter().filter(|(name, _)| !name.contains(SECOND_FILE));
-    against("first load", first.map(|(_, kilobytes)| kilobytes).sum(), "KB", FIRST_LOAD_MAX);
     spread("time to a prompt", &mut prompts, PROMPT_MAX);
     spread("time to the whole page", &mut wholes, PROMPT_MAX);
 }

@@ -12,7 +12,7 @@ use hsm_dojo::{
     clock::LabTime,
     host::{ClientPaths, Flavour, Preset, World},
     hsm::Client,
-    lab::{Effect, FIRST_TERMINAL, Input, Lab, Sealer, Start},
+    lab::{ChunkWriter, Effect, FIRST_TERMINAL, Input, Lab, Start},
     program::FileFailure,
 };
 
@@ -150,8 +150,8 @@ fn saving(criterion: &mut Criterion) {
     for commands in [20, 2_000] {
         let mut lab = utility(Preset::Single);
         (0..commands / 2).for_each(|_| enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]));
-        let mut sealer = Sealer::default();
-        let mut save = || black_box(lab.save_parts(&mut sealer)).head.len();
+        let mut chunk_writer = ChunkWriter::default();
+        let mut save = || black_box(lab.save_parts(&mut chunk_writer)).head.len();
         println!("save after {commands} commands: {} bytes", save());
         group.bench_function(format!("after {commands} commands"), |bencher| bencher.iter(&mut save));
         let nanos = (0..200).map(|_| {

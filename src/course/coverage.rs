@@ -115,7 +115,7 @@ impl Drawn for Drill {
                 "A user of the sheet is locked on at least one HSM.",
                 each(&|user| not(is_locked(user, Quantifier::Somewhere))),
             ),
-            ("A question is still open in the terminal.", Goal::Holds(Fact::WaitsFor("command".to_owned()))),
+            ("A question is still open in the terminal.", Goal::Holds(Fact::AtPrompt("command".to_owned()))),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
     }
@@ -123,23 +123,23 @@ impl Drawn for Drill {
 
 impl Drill {
     fn drawn(id: DrillId) -> Self {
-        let mut dice = id.dice();
-        let (joined, first) = (dice.roll(SERVERS.len()), dice.roll(USERS.len()));
+        let mut prng = id.prng();
+        let (joined, first) = (prng.roll(SERVERS.len()), prng.roll(USERS.len()));
         let user = |index: usize| User {
             user_type: "CU",
             name: USERS[(first + index) % USERS.len()],
-            password: dice.password(),
+            password: prng.password(),
         };
         let users = (0..4).map(user).collect();
         let mut troubles = vec![Trouble::Missing { user: 0 }];
-        if dice.roll(2) == 0 {
+        if prng.roll(2) == 0 {
             troubles.push(Trouble::Missing { user: 1 });
         }
-        if dice.roll(2) == 0 {
-            troubles.push(Trouble::Locked { user: 2, server: dice.roll(SERVERS.len()) });
+        if prng.roll(2) == 0 {
+            troubles.push(Trouble::Locked { user: 2, server: prng.roll(SERVERS.len()) });
         }
-        if dice.roll(2) == 0 {
-            troubles.push(Trouble::Leftover { name: LEFTOVERS[dice.roll(LEFTOVERS.len())] });
+        if prng.roll(2) == 0 {
+            troubles.push(Trouble::Leftover { name: LEFTOVERS[prng.roll(LEFTOVERS.len())] });
         }
         Self { joined, users, troubles }
     }

@@ -123,9 +123,9 @@ impl DrillId {
     }
 
     /// Returns a generator for what is drawn. Drills of different levels differ in more than the number of troubles.
-    pub(super) fn dice(self) -> Dice {
+    pub(super) fn prng(self) -> Prng {
         let level = self.level.map_or(0, |level| level as u64 + 1);
-        Dice(level << 32 | u64::from(self.number))
+        Prng(level << 32 | u64::from(self.number))
     }
 }
 
@@ -385,7 +385,7 @@ impl Drawn for Drill {
             ),
             ("A user has another password than on the sheet, on at least one HSM.", each(&right_password)),
             ("A user of the sheet is locked on at least one HSM.", each(&|user| not(is_locked(user, somewhere())))),
-            ("A question is still open in the terminal.", Goal::Holds(Fact::WaitsFor("command".to_owned()))),
+            ("A question is still open in the terminal.", Goal::Holds(Fact::AtPrompt("command".to_owned()))),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
     }
@@ -393,54 +393,54 @@ impl Drawn for Drill {
 
 impl Drill {
     fn drawn(id: DrillId) -> Self {
-        let mut dice = id.dice();
-        let officer = User { user_type: "CO", name: OFFICERS[dice.roll(OFFICERS.len())], password: dice.password() };
-        let first = dice.roll(USERS.len());
-        let count = 3 + dice.roll(2);
+        let mut prng = id.prng();
+        let officer = User { user_type: "CO", name: OFFICERS[prng.roll(OFFICERS.len())], password: prng.password() };
+        let first = prng.roll(USERS.len());
+        let count = 3 + prng.roll(2);
         // Each trouble has a user of its own.
         let count = if id.level == Some(Level::Hard) { 4 } else { count };
         let user = |index: usize| User {
             user_type: "CU",
             name: USERS[(first + index) % USERS.len()],
-            password: dice.password(),
+            password: prng.password(),
         };
         let users: Vec<User> = (0..count).map(user).collect();
         let (name, known) = ADMIN;
         let admin = User { user_type: "CO", name, password: known.to_owned() };
         let mut drill = Self { admin, officer, users, troubles: Vec::new() };
         match id.level {
-            None => (0..1 + dice.roll(3)).for_each(|_| drill.add_trouble(EVERY_KIND, &mut dice)),
-            Some(Level::Easy) => drill.add_troubles(1, EASY_KINDS, &mut dice),
-            Some(Level::Medium) => drill.add_troubles(2, EVERY_KIND, &mut dice),
+            None => (0..1 + prng.roll(3)).for_each(|_| drill.add_trouble(EVERY_KIND, &mut prng)),
+            Some(Level::Easy) => drill.add_troubles(1, EASY_KINDS, &mut prng),
+            Some(Level::Medium) => drill.add_troubles(2, EVERY_KIND, &mut prng),
             // The other two kinds are drawn in `coverage` and `quorum`.
             Some(Level::Hard | Level::Coverage | Level::Quorum) => {
-                let count = 3 + dice.roll(2);
-                drill.add_troubles(count, EVERY_KIND, &mut dice);
+                let count = 3 + prng.roll(2);
+                drill.add_troubles(count, EVERY_KIND, &mut prng);
             }
         }
         drill
     }
 
     /// Adds troubles until there is this number.
-    fn add_troubles(&mut self, count: usize, kinds: &[u8], dice: &mut Dice) {
+    fn add_troubles(&mut self, count: usize, kinds: &[u8], prng: &mut Prng) {
         while self.troubles.len() < count {
-            self.add_trouble(kinds, dice);
+            self.add_trouble(kinds, prng);
         }
     }
 
     /// Adds a trouble of one of these kinds, unless another one hides or repairs it: each kind once, and each crypto
     /// user at most once.
-    fn add_trouble(&mut self, kinds: &[u8], dice: &mut Dice) {
-        let (server, user) = (dice.roll(SERVERS.len()), self.troubles.len());
-        let kind = dice.roll(kinds.len());
+    fn add_trouble(&mut self, kinds: &[u8], prng: &mut Prng) {
+        let (server, user) = (prng.roll(SERVERS.len()), self.troubles.len());
+        let kind = prng.roll(kinds.len());
         let trouble = match kinds[kind] {
             0 | 1 => Trouble::Missing { server, user },
             2 => Trouble::OtherPassword { server, user },
             3 => Trouble::LockedOut { server, user },
             4 => Trouble::OfficersPassword { server },
-            5 => Trouble::Leftover { server, name: LEFTOVERS[dice.roll(LEFTOVERS.len())] },
+            5 => Trouble::Leftover { server, name: LEFTOVERS[prng.roll(LEFTOVERS.len())] },
             6 => Trouble::NotListed { server },
-            _ => Trouble::Certificate { which: ["missing", "foreign"][dice.roll(2)] },
+            _ => Trouble::Certificate { which: ["missing", "foreign"][prng.roll(2)] },
         };
         let is_new = |known: &Trouble| std::mem::discriminant(known) != std::mem::discriminant(&trouble);
         if self.troubles.iter().all(is_new) {
@@ -557,9 +557,9 @@ impl Drill {
 }
 
 /// A generator of pseudorandom numbers (SplitMix64), so that a drill depends on its number only.
-pub(super) struct Dice(u64);
+pub(super) struct Prng(u64);
 
-impl Dice {
+impl Prng {
     /// Returns a number below `sides`.
     pub fn roll(&mut self, sides: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);

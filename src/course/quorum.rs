@@ -93,7 +93,7 @@ impl Drawn for Drill {
         let parts = [
             ("The user of the sheet is not on every HSM.", exists(&self.user, everywhere())),
             ("The user of the sheet does not have this password on every HSM.", has_password(&self.user, everywhere())),
-            ("A question is still open in the terminal.", Fact::WaitsFor("command".to_owned())),
+            ("A question is still open in the terminal.", Fact::AtPrompt("command".to_owned())),
         ];
         let worded = |(why, fact)| Goal::Worded(Box::new(Goal::Holds(fact)), words(why));
         Goal::AllOf(parts.into_iter().map(worded).collect())
@@ -102,13 +102,13 @@ impl Drawn for Drill {
 
 impl Drill {
     fn drawn(id: DrillId) -> Self {
-        let mut dice = id.dice();
-        let name = USERS[dice.roll(USERS.len())];
-        let user = User { user_type: "CU", name, password: dice.password() };
-        let approver = ["officer2", "officer3"][dice.roll(2)];
+        let mut prng = id.prng();
+        let name = USERS[prng.roll(USERS.len())];
+        let user = User { user_type: "CU", name, password: prng.password() };
+        let approver = ["officer2", "officer3"][prng.roll(2)];
         // One or two of the three.
         let all = [Trouble::ApproverLeft, Trouble::OtherFile, Trouble::Expired];
-        let (first, second) = (dice.roll(all.len()), dice.roll(all.len()));
+        let (first, second) = (prng.roll(all.len()), prng.roll(all.len()));
         let drawn = |(index, _): &(usize, Trouble)| *index == first || *index == second;
         let troubles = all.into_iter().enumerate().filter(drawn).map(|(_, trouble)| trouble).collect();
         Self { user, approver, troubles }

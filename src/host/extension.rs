@@ -22,7 +22,7 @@ pub(super) static EXTENSION: Extension = Extension {
 
 #[cfg(not(in_parts))]
 fn code(id: &str) -> Option<&'static Code> {
-    Code::find(&[tools::TOOL_CODE, dojo_machine::BASIC_CODE, dojo_machine::OTHER_CODE], id)
+    Code::find(&[tools::TOOL_CODE, dojo_machine::LINUX_CODE, dojo_machine::WINDOWS_CODE, dojo_machine::OTHER_CODE], id)
 }
 
 #[cfg(in_parts)]
@@ -36,9 +36,9 @@ thread_local! {
     static LOADED: std::cell::RefCell<Vec<&'static [Code]>> = const { std::cell::RefCell::new(Vec::new()) };
 }
 
-/// Makes the code of some programs known.
+/// Makes the code of some programs known. A program that is not in parts has all code anyway.
 #[cfg(target_arch = "wasm32")]
-pub fn register_deferred(code: &'static [Code]) {
+pub fn register_code(code: &'static [Code]) {
     LOADED.with_borrow_mut(|lists| lists.push(code));
 }
 

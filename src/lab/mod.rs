@@ -26,7 +26,7 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::Input;
-pub use parts::{ChunkKey, ChunkReader, SavedParts, Sealer, is_in_parts, named_chunks};
+pub use parts::{ChunkKey, ChunkReader, ChunkWriter, SavedParts, is_in_parts, named_chunks};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 pub use terminals::LINE_MAX;

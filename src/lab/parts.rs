@@ -75,7 +75,7 @@ pub struct SavedParts {
 
 /// Remembers the chunks of earlier saves, so that the digest of each is computed once.
 #[derive(Default)]
-pub struct Sealer {
+pub struct ChunkWriter {
     chunks: BTreeMap<ChunkKey, Linked>,
 }
 
@@ -86,7 +86,7 @@ struct Linked {
     events: Rc<AuditChunk>,
 }
 
-impl Sealer {
+impl ChunkWriter {
     /// Returns the text of a chunk that was part of the last saves.
     pub fn text(&self, key: &ChunkKey) -> Option<String> {
         let Linked { previous, events } = self.chunks.get(key)?;
@@ -147,9 +147,9 @@ impl SavedLab {
 
 impl Lab {
     /// Returns the lab in parts, without its undo history ([`Lab::save_undo_parts`]).
-    pub fn save_parts(&self, sealer: &mut Sealer) -> SavedParts {
+    pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
         let mut chunks = Vec::new();
-        let (state, last_chunks) = sealer.detach(&self.state, &mut chunks);
+        let (state, last_chunks) = chunk_writer.detach(&self.state, &mut chunks);
         if chunks.is_empty() {
             return SavedParts { head: self.save(), chunks };
         }
@@ -165,10 +165,10 @@ impl Lab {
     }
 
     /// Returns the undo history in parts: the next `steps_max` snapshots for undo and for redo.
-    pub fn save_undo_parts(&self, steps_max: usize, sealer: &mut Sealer) -> SavedParts {
+    pub fn save_undo_parts(&self, steps_max: usize, chunk_writer: &mut ChunkWriter) -> SavedParts {
         let (mut history, mut chunks, mut sealed) = (self.history.truncated(steps_max), Vec::new(), Vec::new());
         for snapshot in history.snapshots_mut() {
-            let (state, last_chunks) = sealer.detach(&snapshot.state, &mut chunks);
+            let (state, last_chunks) = chunk_writer.detach(&snapshot.state, &mut chunks);
             snapshot.state = state.into();
             sealed.push(last_chunks);
         }

@@ -14,7 +14,7 @@ use super::{
     environment,
     failure::Failure,
     lookup,
-    options::{FLAGS, Flag, Given, Options, Request, Subcommand, TEXTS, TOOLS, Task, Value},
+    options::{FLAGS, Flag, Options, Request, Subcommand, TEXTS, TOOLS, Task, Value, WorldOptions},
 };
 
 const PROGRAM: &str = "hsm-dojo";
@@ -88,7 +88,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     };
     let is_before_word = |end: &usize| args.get(end + 1).is_some_and(|next| !next.to_string_lossy().starts_with('-'));
     if let Some(end) = args.iter().position(|arg| arg == "--").filter(is_before_word).filter(is_before_subcommand) {
-        args.swap(end, end + 1);
+        args.remove(end);
     }
     let matches = match program(argument).try_get_matches_from(&args) {
         Ok(matches) => matches,
@@ -100,7 +100,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
         return Ok(Task::Generate(shell));
     }
     let (lesson, drill) = (read(&matches, "lesson", lookup::lesson)?, read(&matches, "drill", lookup::level)?);
-    let options = Options { lesson, drill, given: given(&matches, Given::default())? };
+    let options = Options { lesson, drill, given: given(&matches, WorldOptions::default())? };
     let (list, json) = (has(&matches, "list"), has(&matches, "json"));
     match matches.subcommand() {
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
@@ -112,7 +112,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     }
 }
 
-fn subcommand(name: &str, matches: &ArgMatches, given: Given) -> Task {
+fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Task {
     let words = matches.get_many::<OsString>(WORDS).into_iter().flatten().cloned().collect();
     if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
         return Task::Tool(tool, given, words);
@@ -138,10 +138,10 @@ fn shell(options: Options, json: bool) -> Result<Task, Failure> {
 }
 
 /// Returns the options that say which world is meant. They override those `before` the subcommand.
-fn given(matches: &ArgMatches, before: Given) -> Result<Given, Failure> {
+fn given(matches: &ArgMatches, before: WorldOptions) -> Result<WorldOptions, Failure> {
     let seed = |text: &str| environment::number(text).map_err(|why| Failure::Usage(format!("--seed: {why}")));
     let preset = read(matches, "preset", lookup::preset)?.or(read(matches, "sandbox", lookup::preset)?);
-    Ok(Given {
+    Ok(WorldOptions {
         state: value(matches, "state").map(Into::into).or(before.state),
         preset: preset.or(before.preset),
         seed: read(matches, "seed", seed)?.or(before.seed),

@@ -7,6 +7,9 @@
 //! Nothing that is typed ahead is lost. The line editor reads no more than its line, and the terminal keeps delivering
 //! keys until it is known who asks next: a program that this one simulates gets what waits, and after the end of this
 //! program the shell that started it does.
+//!
+//! This is the only reader of standard input. A thread receives the signals, except for a SIGHUP that was ignored when
+//! the program started.
 
 use std::{
     collections::VecDeque,

@@ -1,5 +1,8 @@
 //! Lock files beside a state file. The system gives a lock back when its process ends: also when it is killed, before
 //! its parent has asked for its status, and in another container.
+//!
+//! Each process takes the smallest free number and locks `.NAME.hsm-dojo-NUMBER`. So no process id is in a state file,
+//! and equal runs leave equal bytes.
 
 use std::{
     fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError},

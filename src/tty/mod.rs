@@ -90,7 +90,7 @@ use std::{
 
 use failure::Failure;
 use installation::Installation;
-use options::{Given, Request, Subcommand, TOOLS, Task};
+use options::{Request, Subcommand, TOOLS, Task, WorldOptions};
 use screen::Screen;
 use settings::Settings;
 
@@ -117,7 +117,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
     match Name::of(name) {
         Name::Dojo => {}
         Name::Tool(tool) => {
-            let settings = Settings::new(Given::default(), Installation::find(Path::new(name))?)?;
+            let settings = Settings::new(WorldOptions::default(), Installation::find(Path::new(name))?)?;
             return run_tool(tool, settings, &args.collect::<Vec<_>>());
         }
         Name::Other(other) => {

@@ -2,7 +2,7 @@
 //!
 //! [`FLAGS`] has every option. The parser refuses any other, and the help, the man page and the completions show these.
 //!
-//! The options that say which world a command is for ([`Given`]) may stand before or after the name of a subcommand.
+//! [`WorldOptions`] may stand before or after the name of a subcommand.
 //! What follows them at the name of a tool, such as `cmu`, belongs to that tool.
 
 use std::{ffi::OsString, path::PathBuf};
@@ -28,7 +28,7 @@ pub(super) enum Task {
     /// Print the completions for a shell, or else the man page.
     Generate(Option<Shell>),
     /// Run a tool of the real machine with these arguments.
-    Tool(Tool, Given, Vec<OsString>),
+    Tool(Tool, WorldOptions, Vec<OsString>),
     /// Run a subcommand on a state file.
     Command(Subcommand, Request),
     /// Open the host shell.
@@ -163,7 +163,7 @@ pub(super) enum Subcommand {
 
 /// The options that say which world a command is for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Given {
+pub(super) struct WorldOptions {
     /// State file.
     pub state: Option<PathBuf>,
     /// Preset of a new world.
@@ -181,7 +181,7 @@ pub(super) struct Given {
 /// The arguments of a subcommand.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Request {
-    pub given: Given,
+    pub given: WorldOptions,
     /// The arguments that are not options.
     pub words: Vec<OsString>,
     pub json: bool,
@@ -197,7 +197,7 @@ pub(super) struct Options {
     /// A drill of this level, with a number that follows from the seed.
     pub drill: Option<Level>,
     /// Which world.
-    pub given: Given,
+    pub given: WorldOptions,
 }
 
 impl Flag {

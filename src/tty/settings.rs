@@ -12,7 +12,7 @@ use super::{
     failure::{Failure, Trouble},
     installation::Installation,
     lab_clock::Pace,
-    options::Given,
+    options::WorldOptions,
     origin::Origin,
     state_file::{State, StateFile, folder_of},
 };
@@ -44,7 +44,7 @@ pub(super) struct Settings {
 
 impl Settings {
     /// Returns the settings from options and environment, and from the folder in which the program was installed.
-    pub fn new(given: Given, installation: Option<Installation>) -> Result<Self, Failure> {
+    pub fn new(given: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
         let installed = installation.unwrap_or_default();
         let asked = (given.preset.or(environment::preset()?), given.seed.or(environment::seed()?), given.flavour);
         Ok(Self {
@@ -60,7 +60,7 @@ impl Settings {
     }
 
     /// Returns the settings of a lesson. A lesson names its own world, and its file is that of the options.
-    pub fn of_lesson(given: Given) -> Result<Self, Failure> {
+    pub fn of_lesson(given: WorldOptions) -> Result<Self, Failure> {
         let seed = given.seed.or(environment::seed()?);
         Ok(Self {
             state: given.state,

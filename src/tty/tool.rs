@@ -204,13 +204,13 @@ mod tests {
     use dojo_cluster::{assets, cloudhsm_cli::Config};
 
     use super::*;
-    use crate::{host::ClientPaths, tty::options::Given};
+    use crate::{host::ClientPaths, tty::options::WorldOptions};
 
     /// Runs `user list` of CloudHSM CLI with this file as its configuration on this machine, in a new world that
     /// `change` has changed. Returns what was printed, with notices, and the process.
     fn list_users(file: LocalFile, change: impl FnOnce(&mut Lab)) -> (String, Process) {
         let args = ["user", "list"].map(str::to_owned);
-        let settings = Settings::new(Given { seed: Some(1), ..Given::default() }, None).unwrap();
+        let settings = Settings::new(WorldOptions { seed: Some(1), ..WorldOptions::default() }, None).unwrap();
         let mut process = Process::new(Tool::Cli, settings, &args).unwrap();
         change(&mut process.lab);
         let path = Flavour::Linux.cli_config().to_owned();

@@ -6,13 +6,15 @@ use dojo_cluster::assets::Certificates;
 use yew::prelude::*;
 
 use super::{
-    addresses::{self, Route, use_route},
-    browser,
+    addresses,
+    addresses::{Route, use_route},
+    browser, deferred,
+    deferred::Part,
     elements::{element, text_element},
-    later::{is_needed, use_arrival, use_later},
-    network,
-    pages::{Home, WORKSHEET, Workspace, not_found},
-    settings::{self, SettingsDialog, settings_dialog},
+    loading, network,
+    pages::{Home, Workspace, not_found},
+    settings,
+    settings::{SettingsDialog, settings_dialog},
     storage,
 };
 use crate::{
@@ -30,7 +32,6 @@ pub struct AppProps {
 /// The whole app.
 #[function_component]
 pub fn App(AppProps { certificates }: &AppProps) -> Html {
-    let arrival = use_arrival();
     let route = use_route();
     let settings = use_state_eq(storage::settings);
     use_root_marks(*settings);
@@ -56,12 +57,12 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     storage::use_unload_question();
     // A new lab is stored after its first command, and stays open.
-    let needs_later = use_memo((route.clone(), *opened), |(route, _)| is_needed(route));
+    let needs_all = use_memo((route.clone(), *opened), |(route, _)| loading::needs_all(route));
     let lesson = network::use_lesson(&route);
-    let instead = use_later(&arrival, *needs_later || lesson.is_ok());
-    // What somebody has typed before is carried out as what the learner types.
-    let has_typed_lines = matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
-    let waits = instead.is_some() && (*needs_later || has_typed_lines);
+    let needs_all = *needs_all || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
+    let missing = loading::next_part(&route, needs_all);
+    let instead = loading::use_part(missing, needs_all || lesson.is_ok());
+    let waits = missing.is_some() && needs_all;
     let news = network::use_offline(instead.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
     let in_lesson = use_state_eq(|| false);
@@ -91,14 +92,16 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                 (Route::Lab(address), Ok(lesson)) => {
                     let key = format!("{} {}", address.name(), *opened);
                     // A lab takes the certificates as soon as it takes anything.
-                    let certificates = certificates.clone().filter(|_| instead.is_none());
+                    let certificates = certificates.clone().filter(|_| !matches!(missing, Some(Part::Shell(_))));
                     let instead = instead.unwrap_or_default();
                     html! {
-                        <Workspace {key} {address} {lesson} {certificates} {instead} settings={*settings} {choose}
-                            in_lesson={in_lesson.setter()} />
+                        <Workspace {key} {address} {lesson} {certificates} {missing} {instead} settings={*settings}
+                            {choose} in_lesson={in_lesson.setter()} />
                     }
                 }
-                (Route::Worksheet(cluster), _) => WORKSHEET.get().map(|draw| draw(&cluster)).unwrap_or_default(),
+                (Route::Worksheet(cluster), _) => {
+                    deferred::rest().map(|rest| (rest.worksheet)(&cluster)).unwrap_or_default()
+                }
                 (Route::Unknown(address), _) => not_found(&address),
             } }
         </div>

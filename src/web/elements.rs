@@ -1,4 +1,5 @@
-//! Elements made by calls. `html!` expands its code at every use; for many small elements, calls keep the app smaller.
+//! Small elements that the whole page uses. Text from outside goes through these functions, and not straight into
+//! `html!`: they show the characters that would change its direction.
 
 use std::rc::Rc;
 

@@ -4,13 +4,12 @@
 //! [`Action`](state::Action)s through a [`LabHandle`](state::LabHandle). What touches the outside world (storage,
 //! timers, the window) is a hook that runs after drawing.
 //!
-//! Each room depends on those below it, never on those above or beside it; `tests/suite/rooms.rs` holds the exact
-//! edges:
+//! Each module uses only those below it. `deferred` has the tables through which they call code that comes later.
 //!
 //! ```text
 //! app
-//! later
 //! pages   settings   panic_page   platform
+//! loading
 //! lesson   dock   terminal   network
 //! effects   storage
 //! state
@@ -21,11 +20,12 @@
 pub mod addresses;
 pub mod app;
 pub mod browser;
+pub mod deferred;
 pub mod dock;
 pub mod effects;
 pub mod elements;
-pub mod later;
 pub mod lesson;
+pub mod loading;
 pub mod network;
 pub mod pages;
 pub mod panic_page;
@@ -35,14 +35,17 @@ pub mod state;
 pub mod storage;
 pub mod terminal;
 
-/// Starts the app in the element that the page has for it. `fetch` brings what comes later.
-pub fn run(fetch: later::Fetch) {
-    later::fetch_with(fetch);
+/// Starts the app in the element that the page has for it.
+pub fn run() {
+    // What Trunk builds by itself is one file, and has everything from the start.
     #[cfg(not(in_parts))]
-    network::include_lessons(crate::course::TEXTS);
+    {
+        deferred::register_deferred();
+        network::include_lessons(crate::course::TEXTS);
+    }
     panic_page::install();
     _ = panic_page::quarantine_if_asked();
-    platform::connect_first(fetch, draw);
+    platform::connect_first(loading::fetch, draw);
 }
 
 /// Draws the app.

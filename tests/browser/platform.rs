@@ -1,6 +1,6 @@
 //! A lesson that a learning platform has launched. The platform is a fake of SCORM 1.2, with its data and its failures.
 
-use hsm_dojo::web::{browser, later, platform, storage::drop_unsaved};
+use hsm_dojo::web::{browser, deferred, platform, storage::drop_unsaved};
 use js_sys::{Function, Reflect};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -47,8 +47,8 @@ impl Launched {
         let history = web_sys::window().unwrap().history().unwrap();
         history.replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux")).unwrap();
         browser::mark_root("platform", "scorm-1.2");
-        later::provide();
-        platform::connect_first(|then| then(true), || {});
+        deferred::register_deferred();
+        platform::connect_first(|_, then| then(), || {});
         assert_eq!(browser::hash(), LESSON);
         let page = TestPage::open(LESSON).await;
         Self { api, page, _api: override_ }
@@ -226,7 +226,7 @@ async fn a_page_without_a_platform_looks_for_none() {
     let trap = Override::of(&window, "API", |_| JsValue::from_str("not an object"));
     let root = web_sys::window().unwrap().document().unwrap().document_element().unwrap();
     root.remove_attribute("data-platform").unwrap();
-    platform::connect_first(|_| panic!("nothing is fetched"), || browser::mark_root("drawn", "yes"));
+    platform::connect_first(|_, _| panic!("nothing is fetched"), || browser::mark_root("drawn", "yes"));
     assert_eq!(browser::root_mark("drawn").as_deref(), Some("yes"));
     drop(trap);
 }

@@ -2,7 +2,7 @@
 
 use hsm_dojo::{
     host,
-    lab::{FIRST_TERMINAL, Input, Lab, SavedLab, Sealer},
+    lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab, SavedLab},
     web::{
         addresses::{Route, SANDBOX},
         storage::{self, BrowserStorage},
@@ -216,14 +216,14 @@ fn the_undo_record_has_a_maximum_size() {
         lab.apply(lab.world().clock, FIRST_TERMINAL, Input::PutFile { machine: host::MachineId::Instance, path, text });
     }
     let browser = BrowserStorage::open().unwrap();
-    storage::save_undo(&browser, lab_address, &lab, &mut Sealer::default()).unwrap();
+    storage::save_undo(&browser, lab_address, &lab, &mut ChunkWriter::default()).unwrap();
     let undo = record(&storage::undo_key(lab_address)).unwrap();
     assert!(undo.len() <= 256_000, "{}", undo.len());
     let mut again = SavedLab::read(&lab.save()).unwrap().open(None);
     again.load_undo_history(&undo).unwrap();
     assert!(lab.undo_labels().count() > 3 && again.undo_labels().count() <= 3);
     let small = Lab::new(lab_address.start(1), None);
-    storage::save_undo(&browser, lab_address, &small, &mut Sealer::default()).unwrap();
+    storage::save_undo(&browser, lab_address, &small, &mut ChunkWriter::default()).unwrap();
     assert_eq!(record(&storage::undo_key(lab_address)), Some(small.save_undo_history(12)));
 }
 
@@ -253,7 +253,7 @@ async fn records_whose_removal_does_not_help_stay() {
     let mut before = stored();
     let full = full_for("key.includes('.lab.')");
     let Route::Lab(lab_address) = Route::parse(SANDBOX) else { panic!("the sandbox has a lab") };
-    storage::save_lab(lab_address, &Lab::new(lab_address.start(1), None), &mut Sealer::default()).unwrap_err();
+    storage::save_lab(lab_address, &Lab::new(lab_address.start(1), None), &mut ChunkWriter::default()).unwrap_err();
     drop(full);
     let mut now = stored();
     before.sort();

@@ -2,11 +2,11 @@
 
 use hsm_dojo::{
     hsm::CHUNK_EVENTS,
-    lab::{FIRST_TERMINAL, Input, Lab, Sealer},
+    lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab},
     view::Screen,
     web::{
         addresses::{LabAddress, Route, SANDBOX},
-        state::Left,
+        state::ScreenHistory,
         storage::{self, BrowserStorage},
     },
 };
@@ -30,7 +30,7 @@ fn address() -> LabAddress {
 struct Work {
     lab: Lab,
     screen: Screen,
-    sealer: Sealer,
+    chunk_writer: ChunkWriter,
     commands: usize,
 }
 
@@ -39,7 +39,7 @@ impl Work {
         let mut work = Self {
             lab: Lab::new(address().start(1), None),
             screen: Screen::default(),
-            sealer: Sealer::default(),
+            chunk_writer: ChunkWriter::default(),
             commands: 0,
         };
         work.lab.resume(FIRST_TERMINAL).iter().for_each(|effect| work.screen.apply(effect));
@@ -65,10 +65,11 @@ impl Work {
     }
 
     fn save(&mut self) {
-        storage::save_lab(address(), &self.lab, &mut self.sealer).unwrap();
+        storage::save_lab(address(), &self.lab, &mut self.chunk_writer).unwrap();
         let storage = BrowserStorage::open().unwrap();
-        storage::save_screens(&storage, address(), &[(FIRST_TERMINAL, self.screen.clone())], Left::default()).unwrap();
-        storage::save_undo(&storage, address(), &self.lab, &mut self.sealer).unwrap();
+        storage::save_screens(&storage, address(), &[(FIRST_TERMINAL, self.screen.clone())], ScreenHistory::default())
+            .unwrap();
+        storage::save_undo(&storage, address(), &self.lab, &mut self.chunk_writer).unwrap();
     }
 }
 
@@ -213,7 +214,7 @@ async fn without_room_for_a_part_the_old_record_stays() {
     let before = record(LAB).unwrap();
     work.work_until(251);
     let full = full_for("key.includes('.log.')");
-    storage::save_lab(address(), &work.lab, &mut work.sealer).unwrap_err();
+    storage::save_lab(address(), &work.lab, &mut work.chunk_writer).unwrap_err();
     drop(full);
     assert_eq!(record(LAB), Some(before));
 }

@@ -8,8 +8,8 @@ use hsm_dojo::{
     view::{Block, Screen},
     web::{
         addresses::Route,
-        later,
-        state::{Action, Left, Model, TimedAction},
+        deferred,
+        state::{Action, Model, ScreenHistory, TimedAction},
     },
 };
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -70,10 +70,10 @@ struct Work(Rc<Model>);
 
 impl Work {
     fn start(route: &str) -> Self {
-        later::provide();
+        deferred::register_deferred();
         let Route::Lab(address) = Route::parse(route) else { panic!("{route} has a lab") };
         let lab = Lab::new(address.start(1), None);
-        Self(Rc::new(Model::open(lab, Vec::new(), &Left::default(), Vec::new(), 0)))
+        Self(Rc::new(Model::open(lab, Vec::new(), &ScreenHistory::default(), Vec::new(), 0)))
     }
 
     fn act(&mut self, action: Action) {

@@ -184,6 +184,7 @@ impl TestPage {
         styles.set_text_content(Some(include_str!("../../static/styles/terminal.css")));
         document.head().unwrap().append_child(&styles).unwrap();
         document.body().unwrap().append_child(&root).unwrap();
+        hsm_dojo::web::deferred::register_deferred();
         let app = yew::Renderer::<App>::with_root(root.clone()).render();
         let page = Self { app: Some(app), root, styles };
         until_drawn().await;

@@ -223,6 +223,15 @@ impl Page {
         self.browser.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
     }
 
+    /// Slows the network down to so many bits a second, with a delay of each request in milliseconds.
+    #[allow(dead_code, reason = "only the bench measures times")]
+    pub fn throttle(&self, bits: f64, delay: u32) {
+        let line =
+            json!({ "offline": false, "latency": delay, "downloadThroughput": bits / 8.0, "uploadThroughput": -1 });
+        self.browser.cdp("Network.enable", json!({}));
+        self.browser.cdp("Network.emulateNetworkConditions", line);
+    }
+
     /// Does something in a second tab of the same browser, and comes back to the first.
     pub fn in_second_tab(&self, route: &str, act: impl FnOnce(&Self)) {
         let first = self.browser.with(async |session| {

@@ -343,9 +343,9 @@ fn walk_lines() -> usize {
 }
 
 /// Random numbers, the same in each run.
-struct Dice(TestRunner);
+struct Prng(TestRunner);
 
-impl Dice {
+impl Prng {
     fn below(&mut self, limit: usize) -> usize {
         (0..limit).new_tree(&mut self.0).unwrap().current()
     }
@@ -355,7 +355,7 @@ impl Dice {
 fn no_text_states_what_the_world_denies() {
     let mut flaws = Flaws::default();
     for authored in &authored() {
-        let mut random = Dice(TestRunner::deterministic());
+        let mut random = Prng(TestRunner::deterministic());
         for _ in 0..effort::long_cases(1, WALKS) {
             random_walk(authored, &mut random, &mut flaws);
         }
@@ -365,7 +365,7 @@ fn no_text_states_what_the_world_denies() {
 
 /// Types random plausible lines: every line that the file of the lesson has anywhere. Now and then the walk starts over
 /// or goes on from the beginning of a step, so that it meets all of them.
-fn random_walk(authored: &Authored, random: &mut Dice, flaws: &mut Flaws) {
+fn random_walk(authored: &Authored, random: &mut Prng, flaws: &mut Flaws) {
     let plausible = plausible_lines(authored);
     let claims = Claims::of(authored);
     let mut terminal = untouched(authored);
@@ -729,7 +729,7 @@ const GUIDED_LINES: usize = 16;
 fn a_guide_reaches_the_goal_after_a_few_random_lines() {
     let mut flaws = Flaws::default();
     for authored in &authored() {
-        let mut random = Dice(TestRunner::deterministic());
+        let mut random = Prng(TestRunner::deterministic());
         let plausible = plausible_lines(authored);
         for _ in 0..effort::long_cases(6, GUIDED) {
             let step = &authored.lesson.steps[random.below(authored.lesson.steps.len())].id;

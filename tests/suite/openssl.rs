@@ -234,7 +234,7 @@ fn a_front_end_can_run_the_jobs_itself() {
 fn a_passphrase_is_kept_while_its_command_runs() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
-    let hidden = Goal::Holds(Fact::WaitsFor("hidden".to_owned()));
+    let hidden = Goal::Holds(Fact::AtPrompt("hidden".to_owned()));
     assert!(hidden.is_reached(&terminal.scene(), &|_| false), "lessons know it");
     assert_eq!(terminal.prompt(), "Verifying - Enter pass phrase for a.key:");
     let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());

@@ -6,7 +6,7 @@ use hsm_dojo::{
     host::Preset,
     hsm::CHUNK_EVENTS,
     lab::{
-        ChunkKey, ChunkReader, Input, Lab, LoadError, SAVE_FORMAT, SavedLab, SavedParts, Sealer, is_in_parts,
+        ChunkKey, ChunkReader, ChunkWriter, Input, Lab, LoadError, SAVE_FORMAT, SavedLab, SavedParts, is_in_parts,
         named_chunks,
     },
     saved,
@@ -18,27 +18,27 @@ use crate::support::Terminal;
 #[derive(Default)]
 struct Store {
     chunks: BTreeMap<ChunkKey, String>,
-    sealer: Sealer,
+    chunk_writer: ChunkWriter,
 }
 
 impl Store {
     /// Saves a lab. Returns its head and the bytes that were written.
     fn save(&mut self, lab: &Lab) -> (String, usize) {
-        let parts = lab.save_parts(&mut self.sealer);
+        let parts = lab.save_parts(&mut self.chunk_writer);
         self.write(parts)
     }
 
     fn save_undo(&mut self, lab: &Lab) -> (String, usize) {
-        let parts = lab.save_undo_parts(12, &mut self.sealer);
+        let parts = lab.save_undo_parts(12, &mut self.chunk_writer);
         self.write(parts)
     }
 
     fn write(&mut self, parts: SavedParts) -> (String, usize) {
         let mut bytes = parts.head.len();
         for key in parts.chunks {
-            let sealer = &self.sealer;
+            let chunk_writer = &self.chunk_writer;
             self.chunks.entry(key).or_insert_with_key(|key| {
-                let text = sealer.text(key).unwrap();
+                let text = chunk_writer.text(key).unwrap();
                 bytes += text.len();
                 text
             });
@@ -177,7 +177,7 @@ fn all_chunks_that_a_head_names_are_found() {
 fn diverging_labs_share_their_common_chunks() {
     let mut terminal = after(150);
     let mut store = Store::default();
-    let common = terminal.lab.save_parts(&mut store.sealer).chunks;
+    let common = terminal.lab.save_parts(&mut store.chunk_writer).chunks;
     let mut other = Terminal::of(terminal.lab.clone());
     log_in_and_out(&mut terminal, 100);
     other.play(&["loginHSM PRECO admin wrong"]);

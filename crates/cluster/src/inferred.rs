@@ -2,6 +2,8 @@
 //!
 //! The reference marks them `[INF]`. All of them are in this table, so that better knowledge changes one line. [`fill`]
 //! replaces `{name}` in a text. Attested texts are in the modules that print them.
+//!
+//! They are not marked on the screen, because a mark would not look like the tool.
 
 /// Declares the texts as constants and lists them in [`ALL`].
 macro_rules! texts {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The source of an event.
+/// The source of an event. These names, and those in [`EventPattern`], are part of the digest in saved progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stream {

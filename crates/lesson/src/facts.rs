@@ -112,12 +112,12 @@ pub enum Fact {
     /// The topmost program of the terminal.
     TopProgram(String),
     /// The machine on which the terminal is: `laptop` or `instance`.
-    StandsOn(String),
+    OnMachine(String),
     /// The full path of the current folder of the shell.
     InFolder(String),
     /// What the terminal waits for: `command`, `hidden`, `confirm`, `retry`, `host-key`, `rest` for the next line of a
     /// command of the shell, or `input` for what a program such as `cat` reads.
-    WaitsFor(String),
+    AtPrompt(String),
     /// The mode of the terminal's utility: `global`, `server` or `limited`.
     Mode(String),
     /// Somebody is logged in on every server of the terminal's utility.
@@ -224,7 +224,7 @@ pub struct FactKind {
     read: Read,
 }
 
-type Read = fn(&Given) -> Result<Fact, String>;
+type Read = fn(&Fields) -> Result<Fact, String>;
 
 const fn kind(name: &'static str, fields: &'static [&'static str], read: Read) -> FactKind {
     FactKind { name, fields, read }
@@ -290,8 +290,8 @@ pub static FACTS: &[FactKind] = &[
     kind("mode", &["is"], |given| Ok(Fact::Mode(given.one_of("is", &["global", "server", "limited"])?))),
     kind("restorable", &[], |_| Ok(Fact::Restorable)),
     kind("program", &["is"], |given| Ok(Fact::TopProgram(given.text("is")?))),
-    kind("prompt", &["is"], |given| Ok(Fact::WaitsFor(given.one_of("is", PROMPTS)?))),
-    kind("place", &["is"], |given| Ok(Fact::StandsOn(given.one_of("is", &["laptop", "instance"])?))),
+    kind("prompt", &["is"], |given| Ok(Fact::AtPrompt(given.one_of("is", PROMPTS)?))),
+    kind("place", &["is"], |given| Ok(Fact::OnMachine(given.one_of("is", &["laptop", "instance"])?))),
     kind("folder", &["is"], |given| Ok(Fact::InFolder(given.text("is")?))),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
@@ -316,7 +316,7 @@ impl Fact {
     /// What is unknown, missing or wrong.
     pub fn read(name: &str, fields: &[(String, String)]) -> Result<Self, String> {
         let kind = FACTS.iter().find(|kind| kind.name == name).ok_or_else(|| format!("there is no fact {name}"))?;
-        let fact = (kind.read)(&Given { name, fields })?;
+        let fact = (kind.read)(&Fields { name, fields })?;
         match fields.iter().find(|(key, _)| !kind.fields.contains(&key.as_str())) {
             Some((key, _)) => Err(format!("the fact {name} has no field {key}")),
             None => Ok(fact),
@@ -330,12 +330,12 @@ impl Fact {
 }
 
 /// A fact as it is written.
-struct Given<'a> {
+struct Fields<'a> {
     name: &'a str,
     fields: &'a [(String, String)],
 }
 
-impl Given<'_> {
+impl Fields<'_> {
     fn optional(&self, key: &str) -> Option<String> {
         self.fields.iter().find(|(name, _)| name == key).map(|(_, value)| value.clone())
     }

@@ -43,7 +43,7 @@ pub use kernel::{
     run::{Interactive, Run, SimpleProgram, View},
     session::{SavedSession, Session},
 };
-pub use programs::registry::{BASIC_CODE, OTHER_CODE};
+pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 pub use system::{
     flavour::Flavour,
     machine::{LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS},

@@ -29,7 +29,7 @@ const CODE: &[Code] = &[Code::of::<Count>("count")];
 
 const WHOLE: Extension = Extension {
     programs: &[Installed::linux("count", &["count"])],
-    code: |id| Code::find(&[BASIC_CODE, OTHER_CODE, CODE], id),
+    code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE, CODE], id),
     services: &[(Flavour::Linux, Service { name: "counter", title: "Counter", daemon: Some(DAEMON) })],
     ..Extension::NONE
 };
@@ -116,7 +116,7 @@ fn a_line_waits_for_code_and_can_be_saved_meanwhile() {
         let (mut session, mut world) = start(&WITHOUT_CODE);
         assert_eq!(run(&mut session, "echo a; count | rev; count", &mut world), "a\n");
         assert_eq!(printed(|console| session.tick(&mut world, console)), "");
-        assert_eq!(session.waiting(&world), Some(Waiting::Code));
+        assert_eq!((session.waiting(&world), session.program()), (Some(Waiting::Code), ""));
         if is_saved {
             session = open(&saved::write(&session)).unwrap();
         }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    BASIC_CODE, Code, Flavour, Installed, Machine, MachineId, OTHER_CODE, Package, Service,
+    Code, Flavour, Installed, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, Service, WINDOWS_CODE,
     programs::registry::INSTALLED,
 };
 
@@ -49,6 +49,7 @@ pub struct Extension {
     /// Its programs.
     pub programs: &'static [Installed],
     /// Finds the code of any program by its id. While that gives `None`, the terminal that has started it waits.
+    /// A shell shows its prompt without its code, and must have it before the first input.
     pub code: fn(&str) -> Option<&'static Code>,
     /// Its services, for each system.
     pub services: &'static [(Flavour, Service)],
@@ -66,7 +67,7 @@ impl Extension {
     /// Nothing is added, and all code is there.
     pub const NONE: Self = Self {
         programs: &[],
-        code: |id| Code::find(&[BASIC_CODE, OTHER_CODE], id),
+        code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE], id),
         services: &[],
         packages: &[],
         refuses_download: |_| false,

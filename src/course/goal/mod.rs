@@ -151,15 +151,15 @@ impl dojo_lesson::Scene for Scene<'_> {
             Fact::Restorable => self.terminal(Session::can_restore),
             Fact::Mode(mode) => self.terminal(|session| session.mode(self.world) == mode),
             Fact::TopProgram(program) => self.terminal(|session| session.program() == program),
-            Fact::StandsOn(machine) => self.terminal(|session| session.is_connected() == (machine == "instance")),
+            Fact::OnMachine(machine) => self.terminal(|session| session.is_connected() == (machine == "instance")),
             Fact::InFolder(folder) => {
                 self.terminal(|session| session.folder(self.world).is_some_and(|here| here == *folder))
             }
-            Fact::WaitsFor(what) if what == "input" => self.terminal(|session| session.reads_input(self.world)),
-            Fact::WaitsFor(what) if what == "hidden" => {
+            Fact::AtPrompt(what) if what == "input" => self.terminal(|session| session.reads_input(self.world)),
+            Fact::AtPrompt(what) if what == "hidden" => {
                 self.terminal(|session| session.prompt(self.world).is_some_and(|prompt| !prompt.echoes()))
             }
-            Fact::WaitsFor(what) => self.terminal(|session| session.prompt_kind() == what),
+            Fact::AtPrompt(what) => self.terminal(|session| session.prompt_kind() == what),
             Fact::LoggedIn => self.login(&Quantifier::Everywhere, &|_| true),
             Fact::OfficerHere(on) => self.login(on, &|user| user.user_type().is_officer()),
             Fact::LoggedInElsewhere { name, user_type, on } => {

@@ -1,4 +1,6 @@
 //! Fetching files of the app from its host.
+//!
+//! `gloo-net` would bring the crate `http` for these few lines.
 
 use wasm_bindgen::JsCast;
 use web_sys::{AbortSignal, RequestInit, Response};

@@ -1,4 +1,6 @@
 //! The web worker that the page names.
+//!
+//! `gloo-worker` would bring bincode and futures, for messages that are texts.
 
 use gloo::events::EventListener;
 use wasm_bindgen::{JsCast, JsValue};

@@ -36,11 +36,11 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     controls.push(toggle("Follow", !state.audit_follow_off, on_click(handle, DockChange::ToggleAuditFollow)));
     controls.push(button("Copy", copy_or_download(handle, true)));
     controls.push(button("Download", copy_or_download(handle, false)));
-    let list = rows.iter().map(|row| record(handle, row, several)).collect();
+    let list = rows.iter().map(|row| record(handle, row, several));
     vec![
         group("div", "row", controls),
         more(handle, rows.len(), total, "record", "Show earlier"),
-        element("ol", &["role", "class", "aria-label"], &["list", "audit", "Audit records"], list),
+        html! { <ol role="list" class="audit" aria-label="Audit records">{ for list }</ol> },
         element("div", &["id"], &[END], Vec::new()),
     ]
 }

@@ -7,7 +7,7 @@ use crate::{
     web::{
         browser,
         effects::{NOT_COPIED, copy_then, then_focus},
-        elements::{button_with, element, text_element},
+        elements::{button_with, text_element},
         state::{Action, LabHandle, dock::DockChange},
     },
 };
@@ -48,7 +48,7 @@ pub fn more(handle: &LabHandle, shown: usize, total: usize, what: &str, label: &
         let ending = if total == 1 { "" } else { "s" };
         children.push(text_element("span", "", &format!("{total} {what}{ending}")));
     }
-    element("p", &["class", "id", "tabindex"], &["row count", "count", "-1"], children)
+    html! { <p class="row count" id="count" tabindex="-1">{ for children }</p> }
 }
 
 /// Copies a text, and shows a message in the pane.

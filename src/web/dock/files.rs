@@ -13,7 +13,7 @@ use crate::{
     web::{
         browser,
         effects::{focus_after_drawing, then_focus},
-        elements::{button, button_with, element, group, keyed, text_element, text_node, toggle},
+        elements::{button, button_with, group, keyed, text_element, text_node, toggle},
         state::{
             Action, LabHandle,
             dock::{DockChange, DockTab},
@@ -100,7 +100,7 @@ fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
         controls.push(control(EDIT, "Edit", change_and_focus(handle, DockChange::EditFile(true), EDITOR)));
         controls.push(control("", "Download", Callback::from(move |_| browser::download(&name, &raw))));
         controls.push(control("", "Remove", remove(handle, machine.id)));
-        element("pre", &["class", "tabindex", "aria-label"], &["file", "0", "Contents"], vec![text_node(contents)])
+        html! { <pre class="file" tabindex="0" aria-label="Contents">{ text_node(contents) }</pre> }
     };
     vec![title(path), details(entry), group("div", "row", controls), body]
 }
@@ -218,7 +218,7 @@ fn vim_command(text: &str) -> Option<(&str, End)> {
 
 /// Returns the path of the open file. It gets the focus when the file is opened.
 fn title(path: &str) -> Html {
-    element("h3", &["id", "tabindex"], &[TITLE, "-1"], vec![text_node(path)])
+    html! { <h3 id={TITLE} tabindex="-1">{ text_node(path) }</h3> }
 }
 
 /// Returns a button in the row of an open file. It has a key, so that its element does not become another button of the

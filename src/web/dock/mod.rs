@@ -15,4 +15,4 @@ mod users;
 pub use audit::use_follow;
 pub use files::EDITOR;
 pub use pane::dock;
-pub use tabs::provide;
+pub(super) use tabs::contents;

@@ -36,7 +36,7 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
         ),
     ];
     let said_elsewhere = Html::default();
-    parts.extend(panels(handle, if handle.model().is_early() { &said_elsewhere } else { instead }));
+    parts.extend(panels(handle, if handle.model().waits_for_part() { &said_elsewhere } else { instead }));
     let class = match wide {
         true => "pane pane-cluster wide",
         false if dock.tab == DockTab::Users && handle.model().lab().conceals("users") => {

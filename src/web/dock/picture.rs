@@ -2,6 +2,8 @@
 //!
 //! Geometry is in attributes, because the policy of the page allows no styles in elements. The style sheet has looks
 //! and motion. The last events are keyed by their number, so each of them moves once.
+//!
+//! Geometry is in attributes, because the page's policy allows no inline styles. Motion is in the style sheet.
 
 use yew::{prelude::*, virtual_dom::VTag};
 

@@ -1,7 +1,5 @@
 //! The list of tabs below the drawing, and their panels.
 
-use std::sync::OnceLock;
-
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -11,7 +9,7 @@ use super::{
     faults, files, users,
 };
 use crate::web::{
-    browser,
+    browser, deferred,
     elements::{bool_attribute, button_with, element, keyed},
     state::{
         Action, LabHandle,
@@ -27,18 +25,15 @@ struct Tab {
     title: &'static str,
 }
 
-/// Draws the panels below the picture. It comes later.
-static DRAW: OnceLock<fn(&LabHandle, DockTab) -> Vec<Html>> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = DRAW.set(|handle, tab| match tab {
+/// Returns what is in the panel of a tab.
+pub fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
+    match tab {
         DockTab::Users => users::panel(handle),
         DockTab::Audit => audit::panel(handle),
         DockTab::Files => files::panel(handle),
         DockTab::Commands => commands::panel(handle),
         DockTab::Faults => faults::panel(handle),
-    });
+    }
 }
 
 const fn tab(tab: DockTab) -> Tab {
@@ -116,7 +111,9 @@ fn panel(handle: &LabHandle, of: DockTab, instead: &Html) -> Html {
     let is_kept = of == DockTab::Files && is_edited();
     let children = match concealed(handle, id) {
         Some(why) if is_shown => vec![why],
-        None if is_shown || is_kept => DRAW.get().map_or_else(|| vec![instead.clone()], |draw| draw(handle, of)),
+        None if is_shown || is_kept => {
+            deferred::rest().map_or_else(|| vec![instead.clone()], |rest| (rest.dock_panel)(handle, of))
+        }
         _ => Vec::new(),
     };
     // Yew compares elements without keys from the last one on. A search field above a list that it shortens would be

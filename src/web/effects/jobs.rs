@@ -1,10 +1,10 @@
 //! Has the web worker run the cryptographic jobs for which programs wait. It starts with the first job, gets one at a
 //! time, and stays for later ones.
 //!
-//! The worker (`src/worker.rs`) may be missing, fail, or never answer. Then it is started again, after a delay that
+//! The worker (`crates/jobs`) may be missing, fail, or never answer. Then it is started again, after a delay that
 //! grows. Meanwhile the programs wait, and the page says why.
 
-use std::{cell::RefCell, rc::Rc, sync::OnceLock};
+use std::{cell::RefCell, rc::Rc};
 
 use dojo_base::{
     crypto::{Job, JobOutput},
@@ -30,18 +30,9 @@ const DELAY: u32 = 1_000;
 /// Maximum of both, in milliseconds.
 const LIMIT: u32 = 60_000;
 
-/// It comes later.
-static LATER: OnceLock<fn(LabHandle) -> Html> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = LATER.set(|handle| html! { <Jobs {handle} /> });
-}
-
-/// Returns an element that shows nothing, and has the jobs of a lab run for as long as it is there. Before that part
-/// has come, no program runs that could wait for one.
+/// Returns an element that shows nothing, and has the jobs of a lab run for as long as it is there.
 pub fn jobs(handle: &LabHandle) -> Html {
-    LATER.get().map(|later| later(handle.clone())).unwrap_or_default()
+    html! { <Jobs handle={handle.clone()} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]

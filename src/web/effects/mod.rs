@@ -10,6 +10,6 @@ mod waking;
 pub use after_drawing::{focus_after_drawing, then_focus, when_drawn};
 pub use copying::{NOT_COPIED, copy_then};
 pub use demonstration::use_demonstration;
-pub use jobs::{jobs, provide};
+pub use jobs::jobs;
 pub use reveal::use_reveal;
 pub use waking::use_waking;

@@ -25,7 +25,7 @@ pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
     };
     let head = vec![
         text_element("p", "eyebrow", &place),
-        element("h2", &["id", "tabindex"], &["current-step-title", "-1"], vec![text_node(&step.title)]),
+        html! { <h2 id="current-step-title" tabindex="-1">{ text_node(&step.title) }</h2> },
     ];
     let mut parts = Vec::new();
     if let Some(why) = &step.irreversible {
@@ -35,7 +35,7 @@ pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
     parts.extend([prose(handle, &text), missing(handle), hints(handle, step), connect]);
     // The head stays in view when the pane is scrolled, so an element of its own marks where it belongs.
     let place = element("span", &["id"], &["current-step"], Vec::new());
-    let section = element("section", &["class", "aria-labelledby"], &["current-step", "current-step-title"], parts);
+    let section = html! { <section class="current-step" aria-labelledby="current-step-title">{ for parts }</section> };
     [place, group("div", "step-head", head), section].into_iter().collect()
 }
 

@@ -1,6 +1,4 @@
-//! The result of a complete lesson. It comes later than the page (`web/later.rs`): nothing is complete before.
-
-use std::sync::OnceLock;
+//! The result of a complete lesson. It comes later than the page (`web/deferred.rs`): nothing is complete before.
 
 use yew::prelude::*;
 
@@ -11,24 +9,17 @@ use crate::{
     view,
     view::Summary,
     web::{
-        addresses,
+        addresses, deferred,
         effects::then_focus,
         elements::{element, group, link, quiet_button, text_element},
         state::LabHandle,
     },
 };
 
-static RESULT: OnceLock<fn(&LabHandle) -> Option<Html>> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = RESULT.set(result);
-}
-
 /// Returns the result of a lesson, what it took, and where to go on; nothing before the lesson is complete. It is not
 /// announced, because this pane may not be the one that is shown: the status of the steps announces the end.
 pub fn finish(handle: &LabHandle) -> Html {
-    let inside = RESULT.get().and_then(|result| result(handle));
+    let inside = deferred::results().and_then(|results| (results.of_lesson)(handle));
     element(
         "div",
         &["id", "role", "aria-label"],
@@ -37,7 +28,7 @@ pub fn finish(handle: &LabHandle) -> Html {
     )
 }
 
-fn result(handle: &LabHandle) -> Option<Html> {
+pub fn result(handle: &LabHandle) -> Option<Html> {
     let summary = view::summary(handle.model().lab())?;
     Some(group("section", "finish", end(handle, &summary)))
 }

@@ -13,7 +13,7 @@ mod time_controls;
 
 pub use current_step::{step_now, step_status};
 pub use demonstration::demonstration;
-pub use finish::provide;
+pub(super) use finish::result;
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub use sandbox_pane::sandbox_pane;

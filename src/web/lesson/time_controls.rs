@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
-        elements::{button_with, element, group, list, quiet_button, text_element, text_node},
+        elements::{button_with, group, list, quiet_button, text_element},
         state::{Action, LabHandle},
     },
 };
@@ -20,7 +20,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
     let redo = lab.redo_labels().next().map(|label| format!("Redo: {label}"));
     let start_over = Some("Go back to the start. Undo brings you back here".to_owned());
     let mut parts = vec![
-        element("h2", &["id", "class"], &["time-controls-title", "eyebrow"], vec![text_node("Undo")]),
+        html! { <h2 id="time-controls-title" class="eyebrow">{ "Undo" }</h2> },
         text_element("p", "", "A real HSM cannot undo a command. The simulator can."),
     ];
     if lab.undo_labels().chain(lab.redo_labels()).next().is_some() {
@@ -33,7 +33,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
         control_button(handle, "Start over", Input::Reset, start_over),
     ];
     parts.push(group("div", "row", buttons));
-    element("section", &["class", "aria-labelledby"], &["time-controls", "time-controls-title"], parts)
+    html! { <section class="time-controls" aria-labelledby="time-controls-title">{ for parts }</section> }
 }
 
 /// Returns the commands in their order, with the undone ones after the present position.
@@ -46,7 +46,7 @@ fn command_history(handle: &LabHandle) -> Html {
     let back = (1..).zip(lab.undo_labels().take(LISTED_MAX)).map(|(steps, label)| (-steps, label));
     let mut stops: Vec<Html> = back.map(stop).collect();
     stops.reverse();
-    stops.push(element("li", &["aria-current"], &["location"], vec![text_node("You are here")]));
+    stops.push(html! { <li aria-current="location">{ "You are here" }</li> });
     stops.extend((1..).zip(lab.redo_labels().take(LISTED_MAX)).map(stop));
     list("ol", "journey", "Commands to go back to", stops)
 }

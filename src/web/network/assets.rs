@@ -5,7 +5,7 @@ use std::rc::Rc;
 use dojo_cluster::assets::{Certificates, DIGEST};
 use gloo::timers::callback::Timeout;
 
-use crate::web::browser;
+use crate::web::{browser, deferred};
 
 /// Milliseconds until the first try. The first prompt is more important.
 const DELAY: u32 = 1_000;
@@ -22,6 +22,10 @@ pub fn fetch_later(then: impl FnOnce(Rc<Certificates>) + 'static) {
 /// [`DELAY_MAX`].
 fn fetch_after(delay: u32, then: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
+        // Only a tool uses them, so they must not delay the shell.
+        if deferred::work().is_none() {
+            return fetch_after(delay, then);
+        }
         // Hosts and browsers cache files by address, so the digest in the address keeps out other versions. The service
         // worker ignores the query: it keeps one version only.
         let [a, b, c, d, ..] = DIGEST;

@@ -13,8 +13,8 @@ use crate::{
     web::{
         addresses,
         addresses::{LabAddress, Route},
-        browser,
-        elements::{button, element, group, link, text_element, text_node},
+        browser, deferred,
+        elements::{button, group, link, text_element, text_node},
     },
 };
 
@@ -24,9 +24,6 @@ const PATIENCE: u32 = 4_000;
 /// The status of an answer that is a file, though not the lesson.
 const OK: u16 = 200;
 
-/// Makes a drill from the text of its file. It comes later.
-static READ_DRILL: OnceLock<fn(Exercise, &str) -> Option<Lesson>> = OnceLock::new();
-
 /// Names and texts of the files that the program has already.
 static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
 
@@ -35,14 +32,9 @@ pub fn include(files: &'static [(&'static str, &'static str)]) {
     _ = INCLUDED.set(files);
 }
 
-/// Provides what comes later.
-pub fn provide() {
-    _ = READ_DRILL.set(|drill, text| drill.read(text).ok());
-}
-
 fn read(exercise: Exercise, text: &str) -> Option<Lesson> {
-    match READ_DRILL.get() {
-        Some(read) if exercise.is_drill() => read(exercise, text),
+    match deferred::rest() {
+        Some(rest) if exercise.is_drill() => (rest.read_drill)(exercise, text),
         _ => exercise.entry.read(text).ok(),
     }
 }
@@ -103,14 +95,14 @@ impl Lessons {
     }
 }
 
-/// Returns the lesson of the page, if it has one. A drill has one only after [`provide`].
+/// Returns the lesson of the page, if it has one. A drill has one only when all parts of the program have come.
 ///
 /// # Errors
 /// What is shown instead of the page while its lesson is missing.
 #[hook]
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let wanted = match route {
-        Route::Lab(LabAddress::Lesson { exercise, .. }) if !exercise.is_drill() || READ_DRILL.get().is_some() => {
+        Route::Lab(LabAddress::Lesson { exercise, .. }) if !exercise.is_drill() || deferred::rest().is_some() => {
             Some(*exercise)
         }
         _ => None,
@@ -160,7 +152,7 @@ fn say_when_late(visit: u32, lessons: &Rc<RefCell<Lessons>>, setter: &UseStateSe
 }
 
 fn loading() -> Html {
-    page(vec![element("p", &["class", "role"], &["loading late", "status"], vec![text_node("Loading the lesson …")])])
+    page(vec![html! { <p class="loading late" role="status">{ "Loading the lesson …" }</p> }])
 }
 
 /// The page keeps its elements during another try, so that the button keeps the focus.
@@ -179,7 +171,7 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
     let label = if failure.status.is_none() { "Try again" } else { "Load the page again" };
     page(vec![
         text_element("h1", "", "This lesson is not loaded yet"),
-        element("p", &["role"], &["alert"], vec![text_node(&why)]),
+        html! { <p role="alert">{ text_node(&why) }</p> },
         text_element("p", "", NOTHING_LOST),
         group("p", "row", vec![button(label, retry), link("button", addresses::HOME, "All lessons")]),
     ])
@@ -188,5 +180,5 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
 const NOTHING_LOST: &str = "Your work is not lost: what you did in this lesson is kept in this browser. After the message “Ready to work offline”, every lesson opens without a network.";
 
 fn page(children: Vec<Html>) -> Html {
-    element("main", &["id", "tabindex", "class"], &["main", "-1", "page"], children)
+    html! { <main id="main" tabindex="-1" class="page">{ for children }</main> }
 }

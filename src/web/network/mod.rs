@@ -6,10 +6,5 @@ mod offline;
 
 pub use assets::fetch_later;
 pub use lesson::{include as include_lessons, use_lesson};
+pub(super) use offline::{News, start_service_worker};
 pub use offline::{notice, use_offline};
-
-/// Provides what comes later.
-pub fn provide() {
-    lesson::provide();
-    offline::provide();
-}

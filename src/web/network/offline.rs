@@ -3,8 +3,6 @@
 //! The service worker (`static/sw.js`) keeps the files. Where the browser has none, or does not allow one, the page
 //! works as before, with a network. The app in one file names none.
 
-use std::sync::OnceLock;
-
 use gloo::{
     events::EventListener,
     timers::callback::{Interval, Timeout},
@@ -15,8 +13,8 @@ use web_sys::{MessageEvent, ServiceWorkerContainer, ServiceWorkerRegistration};
 use yew::prelude::*;
 
 use crate::web::{
-    browser,
-    elements::{button, element, text_element},
+    browser, deferred,
+    elements::{button, text_element},
 };
 
 /// Milliseconds until the worker starts. The first prompt is more important.
@@ -44,14 +42,6 @@ pub enum News {
     Update(ServiceWorkerRegistration),
 }
 
-/// Starts the worker. It comes later.
-static START: OnceLock<fn(UseStateSetter<News>)> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = START.set(start);
-}
-
 /// Starts the worker a moment after everything `is_here`, and returns its news.
 #[hook]
 pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
@@ -59,7 +49,7 @@ pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
     let setter = news.setter();
     use_effect_with(is_here, move |_| {
         // Only the build that ships has a worker. While the app is changed, it would serve old files.
-        let start = START.get().filter(|_| cfg!(in_parts));
+        let start = deferred::rest().map(|rest| rest.start_service_worker).filter(|_| cfg!(in_parts));
         let timer = start.map(|start| Timeout::new(DELAY, move || start(setter)));
         move || drop(timer)
     });
@@ -100,7 +90,7 @@ pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_les
         );
         children.push(button(dismiss, Callback::from(forget)));
     }
-    element("div", &["class", "role", "aria-label"], &["news", "status", "News of the app"], children)
+    html! { <div class="news" role="status" aria-label="News of the app">{ for children }</div> }
 }
 
 /// Returns the browser's service workers. Even asking for them may be forbidden.
@@ -110,7 +100,7 @@ fn container() -> Option<ServiceWorkerContainer> {
     (!container.is_undefined()).then(|| container.unchecked_into())
 }
 
-fn start(news: UseStateSetter<News>) {
+pub fn start_service_worker(news: UseStateSetter<News>) {
     let Some((container, script)) = container().zip(browser::script("offline")) else { return };
     if let Some(worker) = container.controller() {
         // It looks whether its copy of the app is still whole.

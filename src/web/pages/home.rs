@@ -26,7 +26,7 @@ pub fn Home() -> Html {
     let number = use_state_eq(String::new);
     let mut parts = vec![hero(), paths::next_steps(book), paths::beginnings(), other_beginnings()];
     if let Some(warning) = warning {
-        parts.push(element("p", &["class", "role"], &["note warning", "status"], vec![text_node(warning)]));
+        parts.push(html! { <p class="note warning" role="status">{ text_node(warning) }</p> });
     }
     let besides = vec![
         side_section(
@@ -58,7 +58,7 @@ pub fn Home() -> Html {
         group("div", "besides", besides),
         group("footer", "small-print", small_print),
     ]);
-    element("main", &["id", "tabindex", "class"], &["main", "-1", "page home"], parts)
+    html! { <main id="main" tabindex="-1" class="page home">{ for parts }</main> }
 }
 
 /// Returns what HSM Dojo is.
@@ -127,13 +127,13 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
                 <input type="text" inputmode="numeric" autocomplete="off" size="10" {oninput} />
             </label>
         },
-        element("p", &["role"], &["status"], vec![text_node(said)]),
+        html! { <p role="status">{ text_node(said) }</p> },
         group("p", "row", without_level.into_iter().chain(begin).collect()),
     ];
     if !results.is_empty() {
-        parts.push(element("ul", &["aria-label"], &["Last results"], results));
+        parts.push(html! { <ul aria-label="Last results">{ for results }</ul> });
     }
-    element("section", &["id", "tabindex", "class"], &[DRILLS, "-1", "beside drills"], parts)
+    html! { <section id={DRILLS} tabindex="-1" class="beside drills">{ for parts }</section> }
 }
 
 fn attempt_words(attempt: &Attempt) -> String {

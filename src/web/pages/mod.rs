@@ -11,5 +11,5 @@ mod workspace;
 
 pub use home::Home;
 pub use not_found::not_found;
-pub use worksheet::{WORKSHEET, provide};
+pub use worksheet::worksheet;
 pub use workspace::Workspace;

@@ -3,8 +3,6 @@
 //! Its text is in the fields of the page and nowhere else, so it is gone when the page is left. There is no field for
 //! the password: that is written on paper, by hand.
 
-use std::sync::OnceLock;
-
 use yew::prelude::*;
 
 use crate::web::{
@@ -40,15 +38,8 @@ const HOW: &str = "Fill in the sheet before you type the password. Print it. Wri
 
 const NOT_KEPT: &str = "This page keeps nothing that you write. It is gone when you leave the page. A file that you save contains everything except the password.";
 
-/// Draws the worksheet for the cluster with this id; empty for none. It comes later.
-pub static WORKSHEET: OnceLock<fn(&str) -> Html> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = WORKSHEET.set(worksheet);
-}
-
-fn worksheet(cluster: &str) -> Html {
+/// Draws the worksheet for the cluster with this id; empty for none.
+pub fn worksheet(cluster: &str) -> Html {
     let fields = FIELDS.iter().map(|(id, label, usual)| field(id, label, if *usual == HERE { cluster } else { usual }));
     let by_hand = group("div", "by-hand", vec![text_element("span", "", BY_HAND), text_element("span", "rule", "")]);
     let form = element("form", &["class", "autocomplete"], &["sheet", "off"], fields.chain([by_hand]).collect());
@@ -66,7 +57,7 @@ fn worksheet(cluster: &str) -> Html {
         text_element("h2", "", "Why it matters"),
         group("ul", "", why),
     ];
-    element("main", &["id", "tabindex", "class"], &["main", "-1", "page"], page)
+    html! { <main id="main" tabindex="-1" class="page">{ for page }</main> }
 }
 
 /// Returns a field with its first text. The page reads the field only to save it as a file.

@@ -17,8 +17,9 @@ use crate::{
     web::{
         addresses::LabAddress,
         browser,
+        deferred::{self, Part},
         dock::{dock, use_follow},
-        effects::{jobs, use_demonstration, use_reveal, use_waking},
+        effects::{use_demonstration, use_reveal, use_waking},
         elements::{element, text_element},
         lesson::{demonstration, lesson_pane, notes, sandbox_pane, step_now, step_status},
         state::{Action, LabHandle, Model},
@@ -37,6 +38,8 @@ pub struct WorkspaceProps {
     pub lesson: Option<Rc<Lesson>>,
     /// The texts of the devices' certificates; `None` until they have been fetched.
     pub certificates: Option<Rc<Certificates>>,
+    /// The part of the program that comes next. The page is drawn again with each.
+    pub missing: Option<Part>,
     /// What is shown in place of a part that has not come.
     pub instead: Html,
     /// The settings of the page.
@@ -50,12 +53,13 @@ pub struct WorkspaceProps {
 /// The panes of a lab.
 #[function_component]
 pub fn Workspace(
-    WorkspaceProps { address, lesson, certificates, instead, settings, choose, in_lesson }: &WorkspaceProps,
+    WorkspaceProps { address, lesson, certificates, instead, settings, choose, in_lesson, .. }: &WorkspaceProps,
 ) -> Html {
     let address = *address;
     let (handle, record) = use_lab(address, lesson, *settings, choose);
     use_certificates(&handle, certificates);
     use_in_lesson(&handle, in_lesson.clone());
+    storage::use_memory_until_saved(&handle);
     use_waking(&handle);
     use_demonstration(&handle);
     use_follow(&handle);
@@ -87,8 +91,8 @@ pub fn Workspace(
             ),
             splitter(&handle, 1),
             dock(&handle, instead),
-            storage::saving(&handle, &record),
-            jobs(&handle),
+            deferred::results().map(|results| (results.saving)(&handle, &record)).unwrap_or_default(),
+            deferred::rest().map(|rest| (rest.jobs)(&handle)).unwrap_or_default(),
         ],
     )
 }

@@ -9,29 +9,17 @@ mod records;
 mod reporter;
 mod scorm;
 
-use std::sync::OnceLock;
+pub(super) use reporter::connect;
 
-use crate::web::browser;
+use crate::web::{browser, deferred, deferred::Part, loading::Fetch};
 
-/// Connects with the platform of a standard, and opens its lesson. Then it calls `then`.
-type Connect = fn(&str, fn());
-
-static CONNECT: OnceLock<Connect> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = CONNECT.set(reporter::connect);
-}
-
-/// Connects with the platform, if the page is that of a package. Then it calls `then`, which draws the app. `fetch`
-/// brings what comes later.
-pub fn connect_first(fetch: fn(Box<dyn FnOnce(bool)>), then: fn()) {
-    match browser::root_mark("platform") {
+/// Connects with the platform, if the page is that of a package. Then it calls `then`, which draws the app.
+pub fn connect_first(fetch: Fetch, then: fn()) {
+    let Some(standard) = browser::root_mark("platform") else { return then() };
+    let connect = move || match deferred::rest() {
+        Some(rest) => (rest.connect_platform)(&standard, then),
+        // The app says itself that a part of it is missing.
         None => then(),
-        Some(standard) => fetch(Box::new(move |_| match CONNECT.get() {
-            Some(connect) => connect(&standard, then),
-            // The app says itself that a part of it is missing.
-            None => then(),
-        })),
-    }
+    };
+    fetch(Part::Rest, Box::new(connect));
 }

@@ -1,5 +1,7 @@
 //! Tells the platform about the open lab: at once when a step was reached, otherwise a moment after an input, and when
 //! the page is hidden or left. What it does not take is told again later.
+//!
+//! Reports are collected because some platforms stop the page for as long as they store something.
 
 use std::{cell::RefCell, rc::Rc};
 

@@ -1,15 +1,13 @@
 //! The settings dialog. Its form is made from the table of settings.
 
-use std::sync::OnceLock;
-
 use yew::prelude::*;
 
 use super::saved_work::{redraw, saving_controls};
 use crate::{
     view::{SETTINGS, Setting, Settings},
     web::{
-        browser,
-        elements::{button, button_with, element, group, text_element, text_node},
+        browser, deferred,
+        elements::{button, button_with, group, text_element},
         storage,
     },
 };
@@ -30,14 +28,6 @@ pub struct SettingsDialog<'a> {
     pub reopen: &'a Callback<()>,
 }
 
-/// Draws what is in the dialog. It comes later.
-static DRAW: OnceLock<fn(&SettingsDialog<'_>) -> Vec<Html>> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = DRAW.set(contents);
-}
-
 /// Returns the button that opens the dialog, and the dialog, with `instead` in place of what has not come. A native
 /// dialog keeps the focus inside and gives it back.
 pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
@@ -46,16 +36,20 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
         redraw(&said);
         browser::open_dialog(DIALOG);
     });
-    let mut parts = vec![element("h2", &["id"], &["settings-title"], vec![text_node("Settings")])];
-    parts.push(group("div", "dialog-body", DRAW.get().map_or_else(|| vec![instead.clone()], |draw| draw(dialog))));
+    let mut parts = vec![html! { <h2 id="settings-title">{ "Settings" }</h2> }];
+    parts.push(group(
+        "div",
+        "dialog-body",
+        deferred::rest().map_or_else(|| vec![instead.clone()], |rest| (rest.settings)(dialog)),
+    ));
     let done = button_with(&["type", "class"], &["primary"], "Done", Callback::from(|_| close()));
     parts.push(group("p", "row", vec![done]));
     let button = button_with(&["type", "class", "aria-haspopup"], &["quiet", "dialog"], "Settings", open);
-    let dialog = element("dialog", &["id", "aria-labelledby"], &[DIALOG, "settings-title"], parts);
+    let dialog = html! { <dialog id={DIALOG} aria-labelledby="settings-title">{ for parts }</dialog> };
     [button, dialog].into_iter().collect()
 }
 
-fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
+pub fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
     let fields = SETTINGS.iter().map(|setting| field(setting, dialog.settings, dialog.choose));
     let more = [keyboard(), saving_controls(dialog.said, dialog.in_lab, dialog.reopen), erase()];
     fields.chain(more).collect()

@@ -3,5 +3,6 @@
 mod dialog;
 mod saved_work;
 
-pub use dialog::{SettingsDialog, close, provide, settings_dialog};
+pub(super) use dialog::contents;
+pub use dialog::{SettingsDialog, close, settings_dialog};
 pub use saved_work::import_text;

@@ -29,9 +29,9 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
     ];
     let quarantined = BrowserStorage::open().map(|storage| storage.quarantined()).unwrap_or_default();
     if !quarantined.is_empty() {
-        let rows = quarantined.iter().map(|text| row(text, said)).collect();
+        let rows = quarantined.iter().map(|text| row(text, said));
         parts.push(text_element("h3", "", "Kept copies"));
-        parts.push(element("ul", &["role", "aria-label"], &["list", "Kept copies"], rows));
+        parts.push(html! { <ul role="list" aria-label="Kept copies">{ for rows }</ul> });
     }
     group("section", "saving", parts)
 }

@@ -1,45 +1,27 @@
 //! What happens on a lab page before the part of the program that carries it out has come. It is kept, and carried out
 //! in its order as soon as that part is there.
 
-use std::sync::OnceLock;
+use dojo_base::clock::LabTime;
 
-use super::{Action, Model, TimedAction};
-use crate::lab::{Input, Lab, TerminalId};
-
-/// What a page needs to work in its lab.
-struct Later {
-    /// Carries out an action.
-    carry_out: fn(&mut Model, TimedAction),
-    /// Returns the completions of a line.
-    complete: fn(&Lab, TerminalId, &str) -> Vec<String>,
-    /// Gives the terminals the lines that their shells have saved.
-    restore_histories: fn(&mut Model),
-}
-
-/// It comes later.
-static LATER: OnceLock<Later> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = LATER.set(Later {
-        carry_out: Model::carry_out,
-        complete: Lab::complete,
-        restore_histories: Model::restore_histories,
-    });
-}
+use super::{Action, Model, Terminal, TimedAction};
+use crate::{
+    lab::{Input, TerminalId},
+    web::{
+        deferred,
+        deferred::{Part, Work},
+    },
+};
 
 impl Model {
-    /// Takes up the work in a lab that was stored. Such a lab is opened only when everything has come.
-    pub(super) fn resume_work(&mut self) {
-        if let Some(later) = LATER.get() {
-            (later.restore_histories)(self);
-        }
+    /// Returns what it takes to work in this lab, once the shell of its machines has come.
+    fn work(&self) -> Option<&'static Work> {
+        deferred::work().filter(|_| deferred::has(Part::Shell(self.lab.start().flavour)))
     }
 
     /// Carries out an action in the lab, or keeps it until that is possible.
     pub(super) fn carry_out_or_keep(&mut self, timed: TimedAction) {
-        match LATER.get() {
-            Some(later) => (later.carry_out)(self, timed),
+        match self.work() {
+            Some(work) => (work.carry_out)(self, timed),
             None => self.keep(timed),
         }
     }
@@ -53,14 +35,24 @@ impl Model {
         self.early.push(timed);
     }
 
-    /// Returns true while something waits for the part that carries it out.
-    pub fn is_early(&self) -> bool {
-        !self.early.is_empty()
+    /// Returns true while an action or a program waits for a part that has not come.
+    pub fn waits_for_part(&self) -> bool {
+        let waits = |terminal: &Terminal| terminal.awaits_code() || terminal.job().is_some();
+        !deferred::has(Part::Rest) && (!self.early.is_empty() || self.terminals.iter().any(waits))
     }
 
-    /// Returns true when that part has come, and what was kept for it can be carried out.
+    /// Returns when the program of a terminal wants to be woken. One that has waited for its code wants it when that
+    /// is there.
+    pub(super) fn due_of(&self, terminal: &Terminal) -> Option<LabTime> {
+        match terminal.awaits_code() {
+            true => self.lab.session(terminal.id)?.due(self.lab.world()),
+            false => terminal.due(),
+        }
+    }
+
+    /// Returns true when the shell has come, and what was kept for it can be carried out.
     pub(super) fn can_catch_up(&self) -> bool {
-        self.is_early() && LATER.get().is_some()
+        !self.early.is_empty() && self.work().is_some()
     }
 
     /// Returns how many lines of a terminal wait until its program asks for them.
@@ -75,6 +67,6 @@ impl Model {
 
     /// Returns the completions of a line that is being typed; `None` while they have not come.
     pub fn complete(&self, id: TerminalId, line: &str) -> Option<Vec<String>> {
-        LATER.get().map(|later| (later.complete)(&self.lab, id, line))
+        self.work().map(|work| (work.complete)(&self.lab, id, line))
     }
 }

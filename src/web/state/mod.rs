@@ -16,9 +16,8 @@ mod terminals;
 
 pub use action::{Action, TimedAction};
 pub use demonstration::{Demonstration, END_OF_INPUT};
-pub use early::provide;
 pub use handle::LabHandle;
 pub use model::Model;
 pub use notes::{Note, NoteKind, Notes};
-pub use snapshots::Left;
+pub use snapshots::ScreenHistory;
 pub use terminal::{Fill, Terminal};

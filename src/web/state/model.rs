@@ -11,7 +11,7 @@ use yew::Reducible;
 use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
     dock::{DockState, DockTab},
-    snapshots::{Left, Screens, SnapshotScreens},
+    snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
 use crate::{
     course,
@@ -58,7 +58,7 @@ impl PartialEq for Model {
 
 impl Model {
     /// Returns the model of a lab and its screens as they were left, with warnings about that.
-    pub fn open(lab: Lab, screens: Screens, left: &Left, warnings: Vec<String>, micros: u64) -> Self {
+    pub fn open(lab: Lab, screens: Screens, left: &ScreenHistory, warnings: Vec<String>, micros: u64) -> Self {
         let snapshot_screens = SnapshotScreens::restored(&lab, left);
         let mut model = Self {
             lab: Rc::new(lab),
@@ -87,7 +87,7 @@ impl Model {
             model.notes.notify(MASKED);
         }
         model.sync_terminals(screens);
-        model.resume_work();
+        model.restore_histories();
         model
     }
 
@@ -107,7 +107,7 @@ impl Model {
     }
 
     /// Returns what is saved beside the screens.
-    pub fn left(&self) -> Left {
+    pub fn left(&self) -> ScreenHistory {
         self.snapshot_screens.left(&self.lab, self.shown)
     }
 
@@ -191,7 +191,7 @@ impl Model {
     }
 
     pub(super) fn due(&self) -> Option<LabTime> {
-        self.terminals.iter().filter_map(Terminal::due).min()
+        self.terminals.iter().filter_map(|terminal| self.due_of(terminal)).min()
     }
 
     /// Returns the lab, to be changed.
@@ -226,7 +226,7 @@ impl Model {
     }
 
     /// Carries out an action in the lab, after what was kept before.
-    pub(super) fn carry_out(&mut self, timed: TimedAction) {
+    pub(in crate::web) fn carry_out(&mut self, timed: TimedAction) {
         std::mem::take(&mut self.early).into_iter().for_each(|early| self.handle(early));
         let before = Rc::clone(&self.lab);
         self.act(timed);

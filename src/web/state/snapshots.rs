@@ -15,7 +15,7 @@ pub type Screens = Vec<(TerminalId, Screen)>;
 
 /// What is saved beside the screens.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Left {
+pub struct ScreenHistory {
     /// The terminal that is shown; 0 in records of earlier versions.
     #[serde(default)]
     pub shown: TerminalId,
@@ -30,7 +30,7 @@ pub struct Left {
     pub undone: Screens,
 }
 
-impl Left {
+impl ScreenHistory {
     /// Returns true if it says no more than no record would.
     pub fn is_nothing(&self) -> bool {
         *self == Self::default()
@@ -107,18 +107,18 @@ impl SnapshotScreens {
     }
 
     /// Returns what is saved of them, without masks.
-    pub fn left(&self, lab: &Lab, shown: TerminalId) -> Left {
+    pub fn left(&self, lab: &Lab, shown: TerminalId) -> ScreenHistory {
         let [undo, redo] = lab.snapshot_numbers();
         let kept = |number: &u64| self.0.iter().find(|kept| kept.number == *number);
         let ends = |number: &u64| kept(number).map_or_else(Vec::new, |kept| kept.ends.clone());
         let undone = redo.iter().take(SAVED_MAX).next_back().and_then(kept);
         let undone = undone.map_or_else(Screens::new, |kept| kept.screens.clone());
         let [undo, redo] = [undo, redo].map(|numbers| numbers.iter().take(SAVED_MAX).map(ends).collect());
-        Left { shown, undo, redo, undone }
+        ScreenHistory { shown, undo, redo, undone }
     }
 
     /// Returns the screens of the snapshots of a lab that was just opened.
-    pub fn restored(lab: &Lab, left: &Left) -> Self {
+    pub fn restored(lab: &Lab, left: &ScreenHistory) -> Self {
         let [undo, redo] = lab.snapshot_numbers();
         let of = |(number, ends): (u64, &Vec<usize>), longest: &Screens| SnapshotScreen {
             number,

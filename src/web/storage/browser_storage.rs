@@ -1,4 +1,6 @@
 //! The browser's storage, which may be blocked or full.
+//!
+//! `gloo-storage` panics where it is blocked.
 
 use std::{
     cell::OnceCell,

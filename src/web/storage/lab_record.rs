@@ -1,7 +1,5 @@
 //! The record of a lab: its head under the lab's key, and the sealed chunks of its audit logs.
 
-use std::sync::OnceLock;
-
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
     export::{lab_file, records_file},
@@ -13,9 +11,9 @@ use super::{
     unsaved::{drop_unsaved_lab, unsaved_lab},
 };
 use crate::{
-    lab::{ChunkKey, ChunkReader, Lab, SavedLab, Sealer, TerminalId, is_in_parts},
+    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_in_parts},
     view::Screen,
-    web::{addresses::LabAddress, state::Left},
+    web::{addresses::LabAddress, deferred, state::ScreenHistory},
 };
 
 /// Returns the head of a lab's record.
@@ -30,11 +28,11 @@ pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> 
 ///
 /// # Errors
 /// [`StorageError`] where there is no room. The record that was there before stays.
-pub fn save_lab(address: LabAddress, lab: &Lab, sealer: &mut Sealer) -> Result<String, StorageError> {
+pub fn save_lab(address: LabAddress, lab: &Lab, chunk_writer: &mut ChunkWriter) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
-    let (parts, log) = (lab.save_parts(sealer), Parts::of_log(&storage, &address.name()));
+    let (parts, log) = (lab.save_parts(chunk_writer), Parts::of_log(&storage, &address.name()));
     write_important(&storage, address, &mut || {
-        log.write_missing(&parts.chunks, |key| sealer.text(key))?;
+        log.write_missing(&parts.chunks, |key| chunk_writer.text(key))?;
         storage.write(&lab_key(address), &parts.head)
     })?;
     Ok(parts.head)
@@ -113,22 +111,12 @@ pub fn quarantine_stored_lab(name: &str, reason: QuarantineReason) -> Result<Opt
     storage.quarantine_text(&key, &file, reason).map(Some)
 }
 
-/// Returns the file of a stored lab from its name, its head and its screens.
-type CompleteFile = fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>;
-
-/// It comes later.
-static COMPLETE_FILE: OnceLock<CompleteFile> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = COMPLETE_FILE.set(complete_file);
-}
-
 /// Returns the file of a stored lab. Where the records cannot be put together, the file has all of them as they are.
 fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<String, StorageError> {
     let screens_key = SCREENS.to_owned() + name;
     let screens = storage.read(&screens_key)?;
-    if let Some(file) = COMPLETE_FILE.get().and_then(|file| file(storage, name, head, screens.as_deref())) {
+    if let Some(file) = deferred::rest().and_then(|rest| (rest.complete_file)(storage, name, head, screens.as_deref()))
+    {
         return Ok(file);
     }
     let mut records = vec![(LAB.to_owned() + name, head.to_owned())];
@@ -138,7 +126,8 @@ fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<S
     Ok(records_file(&records))
 }
 
-fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
+/// Returns the file of a stored lab from its name, its head and its screens.
+pub fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
     let lab = complete_lab(storage, name, head)?;
     match screens {
         Some(screens) => Some(lab_file(&lab, Some(&complete_screens(storage, name, screens)?))),
@@ -166,7 +155,7 @@ pub fn quarantine_lab(
     screens: &[(TerminalId, Screen)],
     reason: QuarantineReason,
 ) -> Result<(), StorageError> {
-    let file = lab_file(&lab.save(), Some(&screens_text(screens, Left::default())));
+    let file = lab_file(&lab.save(), Some(&screens_text(screens, ScreenHistory::default())));
     BrowserStorage::open()?.quarantine_text(&lab_key(address), &file, reason).map(drop)
 }
 
@@ -207,10 +196,10 @@ pub fn remove_other_chunks(
     address: LabAddress,
     lab: &Lab,
     undo_chunks: Vec<ChunkKey>,
-    sealer: &mut Sealer,
+    chunk_writer: &mut ChunkWriter,
 ) {
-    let mut chunks = lab.save_parts(sealer).chunks;
+    let mut chunks = lab.save_parts(chunk_writer).chunks;
     chunks.extend(undo_chunks);
-    sealer.retain(&chunks);
+    chunk_writer.retain(&chunks);
     Parts::of_log(storage, &address.name()).keep_only(&chunks);
 }

@@ -1,6 +1,6 @@
 //! Opens a lab as it was left. Records that cannot be used go into quarantine.
 
-use std::{cell::RefCell, rc::Rc, sync::OnceLock};
+use std::{cell::RefCell, rc::Rc};
 
 use super::{
     BrowserStorage,
@@ -16,7 +16,7 @@ use crate::{
     course::Lesson,
     lab::{ChunkReader, Lab, SavedLab, TerminalId},
     view::Screen,
-    web::{addresses::LabAddress, browser, state::Left},
+    web::{addresses::LabAddress, browser, deferred, state::ScreenHistory},
 };
 
 /// A lab as it was left, or a new one.
@@ -26,7 +26,7 @@ pub struct OpenedLab {
     /// The screens of its terminals.
     pub screens: Vec<(TerminalId, Screen)>,
     /// What was saved beside the screens.
-    pub left: Left,
+    pub left: ScreenHistory,
     /// What to tell the learner.
     pub warnings: Vec<String>,
     /// Its record.
@@ -44,12 +44,6 @@ pub struct OpenedRecord {
     pub is_outdated: bool,
 }
 
-/// Opens the lab of an address as it was left.
-type Restore = fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab;
-
-/// It comes later.
-static RESTORE: OnceLock<Restore> = OnceLock::new();
-
 thread_local! {
     /// A saved lab that is opened next at its address.
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
@@ -60,22 +54,22 @@ pub fn open_next(address: LabAddress, lab: SavedLab) {
     NEXT.set(Some((address, lab)));
 }
 
-/// Provides what comes later.
-pub fn provide() {
-    _ = RESTORE.set(OpenedLab::restore);
+/// Returns true if something is left of a lab: stored, or in memory.
+pub fn was_used(address: LabAddress) -> bool {
+    is_stored(address) || unsaved_lab(address).is_some()
 }
 
-/// Returns true if something is stored of a lab. It can be opened only after [`provide`].
+/// Returns true if something is stored of a lab.
 pub fn is_stored(address: LabAddress) -> bool {
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
     BrowserStorage::open().is_ok_and(|storage| keys.iter().any(|key| storage.read(key) != Ok(None)))
 }
 
 /// Opens the lab of an address as it was left, with its lesson. If there is none, or it cannot be read, the lab is new.
-/// Before [`provide`], every lab is new.
+/// A lab that [`was_used`] must wait until all parts of the program have come.
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
-    match RESTORE.get() {
-        Some(restore) => restore(address, lesson),
+    match deferred::rest() {
+        Some(rest) => (rest.restore)(address, lesson),
         None => OpenedLab::new(address, Lab::new_without_prelude(address.start(browser::seed()), lesson)),
     }
 }
@@ -85,23 +79,24 @@ impl OpenedLab {
         Self {
             lab,
             screens: Vec::new(),
-            left: Left::default(),
+            left: ScreenHistory::default(),
             warnings: read_progress().1.into_iter().collect(),
             record: OpenedRecord { may_save: address.is_stored(), ..OpenedRecord::default() },
         }
     }
 
-    fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
+    /// Opens the lab of an address as it was left.
+    pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
         let mut opened = Self::new(address, Lab::new(address.start(browser::seed()), lesson.clone()));
         opened.read(address, lesson.clone());
         if let Some((_, lab)) = NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address)) {
-            (opened.lab, opened.screens, opened.left) = (lab.open(lesson), Vec::new(), Left::default());
+            (opened.lab, opened.screens, opened.left) = (lab.open(lesson), Vec::new(), ScreenHistory::default());
             // There was no room for a copy of the stored lab.
             opened.record.may_save &= !is_stored(address);
         }
         let mut known = stored_head(address).ok().flatten();
         if let Some(unsaved) = unsaved_lab(address) {
-            (opened.lab, opened.screens, opened.left) = (unsaved.lab, unsaved.screens, Left::default());
+            (opened.lab, opened.screens, opened.left) = (unsaved.lab, unsaved.screens, ScreenHistory::default());
             known = unsaved.known;
         }
         if let Some(notice) = opened.lab.take_mask_notice() {

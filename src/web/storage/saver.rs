@@ -15,7 +15,7 @@ use super::{
     unsaved::{UnsavedLab, drop_unsaved_lab, keep_unsaved, unsaved_lab},
 };
 use crate::{
-    lab::Sealer,
+    lab::ChunkWriter,
     web::state::{Action, LabHandle},
 };
 
@@ -45,7 +45,7 @@ pub struct Saver {
     ownership: TabOwnership,
     /// The head of the lab's record as this tab last read or wrote it.
     known: Option<String>,
-    sealer: Sealer,
+    chunk_writer: ChunkWriter,
     takeovers: u64,
     /// The learner was told that the browser stores nothing.
     told: bool,
@@ -67,7 +67,7 @@ impl Saver {
             handle: handle.clone(),
             ownership: if record.may_save { TabOwnership::Own } else { TabOwnership::Unreadable },
             known: record.known.as_deref().map(str::to_owned),
-            sealer: Sealer::default(),
+            chunk_writer: ChunkWriter::default(),
             takeovers: 0,
             told: false,
             lab_due: unsaved,
@@ -128,7 +128,7 @@ impl Saver {
         if self.ownership != TabOwnership::Own {
             return None;
         }
-        let written = save_lab(self.handle.address(), self.handle.model().lab(), &mut self.sealer);
+        let written = save_lab(self.handle.address(), self.handle.model().lab(), &mut self.chunk_writer);
         let failed = written.as_ref().err().copied();
         if let Ok(head) = written {
             self.known = Some(head);
@@ -200,11 +200,11 @@ impl Saver {
         let (address, model) = (self.handle.address(), self.handle.model());
         _ = save_screens(&storage, address, &model.screens(), model.left());
         // Without room, the chunks of the earlier undo record stay with it. Others go, so that there is room later.
-        let named = save_undo(&storage, address, model.lab(), &mut self.sealer)
+        let named = save_undo(&storage, address, model.lab(), &mut self.chunk_writer)
             .ok()
             .or_else(|| stored_undo_chunks(&storage, address));
         if let Some(chunks) = named {
-            remove_other_chunks(&storage, address, model.lab(), chunks, &mut self.sealer);
+            remove_other_chunks(&storage, address, model.lab(), chunks, &mut self.chunk_writer);
         }
     }
 

@@ -14,9 +14,14 @@ use wasm_bindgen::JsCast;
 use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
-use super::{OpenedRecord, keys::lab_key, saver::Saver, unsaved::has_unsaved};
+use super::{
+    OpenedRecord,
+    keys::lab_key,
+    saver::Saver,
+    unsaved::{UnsavedLab, has_unsaved, keep_unsaved},
+};
 use crate::web::{
-    browser,
+    browser, deferred,
     state::{Action, LabHandle},
 };
 
@@ -35,21 +40,6 @@ struct OpenLab {
 thread_local! {
     /// The lab that is open, for what is saved from outside of its page.
     static OPEN: RefCell<Option<OpenLab>> = const { RefCell::new(None) };
-}
-
-/// What comes later.
-struct Later {
-    /// Saves a lab for as long as it is drawn.
-    saving: fn(SavingProps) -> Html,
-    /// Writes what is late. Returns true when nothing would be lost now.
-    leave: fn() -> bool,
-}
-
-static LATER: OnceLock<Later> = OnceLock::new();
-
-/// Provides what comes later.
-pub fn provide() {
-    _ = LATER.set(Later { saving: |props| html! { <Saving ..props /> }, leave });
 }
 
 /// Takes note of a lab each time that it is saved, and when it is opened.
@@ -71,11 +61,9 @@ pub struct SavingProps {
     pub record: OpenedRecord,
 }
 
-/// Returns an element that shows nothing, and saves the lab for as long as it is there. Before that part has come,
-/// there is nothing to save.
+/// Returns an element that shows nothing, and saves the lab for as long as it is there.
 pub fn saving(handle: &LabHandle, record: &OpenedRecord) -> Html {
-    let props = || SavingProps { handle: handle.clone(), record: record.clone() };
-    LATER.get().map(|later| (later.saving)(props())).unwrap_or_default()
+    html! { <Saving handle={handle.clone()} record={record.clone()} /> }
 }
 
 #[function_component]
@@ -99,6 +87,19 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
     Html::default()
 }
 
+/// Keeps a lab in memory while the part that saves it has not come. So it outlasts a change of the page, and the
+/// browser asks before it is lost.
+#[hook]
+pub fn use_memory_until_saved(handle: &LabHandle) {
+    let handle = handle.clone();
+    use_effect_with(handle.model().inputs(), move |inputs| {
+        if *inputs > 0 && deferred::results().is_none() {
+            let (lab, screens) = (handle.model().lab().clone(), handle.model().screens());
+            keep_unsaved(UnsavedLab { address: handle.address(), lab, screens, known: None });
+        }
+    });
+}
+
 /// Makes the browser ask, on every page, before what no record has is lost.
 #[hook]
 pub fn use_unload_question() {
@@ -106,7 +107,7 @@ pub fn use_unload_question() {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&window, "beforeunload", options, |event| {
-                if LATER.get().is_some_and(|later| !(later.leave)()) {
+                if deferred::results().map_or_else(has_unsaved, |results| !(results.leave)()) {
                     // The browser asks in its own words.
                     event.prevent_default();
                 }
@@ -133,7 +134,7 @@ pub fn hand_over() {
 }
 
 /// Writes what is late. Returns true when nothing would be lost now.
-fn leave() -> bool {
+pub fn leave() -> bool {
     let is_saved = OPEN.with_borrow(Clone::clone).is_none_or(|open| open.saver.borrow_mut().leave());
     is_saved && !has_unsaved() && !browser::has_draft()
 }

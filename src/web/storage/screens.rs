@@ -20,7 +20,7 @@ use super::{
 use crate::{
     lab::{ChunkKey, FIRST_TERMINAL, TerminalId},
     view::{Block, SAVED_LINES, Screen},
-    web::{addresses::LabAddress, state::Left},
+    web::{addresses::LabAddress, state::ScreenHistory},
 };
 
 /// Version of the form with sealed pieces.
@@ -42,8 +42,8 @@ struct SavedScreens {
     #[serde(default, skip_serializing_if = "Sealed::is_empty")]
     sealed: Sealed,
     /// What else is saved.
-    #[serde(default, skip_serializing_if = "Left::is_nothing")]
-    left: Left,
+    #[serde(default, skip_serializing_if = "ScreenHistory::is_nothing")]
+    left: ScreenHistory,
 }
 
 /// The keys of pieces by terminal. Its saved form is a map. Reading it into a map of the standard library would take
@@ -95,18 +95,18 @@ impl SavedScreens {
             screen: first.unwrap_or_default(),
             further: screens,
             sealed: Sealed::default(),
-            left: Left::default(),
+            left: ScreenHistory::default(),
         }
     }
 }
 
 /// Returns the last lines of the screens, and what else is saved, in one text, as files have it.
-pub fn screens_text(screens: &[(TerminalId, Screen)], left: Left) -> String {
+pub fn screens_text(screens: &[(TerminalId, Screen)], left: ScreenHistory) -> String {
     saved::write(&SavedScreens { left: masked(left), ..SavedScreens::new(FORMAT, masked_tails(screens)) })
 }
 
-fn masked(left: Left) -> Left {
-    Left { undone: masked_tails(&left.undone), ..left }
+fn masked(left: ScreenHistory) -> ScreenHistory {
+    ScreenHistory { undone: masked_tails(&left.undone), ..left }
 }
 
 fn masked_tails(screens: &[(TerminalId, Screen)]) -> Vec<(TerminalId, Screen)> {
@@ -122,7 +122,7 @@ pub fn save_screens(
     storage: &BrowserStorage,
     address: LabAddress,
     screens: &[(TerminalId, Screen)],
-    left: Left,
+    left: ScreenHistory,
 ) -> Result<(), StorageError> {
     let output = Parts::of_output(storage, &address.name());
     let mut tails = masked_tails(screens);
@@ -163,7 +163,7 @@ pub fn read_screens(
     storage: &BrowserStorage,
     name: &str,
     text: &str,
-) -> Result<(Vec<(TerminalId, Screen)>, Left), String> {
+) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
     let output = Parts::of_output(storage, name);
     screens_of(&saved::parse(text).map_err(damaged)?, |key| output.read(key))
 }
@@ -180,7 +180,7 @@ pub fn complete_screens(storage: &BrowserStorage, name: &str, text: &str) -> Opt
 pub fn screens_of(
     tree: &Value,
     piece: impl Fn(&ChunkKey) -> Option<String>,
-) -> Result<(Vec<(TerminalId, Screen)>, Left), String> {
+) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
     check_format(tree, PIECES_FORMAT)?;
     let saved: SavedScreens = saved::read_tree(tree).map_err(damaged)?;
     let mut screens = saved.further;

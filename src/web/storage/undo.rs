@@ -2,7 +2,7 @@
 
 use super::{BrowserStorage, StorageError, keys::undo_key, parts::Parts};
 use crate::{
-    lab::{ChunkKey, ChunkReader, Lab, Sealer, named_chunks},
+    lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, named_chunks},
     web::addresses::LabAddress,
 };
 
@@ -20,17 +20,17 @@ pub fn save_undo(
     storage: &BrowserStorage,
     address: LabAddress,
     lab: &Lab,
-    sealer: &mut Sealer,
+    chunk_writer: &mut ChunkWriter,
 ) -> Result<Vec<ChunkKey>, StorageError> {
     let mut steps = STEPS_MAX;
-    let mut parts = lab.save_undo_parts(steps, sealer);
+    let mut parts = lab.save_undo_parts(steps, chunk_writer);
     while parts.head.len() > BYTES_MAX && steps > 0 {
         // About as many as fit, and fewer in any case.
         steps = steps * BYTES_MAX / parts.head.len();
-        parts = lab.save_undo_parts(steps, sealer);
+        parts = lab.save_undo_parts(steps, chunk_writer);
     }
     let log = Parts::of_log(storage, &address.name());
-    log.write_missing(&parts.chunks, |key| sealer.text(key))?;
+    log.write_missing(&parts.chunks, |key| chunk_writer.text(key))?;
     storage.write(&undo_key(address), &parts.head)?;
     Ok(parts.chunks)
 }

@@ -1,4 +1,6 @@
 //! The search in the lines that were typed before (Ctrl-R).
+//!
+//! Enter takes a line without running it, because it may be one that cannot be undone.
 
 use web_sys::{HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;

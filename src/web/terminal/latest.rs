@@ -1,4 +1,6 @@
 //! Keeps the latest line of a terminal in view until the learner scrolls up, and again when the next line is entered.
+//!
+//! A scroller that grows upwards would do that by itself, but takes most of a frame below 10,000 lines.
 
 use std::{cell::Cell, rc::Rc};
 

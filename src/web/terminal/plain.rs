@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button_with, element, group, text_node},
+    elements::{button_with, element, group},
     state::LabHandle,
 };
 
@@ -21,11 +21,11 @@ pub fn dialog() -> Html {
     });
     const KEYS: &[&str] = &["id", "aria-labelledby", "readonly", "spellcheck", "wrap"];
     let parts = vec![
-        element("h2", &["id"], &[TITLE], vec![text_node("Output as plain text")]),
+        html! { <h2 id={TITLE}>{ "Output as plain text" }</h2> },
         element("textarea", KEYS, &[FIELD, TITLE, "", "false", "off"], Vec::new()),
         group("p", "row", vec![button_with(&["type", "class"], &["primary"], "Close", close)]),
     ];
-    element("dialog", &["id", "class", "aria-labelledby"], &[DIALOG, "plain-text", TITLE], parts)
+    html! { <dialog id={DIALOG} class="plain-text" aria-labelledby={TITLE}>{ for parts }</dialog> }
 }
 
 /// Opens one block of a terminal, or all blocks.

@@ -1,20 +1,22 @@
-//! What comes after the first screen, in a file of its own. What is done before it has come waits for it. Where that
-//! file does not arrive, the page says so, and another try brings it.
+//! What comes after the first screen, in parts. What is done before its part has come waits for it. Where a
+//! part does not arrive, the page says so, and another try brings it.
 
 use thirtyfour::Key;
 
 use crate::{
-    lesson::{CONNECT, LINUX},
+    lesson::{CMU, CONNECT, LINUX, WINDOWS},
     page::Page,
     site::Fault,
 };
 
-/// Part of the name of the file.
+/// What the names of the files have: of all parts, of the tools, and of the rest.
 const FILE: &str = "hsm-dojo-later-";
+const TOOLS: &str = "-later-tools-";
+const REST: &str = "-later-rest-";
 const MISSING: &str = "This part of HSM Dojo has not arrived";
 
-/// Maximum size of the files that the first screen of a lesson needs, in KB. All but the second file is there for it.
-const FIRST_LOAD_MAX: f64 = 310.0;
+/// Maximum size of all files up to the first answer, in KB.
+const FIRST_ANSWER_MAX: f64 = 600.0;
 
 #[test]
 fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
@@ -41,18 +43,94 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
 }
 
 #[test]
-fn the_first_screen_needs_little() {
+fn the_first_answer_needs_little() {
     let page = Page::open_impatient();
-    page.site().spoil(Some((FILE, Fault::Hangs)));
+    for (lesson, other) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
+        page.forget_app();
+        page.site().spoil(Some((TOOLS, Fault::Hangs)));
+        page.visit(lesson.route);
+        page.await_prompt(lesson.laptop);
+        lesson.way.iter().for_each(|(line, prompt)| page.run(line, prompt));
+        // The other shell and the certificates are asked for together with the tools.
+        let kilobytes: f64 = page.ask(&format!(
+            "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
+                .filter(({{ name }}) => !name.includes('assets.pem') && !name.includes('{other}'))
+                .reduce((sum, {{ encodedBodySize }}) => sum + encodedBodySize / 1000, 0)",
+        ));
+        assert!((300.0..FIRST_ANSWER_MAX).contains(&kilobytes), "{}: {kilobytes} KB", lesson.route);
+    }
+}
+
+#[test]
+fn a_cluster_is_activated_without_the_rest() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((REST, Fault::Status(503))));
     page.visit(LINUX.route);
-    page.await_prompt(LINUX.laptop);
-    // The certificates are fetched after a second, which may be before the prompt is there.
-    let kilobytes: f64 = page.ask(
-        "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-            .filter(({ name }) => !name.includes('assets.pem'))
-            .reduce((sum, { encodedBodySize }) => sum + encodedBodySize / 1000, 0)",
-    );
-    assert!((100.0..FIRST_LOAD_MAX).contains(&kilobytes), "{kilobytes} KB");
+    page.click(CONNECT);
+    page.await_prompt(LINUX.instance);
+    LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));
+    page.await_cluster("ACTIVE");
+    page.site().spoil(None);
+    page.visit(LINUX.route);
+    page.await_cluster("ACTIVE");
+}
+
+#[test]
+fn a_program_waits_for_its_code_and_hears_ctrl_c() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((REST, Fault::Hangs)));
+    page.visit("#/sandbox");
+    page.await_prompt(LINUX.instance);
+    page.run("pwd", LINUX.instance);
+    page.type_text("seq 4711 4713\npwd\n");
+    page.await_text("1 line waits");
+    page.press_with(Key::Control, "c");
+    page.await_prompt(LINUX.instance);
+    page.type_text("echo status $? | tr s S\necho $((6 * 7))nd\n");
+    page.await_text("1 line waits");
+    page.await_text("Loading …");
+    page.site().spoil(None);
+    page.await_text("42nd");
+    let output = page.output();
+    assert!(output.contains("StatuS 130") && !output.contains("4712"), "{output}");
+}
+
+#[test]
+fn a_program_whose_code_has_not_come_starts_after_a_reload() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((REST, Fault::Status(404))));
+    page.visit("#/sandbox");
+    page.await_prompt(LINUX.instance);
+    page.enter_line("seq 4711 4713");
+    page.await_text(MISSING);
+    await_saved(&page, r#"{"seq":null}"#);
+    page.site().spoil(None);
+    page.visit("#/sandbox");
+    page.await_text("4712");
+}
+
+#[test]
+fn work_before_the_part_that_saves_is_guarded_and_outlasts_another_page() {
+    let page = Page::open_impatient();
+    let asks = || page.ask::<bool>("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+    page.site().spoil(Some((TOOLS, Fault::Status(404))));
+    page.visit("#/sandbox");
+    page.await_text("is not saved until it has come");
+    assert!(!asks());
+    page.run("echo my-note > note", LINUX.instance);
+    page.enter_line(LINUX.start);
+    page.wait_for("the guard", || asks().then_some(()));
+    page.execute("location.hash = '#/'", Vec::new());
+    page.await_text("Activate with CMU");
+    page.site().spoil(None);
+    page.execute("location.hash = '#/sandbox'", Vec::new());
+    page.await_prompt(CMU);
+    await_saved(&page, "my-note");
+    assert!(!asks());
+}
+
+fn await_saved(page: &Page, text: &str) {
+    page.wait_for(text, || page.records().values().any(|record| record.contains(text)).then_some(()));
 }
 
 #[test]
@@ -83,6 +161,7 @@ fn a_stored_lab_waits_for_what_opens_it_and_loses_nothing() {
     page.visit(LINUX.route);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
+    await_saved(&page, "sessions");
     page.forget_app();
     let before = page.records();
     page.site().spoil(Some((FILE, Fault::Status(500))));

@@ -217,7 +217,7 @@ impl CloudhsmCli {
                 self.perform(&Operation::Logout, context);
             }
         }
-        // The tool does not learn that a second factor is missing. The event tells it to lessons.
+        // The tool does not learn that a second factor is missing. The event tells it.
         let knows = |index: &usize| {
             let user = self.hsm(*index, context).and_then(|hsm| hsm.user(user_type, name));
             user.is_some_and(|user| user.has_two_factor() && user.has_password(password))

@@ -132,7 +132,7 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns the kind of its present prompt, in the words of lessons; empty while it is working.
+    /// Returns the kind of its present prompt, such as `command`; empty while it is working.
     pub fn prompt_kind(&self) -> &'static str {
         match self.state {
             State::Ready => "command",

@@ -11,7 +11,7 @@ use crate::{
 /// Why a command was refused.
 #[derive(Debug)]
 pub(super) struct Refusal {
-    /// The stable id of the situation, for lessons.
+    /// The stable id of the situation, for events.
     pub id: &'static str,
     pub text: String,
 }

@@ -72,8 +72,7 @@ impl Request {
     /// Returns true if the words fit the parameters of the command, as they do in a parsed line.
     pub fn is_complete(&self) -> bool {
         let all = self.command.params.iter().filter(|param| param.kind.is_word()).count();
-        let is_optional = |kind| matches!(kind, ParamKind::OptionalCommandName | ParamKind::TwoFactor);
-        let optional = self.command.params.iter().filter(|param| is_optional(param.kind)).count();
+        let optional = self.command.params.iter().filter(|param| param.kind.is_optional()).count();
         (all - optional..=all).contains(&self.words.len())
     }
 }
@@ -161,7 +160,7 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
     let mut bound = Vec::with_capacity(arguments.len());
     for param in command.params {
         match (param.kind, arguments.get(bound.len())) {
-            (ParamKind::OptionalCommandName | ParamKind::TwoFactor, None) => {}
+            (kind, None) if kind.is_optional() => {}
             (_, None) => return None,
             // A tab does not divide words, so a password may be behind it. A password itself is judged by the device.
             (kind, Some(argument)) if kind != ParamKind::Password && argument.contains(char::is_control) => {

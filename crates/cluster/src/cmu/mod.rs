@@ -40,7 +40,7 @@ use crate::{
 /// The name under which events speak of this program.
 pub const PROGRAM: &str = "cloudhsm_mgmt_util";
 
-/// The words for its prompts, in lessons and events. `answer` is a question of a command's own.
+/// The words for its prompts, in events. `answer` is a question of a command's own.
 pub const PROMPTS: &[&str] = &["command", "hidden", "confirm", "retry", "rollback", ANSWER];
 
 const ANSWER: &str = "answer";

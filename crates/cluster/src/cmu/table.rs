@@ -86,13 +86,18 @@ pub enum ParamKind {
     Certificate,
     /// A password, or `-hpswd`.
     Password,
-    /// A word that may be left out.
+    /// The name of a command; may be left out.
     OptionalCommandName,
     /// `-2fa` and a path; may be left out.
     TwoFactor,
 }
 
 impl ParamKind {
+    /// Returns true if it may be left out.
+    pub(super) fn is_optional(self) -> bool {
+        matches!(self, Self::OptionalCommandName | Self::TwoFactor)
+    }
+
     /// Returns true if a request keeps what was typed among its words.
     pub(super) fn is_word(self) -> bool {
         self != Self::Password
@@ -320,7 +325,7 @@ mod tests {
             assert_eq!(passwords > 0, !command.hidden_prompts.is_empty(), "{}: -hpswd needs its prompts", command.name);
             assert!(passwords <= 1, "{}", command.name);
             assert!(command.description.ends_with('.'), "{}", command.name);
-            let optional = |param: &&Param| matches!(param.kind, ParamKind::OptionalCommandName | ParamKind::TwoFactor);
+            let optional = |param: &&Param| param.kind.is_optional();
             let first = command.params.iter().position(|param| optional(&param)).unwrap_or(command.params.len());
             assert!(command.params[first..].iter().all(|param| optional(&param)), "{}: optional last", command.name);
             for param in command.params {

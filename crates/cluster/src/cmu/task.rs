@@ -399,7 +399,7 @@ impl FailureAnswer {
 }
 
 impl FailurePrompt {
-    /// Returns the word by which events and lessons name the question.
+    /// Returns the word by which events name the question.
     pub const fn word(self) -> &'static str {
         match self {
             Self::RetryRollBackIgnore => "rollback",

@@ -322,7 +322,7 @@ impl ProgramContext<'_> {
         events.into_iter().for_each(|event| self.console.report(event));
     }
 
-    /// Reports a command of the shell that was refused, for the lesson.
+    /// Reports a command of the shell that was refused.
     pub fn refuse(&mut self, command: &str, reason: &'static str) {
         self.console.report(ToolEvent::refused("shell", command, reason));
     }

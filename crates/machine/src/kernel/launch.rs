@@ -44,7 +44,7 @@ impl NotStarted {
         }
     }
 
-    /// Returns the reason that lessons use.
+    /// Returns the reason that events name.
     pub fn reason(self) -> &'static str {
         match self {
             Self::Unknown => "command-not-found",

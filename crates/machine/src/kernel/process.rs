@@ -28,7 +28,7 @@ pub struct Process {
     /// It has none of the variables of the system, as after `env -i`.
     pub clear_env: bool,
     /// What it will be told next.
-    pub news: Option<News>,
+    pub news: Option<PendingEvent>,
     /// Its exit status is that of all programs that were started together with it.
     pub decides: bool,
 }
@@ -36,7 +36,7 @@ pub struct Process {
 /// What a process will be told next.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum News {
+pub enum PendingEvent {
     /// It starts with these arguments.
     Started(Vec<String>),
     /// The programs that it has started have ended, once none of them is left.
@@ -134,7 +134,7 @@ pub struct SavedProcess {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     clear_env: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    news: Option<News>,
+    news: Option<PendingEvent>,
     #[serde(default)]
     decides: bool,
 }

@@ -16,7 +16,7 @@ use super::{
     installed::Installed,
     run::{INTERRUPTED, Interactive, Run, View},
 };
-use crate::{Extension, shell::Shell};
+use crate::{Extension, Flavour, shell::Shell};
 
 /// The name and the id of every shell.
 const SHELL: &str = "shell";
@@ -58,20 +58,38 @@ impl fmt::Debug for dyn State {
 /// The code of a program. Nothing else names its type, so a front end can load it when it is needed.
 pub struct Code {
     id: &'static str,
-    new: fn() -> Box<dyn State>,
-    open: fn(&Value) -> Result<Box<dyn State>, saved::Error>,
+    kind: CodeKind,
 }
+
+#[derive(Clone, Copy)]
+enum CodeKind {
+    Shell(Interpreter),
+    Other { new: fn() -> Box<dyn State>, open: fn(&Value) -> Result<Box<dyn State>, saved::Error> },
+}
+
+type Interpreter = fn(&mut Shell, Event, &mut ProgramContext) -> Outcome;
 
 impl Code {
     /// Returns the code of the program with this id. It starts as the default of its type.
     pub const fn of<T: Run + Any + Clone + Default + Serialize + DeserializeOwned>(id: &'static str) -> Self {
-        Self { id, new: || Box::<T>::default(), open: |tree| Ok(Box::new(saved::read_tree::<T>(tree)?)) }
+        let kind =
+            CodeKind::Other { new: || Box::<T>::default(), open: |tree| Ok(Box::new(saved::read_tree::<T>(tree)?)) };
+        Self { id, kind }
+    }
+
+    /// Returns the code of the shell of a system. It has the id of that system.
+    pub(crate) const fn shell(flavour: Flavour, interpreter: Interpreter) -> Self {
+        Self { id: flavour.id(), kind: CodeKind::Shell(interpreter) }
     }
 
     /// Finds the code of a program in some lists.
     pub fn find(lists: &[&'static [Self]], id: &str) -> Option<&'static Self> {
         lists.iter().copied().flatten().find(|code| code.id == id)
     }
+}
+
+fn code_of(id: &str, extension: &Extension) -> Option<CodeKind> {
+    (extension.code)(id).map(|code| code.kind)
 }
 
 /// What a process runs.
@@ -99,8 +117,10 @@ impl Program {
 
     /// Gives a new program its first state, if its code is there.
     pub fn load(&mut self, extension: &Extension) {
-        if let Self::Other(installed, state @ None) = self {
-            *state = (extension.code)(installed.id).map(|code| (code.new)());
+        if let Self::Other(installed, state @ None) = self
+            && let Some(CodeKind::Other { new, .. }) = code_of(installed.id, extension)
+        {
+            *state = Some(new());
         }
     }
 
@@ -135,7 +155,10 @@ impl Program {
     /// Handles an event. A program without its code hears nothing but Ctrl-C.
     pub fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match self {
-            Self::Shell(shell) => shell.handle(event, context),
+            Self::Shell(shell) => match code_of(shell.flavour().id(), context.world.extension()) {
+                Some(CodeKind::Shell(interpreter)) => interpreter(shell, event, context),
+                _ => Outcome::Running,
+            },
             Self::Other(_, Some(state)) => state.handle(event, context),
             Self::Other(_, None) if event == Event::Interrupt => Outcome::Ended(INTERRUPTED),
             Self::Other(_, None) => Outcome::Running,
@@ -177,11 +200,13 @@ impl SavedProgram {
             Self::Shell(shell) => return Ok(Program::Shell(*shell)),
             Self::Other(id, state) => (id, state),
         };
-        let found = extension.installed().find(|installed| installed.id == id).zip((extension.code)(&id));
-        let (installed, code) = found.ok_or_else(|| format!("{id}: there is no such program"))?;
+        let installed = extension.installed().find(|installed| installed.id == id);
+        let Some((installed, CodeKind::Other { new, open })) = installed.zip(code_of(&id, extension)) else {
+            return Err(format!("{id}: there is no such program"));
+        };
         let state = match state {
-            Value::Null => (code.new)(),
-            state => (code.open)(&state).map_err(|error| format!("{id}: {error}"))?,
+            Value::Null => new(),
+            state => open(&state).map_err(|error| format!("{id}: {error}"))?,
         };
         Ok(Program::Other(installed, Some(state)))
     }

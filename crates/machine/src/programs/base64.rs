@@ -63,7 +63,7 @@ impl Filter for Base64 {
         }
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.kept.has_failed)
     }
 

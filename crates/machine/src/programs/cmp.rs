@@ -46,7 +46,7 @@ impl Filter for Cmp {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.pair.begin(file);
     }
 

@@ -111,6 +111,8 @@ fn formatted(format: &str, date: OffsetDateTime, micros: u64) -> String {
         }
         shown += &match letter {
             'N' => format!("{micros:06}000"),
+            // The crate `time` counts from 1 here.
+            'w' => date.weekday().number_days_from_sunday().to_string(),
             'Z' => "UTC".to_owned(),
             ':' if rest.as_str().starts_with('z') => {
                 rest.next();

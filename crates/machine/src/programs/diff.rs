@@ -74,7 +74,7 @@ impl Filter for Diff {
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.pair.begin(file);
     }
 

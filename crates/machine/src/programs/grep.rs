@@ -128,7 +128,7 @@ impl Filter for Grep {
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.input = Input { name: file.unwrap_or("(standard input)").into(), ..Input::default() };
     }
 
@@ -159,7 +159,7 @@ impl Filter for Grep {
         }
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(!self.has_found)
     }
 

@@ -53,7 +53,7 @@ impl Filter for Head {
         context.write(&kept[..self.extent.last(&kept)]);
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.kept.has_failed)
     }
 

@@ -31,7 +31,7 @@ impl Run for Mstsc {
             None => "Remote Desktop opens a window and asks for a computer. Name the computer: mstsc /v:ADDRESS",
         };
         context.console.notice(words);
-        // Lessons know one name for the way to the client instance.
+        // Events have one name for the way to the client instance.
         context.console.report(ToolEvent::refused("ssh", "ssh", "no-such-host"));
         Outcome::Ended(1)
     }

@@ -86,7 +86,7 @@ impl Filter for Od {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, _file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
         self.has_begun = true;
     }
 

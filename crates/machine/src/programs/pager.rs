@@ -109,7 +109,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         if files.is_empty() && self.has_failed { Err(1) } else { Ok(files) }
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         if let Some(file) = file.filter(|_| IS_MORE && self.files.len() > 1) {
             let line = ":".repeat(14);
             self.kept.bytes.0.extend(format!("{line}\n{file}\n{line}\n").bytes());
@@ -120,7 +120,7 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         self.kept.add(bytes, Self::NAME, context)
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.kept.has_failed)
     }
 }

@@ -48,7 +48,7 @@ impl Filter for Paste {
         Ok(files)
     }
 
-    fn begin(&mut self, _file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
         self.inputs.push(Kept::default());
     }
 

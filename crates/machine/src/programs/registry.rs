@@ -3,36 +3,42 @@
 use super::*;
 use crate::{
     Code, Installed,
+    shell::{BASH, CMD},
     support::{each_file::EachFile, filter::FilterProgram},
 };
 
 macro_rules! registry {
-    ($($(#[$doc:meta])* $list:ident { $($id:literal => $type:ty, $found:ident($how:expr)$(.$limit:ident())*;)+ })+) => {
+    ($($(#[$doc:meta])* $list:ident($($shell:ident)?) {
+        $($id:literal => $type:ty, $found:ident($how:expr)$(.$limit:ident())*;)+
+    })+) => {
         /// Every program of the machines.
         pub static INSTALLED: &[Installed] = &[$($(Installed::$found($id, $how)$(.$limit())*,)+)+];
 
-        $($(#[$doc])* pub static $list: &[Code] = &[$(Code::of::<$type>($id)),+];)+
+        $($(#[$doc])* pub static $list: &[Code] = &[$($shell,)? $(Code::of::<$type>($id)),+];)+
     };
 }
 
 registry! {
-    /// The code of the programs that people type first.
-    BASIC_CODE {
+    /// The code of bash, and of the programs that people type first on Linux.
+    LINUX_CODE(BASH) {
         "cat" => FilterProgram<cat::Cat>, linux(&["cat"]);
         "clear" => clear::Clear, linux(&["clear"]);
-        "cls" => clear::Clear, cmd(&["cls"]);
         "cp" => EachFile<cp::Cp>, linux(&["cp"]);
         "echo" => echo::Echo, linux(&["echo"]);
         "ls" => ls::Ls, linux(&["ls"]);
-        "mstsc" => mstsc::Mstsc, windows(&["mstsc", "mstsc.exe"]).on_laptop();
         "pwd" => pwd::Pwd, linux(&["pwd"]);
         "ssh" => ssh::Ssh, linux(&["ssh"]).on_laptop();
         "sudo" => sudo::Sudo, linux(&["sudo"]);
+    }
+    /// The same for Windows.
+    WINDOWS_CODE(CMD) {
+        "cls" => clear::Clear, cmd(&["cls"]);
+        "mstsc" => mstsc::Mstsc, windows(&["mstsc", "mstsc.exe"]).on_laptop();
         "dir" => windows::dir::Dir, cmd(&["dir"]);
         "type" => windows::r#type::Type, cmd(&["type"]);
     }
     /// The code of all other programs.
-    OTHER_CODE {
+    OTHER_CODE() {
         "awk" => FilterProgram<awk::Awk>, linux(&["awk", "gawk"]);
         "base64" => FilterProgram<base64::Base64>, linux(&["base64"]);
         "basename" => basename::Basename, linux(&["basename"]);

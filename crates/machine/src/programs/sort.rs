@@ -103,7 +103,7 @@ impl Filter for Sort {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").to_owned();
     }
 
@@ -111,7 +111,7 @@ impl Filter for Sort {
         self.lines.add(bytes, Self::NAME, context)
     }
 
-    fn end(&mut self, _surroundings: &mut ProgramContext) {
+    fn end(&mut self, _context: &mut ProgramContext) {
         // The last line of one file does not join the first line of the next.
         if self.lines.bytes.0.last().is_some_and(|last| *last != b'\n') {
             self.lines.bytes.0.push(b'\n');

@@ -218,7 +218,7 @@ fn unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
     }
 }
 
-/// Reports why no connection came about, for the lesson, and ends.
+/// Reports why no connection came about, and ends.
 fn refused(context: &mut ProgramContext, reason: &'static str) -> Outcome {
     context.console.report(ToolEvent::refused("ssh", "ssh", reason));
     Outcome::Ended(FAILED)

@@ -48,7 +48,7 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").to_owned();
     }
 
@@ -65,7 +65,7 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         }
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.has_failed || self.kept.has_failed)
     }
 }

@@ -35,7 +35,7 @@ impl Filter for Tac {
         context.write(&lines.concat());
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.kept.has_failed)
     }
 

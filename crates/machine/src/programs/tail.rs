@@ -99,7 +99,7 @@ impl Filter for End {
         }
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.kept.has_failed)
     }
 

@@ -46,7 +46,7 @@ impl Filter for Tee {
         Wants::More
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(self.has_failed)
     }
 }

@@ -9,7 +9,7 @@ use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 pub struct True;
 
 impl SimpleProgram for True {
-    fn run(&self, _arguments: &[String], _surroundings: &mut ProgramContext) -> i32 {
+    fn run(&self, _arguments: &[String], _context: &mut ProgramContext) -> i32 {
         0
     }
 }
@@ -19,7 +19,7 @@ impl SimpleProgram for True {
 pub struct False;
 
 impl SimpleProgram for False {
-    fn run(&self, _arguments: &[String], _surroundings: &mut ProgramContext) -> i32 {
+    fn run(&self, _arguments: &[String], _context: &mut ProgramContext) -> i32 {
         1
     }
 }

@@ -49,12 +49,12 @@ impl Filter for Wc {
         Ok(options.operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.map(str::to_owned).or_else(|| (self.inputs > 0).then(|| "-".to_owned()));
         self.counts = [0; 5];
     }
 
-    fn take(&mut self, bytes: &[u8], _surroundings: &mut ProgramContext) -> Wants {
+    fn take(&mut self, bytes: &[u8], _context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         let found = [
             bytes.iter().filter(|byte| **byte == b'\n').count(),

@@ -86,7 +86,7 @@ impl Filter for Xxd {
         }
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         if self.kept.has_failed { 3 } else { 0 }
     }
 

@@ -564,7 +564,7 @@ impl Shell {
     }
 }
 
-/// Tells the lesson where the last line of a text is meant as the end of its here-document, and is a part of it.
+/// Reports where the last line of a text is meant as the end of its here-document, and is a part of it.
 fn report_missed_end(text: &str, end: &str, context: &mut ProgramContext) {
     let word = text.rsplit('\n').next().unwrap_or_default().trim().trim_matches(['\'', '"']);
     let is_like_end = !end.is_empty() && [end, "EOF"].iter().any(|end| end.eq_ignore_ascii_case(word));

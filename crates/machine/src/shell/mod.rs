@@ -11,22 +11,18 @@ mod grammar;
 mod pattern;
 mod steps;
 
-use dojo_base::{
-    console::Console,
-    program::{Event, Outcome, Waiting},
-    saved::Value,
-};
+use dojo_base::{console::Console, program::Waiting, saved::Value};
 use serde::{Deserialize, Serialize};
 
 pub use self::pattern::Pattern;
 use self::{bash::Bash, cmd::Cmd};
 use crate::{
-    World,
+    Code, World,
     files::{Contents, FileError, Path},
     kernel::{
         context::{ProgramContext, Variables},
         installed::is_real,
-        run::{Interactive, Run, View},
+        run::{Interactive, View},
         streams::{PipeId, Source, Streams},
     },
     system::{
@@ -63,14 +59,11 @@ pub struct Shell {
     cmd: Box<Cmd>,
 }
 
-impl Run for Shell {
-    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        match (self.flavour, event) {
-            (Flavour::Linux, event) => bash::handle(self, event, context),
-            (Flavour::Windows, event) => cmd::handle(self, event, context),
-        }
-    }
-}
+/// The code of bash.
+pub const BASH: Code = Code::shell(Flavour::Linux, bash::handle);
+
+/// The code of cmd and PowerShell.
+pub const CMD: Code = Code::shell(Flavour::Windows, cmd::handle);
 
 impl Interactive for Shell {
     fn waiting(&self, view: View) -> Waiting {
@@ -150,6 +143,11 @@ impl Shell {
             Flavour::Linux => self.bash.inherit(variables),
             Flavour::Windows => self.cmd.inherit(variables),
         }
+    }
+
+    /// Returns the system whose shell it is.
+    pub fn flavour(&self) -> Flavour {
+        self.flavour
     }
 
     /// Returns the machine that the shell runs on.
@@ -232,7 +230,7 @@ impl Shell {
         Ok(())
     }
 
-    /// Takes the status of a command that was refused, and reports it for the lesson.
+    /// Takes the status of a command that was refused, and reports it.
     fn refuse(&mut self, command: &str, reason: &'static str, status: i32, context: &mut ProgramContext) {
         self.status = status;
         context.refuse(command, reason);

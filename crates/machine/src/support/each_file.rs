@@ -19,7 +19,7 @@ pub trait FileWork {
     /// Its name, for messages.
     const NAME: &'static str;
 
-    /// The reason that lessons use where it cannot do its work.
+    /// The reason that events name where it cannot do its work.
     const REFUSAL: &'static str = "not-done";
 
     /// Reads the arguments, and returns the files in their order.
@@ -29,7 +29,7 @@ pub trait FileWork {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32>;
 
     /// Returns what it asks before it works on a file. `is_at_terminal` is true where somebody can answer.
-    fn question(&self, _file: &str, _is_at_terminal: bool, _surroundings: &ProgramContext) -> Option<String> {
+    fn question(&self, _file: &str, _is_at_terminal: bool, _context: &ProgramContext) -> Option<String> {
         None
     }
 
@@ -45,7 +45,7 @@ pub trait FileWork {
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String>;
 
     /// Learns that there are no more files.
-    fn finish(&mut self, _surroundings: &mut ProgramContext) {}
+    fn finish(&mut self, _context: &mut ProgramContext) {}
 }
 
 /// Such a program with the files that are left.

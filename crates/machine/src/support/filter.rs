@@ -73,7 +73,7 @@ pub trait Filter {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32>;
 
     /// Learns that the next input begins: a file, or standard input (`None`).
-    fn begin(&mut self, _file: Option<&str>, _surroundings: &mut ProgramContext) {}
+    fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
     /// Returns true for an operand that is no file, but is meant for the program at this point of its input.
     fn takes_operand(&mut self, _operand: &str) -> bool {
@@ -85,10 +85,10 @@ pub trait Filter {
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants;
 
     /// Learns that an input has ended.
-    fn end(&mut self, _surroundings: &mut ProgramContext) {}
+    fn end(&mut self, _context: &mut ProgramContext) {}
 
     /// Learns that there is no more input. Returns the exit status, if nothing has failed before.
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         0
     }
 

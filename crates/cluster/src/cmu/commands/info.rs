@@ -32,9 +32,9 @@ fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Resul
     let mut block = wording::users_on(target, users.len());
     users.iter().for_each(|user| block.push_str(&wording::user_row(user)));
     context.console.print(&block);
-    context.console.report(
-        ToolEvent::new("users-listed").with("program", PROGRAM).with("address", target.server().hostname.clone()),
-    );
+    context
+        .console
+        .report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", &target.server().hostname));
     Ok(Next::Done)
 }
 

@@ -149,7 +149,7 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
             ToolEvent::new("locked-out").with("user-type", request.word(0)).with("user", name).with("new", !was_locked),
         );
     }
-    // The tool does not learn what is missing. The event tells it to lessons.
+    // The tool does not learn what is missing. The event tells it.
     let knows =
         |user: &User| user.has_two_factor() && request.secret.as_ref().is_some_and(|own| user.has_password(own));
     let gives_factor = request.authdata().is_some();

@@ -13,7 +13,7 @@ use crate::{
     files::Path,
     kernel::{
         context::{Launch, ProgramContext, Stage, Variables},
-        process::{News, Process, ProcessId},
+        process::{PendingEvent, Process, ProcessId},
         program::Program,
         streams::{Source, Streams},
     },
@@ -114,8 +114,8 @@ impl Session {
         };
         let event = match next {
             Next::News => match self.processes.0[index].news.take()? {
-                News::Started(arguments) => Event::Started(arguments),
-                News::Ended(status) => Event::ProgramsEnded(status),
+                PendingEvent::Started(arguments) => Event::Started(arguments),
+                PendingEvent::Ended(status) => Event::ProgramsEnded(status),
             },
             Next::Turn => Event::Time,
             Next::Bytes => Event::Bytes(self.pipes.take(pipe)),
@@ -160,7 +160,7 @@ impl Session {
                 self.with(id, world, console, |_, context| {
                     context.error_line("-bash: fork: retry: Resource temporarily unavailable");
                 });
-                self.tell(id, News::Ended(CANNOT_FORK));
+                self.tell(id, PendingEvent::Ended(CANNOT_FORK));
             }
             (Some(Launch::Programs(stages)), _) => self.start(Some(id), stages, clear_env, world),
             (Some(Launch::Login(machine)), _) => {
@@ -230,7 +230,7 @@ impl Session {
                 user: own.or_else(|| user.clone()),
                 streams,
                 variables,
-                news: Some(News::Started(arguments)),
+                news: Some(PendingEvent::Started(arguments)),
                 decides: index + 1 == count,
             });
         }
@@ -309,7 +309,7 @@ impl Session {
             }
         }
         match ended.parent {
-            Some(parent) if ended.decides => self.tell(parent, News::Ended(status)),
+            Some(parent) if ended.decides => self.tell(parent, PendingEvent::Ended(status)),
             Some(_) => {}
             None => {
                 console.ask(Effect::Exit(status));
@@ -318,7 +318,7 @@ impl Session {
         }
     }
 
-    fn tell(&mut self, id: ProcessId, news: News) {
+    fn tell(&mut self, id: ProcessId, news: PendingEvent) {
         if let Some(index) = self.processes.index(id) {
             self.processes.0[index].news = Some(news);
         }

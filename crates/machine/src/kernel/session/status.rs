@@ -100,7 +100,11 @@ impl Session {
     /// Returns the name of the program that has the terminal, such as `shell` or `ssh`. A tool without a shell that has
     /// ended has left the user at a shell of the real machine: `shell`.
     pub fn program(&self) -> &'static str {
-        self.top().map_or("shell", Program::name)
+        match self.top() {
+            // It does not run yet, and asks nothing.
+            Some(Program::Other(_, None)) => "",
+            top => top.map_or("shell", Program::name),
+        }
     }
 
     /// Returns true where a shell has the terminal.

@@ -115,7 +115,7 @@ impl Filter for Awk {
         if reads && self.ended.is_none() { Ok(operands) } else { Err(self.finish(context)) }
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.variables.insert("FILENAME".into(), Datum::Text(file.unwrap_or("").into()));
         self.variables.insert("FNR".into(), Datum::Number(0.0));
     }

@@ -68,7 +68,7 @@ impl Filter for Jq {
         Ok(files)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("<stdin>").into();
     }
 

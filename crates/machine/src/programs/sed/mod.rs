@@ -121,7 +121,7 @@ impl Filter for Sed {
         Ok(operands)
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         self.file = file.unwrap_or("-").into();
         if self.is_separate {
             self.number = 0;

@@ -83,7 +83,7 @@ impl Filter for Findstr {
         readable(files, context, |file| format!("FINDSTR: Cannot open {file}"))
     }
 
-    fn begin(&mut self, file: Option<&str>, _surroundings: &mut ProgramContext) {
+    fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         (self.line, self.file) = (0, file.unwrap_or_default().to_owned());
     }
 
@@ -106,7 +106,7 @@ impl Filter for Findstr {
         Wants::More
     }
 
-    fn finish(&mut self, _surroundings: &mut ProgramContext) -> i32 {
+    fn finish(&mut self, _context: &mut ProgramContext) -> i32 {
         i32::from(!self.has_found)
     }
 }

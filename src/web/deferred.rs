@@ -1,0 +1,146 @@
+//! The parts of the program that come after the first screen, and the tables through which the page calls them.
+//!
+//! `scripts/seal` follows the calls from each `register_` function, and makes files of what only these reach. So
+//! nothing else may name a function of these tables, or it is in the first file again. A part includes those before
+//! it, which keeps the number of shared files small.
+
+use std::{cell::Cell, rc::Rc};
+
+use dojo_machine::{Code, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
+use yew::prelude::*;
+
+use super::{
+    addresses::LabAddress,
+    dock, effects, lesson,
+    network::{self, News},
+    pages, platform,
+    settings::{self, SettingsDialog},
+    state::{LabHandle, Model, TimedAction, dock::DockTab},
+    storage::{self, BrowserStorage, OpenedLab, OpenedRecord},
+};
+use crate::{
+    course::{Exercise, Lesson},
+    host::{Flavour, TOOL_CODE, extension},
+    lab::{Lab, TerminalId},
+};
+
+/// A part of the program. They are fetched in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// What a first line needs: [`Work`], the shell of one system, and its most common programs.
+    Shell(Flavour),
+    /// The tools with the operations of the devices, the other shell, and [`Results`].
+    Tools,
+    /// All other programs, and [`Rest`].
+    Rest,
+}
+
+/// What it takes to work in a lab.
+pub(super) struct Work {
+    pub carry_out: fn(&mut Model, TimedAction),
+    pub complete: fn(&Lab, TerminalId, &str) -> Vec<String>,
+}
+
+static WORK: Work = Work { carry_out: Model::carry_out, complete: Lab::complete };
+
+/// What keeps work and sums it up. It comes with the tools, so nothing happens on an HSM that cannot be saved.
+pub(super) struct Results {
+    pub saving: fn(&LabHandle, &OpenedRecord) -> Html,
+    pub leave: fn() -> bool,
+    pub of_lesson: fn(&LabHandle) -> Option<Html>,
+}
+
+static RESULTS: Results = Results { saving: storage::saving, leave: storage::leave, of_lesson: lesson::result };
+
+/// The rest of the page. A saved lab may have any program in it, so what reads one is here.
+pub(super) struct Rest {
+    pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
+    pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
+    pub read_drill: fn(Exercise, &str) -> Option<Lesson>,
+    pub jobs: fn(&LabHandle) -> Html,
+    pub dock_panel: fn(&LabHandle, DockTab) -> Vec<Html>,
+    pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
+    pub worksheet: fn(&str) -> Html,
+    pub connect_platform: fn(&str, fn()),
+    pub start_service_worker: fn(UseStateSetter<News>),
+}
+
+static REST: Rest = Rest {
+    restore: OpenedLab::restore,
+    complete_file: storage::complete_file,
+    read_drill: |drill, text| drill.read(text).ok(),
+    jobs: effects::jobs,
+    dock_panel: dock::contents,
+    settings: settings::contents,
+    worksheet: pages::worksheet,
+    connect_platform: platform::connect,
+    start_service_worker: network::start_service_worker,
+};
+
+/// What has come.
+#[derive(Clone, Copy, Default)]
+struct Loaded {
+    linux: bool,
+    windows: bool,
+    results: Option<&'static Results>,
+    work: Option<&'static Work>,
+    rest: Option<&'static Rest>,
+}
+
+thread_local! {
+    static LOADED: Cell<Loaded> = Cell::default();
+}
+
+/// Returns true if a part has come.
+pub fn has(part: Part) -> bool {
+    let loaded = LOADED.get();
+    match part {
+        Part::Shell(Flavour::Linux) => loaded.linux,
+        Part::Shell(Flavour::Windows) => loaded.windows,
+        Part::Tools => loaded.results.is_some(),
+        Part::Rest => loaded.rest.is_some(),
+    }
+}
+
+pub(super) fn work() -> Option<&'static Work> {
+    LOADED.get().work
+}
+
+pub(super) fn results() -> Option<&'static Results> {
+    LOADED.get().results
+}
+
+pub(super) fn rest() -> Option<&'static Rest> {
+    LOADED.get().rest
+}
+
+fn register(code: &'static [Code], loaded: Loaded) {
+    extension::register_code(code);
+    LOADED.set(Loaded { work: Some(&WORK), ..loaded });
+}
+
+/// Registers the shell of Linux.
+pub fn register_linux() {
+    register(LINUX_CODE, Loaded { linux: true, ..LOADED.get() });
+}
+
+/// Registers the shell of Windows.
+pub fn register_windows() {
+    register(WINDOWS_CODE, Loaded { windows: true, ..LOADED.get() });
+}
+
+/// Registers both shells and the tools.
+pub fn register_tools() {
+    register_linux();
+    register_windows();
+    register(TOOL_CODE, Loaded { results: Some(&RESULTS), ..LOADED.get() });
+}
+
+/// Registers everything.
+pub fn register_deferred() {
+    if has(Part::Rest) {
+        return;
+    }
+    register_tools();
+    register(OTHER_CODE, Loaded { rest: Some(&REST), ..LOADED.get() });
+}
