@@ -28,6 +28,7 @@ mod lesson_texts;
 mod lessons;
 mod long_logs;
 mod machine;
+mod manual;
 mod model;
 mod model_cli;
 mod model_faults;
