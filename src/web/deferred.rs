@@ -1,8 +1,8 @@
 //! The parts of the program that come after the first screen, and the tables through which the page calls them.
 //!
 //! `scripts/seal` follows the calls from each `register_` function, and makes files of what only these reach. So
-//! nothing else may name a function of these tables, or it is in the first file again. A part includes those before
-//! it, which keeps the number of shared files small.
+//! nothing else may name a function of these tables, or it is in the first file again. The last part includes the
+//! others, which keeps the number of shared files small.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -29,9 +29,9 @@ use crate::{
 pub enum Part {
     /// What a first line needs: [`Work`], the shell of one system, and its most common programs.
     Shell(Flavour),
-    /// The tools with the operations of the devices, the other shell, and [`Results`].
+    /// The tools with the operations of the devices, and [`Results`].
     Tools,
-    /// All other programs, and [`Rest`].
+    /// The other shell, all other programs, and [`Rest`].
     Rest,
 }
 
@@ -129,10 +129,8 @@ pub fn register_windows() {
     register(WINDOWS_CODE, Loaded { windows: true, ..LOADED.get() });
 }
 
-/// Registers both shells and the tools.
+/// Registers the tools.
 pub fn register_tools() {
-    register_linux();
-    register_windows();
     register(TOOL_CODE, Loaded { results: Some(&RESULTS), ..LOADED.get() });
 }
 
@@ -141,6 +139,8 @@ pub fn register_deferred() {
     if has(Part::Rest) {
         return;
     }
+    register_linux();
+    register_windows();
     register_tools();
     register(OTHER_CODE, Loaded { rest: Some(&REST), ..LOADED.get() });
 }

@@ -21,8 +21,8 @@ const DELAY_AGAIN: u32 = 60_000;
 const FAILED: &str = "This part of HSM Dojo has not arrived: there is no network, or the host does not answer.";
 
 /// What follows it: usually, and where commands are carried out and not saved.
-const NOT_LOST: &str = "Your work is not lost. If trying again does not help, load the page again.";
-const NOT_SAVED: &str = "What you do meanwhile is not saved until it has come. Keep this page open, and try again.";
+const NOT_LOST: &str = "Your saved work is not lost. If trying again does not help, load the page again.";
+const NOT_SAVED: &str = "Your work is not saved until this part has come. Keep this page open.";
 
 /// How the fetch of a part goes.
 #[derive(Clone, Copy, PartialEq)]
@@ -99,10 +99,12 @@ pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
 
 /// The elements stay during another try, so that the button keeps the focus.
 fn placeholder(status: Status, try_now: &Callback<()>) -> Html {
+    let is_unsaved = deferred::work().is_some() && !deferred::has(Part::Tools);
     if status == Status::Coming {
-        return html! { <p class="loading late" role="status">{ "Loading …" }</p> };
+        let text = if is_unsaved { format!("Loading … {NOT_SAVED}") } else { "Loading …".to_owned() };
+        return html! { <p class="loading late" role="status">{ text }</p> };
     }
-    let advice = if deferred::work().is_some() && !deferred::has(Part::Tools) { NOT_SAVED } else { NOT_LOST };
+    let advice = if is_unsaved { NOT_SAVED } else { NOT_LOST };
     let text = if status == Status::Failed { format!("{FAILED} {advice}") } else { "Trying again …".to_owned() };
     html! {
         <div>

@@ -51,7 +51,7 @@ fn the_first_answer_needs_little() {
         page.visit(lesson.route);
         page.await_prompt(lesson.laptop);
         lesson.way.iter().for_each(|(line, prompt)| page.run(line, prompt));
-        // The other shell and the certificates are asked for together with the tools.
+        // The certificates, and what the tools share with the other shell, are asked for together with the tools.
         let kilobytes: f64 = page.ask(&format!(
             "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
                 .filter(({{ name }}) => !name.includes('assets.pem') && !name.includes('{other}'))
@@ -115,7 +115,7 @@ fn work_before_the_part_that_saves_is_guarded_and_outlasts_another_page() {
     let asks = || page.ask::<bool>("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
     page.site().spoil(Some((TOOLS, Fault::Status(404))));
     page.visit("#/sandbox");
-    page.await_text("is not saved until it has come");
+    page.await_text("does not answer. Your work is not saved until");
     assert!(!asks());
     page.run("echo my-note > note", LINUX.instance);
     page.enter_line(LINUX.start);
