@@ -144,17 +144,17 @@ impl Page {
         })";
         let arguments = vec![json!(format!("{}{route}", page.site.app())), json!(width), json!(height)];
         page.browser.with(async |session| session.execute(frame, arguments).await?.element()?.enter_frame().await);
-        page.record_errors();
+        page.arrive();
         page
     }
 
-    /// Goes to a route and loads the app again.
+    /// Goes to a route and loads the app again, with all its parts.
     pub fn goto(&self, route: &str) {
         // Goes to the empty page first, because going from route to route does not load the app again.
         self.leave();
         let address = format!("{}{route}", self.site.app());
         self.browser.with(async |session| session.goto(address).await);
-        self.record_errors();
+        self.arrive();
     }
 
     /// Opens a page on the disk, in a browser with an empty profile.
@@ -162,8 +162,22 @@ impl Page {
         let page = Self::start();
         let address = Url::from_file_path(file).expect("a whole path");
         page.browser.with(async |session| session.goto(format!("{address}{route}")).await);
-        page.record_errors();
+        page.arrive();
         page
+    }
+
+    fn arrive(&self) {
+        self.record_errors();
+        self.await_parts();
+    }
+
+    /// Waits until nothing is on its way: each part of the app has come, or has failed to. An answer of the shell does
+    /// not show that, and work is saved only by a later part.
+    #[track_caller]
+    pub fn await_parts(&self) {
+        self.wait_for("all parts", || {
+            self.ask::<bool>("!document.querySelector('.loading:not([role=alert])')").then_some(())
+        });
     }
 
     /// Starts to record errors. Chromium records them by itself from the start.
@@ -282,7 +296,7 @@ impl Page {
     /// Loads the page again.
     pub fn reload(&self) {
         self.browser.with(async |session| session.refresh().await);
-        self.record_errors();
+        self.arrive();
     }
 
     /// Asks until there is a value, and returns it.

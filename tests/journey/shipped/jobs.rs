@@ -42,7 +42,7 @@ fn open_without_copy() -> Page {
 /// Waits until more candidates than that have been tested for a key, or until it is there.
 fn await_candidates(page: &Page, count: usize) {
     // The line that is not complete is not in the output of the terminal.
-    let dots = "named('Terminal').textContent.split('modulus').at(-1).split('.').length - 1";
+    let dots = "named('Terminal').textContent.split('modulus').slice(1).at(-1)?.split('.').length - 1";
     let is_there = format!("{dots} > {count} || named('Terminal').dataset.busy === 'false'");
     page.wait_for("candidates", || page.ask::<bool>(&is_there).then_some(()));
 }

@@ -38,7 +38,8 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
     let output = page.output();
     let shown: Vec<_> = output.lines().filter(|line| line.starts_with("/home/") || line.contains("dropped")).collect();
     assert_eq!(shown, ["/home/learner", "/home/ec2-user"], "{output}");
-    assert!(!page.text().contains("Loading …"));
+    page.await_parts();
+    assert!(!page.text().contains("Loading …") && !page.text().contains(MISSING));
     assert_eq!(page.complaints(), Vec::<String>::new());
 }
 

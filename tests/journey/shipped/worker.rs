@@ -296,6 +296,8 @@ fn assert_recovers(page: &Page) {
     page.site().lose(Some("-"));
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
+    page.await_parts();
+    assert!(!page.text().contains("has not arrived"), "the later parts are in the offline copy");
     page.site().lose(None);
 }
 
