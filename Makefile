@@ -77,6 +77,7 @@ check: ## Formatting, lints on both targets, licences and sources of the depende
 	$(LINTED) cargo build --locked --workspace --all-targets
 	$(LINTED) cargo build --locked --workspace --test journey --test oracle
 	$(LINTED) cargo build --locked --target $(WASM) --bins --test browser $(COMPONENT_TESTS)
+	$(LINTED) cargo build --locked --target $(WASM) --package dojo-jobs
 	cargo deny --locked --workspace check bans licenses sources
 
 test-native: ## The simulator and the native terminal; needs no browser
@@ -152,7 +153,7 @@ mutants: ## Make small changes to the code since MUTANTS_BASE, or MUTANTS_SAMPLE
 # Not part of `make test`, which must not depend on the network or on the day.
 advisories: ## Known flaws of the dependencies, where the database of them can be fetched
 	@scripts/setup rust cargo-deny
-	@if cargo deny --locked fetch db 2>/dev/null; then cargo deny --frozen check advisories; \
+	@if cargo deny --locked fetch db 2>/dev/null; then cargo deny --frozen --workspace check advisories; \
 	else echo 'SKIPPED: advisories needs the database of RustSec, which cannot be fetched here'; fi
 
 reproducible: ## Build the last commit twice, with all dependencies, and see that both give the same bytes

@@ -5,7 +5,7 @@ use dojo_lesson::{Aside, Block, Change, Condition, Document, Fact, Goal, Lesson,
 
 use super::{
     drill,
-    drill::{ADMIN, Drawn, DrillId, LEFTOVERS, SERVERS, USERS, User, exists, has_password, is_locked, not, words},
+    drill::{ADMIN, DrillId, LEFTOVERS, SERVERS, Scenario, USERS, User, exists, has_password, is_locked, not, words},
 };
 
 /// One thing that is wrong. `user` is the index of a user on the sheet.
@@ -43,7 +43,7 @@ pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     drill::fill(template, id, &Drill::drawn(id))
 }
 
-impl Drawn for Drill {
+impl Scenario for Drill {
     fn changes(&self) -> Vec<Change> {
         let joined = || Some(SERVERS[self.joined].to_owned());
         let change = |server: Option<String>, name: &str, with| {

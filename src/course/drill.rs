@@ -15,7 +15,7 @@ pub const TEMPLATE: &str = "drill";
 pub const COVERAGE: &str = "drill-coverage";
 /// Id of the lesson that drills about a quorum are made from.
 pub const QUORUM: &str = "drill-quorum";
-/// Number of drills from which [`random_id`] chooses. Drills with larger numbers can be opened by their id.
+/// Number of drills from which [`DrillId::random`] chooses. Drills with larger numbers can be opened by their id.
 const RANDOM_DRILLS: u64 = 100_000;
 /// Id of the step in which the cluster is repaired.
 pub(super) const REPAIR: &str = "repair";
@@ -160,7 +160,7 @@ enum Trouble {
 }
 
 /// What a kind of drill writes into its template.
-pub(super) trait Drawn {
+pub(super) trait Scenario {
     /// Returns how the world differs from the template's.
     fn changes(&self) -> Vec<Change>;
     /// Returns the handover sheet.
@@ -182,7 +182,7 @@ pub fn lesson(template: Lesson, id: DrillId) -> Lesson {
 }
 
 /// Fills a template with what was drawn.
-pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Drawn) -> Lesson {
+pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Scenario) -> Lesson {
     let next = DrillId { number: id.number.wrapping_add(1), ..id };
     template.id = id.to_string();
     template.title = id.title(&template.title);
@@ -237,7 +237,7 @@ impl Trouble {
     }
 }
 
-impl Drawn for Drill {
+impl Scenario for Drill {
     fn changes(&self) -> Vec<Change> {
         let change = |server: Option<usize>, what| Change {
             after: None,

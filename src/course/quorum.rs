@@ -5,7 +5,7 @@ use dojo_lesson::{Aside, Block, Change, Document, Fact, Goal, Lesson, Quantifier
 
 use super::{
     drill,
-    drill::{Drawn, DrillId, USERS, User, exists, has_password, not, words},
+    drill::{DrillId, Scenario, USERS, User, exists, has_password, not, words},
 };
 
 const APPROVALS: &str = "approval.txt";
@@ -41,7 +41,7 @@ pub(super) fn lesson(template: Lesson, id: DrillId) -> Lesson {
     lesson
 }
 
-impl Drawn for Drill {
+impl Scenario for Drill {
     fn changes(&self) -> Vec<Change> {
         let approver = if self.has(Trouble::ApproverLeft) { "officer4" } else { self.approver };
         let entry =

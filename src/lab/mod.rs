@@ -8,10 +8,10 @@ mod input;
 mod lesson;
 mod parts;
 mod save;
-mod slips;
 pub mod staging;
 mod state;
 mod terminals;
+mod typing_mistakes;
 mod undo;
 
 use std::rc::Rc;

@@ -9,7 +9,7 @@ use dojo_base::{
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, slips::slips, state::State};
+use super::{FIRST_TERMINAL, Input, Lab, TerminalId, state::State, typing_mistakes::typing_mistakes};
 use crate::{
     course::Cause,
     host::{MachineId, Session, Tool, World},
@@ -151,7 +151,7 @@ impl Lab {
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
                 console.ask(Effect::Typed { text: visible(session.echo(&line, world)), newline });
                 if self.lesson.is_some() {
-                    slips(&line, session, world).into_iter().for_each(|slip| console.report(slip));
+                    typing_mistakes(&line, session, world).into_iter().for_each(|slip| console.report(slip));
                 }
                 session.line(&line, world, console);
             }

@@ -14,8 +14,8 @@ const OF_A_SHELL: [&str; 22] = [
 /// Characters of the shortest password that an HSM takes.
 const PASSWORD_MIN: usize = 7;
 
-/// Returns the slips in a line that is submitted at the present prompt of a terminal.
-pub(super) fn slips(line: &str, session: &Session, world: &World) -> Vec<ToolEvent> {
+/// Returns the mistakes in a line that is submitted at the present prompt of a terminal.
+pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> Vec<ToolEvent> {
     let words: Vec<&str> = line.split_whitespace().collect();
     let is_shown = session.prompt(world).is_some_and(|prompt| prompt.echoes());
     let Some(first) = words.first().filter(|_| is_shown) else { return Vec::new() };

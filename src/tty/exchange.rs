@@ -4,11 +4,11 @@
 use dojo_cluster::hsm::Client;
 
 use super::{
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     lab_clock::Pace,
     origin::Origin,
     settings::Settings,
-    state_file::{Presence, SharedWorld, State, StateFile},
+    state_file::{ProcessSlot, SharedWorld, State, StateFile},
 };
 use crate::{
     host::Flavour,
@@ -23,7 +23,7 @@ pub(super) struct Exchange {
     /// How the world began, as far as it is known.
     pub origin: Option<Origin>,
     /// This process, as the others know it.
-    presence: Option<Presence>,
+    presence: Option<ProcessSlot>,
     /// True after the first change.
     open: bool,
 }
@@ -66,7 +66,7 @@ impl Exchange {
         let Some(mut state) = lock.read()? else {
             if opened {
                 // This process may have only the newest audit records, and whoever removed the world wants a new one.
-                return Err(file.trouble(Trouble::Removed));
+                return Err(file.error(StateError::Removed));
             }
             let outcome = act(lab, self.origin.as_mut())?;
             let world = lab.world().clone();

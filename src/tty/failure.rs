@@ -21,7 +21,7 @@ pub(super) enum Failure {
         /// Path of the state file.
         path: PathBuf,
         /// What is wrong with it.
-        trouble: Trouble,
+        error: StateError,
     },
     /// The file or a link of an installation cannot be used.
     Installation {
@@ -40,7 +40,7 @@ pub(super) enum Failure {
 
 /// What is wrong with a state file.
 #[derive(Debug)]
-pub(super) enum Trouble {
+pub(super) enum StateError {
     /// Its text is nested too deep or not JSON.
     Unreadable(saved::Error),
     /// JSON, and not a state file of this program.
@@ -83,7 +83,7 @@ impl Failure {
         match self {
             Self::Usage(_) => 2,
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => BROKEN_PIPE,
-            Self::State { trouble: Trouble::OtherLab(_), .. } => 2,
+            Self::State { error: StateError::OtherLab(_), .. } => 2,
             Self::NotSimulated(_) => NOT_SIMULATED,
             Self::State { .. } | Self::Installation { .. } | Self::Terminal(_) | Self::Output(_) => 1,
         }
@@ -99,7 +99,7 @@ impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Usage(words) => write!(f, "{words}\nTry hsm-dojo --help."),
-            Self::State { path, trouble } => write!(f, "{}: {trouble}", path.display()),
+            Self::State { path, error } => write!(f, "{}: {error}", path.display()),
             Self::Installation { path, why } => write!(f, "{}: {why}.", path.display()),
             Self::NotSimulated(words) => f.write_str(words),
             Self::Terminal(error) => write!(f, "the terminal cannot be used: {error}."),
@@ -108,7 +108,7 @@ impl fmt::Display for Failure {
     }
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for StateError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const UNCHANGED: &str = "What was saved before is unchanged.";
         const KEPT: &str = "It was left as it is; name another file, or move this one away.";

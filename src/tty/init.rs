@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::{
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     options::{Request, Subcommand, TOOLS},
     screen,
     settings::{Settings, absolute, described},
@@ -26,7 +26,7 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     let file = StateFile::open(path)?;
     let lock = file.lock()?;
     if !force && let Some(state) = lock.read()? {
-        return Err(file.trouble(Trouble::Taken(described(&state))));
+        return Err(file.error(StateError::Taken(described(&state))));
     }
     let origin = settings.origin(Flavour::default());
     let state = State::World(Box::new(SharedWorld { world: origin.world(), origin: Some(origin) }));

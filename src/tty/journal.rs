@@ -355,7 +355,7 @@ mod tests {
     use crate::{
         host::{Flavour, Preset},
         tty::{
-            failure::{Failure, Trouble},
+            failure::{Failure, StateError},
             state_file::{SharedWorld, State, StateFile},
         },
     };
@@ -623,13 +623,13 @@ mod tests {
         for text in damaged {
             fs::write(&folder.path, &text).unwrap();
             let refused = folder.file().read();
-            let is_damaged = matches!(&refused, Err(Failure::State { trouble: Trouble::Damaged(_), .. }));
+            let is_damaged = matches!(&refused, Err(Failure::State { error: StateError::Damaged(_), .. }));
             assert!(is_damaged, "{}", &text[text.len().saturating_sub(300)..]);
             assert!(fs::read_to_string(&folder.path).unwrap() == text);
         }
         let newer = text.replacen("\"format\":2", "\"format\":3", 1);
         fs::write(&folder.path, newer).unwrap();
         let refused = StateFile::open(&folder.path);
-        assert!(matches!(refused, Err(Failure::State { trouble: Trouble::Newer(3), .. })), "{refused:?}");
+        assert!(matches!(refused, Err(Failure::State { error: StateError::Newer(3), .. })), "{refused:?}");
     }
 }

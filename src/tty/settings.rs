@@ -9,7 +9,7 @@ use std::{
 
 use super::{
     environment,
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     installation::Installation,
     lab_clock::Pace,
     options::WorldOptions,
@@ -109,7 +109,7 @@ impl Settings {
         });
         match flavour && began {
             true => Ok(()),
-            false => Err(file.trouble(Trouble::OtherLab(described(state)))),
+            false => Err(file.error(StateError::OtherLab(described(state)))),
         }
     }
 }

@@ -16,7 +16,7 @@ use super::{
     editor::LineEditor,
     environment,
     exchange::Exchange,
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     fault, file_editor,
     keyboard::{Keyboard, KeyboardInput},
     lab_clock::{LabClock, Pace, passed, run_until_idle},
@@ -101,7 +101,7 @@ fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Re
     };
     match lesson.is_none_or(|lesson| saved == Some(&*lesson.id())) {
         true => Ok(()),
-        false => Err(file.trouble(Trouble::OtherLab(described(state)))),
+        false => Err(file.error(StateError::OtherLab(described(state)))),
     }
 }
 

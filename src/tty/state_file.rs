@@ -26,7 +26,7 @@ use rustix::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     journal::{self, Journal, Save},
     lock_file::{self, LockFile},
     origin::Origin,
@@ -68,7 +68,7 @@ pub(super) struct FileLock<'a> {
 /// A process that works on a state file, until it ends. Its number is the smallest free one, so that equal runs have
 /// equal numbers.
 #[derive(Debug)]
-pub(super) struct Presence {
+pub(super) struct ProcessSlot {
     pub client: Client,
     lock: LockFile,
 }
@@ -151,7 +151,7 @@ impl StateFile {
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
         let file = Self { path, journal: RefCell::default(), recent: false };
         if let Ok(target) = fs::read_link(&file.path) {
-            return Err(file.trouble(Trouble::DanglingLink(target)));
+            return Err(file.error(StateError::DanglingLink(target)));
         }
         file.kind()?;
         Ok(file)
@@ -173,11 +173,11 @@ impl StateFile {
         Ok(match self.contents()? {
             None => None,
             Some(Contents::Journal(_)) => Some(Kind::World),
-            Some(Contents::Text(text)) => Some(kind(&text).map_err(|trouble| self.trouble(trouble))?),
+            Some(Contents::Text(text)) => Some(kind(&text).map_err(|error| self.error(error))?),
         })
     }
 
-    /// Waits for the lock of a world. A lab that a shell has open is [`Trouble::Busy`].
+    /// Waits for the lock of a world. A lab that a shell has open is [`StateError::Busy`].
     pub fn lock(&self) -> Result<FileLock<'_>, Failure> {
         self.check_writable()?;
         let (path, mut tries) = (self.beside("", ".lock"), 0);
@@ -191,7 +191,7 @@ impl StateFile {
                     let lock = LockFile::take(&path).map_err(failed)?;
                     return Ok(FileLock { file: self, lock });
                 }
-                Some(Kind::Lab) if tries == TRIES => return Err(self.trouble(Trouble::Busy)),
+                Some(Kind::Lab) if tries == TRIES => return Err(self.error(StateError::Busy)),
                 Some(Kind::Lab) => tries += 1,
                 // Another process is just making the file, and it is not known yet of which kind.
                 None => {}
@@ -206,13 +206,13 @@ impl StateFile {
         // Other errors are reported when the file is read or written.
         let Ok(metadata) = fs::metadata(&self.path) else { return Ok(()) };
         if metadata.permissions().readonly() || access(&self.path, Access::WRITE_OK).is_err() {
-            return Err(self.trouble(Trouble::ReadOnly));
+            return Err(self.error(StateError::ReadOnly));
         }
         let user = geteuid();
         let is_ours = user.is_root() || metadata.uid() == user.as_raw();
         let only_owners = |folder: fs::Metadata| folder.mode() & 0o1000 != 0 && folder.uid() != user.as_raw();
         match !is_ours && fs::metadata(folder_of(&self.path)).is_ok_and(only_owners) {
-            true => Err(self.trouble(Trouble::OwnersOnly)),
+            true => Err(self.error(StateError::OwnersOnly)),
             false => Ok(()),
         }
     }
@@ -238,12 +238,12 @@ impl StateFile {
     }
 
     /// Returns the error for this file.
-    pub fn trouble(&self, trouble: Trouble) -> Failure {
-        Failure::State { path: self.path.clone(), trouble }
+    pub fn error(&self, error: StateError) -> Failure {
+        Failure::State { path: self.path.clone(), error }
     }
 
     fn system(&self, doing: &'static str, error: io::Error) -> Failure {
-        self.trouble(Trouble::System(doing, error))
+        self.error(StateError::System(doing, error))
     }
 
     /// Returns what the file has; `None` if it does not exist or is empty.
@@ -254,13 +254,13 @@ impl StateFile {
             Ok(metadata) => metadata,
         };
         if !metadata.is_file() {
-            return Err(self.trouble(Trouble::NotAFile));
+            return Err(self.error(StateError::NotAFile));
         }
         let unreadable = |error| self.system("it cannot be read", error);
         let mut file = File::open(&self.path).map_err(unreadable)?;
         let is_journal = Journal::is_one(&mut file).map_err(unreadable)?;
         if metadata.len() > if is_journal { journal::BYTES_MAX } else { saved::BYTES_MAX as u64 } {
-            return Err(self.trouble(Trouble::TooLarge));
+            return Err(self.error(StateError::TooLarge));
         }
         if is_journal {
             return Ok(Some(Contents::Journal(file)));
@@ -272,7 +272,7 @@ impl StateFile {
             return Ok(None);
         }
         let no_text =
-            |error: FromUtf8Error| self.trouble(Trouble::Unreadable(saved::Error::NotJson(error.to_string())));
+            |error: FromUtf8Error| self.error(StateError::Unreadable(saved::Error::NotJson(error.to_string())));
         String::from_utf8(bytes).map_err(no_text).map(|text| Some(Contents::Text(text)))
     }
 
@@ -280,7 +280,7 @@ impl StateFile {
     /// all.
     pub fn read(&self) -> Result<Option<State>, Failure> {
         let mut journal = self.journal.borrow_mut();
-        let parsed = |text: &str| parse(text).map_err(|trouble| self.trouble(trouble));
+        let parsed = |text: &str| parse(text).map_err(|error| self.error(error));
         match self.contents()? {
             None => Ok(None),
             Some(Contents::Text(text)) => parsed(&text).map(Some),
@@ -299,7 +299,7 @@ impl StateFile {
     fn unreadable(&self, error: journal::Error) -> Failure {
         match error {
             journal::Error::System(error) => self.system("it cannot be read", error),
-            journal::Error::Damaged => self.trouble(Trouble::Damaged("a part is missing".to_owned())),
+            journal::Error::Damaged => self.error(StateError::Damaged("a part is missing".to_owned())),
         }
     }
 
@@ -368,21 +368,21 @@ impl FileLock<'_> {
     pub fn read(&self) -> Result<Option<State>, Failure> {
         // The lock file stays beside a state that was saved. Without one the empty file is new, as mktemp makes it.
         match self.lock.is_old && self.file.length() == Some(0) {
-            true => Err(self.file.trouble(Trouble::Emptied)),
+            true => Err(self.file.error(StateError::Emptied)),
             false => self.file.read(),
         }
     }
 
     /// Makes this process known to the others until the result is dropped.
-    pub fn enter(&self) -> Result<Presence, Failure> {
+    pub fn enter(&self) -> Result<ProcessSlot, Failure> {
         for client in (FIRST_PROCESS..Client::ELSEWHERE.0).map(Client) {
             let taken = LockFile::try_take(&self.file.presence(client));
             let taken = taken.map_err(|error| self.file.system("no file can be made beside it", error))?;
             if let Some(lock) = taken {
-                return Ok(Presence { client, lock });
+                return Ok(ProcessSlot { client, lock });
             }
         }
-        Err(self.file.trouble(Trouble::Busy))
+        Err(self.file.error(StateError::Busy))
     }
 
     /// Replaces the state.
@@ -409,7 +409,7 @@ impl Drop for FileLock<'_> {
     }
 }
 
-impl Drop for Presence {
+impl Drop for ProcessSlot {
     fn drop(&mut self) {
         self.lock.remove();
     }
@@ -431,49 +431,49 @@ enum Kind {
 }
 
 /// Returns the kind of state in a text, after checking that this program wrote it.
-fn kind(text: &str) -> Result<Kind, Trouble> {
+fn kind(text: &str) -> Result<Kind, StateError> {
     kind_of_tree(&parsed(text)?)
 }
 
 /// Parses a text. A later version may have a file of several lines, the first of which says so.
-fn parsed(text: &str) -> Result<saved::Value, Trouble> {
+fn parsed(text: &str) -> Result<saved::Value, StateError> {
     saved::parse(text).map_err(|error| {
         let first = text.lines().next().and_then(|line| saved::parse(line).ok());
         match first.map(|tree| kind_of_tree(&tree)) {
-            Some(Err(Trouble::Newer(format))) if format > journal::FORMAT => Trouble::Newer(format),
-            _ => Trouble::Unreadable(error),
+            Some(Err(StateError::Newer(format))) if format > journal::FORMAT => StateError::Newer(format),
+            _ => StateError::Unreadable(error),
         }
     })
 }
 
-fn kind_of_tree(tree: &saved::Value) -> Result<Kind, Trouble> {
-    let head: Head = saved::read_tree(tree).map_err(|_| Trouble::Foreign)?;
+fn kind_of_tree(tree: &saved::Value) -> Result<Kind, StateError> {
+    let head: Head = saved::read_tree(tree).map_err(|_| StateError::Foreign)?;
     if head.program != PROGRAM {
-        return Err(Trouble::Foreign);
+        return Err(StateError::Foreign);
     }
     match head.kind.as_deref() {
         None => Ok(Kind::Lab),
-        Some(WORLD) if head.format > WORLD_FORMAT => Err(Trouble::Newer(head.format)),
+        Some(WORLD) if head.format > WORLD_FORMAT => Err(StateError::Newer(head.format)),
         Some(WORLD) => Ok(Kind::World),
-        Some(_) => Err(Trouble::Foreign),
+        Some(_) => Err(StateError::Foreign),
     }
 }
 
 /// Reads the state in a text.
-fn parse(text: &str) -> Result<State, Trouble> {
+fn parse(text: &str) -> Result<State, StateError> {
     let tree = parsed(text)?;
     match kind_of_tree(&tree)? {
         Kind::World => {
             let Saved { world, start: origin, .. } = saved::read_tree::<Saved<World>>(&tree)
-                .map_err(|error: saved::Error| Trouble::Damaged(error.to_string()))?;
+                .map_err(|error: saved::Error| StateError::Damaged(error.to_string()))?;
             Ok(State::World(Box::new(SharedWorld { world, origin })))
         }
         Kind::Lab => SavedLab::read(text).map(|lab| State::Lab(Box::new(lab))).map_err(|error| match error {
-            LoadError::Unreadable(error) => Trouble::Unreadable(error),
-            LoadError::Foreign => Trouble::Foreign,
-            LoadError::InParts => Trouble::InParts,
-            LoadError::Newer(format) => Trouble::Newer(format),
-            LoadError::Damaged(what) => Trouble::Damaged(what),
+            LoadError::Unreadable(error) => StateError::Unreadable(error),
+            LoadError::Foreign => StateError::Foreign,
+            LoadError::InParts => StateError::InParts,
+            LoadError::Newer(format) => StateError::Newer(format),
+            LoadError::Damaged(what) => StateError::Damaged(what),
         }),
     }
 }
@@ -493,16 +493,16 @@ mod tests {
         let world = r#"{"program":"hsm-dojo","kind":"world","format":1}"#;
         let lab = r#"{"program":"hsm-dojo","format":1}"#;
         assert!(matches!(kind(world), Ok(Kind::World)) && matches!(kind(lab), Ok(Kind::Lab)));
-        assert!(matches!(kind(&world.replace('1', "9")), Err(Trouble::Newer(9))));
+        assert!(matches!(kind(&world.replace('1', "9")), Err(StateError::Newer(9))));
         for text in ["{}", "[1]", r#"{"program":"other","format":1}"#, &world.replace("world", "install")] {
-            assert!(matches!(kind(text), Err(Trouble::Foreign)), "{text:?}");
+            assert!(matches!(kind(text), Err(StateError::Foreign)), "{text:?}");
         }
         for text in ["", "\u{0}", &lab[..9]] {
-            let not_json = matches!(kind(text), Err(Trouble::Unreadable(saved::Error::NotJson(_))));
+            let not_json = matches!(kind(text), Err(StateError::Unreadable(saved::Error::NotJson(_))));
             assert!(not_json, "{text:?}");
         }
         let deep = kind(&"[".repeat(200));
-        assert!(matches!(deep, Err(Trouble::Unreadable(saved::Error::TooDeep))));
+        assert!(matches!(deep, Err(StateError::Unreadable(saved::Error::TooDeep))));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The state file that a subcommand names, and the words behind it.
 
 use super::{
-    failure::{Failure, Trouble},
+    failure::{Failure, StateError},
     options::{Request, Subcommand},
     settings::Settings,
     state_file::StateFile,
@@ -57,7 +57,7 @@ impl Target {
                 Ok(world)
             }
             None if self.settings.begins_world => Ok(self.settings.origin(Flavour::default()).world()),
-            None => Err(self.file.trouble(Trouble::Missing)),
+            None => Err(self.file.error(StateError::Missing)),
         }
     }
 }

@@ -60,7 +60,7 @@ fn of_cmu(command: &cmu::CmuCommand) -> CommandRow {
 /// Adds the command at the end of a path that begins with the tool, and all below it.
 fn collect(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
     let command = path[path.len() - 1];
-    if table::is_here(&path[1..]) {
+    if table::is_simulated(&path[1..]) {
         rows.push(of_cli(&path[1..]));
     }
     for sub in command.all_commands() {

@@ -10,7 +10,7 @@ use super::{
     addresses::{Route, use_route},
     browser, deferred,
     deferred::Part,
-    elements::{element, text_element},
+    elements::text_element,
     loading, network,
     pages::{Home, Workspace, not_found},
     settings,
@@ -63,6 +63,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let missing = loading::next_part(&route, needs_all);
     let instead = loading::use_part(missing, needs_all || lesson.is_ok());
     let waits = missing.is_some() && needs_all;
+    storage::use_labs_from_memory(&route);
     let news = network::use_offline(instead.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
     let in_lesson = use_state_eq(|| false);
@@ -84,10 +85,12 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             </header>
             { match (route, lesson) {
                 (_, Err(instead)) => instead,
-                _ if waits => {
-                    let parts = [text_element("h1", "visually-hidden", &title)].into_iter().chain(instead).collect();
-                    element("main", &["id", "tabindex", "class"], &["main", "-1", "page"], parts)
-                }
+                _ if waits => html! {
+                    <main id="main" tabindex="-1" class="page">
+                        { text_element("h1", "visually-hidden", &title) }
+                        { instead }
+                    </main>
+                },
                 (Route::Home, _) => html! { <Home key={*opened} /> },
                 (Route::Lab(address), Ok(lesson)) => {
                     let key = format!("{} {}", address.name(), *opened);

@@ -27,33 +27,39 @@ use crate::{
 /// A part of the program. They are fetched in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// What a first line needs: [`Work`], the shell of one system, and its most common programs.
+    /// What a first line needs: [`ShellPart`], the shell of one system, and its most common programs.
     Shell(Flavour),
-    /// The tools with the operations of the devices, and [`Results`].
+    /// The tools with the operations of the devices, and [`ToolsPart`].
     Tools,
-    /// The other shell, all other programs, and [`Rest`].
+    /// The other shell, all other programs, and [`RestPart`].
     Rest,
 }
 
 /// What it takes to work in a lab.
-pub(super) struct Work {
+pub(super) struct ShellPart {
     pub carry_out: fn(&mut Model, TimedAction),
     pub complete: fn(&Lab, TerminalId, &str) -> Vec<String>,
 }
 
-static WORK: Work = Work { carry_out: Model::carry_out, complete: Lab::complete };
+static SHELL: ShellPart = ShellPart { carry_out: Model::carry_out, complete: Lab::complete };
 
 /// What keeps work and sums it up. It comes with the tools, so nothing happens on an HSM that cannot be saved.
-pub(super) struct Results {
+pub(super) struct ToolsPart {
     pub saving: fn(&LabHandle, &OpenedRecord) -> Html,
     pub leave: fn() -> bool,
+    pub store_left: fn(Option<LabAddress>),
     pub of_lesson: fn(&LabHandle) -> Option<Html>,
 }
 
-static RESULTS: Results = Results { saving: storage::saving, leave: storage::leave, of_lesson: lesson::result };
+static TOOLS: ToolsPart = ToolsPart {
+    saving: storage::saving,
+    leave: storage::leave,
+    store_left: storage::store_left,
+    of_lesson: lesson::result,
+};
 
 /// The rest of the page. A saved lab may have any program in it, so what reads one is here.
-pub(super) struct Rest {
+pub(super) struct RestPart {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
     pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
     pub read_drill: fn(Exercise, &str) -> Option<Lesson>,
@@ -65,7 +71,7 @@ pub(super) struct Rest {
     pub start_service_worker: fn(UseStateSetter<News>),
 }
 
-static REST: Rest = Rest {
+static REST: RestPart = RestPart {
     restore: OpenedLab::restore,
     complete_file: storage::complete_file,
     read_drill: |drill, text| drill.read(text).ok(),
@@ -82,9 +88,9 @@ static REST: Rest = Rest {
 struct Loaded {
     linux: bool,
     windows: bool,
-    results: Option<&'static Results>,
-    work: Option<&'static Work>,
-    rest: Option<&'static Rest>,
+    tools: Option<&'static ToolsPart>,
+    shell: Option<&'static ShellPart>,
+    rest: Option<&'static RestPart>,
 }
 
 thread_local! {
@@ -97,26 +103,26 @@ pub fn has(part: Part) -> bool {
     match part {
         Part::Shell(Flavour::Linux) => loaded.linux,
         Part::Shell(Flavour::Windows) => loaded.windows,
-        Part::Tools => loaded.results.is_some(),
+        Part::Tools => loaded.tools.is_some(),
         Part::Rest => loaded.rest.is_some(),
     }
 }
 
-pub(super) fn work() -> Option<&'static Work> {
-    LOADED.get().work
+pub(super) fn shell() -> Option<&'static ShellPart> {
+    LOADED.get().shell
 }
 
-pub(super) fn results() -> Option<&'static Results> {
-    LOADED.get().results
+pub(super) fn tools() -> Option<&'static ToolsPart> {
+    LOADED.get().tools
 }
 
-pub(super) fn rest() -> Option<&'static Rest> {
+pub(super) fn rest() -> Option<&'static RestPart> {
     LOADED.get().rest
 }
 
 fn register(code: &'static [Code], loaded: Loaded) {
     extension::register_code(code);
-    LOADED.set(Loaded { work: Some(&WORK), ..loaded });
+    LOADED.set(Loaded { shell: Some(&SHELL), ..loaded });
 }
 
 /// Registers the shell of Linux.
@@ -131,7 +137,7 @@ pub fn register_windows() {
 
 /// Registers the tools.
 pub fn register_tools() {
-    register(TOOL_CODE, Loaded { results: Some(&RESULTS), ..LOADED.get() });
+    register(TOOL_CODE, Loaded { tools: Some(&TOOLS), ..LOADED.get() });
 }
 
 /// Registers everything.

@@ -4,31 +4,16 @@
 use std::rc::Rc;
 
 use dojo_base::text::undirected;
-use yew::{
-    prelude::*,
-    virtual_dom::{AttributeOrProperty, Attributes, VNode, VTag, VText},
-};
+use yew::{prelude::*, virtual_dom::VNode};
 
-/// Returns an element with these attributes.
-pub fn element(tag: &'static str, keys: &'static [&'static str], values: &[&str], children: Vec<Html>) -> Html {
-    new_tag(tag, keys, values, children).into()
-}
-
-/// Returns an element with these attributes, to which listeners can be added.
-pub fn new_tag(name: &'static str, keys: &'static [&'static str], values: &[&str], children: Vec<Html>) -> VTag {
-    let mut tag = VTag::new(name);
-    let value = |value: &&str| Some(AttributeOrProperty::Attribute(undirected(value).into_owned().into()));
-    tag.attributes = Attributes::Dynamic { keys, values: values.iter().map(value).collect() };
-    tag.add_children(children);
-    tag
+/// Returns a text for an attribute or a node. Names from a file cannot change the direction of the text around them.
+pub fn safe_text(text: &str) -> AttrValue {
+    undirected(text).into_owned().into()
 }
 
 /// Returns an element with a class, if the class is not empty.
 pub fn group(tag: &'static str, class: &str, children: Vec<Html>) -> Html {
-    match class {
-        "" => element(tag, &[], &[], children),
-        class => element(tag, &["class"], &[class], children),
-    }
+    html! { <@{tag} class={classes!(class.to_owned())}>{ for children }</@> }
 }
 
 /// Returns the same element with a key, which identifies it among its siblings.
@@ -43,9 +28,9 @@ pub fn keyed(key: &str, element: Html) -> Html {
     }
 }
 
-/// Returns a text node. Names from a file cannot change the direction of the text around them.
+/// Returns a text node.
 pub fn text_node(text: &str) -> Html {
-    VText::new(undirected(text).into_owned()).into()
+    safe_text(text).into()
 }
 
 /// Returns an element with a class and nothing but text.
@@ -55,41 +40,36 @@ pub fn text_element(tag: &'static str, class: &str, text: &str) -> Html {
 
 /// Returns a table from the heads of its columns and the cells of each row.
 pub fn table(heads: &[&str], rows: Vec<Vec<Html>>) -> Html {
-    let head = |head: &&str| element("th", &["scope"], &["col"], vec![text_element("span", "", head)]);
+    let head = |head: &&str| html! { <th scope="col"><span>{ safe_text(head) }</span></th> };
     let rows = rows.into_iter().map(|cells| group("tr", "", cells)).collect();
     let heads = heads.iter().map(head).collect();
     group("table", "", vec![group("thead", "", vec![group("tr", "", heads)]), group("tbody", "", rows)])
 }
 
-/// Returns a button with these attributes. The first key is `type`, whose value is added.
-pub fn button_with(keys: &'static [&'static str], values: &[&str], label: &str, onclick: Callback<MouseEvent>) -> Html {
-    let values: Vec<&str> = ["button"].iter().chain(values).copied().collect();
-    let mut tag = new_tag("button", keys, &values, vec![text_node(label)]);
-    tag.add_listener(Rc::new(yew::html::onclick::Wrapper::new(onclick)));
-    tag.into()
-}
-
 /// Returns a button.
 pub fn button(label: &str, onclick: Callback<MouseEvent>) -> Html {
-    button_with(&["type"], &[], label, onclick)
+    html! { <button type="button" {onclick}>{ safe_text(label) }</button> }
+}
+
+/// Returns the button that is most likely wanted.
+pub fn primary_button(label: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button type="button" class="primary" {onclick}>{ label }</button> }
 }
 
 /// Returns a small button. `name` is its accessible name, if that is more than the label.
 pub fn quiet_button(label: &str, name: Option<String>, onclick: Callback<MouseEvent>) -> Html {
-    match name {
-        Some(name) => button_with(&["type", "class", "aria-label"], &["quiet", &name], label, onclick),
-        None => button_with(&["type", "class"], &["quiet"], label, onclick),
-    }
+    let name = name.as_deref().map(safe_text);
+    html! { <button type="button" class="quiet" aria-label={name} {onclick}>{ safe_text(label) }</button> }
 }
 
 /// Returns a link.
 pub fn link(class: &str, address: &str, label: &str) -> Html {
-    element("a", &["class", "href"], &[class, address], vec![text_node(label)])
+    html! { <a class={classes!(class.to_owned())} href={safe_text(address)}>{ safe_text(label) }</a> }
 }
 
 /// Returns a list without bullets, with its accessible name.
 pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Html {
-    element(tag, &["role", "class", "aria-label"], &["list", class, name], items)
+    html! { <@{tag} role="list" class={classes!(class.to_owned())} aria-label={safe_text(name)}>{ for items }</@> }
 }
 
 /// Returns a choice with its accessible name, from values, labels, and which one is selected. The selected option is
@@ -102,7 +82,7 @@ pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callba
 
 /// Returns a button that stays pressed.
 pub fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html {
-    button_with(&["type", "aria-pressed"], &[bool_attribute(pressed)], label, onclick)
+    html! { <button type="button" aria-pressed={bool_attribute(pressed)} {onclick}>{ safe_text(label) }</button> }
 }
 
 /// Returns a truth value as attributes spell it.

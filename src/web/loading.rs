@@ -99,7 +99,7 @@ pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
 
 /// The elements stay during another try, so that the button keeps the focus.
 fn placeholder(status: Status, try_now: &Callback<()>) -> Html {
-    let is_unsaved = deferred::work().is_some() && !deferred::has(Part::Tools);
+    let is_unsaved = deferred::shell().is_some() && !deferred::has(Part::Tools);
     if status == Status::Coming {
         let text = if is_unsaved { format!("Loading … {NOT_SAVED}") } else { "Loading …".to_owned() };
         return html! { <p class="loading late" role="status">{ text }</p> };

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use dojo_lesson::{
     Goal as Claim, loader,
-    loader::{Authored, LessonError, Route, Trial},
+    loader::{Authored, LessonError, Route, StepTests},
 };
 use hsm_dojo::{
     cmu::PROMPTS,
@@ -89,7 +89,7 @@ impl Flaws {
 }
 
 /// Each step with its scripts.
-fn trials(authored: &Authored) -> impl Iterator<Item = (&str, &Trial)> {
+fn trials(authored: &Authored) -> impl Iterator<Item = (&str, &StepTests)> {
     authored.lesson.steps.iter().map(|step| step.id.as_str()).zip(&authored.trials)
 }
 

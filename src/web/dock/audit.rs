@@ -9,7 +9,7 @@ use crate::{
     view::{AuditFilter, AuditRow},
     web::{
         browser,
-        elements::{button, element, group, keyed, select, text_element, toggle},
+        elements::{button, group, keyed, select, text_element, toggle},
         state::{
             Action, LabHandle,
             dock::{DockChange, DockTab},
@@ -41,7 +41,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         group("div", "row", controls),
         more(handle, rows.len(), total, "record", "Show earlier"),
         html! { <ol role="list" class="audit" aria-label="Audit records">{ for list }</ol> },
-        element("div", &["id"], &[END], Vec::new()),
+        html! { <div id={END} /> },
     ]
 }
 

@@ -7,7 +7,7 @@ use crate::{
     web::{
         browser,
         effects::{NOT_COPIED, copy_then, then_focus},
-        elements::{button_with, text_element},
+        elements::{text_element, text_node},
         state::{Action, LabHandle, dock::DockChange},
     },
 };
@@ -43,7 +43,7 @@ pub fn more(handle: &LabHandle, shown: usize, total: usize, what: &str, label: &
         children.push(text_element("span", "", &format!("{shown} of {total} {what}s")));
         // The button is removed with the last rows.
         let onclick = then_focus(on_click(handle, DockChange::More), ["more", "count"]);
-        children.push(button_with(&["type", "id"], &["more"], label, onclick));
+        children.push(html! { <button type="button" id="more" {onclick}>{ text_node(label) }</button> });
     } else {
         let ending = if total == 1 { "" } else { "s" };
         children.push(text_element("span", "", &format!("{total} {what}{ending}")));

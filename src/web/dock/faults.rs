@@ -13,7 +13,7 @@ use crate::{
     web::{
         browser,
         effects::then_focus,
-        elements::{button_with, group, keyed, select, text_element},
+        elements::{group, keyed, safe_text, select, text_element},
         state::LabHandle,
     },
 };
@@ -33,7 +33,8 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let mut parts = vec![text_element("p", "", about)];
     // A list of its own, in which all elements have keys, so that the choices of an HSM are removed with it.
     parts.push(handle.model().lab().world().cluster.nodes().iter().map(|node| one(handle, node)).collect());
-    parts.push(button_with(&["type", "id"], &[ADD], "Add an HSM from a backup", handle.on_click_input(Input::AddHsm)));
+    let onclick = handle.on_click_input(Input::AddHsm);
+    parts.push(html! { <button type="button" id={ADD} {onclick}>{ "Add an HSM from a backup" }</button> });
     parts
 }
 
@@ -43,9 +44,10 @@ fn one(handle: &LabHandle, node: &Node) -> Html {
     let remove = handle.on_click_input(Input::Fault { address: address.clone(), change: NodeChange::Remove });
     // The button is removed with the HSM.
     let onclick = then_focus(remove, [ADD, ADD]);
+    let name = safe_text(&format!("Remove {address}"));
     let head = vec![
         text_element("h3", "", address),
-        button_with(&["type", "aria-label"], &[&format!("Remove {address}")], "Remove", onclick),
+        html! { <button type="button" aria-label={name} {onclick}>{ "Remove" }</button> },
     ];
     let choices = [
         choice(handle, address, "Condition", conditions(node.faults()), |words| {

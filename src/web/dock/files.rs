@@ -13,7 +13,7 @@ use crate::{
     web::{
         browser,
         effects::{focus_after_drawing, then_focus},
-        elements::{button, button_with, group, keyed, text_element, text_node, toggle},
+        elements::{button, group, text_element, text_node, toggle},
         state::{
             Action, LabHandle,
             dock::{DockChange, DockTab},
@@ -224,10 +224,7 @@ fn title(path: &str) -> Html {
 /// Returns a button in the row of an open file. It has a key, so that its element does not become another button of the
 /// row, and a double click does not do two things.
 fn control(id: &'static str, label: &'static str, onclick: Callback<MouseEvent>) -> Html {
-    keyed(
-        label,
-        if id.is_empty() { button(label, onclick) } else { button_with(&["type", "id"], &[id], label, onclick) },
-    )
+    html! { <button key={label} type="button" id={(!id.is_empty()).then_some(id)} {onclick}>{ label }</button> }
 }
 
 /// Returns a click handler that changes the pane, which removes the button, and moves the focus to another element.

@@ -8,14 +8,12 @@ use super::{
     tabs::{panels, tab_list},
 };
 use crate::web::{
-    elements::{bool_attribute, button_with, element, group, text_element, text_node},
+    elements::{bool_attribute, text_node},
     state::{
         LabHandle,
         dock::{DockChange, DockTab},
     },
 };
-
-const KEYS: &[&str] = &["id", "tabindex", "class", "aria-label"];
 
 /// Returns the pane, with `instead` in place of what has not come. The notes have it where something waits for that.
 pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
@@ -28,12 +26,7 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
         concealed(handle, "picture")
             .unwrap_or_else(|| [picture(handle, false), picture(handle, true)].into_iter().collect()),
         tab_list(handle),
-        element(
-            "p",
-            &["class", "role", "aria-label"],
-            &["said", "status", "Cluster pane notices"],
-            vec![text_node(&dock.said)],
-        ),
+        html! { <p class="said" role="status" aria-label="Cluster pane notices">{ text_node(&dock.said) }</p> },
     ];
     let said_elsewhere = Html::default();
     parts.extend(panels(handle, if handle.model().waits_for_part() { &said_elsewhere } else { instead }));
@@ -44,20 +37,21 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
         }
         false => "pane pane-cluster",
     };
-    element("aside", KEYS, &["pane-cluster", "-1", class, "Cluster"], parts)
+    html! { <aside id="pane-cluster" tabindex="-1" {class} aria-label="Cluster">{ for parts }</aside> }
 }
 
 /// Returns the state of the cluster, and the button that makes the pane wide.
 fn head(handle: &LabHandle, wide: bool) -> Html {
     let word = handle.model().lab().world().cluster.state().word();
     let class = format!("cluster-state {}", word.to_ascii_lowercase());
-    let widen = button_with(
-        &["type", "class", "aria-pressed", "title", "aria-label"],
-        &["quiet widen", bool_attribute(wide), "More room for this pane", "Wide cluster pane"],
-        if wide { "›‹" } else { "‹›" },
-        on_click(handle, DockChange::Wide(!wide)),
-    );
-    let state =
-        element("span", &["class", "role", "aria-label"], &[&class, "status", "Cluster state"], vec![text_node(word)]);
-    group("div", "cluster-head", vec![text_element("h2", "", "Cluster"), state, widen])
+    html! {
+        <div class="cluster-head">
+            <h2>{ "Cluster" }</h2>
+            <span {class} role="status" aria-label="Cluster state">{ word }</span>
+            <button type="button" class="quiet widen" aria-pressed={bool_attribute(wide)} title="More room for this pane"
+                aria-label="Wide cluster pane" onclick={on_click(handle, DockChange::Wide(!wide))}>
+                { if wide { "›‹" } else { "‹›" } }
+            </button>
+        </div>
+    }
 }

@@ -5,13 +5,13 @@
 //!
 //! Geometry is in attributes, because the page's policy allows no inline styles. Motion is in the style sheet.
 
-use yew::{prelude::*, virtual_dom::VTag};
+use yew::prelude::*;
 
 use crate::{
     view,
     view::{Area, Card, Gate},
     web::{
-        elements::{element, group, text_node},
+        elements::{group, safe_text, text_node},
         state::LabHandle,
     },
 };
@@ -46,12 +46,12 @@ pub fn picture(handle: &LabHandle, wide: bool) -> Html {
     parts.push(pulses(handle, &picture.cards, whole));
     let sheet = format!("-{EDGE} -{EDGE} {} {}", picture.width + 2 * EDGE, picture.height + 2 * EDGE);
     let class = if wide { "picture wide-picture" } else { "picture" };
-    element("svg", &["role", "aria-label", "viewBox", "class"], &["img", &picture.summary, &sheet, class], parts)
+    html! { <svg role="img" aria-label={safe_text(&picture.summary)} viewBox={sheet} {class}>{ for parts }</svg> }
 }
 
 /// Returns a line whose length counts as 100.
-fn path(class: &str, line: &str) -> Html {
-    element("path", &["class", "d", "pathLength"], &[class, line, "100"], Vec::new())
+fn path(class: &'static str, line: &str) -> Html {
+    html! { <path {class} d={line.to_owned()} pathLength="100" /> }
 }
 
 fn draw(card: &Card, parts: &mut Vec<Html>) {
@@ -60,14 +60,14 @@ fn draw(card: &Card, parts: &mut Vec<Html>) {
         parts.push(draw_gate(gate));
     }
     for label in &card.labels {
-        let values = [label.class, &label.x.to_string(), &label.y.to_string()];
-        parts.push(element("text", &["class", "x", "y"], &values, vec![text_node(&label.text)]));
+        let (x, y) = (label.x.to_string(), label.y.to_string());
+        parts.push(html! { <text class={label.class} {x} {y}>{ text_node(&label.text) }</text> });
     }
 }
 
-fn area(class: &str, area: Area) -> Html {
+fn area(class: &'static str, area: Area) -> Html {
     let [x, y, width, height] = [area.x, area.y, area.width, area.height].map(|number| number.to_string());
-    element("rect", &["class", "x", "y", "width", "height"], &[class, &x, &y, &width, &height], Vec::new())
+    html! { <rect {class} {x} {y} {width} {height} /> }
 }
 
 fn draw_gate(gate: Gate) -> Html {
@@ -75,26 +75,25 @@ fn draw_gate(gate: Gate) -> Html {
     let gates = path(if gate.built { "gate" } else { "gate unbuilt" }, GATE);
     let keyhole = path(if gate.open { "keyhole open" } else { "keyhole" }, KEYHOLE);
     let lock = path(if gate.locked { "lock" } else { "" }, if gate.locked { CROSS } else { "" });
-    element("g", &["transform"], &[&transform], vec![gates, keyhole, lock])
+    html! { <g {transform}>{ gates }{ keyhole }{ lock }</g> }
 }
 
 /// Returns the last events: each travels along its line and flashes on its HSM, with its words as a tooltip. The
 /// `whole` drawing flashes when the cluster has become ACTIVE.
 fn pulses(handle: &LabHandle, cards: &[Card], whole: Area) -> Html {
     let pulses = handle.model().pulses();
-    let mut all = VTag::new("g");
-    all.key = Some(pulses.number.into());
+    let mut all = Vec::new();
     for pulse in &pulses.list {
         // The first two cards are the machines.
         let Some(card) = cards.get(pulse.hsm + 2) else { continue };
         let class = if pulse.succeeded { "good" } else { "bad" };
-        let title = element("title", &[], &[], vec![text_node(pulse.words)]);
+        let title = html! { <title>{ pulse.words }</title> };
         let parts = vec![title, path("pulse", &card.link), area("flash", card.area)];
-        all.add_child(group("g", class, parts));
+        all.push(group("g", class, parts));
     }
     if pulses.activated {
         let moved = format!("translate(-{FRAME} -{FRAME})");
-        all.add_child(element("g", &["transform"], &[&moved], vec![area("flash activated", whole)]));
+        all.push(html! { <g transform={moved}>{ area("flash activated", whole) }</g> });
     }
-    all.into()
+    html! { <g key={pulses.number}>{ for all }</g> }
 }

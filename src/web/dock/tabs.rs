@@ -10,7 +10,7 @@ use super::{
 };
 use crate::web::{
     browser, deferred,
-    elements::{bool_attribute, button_with, element, keyed},
+    elements::{bool_attribute, keyed},
     state::{
         Action, LabHandle,
         dock::{DockChange, DockTab},
@@ -71,18 +71,13 @@ pub fn tab_list(handle: &LabHandle) -> Html {
 
 fn tab_button(handle: &LabHandle, of: DockTab, is_shown: bool) -> Html {
     let Tab { id, title, .. } = tab(of);
-    button_with(
-        &["type", "role", "id", "aria-controls", "aria-selected", "tabindex"],
-        &[
-            "tab",
-            &format!("tab-{id}"),
-            &format!("panel-{id}"),
-            bool_attribute(is_shown),
-            if is_shown { "0" } else { "-1" },
-        ],
-        title,
-        on_click(handle, DockChange::Tab(of)),
-    )
+    html! {
+        <button type="button" role="tab" id={format!("tab-{id}")} aria-controls={format!("panel-{id}")}
+            aria-selected={bool_attribute(is_shown)} tabindex={if is_shown { "0" } else { "-1" }}
+            onclick={on_click(handle, DockChange::Tab(of))}>
+            { title }
+        </button>
+    }
 }
 
 /// Returns the index of the tab that a key leads to.
@@ -120,9 +115,10 @@ fn panel(handle: &LabHandle, of: DockTab, instead: &Html) -> Html {
     // made anew, and lose the focus.
     let with_key =
         |(index, child): (usize, Html)| if child.has_key() { child } else { keyed(&index.to_string(), child) };
-    let children = children.into_iter().enumerate().map(with_key).collect();
-    const KEYS: &[&str] = &["class", "role", "id", "aria-labelledby", "hidden"];
-    let count = if is_shown { KEYS.len() - 1 } else { KEYS.len() };
-    let values = ["dock-panel", "tabpanel", &format!("panel-{id}"), &format!("tab-{id}"), ""];
-    element("div", &KEYS[..count], &values[..count], children)
+    html! {
+        <div class="dock-panel" role="tabpanel" id={format!("panel-{id}")} aria-labelledby={format!("tab-{id}")}
+            hidden={!is_shown}>
+            { for children.into_iter().enumerate().map(with_key) }
+        </div>
+    }
 }

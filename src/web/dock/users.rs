@@ -8,7 +8,7 @@ use crate::{
     view,
     view::{UserCell, UserRow},
     web::{
-        elements::{element, group, table, text_element, text_node, toggle},
+        elements::{group, table, text_element, text_node, toggle},
         state::LabHandle,
     },
 };
@@ -43,12 +43,12 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         [] => text_element("p", "", "This cluster has no HSM yet."),
         [_] => group("div", "hsm", vec![one(&rows[..shown], has_roles)]),
         // The table may be wider than the pane. With the focus on it, keys scroll it.
-        _ => element(
-            "div",
-            &["class", "tabindex", "role", "aria-label"],
-            &[if nodes.len() > DENSE_FROM { "hsm over dense" } else { "hsm over" }, "0", "region", "Users over HSMs"],
-            vec![all(&rows[..shown], &addresses, by_hsm, has_roles)],
-        ),
+        _ => html! {
+            <div class={classes!("hsm", "over", (nodes.len() > DENSE_FROM).then_some("dense"))} tabindex="0" role="region"
+                aria-label="Users over HSMs">
+                { all(&rows[..shown], &addresses, by_hsm, has_roles) }
+            </div>
+        },
     });
     if nodes.len() > 1 {
         let turn = handle.clone();

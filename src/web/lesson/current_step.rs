@@ -10,7 +10,7 @@ use crate::{
     view,
     web::{
         addresses,
-        elements::{element, group, text_element, text_node},
+        elements::{group, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -34,7 +34,7 @@ pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
     let text = handle.model().lab().step_text(step, handle.terminal_id());
     parts.extend([prose(handle, &text), missing(handle), hints(handle, step), connect]);
     // The head stays in view when the pane is scrolled, so an element of its own marks where it belongs.
-    let place = element("span", &["id"], &["current-step"], Vec::new());
+    let place = html! { <span id="current-step" /> };
     let section = html! { <section class="current-step" aria-labelledby="current-step-title">{ for parts }</section> };
     [place, group("div", "step-head", head), section].into_iter().collect()
 }
@@ -54,12 +54,8 @@ fn missing(handle: &LabHandle) -> Html {
 /// Returns the warning before something that cannot be undone, with what to do first.
 fn irreversible(why: &str) -> Html {
     // A new tab leaves the terminal as it is.
-    let sheet = element(
-        "a",
-        &["href", "target"],
-        &[addresses::WORKSHEET, "_blank"],
-        vec![text_node("Password worksheet (opens in a new tab)")],
-    );
+    let sheet =
+        html! { <a href={addresses::WORKSHEET} target="_blank">{ "Password worksheet (opens in a new tab)" }</a> };
     let warning = text_element("strong", "", "Cannot be undone on real hardware.");
     group("p", "irreversible", vec![warning, text_node(&format!(" {why} ")), sheet])
 }
@@ -92,12 +88,7 @@ pub fn step_status(handle: &LabHandle) -> Html {
         (None, Some(_)) => "Lesson complete.".to_owned(),
         (None, None) => String::new(),
     };
-    element(
-        "p",
-        &["class", "role", "aria-label"],
-        &["visually-hidden", "status", "Lesson progress"],
-        vec![text_node(&words)],
-    )
+    html! { <p class="visually-hidden" role="status" aria-label="Lesson progress">{ text_node(&words) }</p> }
 }
 
 /// Returns what precedes an optional step once the lesson is complete.

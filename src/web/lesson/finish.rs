@@ -11,7 +11,7 @@ use crate::{
     web::{
         addresses, deferred,
         effects::then_focus,
-        elements::{element, group, link, quiet_button, text_element},
+        elements::{group, link, quiet_button, text_element},
         state::LabHandle,
     },
 };
@@ -19,13 +19,8 @@ use crate::{
 /// Returns the result of a lesson, what it took, and where to go on; nothing before the lesson is complete. It is not
 /// announced, because this pane may not be the one that is shown: the status of the steps announces the end.
 pub fn finish(handle: &LabHandle) -> Html {
-    let inside = deferred::results().and_then(|results| (results.of_lesson)(handle));
-    element(
-        "div",
-        &["id", "role", "aria-label"],
-        &["lesson-result", "group", "Lesson result"],
-        inside.into_iter().collect(),
-    )
+    let inside = deferred::tools().and_then(|tools| (tools.of_lesson)(handle));
+    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ inside }</div> }
 }
 
 pub fn result(handle: &LabHandle) -> Option<Html> {

@@ -8,7 +8,7 @@ use crate::{
     view,
     web::{
         effects::then_focus,
-        elements::{button, button_with, element, group, text_element},
+        elements::{button, group, primary_button, text_element},
         state::{Action, LabHandle},
     },
 };
@@ -24,19 +24,18 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
         group("li", "", vec![text_element("p", "eyebrow", view::SITUATION), lesson_prose(handle, &here.text)])
     });
     let shown = ladder.shown(&holding).into_iter().map(|hint| group("li", "", vec![lesson_prose(handle, hint)]));
-    let list = element(
-        "ol",
-        &["role", "aria-label", "aria-live", "id", "tabindex"],
-        &["list", "Hints", "polite", LIST, "-1"],
-        explained.into_iter().chain(shown).collect(),
-    );
+    let list = html! {
+        <ol role="list" aria-label="Hints" aria-live="polite" id={LIST} tabindex="-1">
+            { for explained.into_iter().chain(shown) }
+        </ol>
+    };
     let (action, words) = match model.demonstration() {
         None => (Action::StartDemonstration, "Show me"),
         Some(_) => (Action::StopDemonstration, "Stop showing"),
     };
     let mut buttons: Vec<_> = next_hint(handle, &holding).into_iter().collect();
     if step.by_word {
-        buttons.push(button_with(&["type", "class"], &["primary"], "I am done", check(handle)));
+        buttons.push(primary_button("I am done", check(handle)));
     }
     buttons.push(button(words, handle.on_click(action)));
     group("div", "hints", vec![list, group("p", "row", buttons)])

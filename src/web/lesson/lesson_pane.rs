@@ -12,7 +12,7 @@ use super::{
 use crate::{
     course::{Lesson, SHELL_BASICS},
     web::{
-        elements::{element, group, quiet_button, text_element, text_node},
+        elements::{group, quiet_button, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -26,25 +26,19 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         let button = quiet_button("Connect to the client instance", None, on_connect.reform(|_| ()));
         group("p", "shortcut", vec![text_node("Shortcut, only in this simulator: "), button])
     });
-    const KEYS: &[&str] = &["class", "open"];
-    let shown = if begun { 1 } else { KEYS.len() };
-    let intro = vec![
-        text_element("summary", "", "About this lesson"),
-        lesson_prose(handle, &lesson.text),
-        text_element("p", "audience", &format!("For whom: {}", lesson.audience)),
-    ];
-    element(
-        "section",
-        &["id", "tabindex", "class", "aria-label"],
-        &["pane-lesson", "-1", "pane pane-lesson", "Lesson"],
-        vec![
-            text_element("h1", "", &lesson.title),
-            finish(handle),
-            current_step(handle, connect.unwrap_or_default()),
-            done_ahead(handle),
-            element("details", &KEYS[..shown], &["intro", ""][..shown], intro),
-            steps(handle),
-            time_controls(handle),
-        ],
-    )
+    html! {
+        <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
+            <h1>{ text_node(&lesson.title) }</h1>
+            { finish(handle) }
+            { current_step(handle, connect.unwrap_or_default()) }
+            { done_ahead(handle) }
+            <details class="intro" open={!begun}>
+                <summary>{ "About this lesson" }</summary>
+                { lesson_prose(handle, &lesson.text) }
+                { text_element("p", "audience", &format!("For whom: {}", lesson.audience)) }
+            </details>
+            { steps(handle) }
+            { time_controls(handle) }
+        </section>
+    }
 }

@@ -8,7 +8,7 @@ use crate::{
     lab::Input,
     web::{
         browser,
-        elements::{button, element, group, keyed, quiet_button, text_element},
+        elements::{button, group, keyed, quiet_button, text_element},
         state::{Action, LabHandle, Note, NoteKind},
     },
 };
@@ -31,8 +31,7 @@ pub fn notes(handle: &LabHandle, instead: &Html) -> Html {
         let body = group("div", "note-body", vec![text_element("p", "", STUCK)]);
         notes.push(keyed("stuck", group("div", "note warning", vec![body])));
     }
-    const KEYS: &[&str] = &["class", "role", "aria-atomic", "aria-label"];
-    element("div", KEYS, &["notes", "status", "false", "Coach and notices"], notes)
+    html! { <div class="notes" role="status" aria-atomic="false" aria-label="Coach and notices">{ for notes }</div> }
 }
 
 fn view(handle: &LabHandle, note: &Note) -> Html {

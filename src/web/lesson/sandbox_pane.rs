@@ -10,7 +10,7 @@ use crate::{
     view,
     web::{
         addresses::LabAddress,
-        elements::{element, group, list, text_element, text_node},
+        elements::{group, list, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -30,19 +30,17 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
         text_node(" for its commands:"),
     ];
     let worlds = Preset::ALL.into_iter().map(|preset| world(preset, here)).collect();
-    element(
-        "section",
-        &["id", "tabindex", "class", "aria-label"],
-        &["pane-lesson", "-1", "pane pane-lesson", "Sandbox"],
-        vec![
-            text_element("h1", "", "Sandbox"),
-            text_element("p", "", first),
-            group("p", "", second),
-            prose(handle, &Document(tools.iter().map(|tool| Block::Listing(start(tool, here).to_owned())).collect())),
-            list("ul", "worlds", "Worlds", worlds),
-            time_controls(handle),
-        ],
-    )
+    let starts = Document(tools.iter().map(|tool| Block::Listing(start(tool, here).to_owned())).collect());
+    html! {
+        <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
+            <h1>{ "Sandbox" }</h1>
+            <p>{ first }</p>
+            <p>{ for second }</p>
+            { prose(handle, &starts) }
+            { list("ul", "worlds", "Worlds", worlds) }
+            { time_controls(handle) }
+        </section>
+    }
 }
 
 /// Returns the line that starts a tool on the machine of this sandbox.
@@ -68,13 +66,11 @@ fn world(preset: Preset, here: LabAddress) -> Html {
 }
 
 fn link(preset: Preset, flavour: Flavour, here: LabAddress) -> Html {
-    const KEYS: &[&str] = &["href", "aria-label", "aria-current"];
     let address = LabAddress::Sandbox { preset, flavour };
     let label = format!("{} on {}", preset.id(), flavour.id());
-    let shown = if address == here { KEYS.len() } else { KEYS.len() - 1 };
     let name = match flavour {
         Flavour::Linux => "Linux",
         Flavour::Windows => "Windows",
     };
-    element("a", &KEYS[..shown], &[&*address.hash(), &label, "page"][..shown], vec![text_node(name)])
+    html! { <a href={address.hash()} aria-label={label} aria-current={(address == here).then_some("page")}>{ name }</a> }
 }

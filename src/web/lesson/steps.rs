@@ -10,7 +10,7 @@ use crate::{
     view,
     web::{
         effects::then_focus,
-        elements::{element, group, keyed, list, quiet_button, text_element, text_node},
+        elements::{group, list, quiet_button, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -62,10 +62,11 @@ fn item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
         let skip = then_focus(handle.on_click_input(Input::Skip(step.id.clone())), CURRENT_STEP);
         parts.push(quiet_button("Skip", None, skip));
     }
-    const KEYS: &[&str] = &["data-step", "data-state", "aria-current"];
-    let values = [step.id.as_str(), state.word(), "step"];
-    let shown = if current { KEYS.len() } else { KEYS.len() - 1 };
-    keyed(&step.id, element("li", &KEYS[..shown], &values[..shown], parts))
+    html! {
+        <li key={&*step.id} data-step={step.id.clone()} data-state={state.word()} aria-current={current.then_some("step")}>
+            { for parts }
+        </li>
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]

@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
-        elements::{button_with, group, list, quiet_button, text_element},
+        elements::{group, list, quiet_button, safe_text, text_element},
         state::{Action, LabHandle},
     },
 };
@@ -53,8 +53,6 @@ fn command_history(handle: &LabHandle) -> Html {
 
 /// Returns a button whose tooltip says what it would do. Without anything to do it is disabled.
 fn control_button(handle: &LabHandle, label: &'static str, input: Input, what: Option<String>) -> Html {
-    match what {
-        Some(what) => button_with(&["type", "title"], &[&what], label, handle.on_click_input(input)),
-        None => button_with(&["type", "disabled"], &[""], label, handle.on_click_input(input)),
-    }
+    let (disabled, title) = (what.is_none(), what.as_deref().map(safe_text));
+    html! { <button type="button" {title} {disabled} onclick={handle.on_click_input(input)}>{ label }</button> }
 }

@@ -23,7 +23,7 @@ pub fn fetch_later(then: impl FnOnce(Rc<Certificates>) + 'static) {
 fn fetch_after(delay: u32, then: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
         // Only a tool uses them, so they must not delay the shell.
-        if deferred::work().is_none() {
+        if deferred::shell().is_none() {
             return fetch_after(delay, then);
         }
         // Hosts and browsers cache files by address, so the digest in the address keeps out other versions. The service

@@ -11,7 +11,7 @@ use crate::{
     view,
     web::{
         addresses, browser,
-        elements::{element, group, link, quiet_button, text_element, text_node},
+        elements::{group, link, quiet_button, text_element, text_node},
         storage,
         storage::{Attempt, ProgressBook},
     },
@@ -162,8 +162,7 @@ fn example_terminal() -> Html {
         let typed = if prompt.is_empty() { "" } else { "typed" };
         group("span", "line", vec![part_of("prompt", prompt), part_of(typed, text), text_node("\n")])
     };
-    let lines = LINES.iter().map(line).collect();
-    element("div", &["class", "aria-hidden"], &["slice", "true"], vec![group("pre", "", lines)])
+    html! { <div class="slice" aria-hidden="true"><pre>{ for LINES.iter().map(line) }</pre></div> }
 }
 
 fn part_of(class: &str, text: &str) -> Html {

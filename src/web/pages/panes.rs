@@ -3,12 +3,7 @@
 use yew::prelude::*;
 
 use crate::web::{
-    addresses::LabAddress,
-    browser,
-    dock::EDITOR,
-    effects::when_drawn,
-    elements::{element, toggle},
-    state::LabHandle,
+    addresses::LabAddress, browser, dock::EDITOR, effects::when_drawn, elements::toggle, state::LabHandle,
 };
 
 /// A pane.
@@ -105,5 +100,5 @@ fn use_editor(handle: &LabHandle, pane: UseStateSetter<Pane>) {
 /// Returns the buttons that choose a pane.
 pub fn pane_buttons(address: LabAddress, current: Pane, show: &Callback<Pane>) -> Html {
     let button = |pane: Pane| toggle(pane.label(address), pane == current, show.reform(move |_| pane));
-    element("nav", &["class", "aria-label"], &["tabs", "Panes"], Pane::ALL.into_iter().map(button).collect())
+    html! { <nav class="tabs" aria-label="Panes">{ for Pane::ALL.map(button) }</nav> }
 }

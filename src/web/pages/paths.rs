@@ -7,7 +7,7 @@ use crate::{
     course::{Entry, SHELL_BASICS, drill},
     web::{
         addresses::lesson_hash,
-        elements::{element, group, link, text_element},
+        elements::{group, link, text_element},
         storage::ProgressBook,
     },
 };
@@ -101,7 +101,7 @@ pub fn lists(book: &ProgressBook) -> Html {
     let section = |path: &Path| {
         let next = path.next(book).map(|next| next.id);
         let rows = path.lessons().into_iter().map(|lesson| row(lesson, book, next == Some(lesson.id)));
-        let list = element("ol", &["class", "role"], &["lessons", "list"], rows.collect());
+        let list = html! { <ol class="lessons" role="list">{ for rows }</ol> };
         let title = link("", &lesson_hash(path.lessons()[0].id), path.title);
         let parts = vec![group("h2", "", vec![title]), text_element("p", "help", path.about), list];
         group("section", "lesson-group", parts)

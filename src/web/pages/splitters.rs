@@ -8,7 +8,7 @@ use yew::{html, prelude::*};
 use super::panes::Pane;
 use crate::{
     view::{WIDTHS, percentage},
-    web::{browser, elements::new_tag, state::LabHandle},
+    web::{browser, state::LabHandle},
 };
 
 /// The panes that have a width, in the order of [`WIDTHS`].
@@ -25,25 +25,10 @@ const STEP: u8 = 2;
 
 /// Returns the bar of the lesson pane (0) or of the cluster pane (1).
 pub fn splitter(handle: &LabHandle, index: usize) -> Html {
-    const KEYS: &[&str] = &[
-        "class",
-        "role",
-        "tabindex",
-        "id",
-        "aria-label",
-        "aria-orientation",
-        "aria-controls",
-        "aria-valuemin",
-        "aria-valuemax",
-        "aria-valuenow",
-    ];
     // Where the cluster pane is the only one beside the terminal, it may be at the left.
     let pane = if handle.settings().is("view", "cluster") { 1 } else { index };
     let name = ["Width of the lesson pane", "Width of the cluster pane"][pane];
     let now = width(index).unwrap_or(handle.settings().widths()[index]);
-    let values =
-        ["splitter", "separator", "0", WIDTHS[index], name, "vertical", PANES[pane].id(), "10", "60", &now.to_string()];
-    let mut bar = new_tag("div", KEYS, &values, Vec::new());
     let choose = {
         let handle = handle.clone();
         move |percent: u8| handle.choose(WIDTHS[index], &percent.to_string())
@@ -63,11 +48,12 @@ pub fn splitter(handle: &LabHandle, index: usize) -> Html {
             choose(percent);
         }
     });
-    bar.add_listener(std::rc::Rc::new(html::onpointerdown::Wrapper::new(pointer.clone())));
-    bar.add_listener(std::rc::Rc::new(html::onpointermove::Wrapper::new(pointer.clone())));
-    bar.add_listener(std::rc::Rc::new(html::onpointerup::Wrapper::new(pointer)));
-    bar.add_listener(std::rc::Rc::new(html::onkeydown::Wrapper::new(key)));
-    bar.into()
+    html! {
+        <div class="splitter" role="separator" tabindex="0" id={WIDTHS[index]} aria-label={name}
+            aria-orientation="vertical" aria-controls={PANES[pane].id()} aria-valuemin="10" aria-valuemax="60"
+            aria-valuenow={now.to_string()} onpointerdown={&pointer} onpointermove={&pointer} onpointerup={&pointer}
+            onkeydown={key} />
+    }
 }
 
 /// Returns how wide the pane beside a bar is drawn, in percent of the page; `None` before the first drawing. The layout

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, element, group, text_element},
+    elements::{button, group, safe_text, text_element},
 };
 
 /// The fields: id, label, and the usual text.
@@ -42,7 +42,7 @@ const NOT_KEPT: &str = "This page keeps nothing that you write. It is gone when 
 pub fn worksheet(cluster: &str) -> Html {
     let fields = FIELDS.iter().map(|(id, label, usual)| field(id, label, if *usual == HERE { cluster } else { usual }));
     let by_hand = group("div", "by-hand", vec![text_element("span", "", BY_HAND), text_element("span", "rule", "")]);
-    let form = element("form", &["class", "autocomplete"], &["sheet", "off"], fields.chain([by_hand]).collect());
+    let form = html! { <form class="sheet" autocomplete="off">{ for fields }{ by_hand }</form> };
     let buttons = vec![
         button("Print", Callback::from(|_| browser::print())),
         button("Save as a text file", Callback::from(|_| browser::download("password-worksheet.txt", &as_text()))),
@@ -62,8 +62,8 @@ pub fn worksheet(cluster: &str) -> Html {
 
 /// Returns a field with its first text. The page reads the field only to save it as a file.
 fn field(id: &'static str, label: &'static str, value: &str) -> Html {
-    let keys = &["id", "value", "autocomplete", "spellcheck"];
-    let input = element("input", keys, &[id, value, "off", "false"], Vec::new());
+    // With `value`, each drawing of the page would put the first text back.
+    let input = html! { <input {id} ~defaultValue={&*safe_text(value)} autocomplete="off" spellcheck="false" /> };
     group("label", "", vec![text_element("span", "", label), input])
 }
 

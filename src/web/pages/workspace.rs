@@ -20,7 +20,7 @@ use crate::{
         deferred::{self, Part},
         dock::{dock, use_follow},
         effects::{use_demonstration, use_reveal, use_waking},
-        elements::{element, text_element},
+        elements::text_element,
         lesson::{demonstration, lesson_pane, notes, sandbox_pane, step_now, step_status},
         state::{Action, LabHandle, Model},
         storage,
@@ -73,28 +73,22 @@ pub fn Workspace(
     let kind = if lesson.is_some() { "in-lesson" } else { "in-sandbox" };
     let shows = lesson.as_ref().and_then(|lesson| lesson.shows.as_deref());
     let shows = shows.filter(|part| !handle.model().lab().conceals(part));
-    element(
-        "main",
-        &["id", "tabindex", "class", "data-shows"],
-        &["main", "-1", &format!("workspace {kind} {}", pane.class()), shows.unwrap_or_default()],
-        vec![
-            text_element("h1", "visually-hidden heading-elsewhere", &address.title()),
-            step_status(&handle),
-            pane_buttons(address, *pane, &show),
-            lesson_or_sandbox(&handle, &show),
-            splitter(&handle, 0),
-            element(
-                "div",
-                &["id", "class"],
-                &["pane-terminal", "pane pane-terminal"],
-                terminal(&handle, &show, instead),
-            ),
-            splitter(&handle, 1),
-            dock(&handle, instead),
-            deferred::results().map(|results| (results.saving)(&handle, &record)).unwrap_or_default(),
-            deferred::rest().map(|rest| (rest.jobs)(&handle)).unwrap_or_default(),
-        ],
-    )
+    // A child that has not come keeps its place. Otherwise Yew would make the others anew when it comes.
+    html! {
+        <main id="main" tabindex="-1" class={classes!("workspace", kind, pane.class())}
+            data-shows={shows.unwrap_or_default().to_owned()}>
+            { text_element("h1", "visually-hidden heading-elsewhere", &address.title()) }
+            { step_status(&handle) }
+            { pane_buttons(address, *pane, &show) }
+            { lesson_or_sandbox(&handle, &show) }
+            { splitter(&handle, 0) }
+            <div id="pane-terminal" class="pane pane-terminal">{ for terminal(&handle, &show, instead) }</div>
+            { splitter(&handle, 1) }
+            { dock(&handle, instead) }
+            { deferred::tools().map(|tools| (tools.saving)(&handle, &record)).unwrap_or_default() }
+            { deferred::rest().map(|rest| (rest.jobs)(&handle)).unwrap_or_default() }
+        </main>
+    }
 }
 
 fn lesson_or_sandbox(handle: &LabHandle, show: &Callback<Pane>) -> Html {

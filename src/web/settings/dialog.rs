@@ -7,7 +7,7 @@ use crate::{
     view::{SETTINGS, Setting, Settings},
     web::{
         browser, deferred,
-        elements::{button, button_with, group, text_element},
+        elements::{button, group, primary_button, text_element},
         storage,
     },
 };
@@ -42,9 +42,10 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
         "dialog-body",
         deferred::rest().map_or_else(|| vec![instead.clone()], |rest| (rest.settings)(dialog)),
     ));
-    let done = button_with(&["type", "class"], &["primary"], "Done", Callback::from(|_| close()));
+    let done = primary_button("Done", Callback::from(|_| close()));
     parts.push(group("p", "row", vec![done]));
-    let button = button_with(&["type", "class", "aria-haspopup"], &["quiet", "dialog"], "Settings", open);
+    let button =
+        html! { <button type="button" class="quiet" aria-haspopup="dialog" onclick={open}>{ "Settings" }</button> };
     let dialog = html! { <dialog id={DIALOG} aria-labelledby="settings-title">{ for parts }</dialog> };
     [button, dialog].into_iter().collect()
 }

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::web::{
     browser, elements,
-    elements::{element, group, text_element, text_node},
+    elements::{group, text_element, text_node},
     state::LabHandle,
     storage,
     storage::{BrowserStorage, Quarantined},
@@ -25,7 +25,7 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
         ),
         text_element("p", "help", storage::READABLE),
         group("div", "row", buttons(said, in_lab, reopen)),
-        element("p", &["role"], &["status"], vec![text_node(said.as_str())]),
+        html! { <p role="status">{ text_node(said) }</p> },
     ];
     let quarantined = BrowserStorage::open().map(|storage| storage.quarantined()).unwrap_or_default();
     if !quarantined.is_empty() {

@@ -8,14 +8,14 @@ use crate::{
     lab::{Input, TerminalId},
     web::{
         deferred,
-        deferred::{Part, Work},
+        deferred::{Part, ShellPart},
     },
 };
 
 impl Model {
     /// Returns what it takes to work in this lab, once the shell of its machines has come.
-    fn work(&self) -> Option<&'static Work> {
-        deferred::work().filter(|_| deferred::has(Part::Shell(self.lab.start().flavour)))
+    fn work(&self) -> Option<&'static ShellPart> {
+        deferred::shell().filter(|_| deferred::has(Part::Shell(self.lab.start().flavour)))
     }
 
     /// Carries out an action in the lab, or keeps it until that is possible.
@@ -35,10 +35,11 @@ impl Model {
         self.early.push(timed);
     }
 
-    /// Returns true while an action or a program waits for a part that has not come.
+    /// Returns true while an action, a program or the saving of work waits for a part that has not come.
     pub fn waits_for_part(&self) -> bool {
         let waits = |terminal: &Terminal| terminal.awaits_code() || terminal.job().is_some();
-        !deferred::has(Part::Rest) && (!self.early.is_empty() || self.terminals.iter().any(waits))
+        let is_unsaved = self.inputs() > 0 && !deferred::has(Part::Tools);
+        !deferred::has(Part::Rest) && (is_unsaved || !self.early.is_empty() || self.terminals.iter().any(waits))
     }
 
     /// Returns when the program of a terminal wants to be woken. One that has waited for its code wants it when that

@@ -2,10 +2,10 @@
 
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
+    eviction::write_important,
     export::{lab_file, records_file},
     keys::{LAB, LEARNER, LOG, SCREENS, SETTINGS, is_part, lab_key, lab_name, screens_key, undo_key},
     parts::{Parts, own_parts},
-    priority::write_important,
     quarantine::is_quarantined,
     screens::{complete_screens, screens_text},
     unsaved::{drop_unsaved_lab, unsaved_lab},

@@ -9,6 +9,7 @@
 //! list it. Without room for quarantine, the text stays under its key and is not overwritten.
 
 mod browser_storage;
+mod eviction;
 mod export;
 mod format;
 mod import;
@@ -16,7 +17,6 @@ mod keys;
 mod lab_record;
 mod open_lab;
 mod parts;
-mod priority;
 mod progress;
 mod quarantine;
 mod saver;
@@ -36,8 +36,10 @@ pub(super) use open_lab::was_used;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
 pub use progress::{Attempt, LessonRecord, ProgressBook, read_progress, save_progress};
 pub use quarantine::{QuarantineReason, Quarantined};
-pub(super) use saving::leave;
-pub use saving::{follow_saves, hand_over, save_now, saving, use_memory_until_saved, use_unload_question};
+pub use saving::{
+    follow_saves, hand_over, save_now, saving, use_labs_from_memory, use_memory_until_saved, use_unload_question,
+};
+pub(super) use saving::{leave, store_left};
 pub use screens::{save_screens, screens_text};
 pub use settings::{save_settings, settings};
 pub use undo::save_undo;

@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
+    eviction::write_important,
     format::{FORMAT, check_format, damaged},
     keys::PROGRESS,
-    priority::write_important,
     quarantine::quarantine_record,
 };
 use crate::{course::Counter, lab::Lab, web::addresses::LabAddress};

@@ -93,7 +93,8 @@ impl Saver {
         let model = handle.model();
         let takes_over = std::mem::replace(&mut self.takeovers, model.takeovers()) != model.takeovers();
         if model.inputs() == 0 && !takes_over {
-            return Vec::new();
+            // Another tab may have written before this part of the program had come.
+            return self.check_other_tab().into_iter().collect();
         }
         (self.lab_due, self.rest_due, self.unsaved, self.handed_over) = (true, true, true, false);
         let news = self.check_other_tab();

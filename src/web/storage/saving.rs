@@ -15,14 +15,19 @@ use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
 use super::{
-    OpenedRecord,
+    BrowserStorage, OpenedRecord, is_stored,
     keys::lab_key,
+    save_lab, save_progress, save_screens,
     saver::Saver,
-    unsaved::{UnsavedLab, has_unsaved, keep_unsaved},
+    unsaved::{UnsavedLab, all_unsaved, drop_unsaved_lab, has_unsaved, keep_unsaved},
 };
-use crate::web::{
-    browser, deferred,
-    state::{Action, LabHandle},
+use crate::{
+    lab::ChunkWriter,
+    web::{
+        addresses::{LabAddress, Route},
+        browser, deferred,
+        state::{Action, LabHandle, ScreenHistory},
+    },
 };
 
 /// Milliseconds for which late writes are collected.
@@ -93,11 +98,35 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
 pub fn use_memory_until_saved(handle: &LabHandle) {
     let handle = handle.clone();
     use_effect_with(handle.model().inputs(), move |inputs| {
-        if *inputs > 0 && deferred::results().is_none() {
+        if *inputs > 0 && deferred::tools().is_none() {
             let (lab, screens) = (handle.model().lab().clone(), handle.model().screens());
             keep_unsaved(UnsavedLab { address: handle.address(), lab, screens, known: None });
         }
     });
+}
+
+/// Stores the labs that were left before the part that saves had come, as soon as it is there.
+#[hook]
+pub fn use_labs_from_memory(route: &Route) {
+    let open = if let Route::Lab(address) = route { Some(*address) } else { None };
+    use_effect_with(deferred::tools().is_some(), move |_| {
+        deferred::tools().into_iter().for_each(|tools| (tools.store_left)(open))
+    });
+}
+
+/// Stores the labs in memory that have no record, but for the `open` one, which its [`Saver`] stores. One that the
+/// browser refuses stays in memory.
+pub fn store_left(open: Option<LabAddress>) {
+    for UnsavedLab { address, lab, screens, .. } in all_unsaved() {
+        if Some(address) == open || !address.is_stored() || is_stored(address) {
+            continue;
+        }
+        if save_progress(address, &lab).is_ok() && save_lab(address, &lab, &mut ChunkWriter::default()).is_ok() {
+            _ = BrowserStorage::open()
+                .and_then(|storage| save_screens(&storage, address, &screens, ScreenHistory::default()));
+            drop_unsaved_lab(address);
+        }
+    }
 }
 
 /// Makes the browser ask, on every page, before what no record has is lost.
@@ -107,7 +136,7 @@ pub fn use_unload_question() {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&window, "beforeunload", options, |event| {
-                if deferred::results().map_or_else(has_unsaved, |results| !(results.leave)()) {
+                if deferred::tools().map_or_else(has_unsaved, |tools| !(tools.leave)()) {
                     // The browser asks in its own words.
                     event.prevent_default();
                 }

@@ -3,13 +3,13 @@
 //! Closed commands do not change, so runs of them are sealed pieces that are written once. The record names them and
 //! has the rest of the output itself.
 
-use std::{collections::BTreeSet, fmt, rc::Rc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use dojo_base::{saved, saved::Value};
-use serde::{
-    Deserialize, Deserializer, Serialize, Serializer,
-    de::{MapAccess, Visitor},
-};
+use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
@@ -39,52 +39,11 @@ struct SavedScreens {
     #[serde(default)]
     further: Vec<(TerminalId, Screen)>,
     /// The pieces in front of what the screens have themselves, by terminal.
-    #[serde(default, skip_serializing_if = "Sealed::is_empty")]
-    sealed: Sealed,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    sealed: BTreeMap<TerminalId, Vec<ChunkKey>>,
     /// What else is saved.
     #[serde(default, skip_serializing_if = "ScreenHistory::is_nothing")]
     left: ScreenHistory,
-}
-
-/// The keys of pieces by terminal. Its saved form is a map. Reading it into a map of the standard library would take
-/// several KB of the first load.
-#[derive(Default)]
-struct Sealed(Vec<(TerminalId, Vec<ChunkKey>)>);
-
-impl Sealed {
-    fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-}
-
-impl Serialize for Sealed {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(self.0.iter().map(|(id, keys)| (id, keys)))
-    }
-}
-
-impl<'de> Deserialize<'de> for Sealed {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Pairs;
-
-        impl<'de> Visitor<'de> for Pairs {
-            type Value = Sealed;
-
-            fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
-                formatter.write_str("a map")
-            }
-
-            fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Sealed, A::Error> {
-                let mut sealed = Sealed::default();
-                while let Some(pair) = map.next_entry()? {
-                    sealed.0.push(pair);
-                }
-                Ok(sealed)
-            }
-        }
-
-        deserializer.deserialize_map(Pairs)
-    }
 }
 
 impl SavedScreens {
@@ -94,7 +53,7 @@ impl SavedScreens {
             format,
             screen: first.unwrap_or_default(),
             further: screens,
-            sealed: Sealed::default(),
+            sealed: BTreeMap::new(),
             left: ScreenHistory::default(),
         }
     }
@@ -126,11 +85,11 @@ pub fn save_screens(
 ) -> Result<(), StorageError> {
     let output = Parts::of_output(storage, &address.name());
     let mut tails = masked_tails(screens);
-    let (mut sealed, mut pieces) = (Sealed::default(), Vec::new());
+    let (mut sealed, mut pieces) = (BTreeMap::new(), Vec::new());
     for (id, screen) in &mut tails {
         let own = seal(screen);
         if !own.is_empty() {
-            sealed.0.push((*id, own.iter().map(|(key, _)| key.clone()).collect()));
+            sealed.insert(*id, own.iter().map(|(key, _)| key.clone()).collect());
         }
         pieces.extend(own);
     }
@@ -187,14 +146,11 @@ pub fn screens_of(
     screens.insert(0, (FIRST_TERMINAL, saved.screen));
     // A small record must not grow large by naming the same piece again and again.
     let repeats_a_piece = |keys: &Vec<ChunkKey>| has_repeats(keys.iter().map(|key| key.as_str().to_owned()));
-    if has_repeats(screens.iter().map(|(id, _)| id.to_string()))
-        || saved.sealed.0.iter().any(|(_, keys)| repeats_a_piece(keys))
-    {
+    if has_repeats(screens.iter().map(|(id, _)| id.to_string())) || saved.sealed.values().any(repeats_a_piece) {
         return Err("it is damaged (a part of it is named twice)".to_owned());
     }
     for (id, screen) in &mut screens {
-        let sealed = saved.sealed.0.iter().rfind(|(of, _)| of == id);
-        for key in sealed.iter().flat_map(|(_, keys)| keys).rev() {
+        for key in saved.sealed.get(id).into_iter().flatten().rev() {
             let missing = || "it is damaged (a part of it is missing)".to_owned();
             let text = piece(key).filter(|text| ChunkKey::of(text) == *key).ok_or_else(missing)?;
             screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(damaged)?);

@@ -9,7 +9,7 @@ use crate::{
     web::{
         browser,
         effects::when_drawn,
-        elements::{bool_attribute, button_with, element, group, keyed, quiet_button, toggle},
+        elements::{bool_attribute, group, keyed, quiet_button, toggle},
         state::{Action, LabHandle},
     },
 };
@@ -26,12 +26,12 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
     });
     // A list of its own, in which all elements have keys.
     let mut choices = vec![model.terminals().iter().map(|terminal| choice(handle, terminal.id)).collect::<Html>()];
-    choices.push(button_with(
-        &["type", "class", "title", "aria-label"],
-        &["quiet", "Another terminal on the same machine", "Open another terminal"],
-        "+",
-        act(handle, handle.terminal_id(), Action::OpenTerminal),
-    ));
+    choices.push(html! {
+        <button type="button" class="quiet" title="Another terminal on the same machine" aria-label="Open another terminal"
+            onclick={act(handle, handle.terminal_id(), Action::OpenTerminal)}>
+            { "+" }
+        </button>
+    });
     let (lesson, cluster) = beside(handle.settings());
     let projector = handle.settings().is("view", "projector");
     if !projector {
@@ -48,13 +48,13 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
         quiet_button("Search", None, on_find.reform(|_| ())),
         quiet_button("Plain text", None, plain),
     ];
-    const KEYS: &[&str] = &["class", "role", "aria-label"];
-    let groups = vec![
-        element("div", KEYS, &["terminal-choices", "group", "Terminals"], choices),
-        element("div", KEYS, &["terminal-views", "group", "View"], views),
-        element("div", KEYS, &["terminal-tools", "group", "Reading"], tools),
-    ];
-    group("div", "terminal-bar", groups)
+    html! {
+        <div class="terminal-bar">
+            <div class="terminal-choices" role="group" aria-label="Terminals">{ for choices }</div>
+            <div class="terminal-views" role="group" aria-label="View">{ for views }</div>
+            <div class="terminal-tools" role="group" aria-label="Reading">{ for tools }</div>
+        </div>
+    }
 }
 
 /// Returns the button that shows a terminal, and the one that closes it, unless it is the first.
@@ -100,11 +100,13 @@ const fn beside_word(lesson: bool, cluster: bool) -> &'static str {
 }
 
 /// Returns a button that shows or hides panes. The style sheet draws its sign.
-fn view(handle: &LabHandle, side: &str, name: &str, pressed: bool, wanted: &'static str) -> Html {
-    const KEYS: &[&str] = &["type", "class", "aria-pressed", "aria-label", "title"];
+fn view(handle: &LabHandle, side: &'static str, name: &'static str, pressed: bool, wanted: &'static str) -> Html {
     let handle = handle.clone();
     let onclick = Callback::from(move |_| handle.choose("view", wanted));
-    button_with(KEYS, &[&format!("view {side}"), bool_attribute(pressed), name, name], "", onclick)
+    html! {
+        <button type="button" class={classes!("view", side)} aria-pressed={bool_attribute(pressed)} aria-label={name}
+            title={name} {onclick} />
+    }
 }
 
 /// Returns the button that makes the text of all terminals smaller or larger by one size.
@@ -119,10 +121,12 @@ fn size(handle: &LabHandle, label: &'static str, sign: &'static str, step: isize
         }
     });
     // The accessible name begins with the visible text, for those who control the page by voice.
-    const KEYS: &[&str] = &["type", "class", "aria-label", "title", "disabled"];
-    let values = ["quiet", &format!("{sign} {label}"), label, ""];
-    let given = if wanted.is_none() { values.len() } else { values.len() - 1 };
-    button_with(&KEYS[..=given], &values[..given], sign, onclick)
+    html! {
+        <button type="button" class="quiet" aria-label={format!("{sign} {label}")} title={label}
+            disabled={wanted.is_none()} {onclick}>
+            { sign }
+        </button>
+    }
 }
 
 /// Returns the next size in this direction; `None` at the end.

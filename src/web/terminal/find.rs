@@ -9,11 +9,7 @@ use yew::prelude::*;
 use super::names::output_id;
 use crate::{
     lab::TerminalId,
-    web::{
-        browser,
-        elements::{button_with, quiet_button},
-        state::LabHandle,
-    },
+    web::{browser, elements::quiet_button, state::LabHandle},
 };
 
 /// Maximum number of matches.
@@ -69,7 +65,8 @@ fn on_key(go: &Callback<isize>, on_close: &Callback<()>) -> Callback<KeyboardEve
 }
 
 fn button(go: &Callback<isize>, label: &'static str, sign: &'static str, step: isize) -> Html {
-    button_with(&["type", "class", "aria-label", "title"], &["quiet", label, label], sign, go.reform(move |_| step))
+    let onclick = go.reform(move |_| step);
+    html! { <button type="button" class="quiet" aria-label={label} title={label} {onclick}>{ sign }</button> }
 }
 
 /// Shows the match that is `step` away from the present one, or with 0 the last one, and returns its position in words.

@@ -3,11 +3,7 @@
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::web::{
-    browser,
-    elements::{button_with, element, group},
-    state::LabHandle,
-};
+use crate::web::{browser, elements::primary_button, state::LabHandle};
 
 const DIALOG: &str = "plain-text";
 const FIELD: &str = "plain-text-field";
@@ -19,13 +15,13 @@ pub fn dialog() -> Html {
         browser::close_dialog(DIALOG);
         with_field(|field| field.set_value(""));
     });
-    const KEYS: &[&str] = &["id", "aria-labelledby", "readonly", "spellcheck", "wrap"];
-    let parts = vec![
-        html! { <h2 id={TITLE}>{ "Output as plain text" }</h2> },
-        element("textarea", KEYS, &[FIELD, TITLE, "", "false", "off"], Vec::new()),
-        group("p", "row", vec![button_with(&["type", "class"], &["primary"], "Close", close)]),
-    ];
-    html! { <dialog id={DIALOG} class="plain-text" aria-labelledby={TITLE}>{ for parts }</dialog> }
+    html! {
+        <dialog id={DIALOG} class="plain-text" aria-labelledby={TITLE}>
+            <h2 id={TITLE}>{ "Output as plain text" }</h2>
+            <textarea id={FIELD} aria-labelledby={TITLE} readonly=true spellcheck="false" wrap="off" />
+            <p class="row">{ primary_button("Close", close) }</p>
+        </dialog>
+    }
 }
 
 /// Opens one block of a terminal, or all blocks.

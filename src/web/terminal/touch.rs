@@ -7,7 +7,7 @@ use super::editing;
 use crate::{
     host::{Flavour, MachineId},
     lab::TerminalId,
-    web::{browser, elements::button_with, state::LabHandle},
+    web::{browser, state::LabHandle},
 };
 
 /// What a button of the row does.
@@ -43,7 +43,7 @@ pub fn touch_row(handle: &LabHandle) -> Html {
         |(text, ..): &&(&str, &str, Touch)| machine.flavour == Flavour::Windows || !matches!(*text, "\\" | ":");
     let button = |(text, name, touch): &'static (&'static str, &'static str, Touch)| {
         let onclick = Callback::from(move |_| press(terminal, touch));
-        button_with(&["type", "aria-label"], &[name], text, onclick)
+        html! { <button type="button" aria-label={*name} {onclick}>{ *text }</button> }
     };
     // If a press took the focus, the keyboard would close.
     let onpointerdown = Callback::from(|event: PointerEvent| event.prevent_default());

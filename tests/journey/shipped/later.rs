@@ -94,6 +94,8 @@ fn a_program_waits_for_its_code_and_hears_ctrl_c() {
     page.await_text("42nd");
     let output = page.output();
     assert!(output.contains("StatuS 130") && !output.contains("4712"), "{output}");
+    await_saved(&page, "42nd");
+    assert!(!page.text().contains("another tab"), "the lab is still this tab's when the last part has come");
 }
 
 #[test]
@@ -128,6 +130,24 @@ fn work_before_the_part_that_saves_is_guarded_and_outlasts_another_page() {
     page.await_prompt(CMU);
     await_saved(&page, "my-note");
     assert!(!asks());
+}
+
+#[test]
+fn a_lab_that_was_left_before_the_part_that_saves_is_stored_when_that_comes() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((TOOLS, Fault::Hangs)));
+    page.visit("#/sandbox");
+    page.await_prompt(LINUX.instance);
+    page.run("echo my-note > note", LINUX.instance);
+    // A telephone shows the notes beside the terminal, and no other pane.
+    let warns = "named('Coach and notices').textContent.includes('Your work is not saved until')";
+    page.wait_for("a warning", || page.ask::<bool>(warns).then_some(()));
+    page.execute("location.hash = '#/'", Vec::new());
+    page.await_text("Activate with CMU");
+    page.site().spoil(None);
+    await_saved(&page, "my-note");
+    page.visit("#/sandbox");
+    page.await_text("echo my-note");
 }
 
 fn await_saved(page: &Page, text: &str) {

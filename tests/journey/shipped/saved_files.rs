@@ -47,7 +47,7 @@ fn saved_work_leaves_an_app_that_does_not_start() {
         page.forget_app();
         page.download_to(folder.path());
         page.site().spoil(Some(("_bg.wasm", Fault::Status(404))));
-        page.goto(LINUX.route);
+        page.visit(LINUX.route);
         page.click("Save your work as a file");
         page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with('}')).then_some(()));
     }

@@ -108,14 +108,8 @@ fn similar_option(command: &CommandSpec, name: &str) -> Option<&'static Opt> {
 
 /// Returns the names that are similar to a word, the most similar one last.
 fn similar(word: &str, names: &[&'static str]) -> Vec<&'static str> {
-    let mut found: Vec<(f64, &str)> = Vec::new();
-    for name in names {
-        let similarity = strsim::jaro(word, name);
-        if similarity > 0.7 {
-            // Sorting would be a few kilobytes of the page.
-            let place = found.iter().take_while(|(other, _)| *other <= similarity).count();
-            found.insert(place, (similarity, name));
-        }
-    }
+    let rated = names.iter().map(|name| (strsim::jaro(word, name), *name));
+    let mut found: Vec<_> = rated.filter(|(similarity, _)| *similarity > 0.7).collect();
+    found.sort_by(|(one, _), (other, _)| one.total_cmp(other));
     found.into_iter().map(|(_, name)| name).collect()
 }

@@ -117,9 +117,10 @@ pub fn complete(line: &str) -> Vec<String> {
         Some(option) => option.possible.iter().map(|value| (*value).to_owned()).collect(),
         None => {
             let command = position.command();
-            let leads_here = |sub: &&'static CommandSpec| table::leads_here(&[&position.path[..], &[*sub]].concat());
-            let commands = command.all_commands().into_iter().filter(leads_here).map(|sub| sub.name.to_owned());
-            let has_options = table::is_here(&position.path) && words[0] != "help";
+            let leads_to_simulated =
+                |sub: &&'static CommandSpec| table::leads_to_simulated(&[&position.path[..], &[*sub]].concat());
+            let commands = command.all_commands().into_iter().filter(leads_to_simulated).map(|sub| sub.name.to_owned());
+            let has_options = table::is_simulated(&position.path) && words[0] != "help";
             let options = command.options.iter().filter(|_| has_options).map(|option| format!("--{}", option.name));
             commands.chain(options.filter(|option| !words.contains(option))).collect()
         }

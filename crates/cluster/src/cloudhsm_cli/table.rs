@@ -12,22 +12,22 @@ pub static ROOT: CommandSpec = CommandSpec { commands: &[CLUSTER, LOGIN, LOGOUT,
 pub static PROGRAM: CommandSpec =
     CommandSpec { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY], ..TOOL };
 
-/// The commands that HSM Dojo has. The others are in the table, but come later.
-fn here() -> impl Iterator<Item = &'static str> {
+/// The commands that HSM Dojo has. The others are only in the table.
+fn simulated() -> impl Iterator<Item = &'static str> {
     Action::ALL.iter().map(|(_, command)| *command).chain(["help", "interactive"])
 }
 
 /// Returns true if HSM Dojo has the command that these words lead to.
-pub fn is_here(path: &[&CommandSpec]) -> bool {
-    here().any(|command| command == words(path))
+pub fn is_simulated(path: &[&CommandSpec]) -> bool {
+    simulated().any(|command| command == words(path))
 }
 
 /// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
-pub(super) fn leads_here(path: &[&CommandSpec]) -> bool {
+pub(super) fn leads_to_simulated(path: &[&CommandSpec]) -> bool {
     let words = words(path);
     let is_start =
         |command: &&str| command.strip_prefix(&words).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
-    here().any(|command| is_start(&command))
+    simulated().any(|command| is_start(&command))
 }
 
 fn words(path: &[&CommandSpec]) -> String {
@@ -194,13 +194,13 @@ mod tests {
         let either = command.options.iter().filter(|option| option.either).count();
         assert!([0, 2].contains(&either), "{}: errors name two options", command.name);
         let below = command.commands.iter().map(|sub| check(&[path, &[sub]].concat(), &names));
-        usize::from(is_here(&path[1..])) + below.sum::<usize>()
+        usize::from(is_simulated(&path[1..])) + below.sum::<usize>()
     }
 
     #[test]
     fn the_commands_that_hsm_dojo_has_are_in_the_tables() {
         // `help` is in no table, and each of the two has a command of its own.
-        assert_eq!(check(&[&ROOT], &[]), here().count() - 2);
-        assert_eq!(check(&[&PROGRAM], &[]), here().count() - 2);
+        assert_eq!(check(&[&ROOT], &[]), simulated().count() - 2);
+        assert_eq!(check(&[&PROGRAM], &[]), simulated().count() - 2);
     }
 }

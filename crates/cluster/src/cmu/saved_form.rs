@@ -192,7 +192,7 @@ mod tests {
     use crate::{
         cmu::{
             CmuCommand,
-            commands::{help, info, users},
+            commands::{help, listings, users},
             task::Item,
         },
         secret::Salt,
@@ -232,7 +232,7 @@ mod tests {
 
     #[test]
     fn every_state_opens_as_it_was_saved() {
-        let list = &info::LIST_USERS;
+        let list = &listings::LIST_USERS;
         for state in [
             State::New,
             State::Configuring { path: "my.cfg".into() },
@@ -267,7 +267,7 @@ mod tests {
             running(&users::CREATE_USER, Stage::Server(0), WaitsFor::Confirm),
             running(delete, Stage::Server(2), WaitsFor::Failure),
             running(delete, Stage::Before, WaitsFor::Failure),
-            running(&info::LIST_USERS, Stage::Server(0), WaitsFor::Failure),
+            running(&listings::LIST_USERS, Stage::Server(0), WaitsFor::Failure),
             running(delete, Stage::After, latency()),
             running(&help::HELP, Stage::After, line(false)),
             State::Running { task: short, waits_for: WaitsFor::Failure },

@@ -5,7 +5,7 @@
 
 use super::{
     Cmu, Context, Request,
-    commands::{self, certificates, encryption, help, info, login, quorum, sync, users},
+    commands::{self, certificates, encryption, help, listings, login, quorum, sync, users},
     task::{Next, Stop, Target, Task},
     wording,
 };
@@ -194,12 +194,12 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &login::QUIT,
     &login::LOGIN,
     &login::LOGOUT,
-    &info::LIST_USERS,
+    &listings::LIST_USERS,
     &users::CREATE_USER,
     &users::DELETE_USER,
     &users::CHANGE_PASSWORD,
     &encryption::ENABLE_E2E,
-    &info::GET_HSM_INFO,
+    &listings::GET_HSM_INFO,
     &sync::SYNC_USER,
     &certificates::GET_CERT,
     &quorum::REGISTER,

@@ -14,7 +14,7 @@ mod perform;
 mod proof;
 mod quorum;
 mod rules;
-mod simulator;
+mod setup;
 mod user;
 mod users;
 

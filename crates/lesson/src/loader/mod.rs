@@ -26,7 +26,7 @@ pub struct Authored {
     /// The lesson.
     pub lesson: Lesson,
     /// The scripts of each step, in the order of the steps.
-    pub trials: Vec<Trial>,
+    pub trials: Vec<StepTests>,
     /// For each note: lines from the start of the lesson after which the coach says it.
     pub examples: Vec<Vec<String>>,
     /// For each note: lines from the start of the lesson after which the coach does not say it.
@@ -45,7 +45,7 @@ pub struct Authored {
 
 /// The scripts of a step, apart from its solution.
 #[derive(Clone, Debug)]
-pub struct Trial {
+pub struct StepTests {
     /// Other lines that must reach the goal too.
     pub alternatives: Vec<Vec<String>>,
     /// Lines that must not reach the goal.
@@ -165,7 +165,7 @@ impl Loader<'_> {
         let examples = notes().map(|(_, note)| note.example.get_ref().clone()).collect();
         let silences = notes().map(|(_, note)| note.never.clone()).collect();
         let arrivals = situations().map(|(_, one)| one.example.get_ref().clone()).collect();
-        let trial = |step: RawStep| Trial { alternatives: step.alternatives, near_misses: step.near_misses };
+        let trial = |step: RawStep| StepTests { alternatives: step.alternatives, near_misses: step.near_misses };
         Ok(Authored {
             lesson,
             trials: raw.steps.into_iter().map(trial).collect(),

@@ -7,7 +7,7 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         base64::{decode, encode},
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{flag, parse, value},
         wording,
     },
@@ -20,7 +20,7 @@ pub struct Base64 {
     ignores_others: bool,
     /// Letters of a line; 0 for one line without an end.
     width: usize,
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 impl Filter for Base64 {

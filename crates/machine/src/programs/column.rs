@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{flag, parse, value},
     },
 };
@@ -15,7 +15,7 @@ use crate::{
 pub struct Column {
     /// The characters that divide the words.
     dividers: String,
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 impl Filter for Column {

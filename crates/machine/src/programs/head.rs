@@ -6,7 +6,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         head_tail::HeadTailRange,
         wording,
     },
@@ -19,7 +19,7 @@ pub struct Head {
     /// Lines or bytes of the present input that are still to come.
     left: usize,
     /// An input of which all but the end is meant.
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 impl Filter for Head {

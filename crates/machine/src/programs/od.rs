@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{flag, parse, value},
     },
 };
@@ -24,7 +24,7 @@ pub struct Od {
     shows_all: bool,
     /// There is something to show, if only that it is empty.
     has_begun: bool,
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 /// How bytes are shown.

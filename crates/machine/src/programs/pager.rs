@@ -16,7 +16,7 @@ use crate::{
     },
     support::{
         expression::{Syntax, compile, translate},
-        filter::{Filter, FilterProgram, Kept, Wants},
+        filter::{BufferedInput, Filter, FilterProgram, Wants},
         options::{flag, parse},
         wording,
     },
@@ -35,7 +35,7 @@ pub struct Pager<const IS_MORE: bool> {
 /// The text, and how far it was shown.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Pages<const IS_MORE: bool> {
-    kept: Kept,
+    kept: BufferedInput,
     /// The files, for the first prompt and for titles.
     files: Vec<String>,
     has_numbers: bool,

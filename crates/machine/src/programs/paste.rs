@@ -8,7 +8,7 @@ use crate::{
     kernel::context::ProgramContext,
     support::{
         escapes::{Reader, unescape},
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{flag, parse, value},
     },
 };
@@ -22,7 +22,7 @@ pub struct Paste {
     is_serial: bool,
     /// The input of each column. Standard input can have several.
     columns: Vec<usize>,
-    inputs: Vec<Kept>,
+    inputs: Vec<BufferedInput>,
 }
 
 impl Filter for Paste {
@@ -49,7 +49,7 @@ impl Filter for Paste {
     }
 
     fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {
-        self.inputs.push(Kept::default());
+        self.inputs.push(BufferedInput::default());
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -10,7 +10,7 @@ use crate::{
     support::{
         collation, decimal,
         decimal::Decimal,
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{Opt, Options, flag, parse, value},
         wording,
     },
@@ -59,7 +59,7 @@ pub struct Sort {
     output: Option<String>,
     /// The file that is read, for the message of a check.
     file: String,
-    lines: Kept,
+    lines: BufferedInput,
 }
 
 /// What lines are ordered by: from a field and a character, both counted from 1, to others.

@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 use crate::{
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::{flag, parse},
         wording,
     },
@@ -24,7 +24,7 @@ pub struct Sum<const BITS: usize> {
     /// Stands before each name.
     mark: char,
     file: String,
-    kept: Kept,
+    kept: BufferedInput,
     has_failed: bool,
 }
 

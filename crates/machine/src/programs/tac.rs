@@ -6,7 +6,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         options::parse,
         wording,
     },
@@ -15,7 +15,7 @@ use crate::{
 /// `tac`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tac {
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 impl Filter for Tac {

@@ -14,7 +14,7 @@ use crate::{
         run::{Interactive, Run, View},
     },
     support::{
-        filter::{Filter, FilterProgram, Kept, Wants},
+        filter::{BufferedInput, Filter, FilterProgram, Wants},
         head_tail::HeadTailRange,
         options::{flag, value},
         wording,
@@ -33,7 +33,7 @@ pub struct Tail {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct End {
     extent: HeadTailRange,
-    kept: Kept,
+    kept: BufferedInput,
     follows: bool,
     /// The files that are read, with the bytes of each that were shown.
     files: Vec<(String, usize)>,

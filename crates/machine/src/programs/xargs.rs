@@ -14,7 +14,7 @@ use crate::{
         streams::Source,
     },
     support::{
-        filter::{Kept, Wants},
+        filter::{BufferedInput, Wants},
         options::{Options, flag, parse_before_command, perhaps, value},
         wording,
     },
@@ -40,7 +40,7 @@ pub struct Xargs {
     needs_words: bool,
     /// It says what it runs.
     tells: bool,
-    input: Kept,
+    input: BufferedInput,
     /// The command lines that are left.
     lines: VecDeque<Vec<String>>,
     status: i32,

@@ -7,7 +7,7 @@ use crate::{
     files::FileError,
     kernel::context::ProgramContext,
     support::{
-        filter::{Filter, Kept, Wants},
+        filter::{BufferedInput, Filter, Wants},
         wording,
     },
 };
@@ -30,7 +30,7 @@ pub struct Xxd {
     start: usize,
     length: Option<usize>,
     output: Option<String>,
-    kept: Kept,
+    kept: BufferedInput,
 }
 
 impl Filter for Xxd {

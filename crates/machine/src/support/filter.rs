@@ -33,7 +33,7 @@ const KEPT_MAX: usize = 16 << 20;
 
 /// Input that a program needs as a whole.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Kept {
+pub struct BufferedInput {
     /// The bytes.
     pub bytes: Bytes,
     /// There was too much of it.
@@ -41,7 +41,7 @@ pub struct Kept {
     pub has_failed: bool,
 }
 
-impl Kept {
+impl BufferedInput {
     /// Keeps more bytes; says that this is too much, and wants nothing more, where it is.
     pub fn add(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         if self.bytes.0.len() + bytes.len() > KEPT_MAX {
@@ -106,7 +106,7 @@ pub struct FilterProgram<F> {
     /// The files that come after the present input.
     files: VecDeque<String>,
     /// The beginning of a line of standard input, whose end has not come yet.
-    rest: Kept,
+    rest: BufferedInput,
     /// Exit status of a file that could not be read.
     failure: i32,
 }
@@ -137,7 +137,7 @@ impl<F: Filter> Run for FilterProgram<F> {
                     Wants::Next => self.filter.end(context),
                     Wants::Nothing => return self.finish(context),
                 }
-                self.rest = Kept::default();
+                self.rest = BufferedInput::default();
             }
             Event::EndOfInput => {
                 let rest = std::mem::take(&mut self.rest).bytes.0;

@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::filter::{Kept, Wants};
+use super::filter::{BufferedInput, Wants};
 use crate::kernel::context::ProgramContext;
 
 /// The inputs that were read so far, with the names that were typed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Pair {
-    inputs: Vec<(String, Kept)>,
+    inputs: Vec<(String, BufferedInput)>,
 }
 
 impl Pair {
@@ -37,7 +37,7 @@ impl Pair {
 
     /// Begins the next input.
     pub fn begin(&mut self, file: Option<&str>) {
-        self.inputs.push((file.unwrap_or("-").to_owned(), Kept::default()));
+        self.inputs.push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
     /// Takes more of the present input.

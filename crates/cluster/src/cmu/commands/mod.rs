@@ -5,7 +5,7 @@
 pub(super) mod certificates;
 pub(super) mod encryption;
 pub(super) mod help;
-pub(super) mod info;
+pub(super) mod listings;
 pub(super) mod login;
 pub(super) mod quorum;
 pub(super) mod sync;

@@ -19,7 +19,7 @@ use super::{
 use crate::{
     files::FileError,
     kernel::{context::ProgramContext, streams::Sink},
-    support::filter::Kept,
+    support::filter::BufferedInput,
 };
 
 /// Characters of the shortest passphrase.
@@ -66,7 +66,7 @@ pub(super) struct Progress {
     /// The new key.
     pub key: Option<Bytes>,
     /// Standard input.
-    pub input: Kept,
+    pub input: BufferedInput,
     pub input_has_ended: bool,
     /// The files that it has read. The result may go into one of them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
