@@ -16,7 +16,8 @@ RUN mv /hsm-dojo-* /hsm-dojo
 
 FROM debian:trixie-slim AS native
 COPY --from=unpacked /hsm-dojo /usr/local
-RUN useradd --create-home dojo && hsm-dojo install /opt/cloudhsm/bin --state /home/dojo/world.json
+RUN useradd --create-home dojo && hsm-dojo install /opt/cloudhsm/bin --state /home/dojo/world.json \
+    && chown --recursive dojo: /opt/cloudhsm
 ENV PATH=/opt/cloudhsm/bin:$PATH
 USER dojo
 WORKDIR /home/dojo

@@ -1,8 +1,11 @@
 //! What the app adds to the machines, and how they reach its world.
 
 use dojo_base::{clock::LabTime, saved::Value};
-use dojo_cluster::cloudhsm_cli::{PIN, ROLE};
-use dojo_machine::{Code, Extension, Machine, MachineId, Service};
+use dojo_cluster::{
+    client::{PORT, SDK_PORT},
+    cloudhsm_cli::{PIN, ROLE},
+};
+use dojo_machine::{Code, Extension, Machine, MachineId, Port, Service};
 
 use super::{
     World,
@@ -65,6 +68,16 @@ impl dojo_machine::World for World {
 
     fn extension(&self) -> &'static Extension {
         &EXTENSION
+    }
+
+    /// The security group of the cluster admits only the client instance, and only to these ports
+    /// (`docs/reference/lifecycle.md` 8).
+    fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
+        match port {
+            _ if from != MachineId::Instance || !self.cluster.answers(address) => Port::Silent,
+            SDK_PORT..=PORT => Port::Open,
+            _ => Port::Silent,
+        }
     }
 
     fn service_started(&mut self, machine: MachineId, _: &Service) {

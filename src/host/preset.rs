@@ -2,15 +2,16 @@
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
+    assets::CUSTOMER_CA,
     cloud::{Cluster, HSMS_MAX, Node},
     hsm::{Card, Hsm, Policy, USERS_MAX, UserType},
     secret::{Salt, Secret},
 };
-use dojo_machine::Flavour;
+use dojo_machine::{Flavour, files::Contents};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{client::install, software::Software, world::World};
+use super::{ClientPaths, client::install, software::Software, world::World};
 
 /// A world to start in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +34,8 @@ pub enum Preset {
     OldCluster,
     /// 28 HSMs, ACTIVE, with 1,024 users each: CO `admin`/`co12345`, and CUs with the password `cu12345`.
     Big,
+    /// One HSM, INITIALIZED, and a client as its packages bring it: no address and no certificate.
+    NewClient,
 }
 
 /// What a preset puts on its HSMs.
@@ -50,8 +53,16 @@ struct Recipe {
 
 impl Preset {
     /// Every preset.
-    pub const ALL: [Self; 7] =
-        [Self::Activation, Self::Single, Self::ThreeHsms, Self::OutOfSync, Self::Quorum, Self::OldCluster, Self::Big];
+    pub const ALL: [Self; 8] = [
+        Self::Activation,
+        Self::Single,
+        Self::ThreeHsms,
+        Self::OutOfSync,
+        Self::Quorum,
+        Self::OldCluster,
+        Self::Big,
+        Self::NewClient,
+    ];
 
     /// Returns the stable name.
     pub const fn id(self) -> &'static str {
@@ -63,6 +74,7 @@ impl Preset {
             Self::Quorum => "quorum",
             Self::OldCluster => "old-cluster",
             Self::Big => "big",
+            Self::NewClient => "new-client",
         }
     }
 
@@ -83,6 +95,9 @@ impl Preset {
             }
             Self::Big => {
                 "The largest cluster: 28 HSMs with 1,024 users each, with the crypto officer admin (password co12345)."
+            }
+            Self::NewClient => {
+                "One HSM at 10.0.1.12, initialized and never activated, and a client that nobody has configured: it has no address and no certificate. customerCA.crt is in your home folder."
             }
         }
     }
@@ -108,7 +123,7 @@ impl Preset {
         let three =
             || active(fixed(&[("10.0.2.9", "us-west-2a"), ("10.0.3.11", "us-west-2b"), ("10.0.1.12", "us-west-2c")]));
         match self {
-            Self::Activation => Recipe {
+            Self::Activation | Self::NewClient => Recipe {
                 server_name: Some("server1"),
                 officer: (UserType::Preco, "password"),
                 ..active(fixed(&[("10.0.1.12", "us-west-2a")]))
@@ -134,13 +149,20 @@ impl Preset {
     /// Returns the world of this preset, with this software on the client instance.
     pub fn world_with(self, software: Software, flavour: Flavour, seed: u64) -> World {
         let recipe = self.recipe();
-        build(flavour, seed, &recipe, &recipe.addresses, software)
+        self.finish(build(flavour, seed, &recipe, &recipe.addresses, software))
     }
 
     /// Returns the world of this preset with one HSM at each of these addresses, for a configuration file from outside.
     pub fn world_at(self, flavour: Flavour, seed: u64, addresses: &[String]) -> World {
         let servers: Vec<_> = addresses.iter().map(|ip| (ip.clone(), "us-west-2a".to_owned())).collect();
-        build(flavour, seed, &self.recipe(), &servers, Software::Both)
+        self.finish(build(flavour, seed, &self.recipe(), &servers, Software::Both))
+    }
+
+    fn finish(self, mut world: World) -> World {
+        if self == Self::NewClient {
+            world.unconfigure();
+        }
+        world
     }
 }
 
@@ -197,6 +219,28 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
 }
 
 impl World {
+    /// Makes the client what its packages bring: its configurations name no HSM. The trust anchor is moved to the
+    /// learner's home.
+    pub fn unconfigure(&mut self) {
+        let (anchor, machine) = (Contents::text(self.cluster.trust_anchor()), &mut self.instance);
+        install::unconfigure(machine);
+        let home = machine.files.style().display(&machine.home.join(CUSTOMER_CA));
+        machine.files.put(&home, anchor, &machine.user, 0o644, LabTime::default());
+    }
+
+    /// Makes the first certificate in a text the trust anchor of the cluster, and puts the text in place of the lab's
+    /// certificate on the client instance.
+    pub fn trust(&mut self, pem: &str) {
+        self.cluster.trust(pem);
+        let machine = &mut self.instance;
+        let home = machine.files.style().display(&machine.home.join(CUSTOMER_CA));
+        for path in [machine.flavour.customer_ca(), &home] {
+            if let Some(entry) = machine.files.entry_mut(&machine.files.style().path(path)) {
+                entry.contents = Contents::text(pem);
+            }
+        }
+    }
+
     /// Adds an HSM that is restored from a backup of the first one, or of the last one there was, at an address of its
     /// own. The client instance does not learn of it. Returns the address; `None` where there is no room, or nothing to
     /// restore.
@@ -252,10 +296,10 @@ mod tests {
             assert_eq!(Preset::find(preset.id()), Some(preset));
             let world = preset.world(Flavour::Linux, 1);
             let active = world.cluster.state() == ClusterState::Active;
-            assert_eq!(active, preset != Preset::Activation, "{}", preset.id());
+            assert_eq!(active, !matches!(preset, Preset::Activation | Preset::NewClient), "{}", preset.id());
             let users: usize = world.cluster.nodes().iter().map(|node| node.hsm().users().len()).sum();
             let expected = match preset {
-                Preset::Activation | Preset::Single | Preset::OldCluster => (1, 2),
+                Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => (1, 2),
                 Preset::ThreeHsms => (3, 6),
                 Preset::OutOfSync => (3, 11),
                 Preset::Quorum => (2, 14),

@@ -185,6 +185,12 @@ impl Lab {
                 Ok(())
             );
         }
+        // A lesson has a note of its coach for this. The tools say only that the input is invalid.
+        if self.lesson.is_none() && console.events().iter().any(|event| event.field("reason") == Some("bad-user-name"))
+        {
+            console
+                .notice("A user name has 1 to 31 letters, digits and underscores. A hyphen and a dot are not allowed.");
+        }
         if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {
             if !reached.is_empty() {
                 console.ask(Effect::Progress);

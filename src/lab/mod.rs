@@ -3,6 +3,7 @@
 //! A [`Lab`] is a world, the terminals that work on it, and the lesson with its progress. [`Lab::apply`] is
 //! deterministic: the same start, inputs and times give the same effects.
 
+mod chunks;
 mod edits;
 mod input;
 mod lesson;
@@ -16,6 +17,7 @@ mod undo;
 
 use std::rc::Rc;
 
+pub use chunks::{ChunkKey, ChunkReader, ChunkWriter};
 pub use dojo_base::console::{Editing, Effect, Prompt, PromptKind};
 use dojo_base::{
     clock::LabTime,
@@ -26,7 +28,7 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::Input;
-pub use parts::{ChunkKey, ChunkReader, ChunkWriter, SavedParts, is_in_parts, named_chunks};
+pub use parts::{SavedParts, is_in_parts, named_chunks};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 pub use terminals::LINE_MAX;

@@ -1,57 +1,24 @@
 //! A saved lab in parts: a head that is written at every save, and chunks of the audit logs that are written once.
 //!
-//! An audit log only grows. Its full chunks are sealed: each is a text of its own, under the digest of that text, and
-//! names the chunk before it. The head names the last chunk of each log, so its size does not depend on how long the
-//! lab has been used. A lab without sealed chunks has the same form as [`Lab::save`] gives it.
-//!
-//! Chunks are named by their content. Two labs, or a lab and its undo snapshots, share equal chunks, and writing a
-//! chunk again changes nothing.
+//! The head names the last [chunk](super::chunks) of each log, so its size does not depend on how long the lab has been
+//! used. A lab without sealed chunks has the same form as [`Lab::save`] gives it.
 
-use std::{collections::BTreeMap, rc::Rc};
+use std::rc::Rc;
 
-use dojo_base::{bytes::to_hex, saved};
-use dojo_cluster::hsm::{AuditChunk, AuditEvent};
+use dojo_base::saved;
 use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
 };
-use sha2::{Digest, Sha256};
 
 use super::{
     Lab, Start,
+    chunks::{ChunkKey, ChunkReader, ChunkWriter},
     save::{LoadError, PARTS_FORMAT, PROGRAM, SavedHead, SavedLab},
     state::State,
     undo::UndoHistory,
 };
 use crate::course::Tally;
-
-/// Bytes of the digest that a chunk is named by.
-const KEY_BYTES: usize = 16;
-
-/// Names a chunk by the digest of its text, in hexadecimal digits.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct ChunkKey(String);
-
-impl ChunkKey {
-    /// Returns the key of a text.
-    pub fn of(text: &str) -> Self {
-        let digest = Sha256::digest(text.as_bytes());
-        Self(to_hex(&digest[..KEY_BYTES]))
-    }
-
-    /// Returns the digits.
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-}
-
-/// The saved form of a chunk.
-#[derive(Serialize, Deserialize)]
-struct Chunk<E> {
-    previous: Option<ChunkKey>,
-    events: E,
-}
 
 /// The saved form of a head. `sealed` names, for each saved state and each of its devices, the last sealed chunk.
 #[derive(Serialize, Deserialize)]
@@ -73,51 +40,13 @@ pub struct SavedParts {
     pub chunks: Vec<ChunkKey>,
 }
 
-/// Remembers the chunks of earlier saves, so that the digest of each is computed once.
-#[derive(Default)]
-pub struct ChunkWriter {
-    chunks: BTreeMap<ChunkKey, Linked>,
-}
-
-/// A chunk with the key of the chunk before it.
-#[derive(Clone)]
-struct Linked {
-    previous: Option<ChunkKey>,
-    events: Rc<AuditChunk>,
-}
-
 impl ChunkWriter {
-    /// Returns the text of a chunk that was part of the last saves.
-    pub fn text(&self, key: &ChunkKey) -> Option<String> {
-        let Linked { previous, events } = self.chunks.get(key)?;
-        Some(chunk_text(previous.as_ref(), events.events()))
-    }
-
-    /// Forgets all chunks but these.
-    pub fn retain(&mut self, keys: &[ChunkKey]) {
-        self.chunks.retain(|key, _| keys.contains(key));
-    }
-
-    fn seal(&mut self, previous: Option<ChunkKey>, events: Rc<AuditChunk>) -> ChunkKey {
-        // A search through a few hundred chunks costs less than a second map, in time and in bytes of the page.
-        let is_known = |known: &Linked| Rc::ptr_eq(&known.events, &events) && known.previous == previous;
-        if let Some((key, _)) = self.chunks.iter().find(|(_, known)| is_known(known)) {
-            return key.clone();
-        }
-        let key = ChunkKey::of(&chunk_text(previous.as_ref(), events.events()));
-        self.chunks.insert(key.clone(), Linked { previous, events });
-        key
-    }
-
     /// Returns a state without its sealed chunks, with the last chunk of each device's log.
     fn detach(&mut self, state: &State, named: &mut Vec<ChunkKey>) -> (State, Vec<Option<ChunkKey>>) {
         let mut state = state.clone();
         let mut last_chunks = Vec::new();
         for hsm in state.world.cluster.devices_mut() {
-            let mut chain: Vec<ChunkKey> = Vec::new();
-            for events in hsm.detach_sealed() {
-                chain.push(self.seal(chain.last().cloned(), events));
-            }
+            let mut chain = self.seal(None, &hsm.detach_sealed());
             last_chunks.push(chain.last().cloned());
             // A chunk brings all chunks before it, so those in front of a known one are known.
             let unknown = chain.iter().rposition(|key| named.contains(key)).map_or(0, |index| index + 1);
@@ -125,10 +54,6 @@ impl ChunkWriter {
         }
         (state, last_chunks)
     }
-}
-
-fn chunk_text(previous: Option<&ChunkKey>, events: &[AuditEvent]) -> String {
-    saved::write(&Chunk { previous: previous.cloned(), events })
 }
 
 impl SavedLab {
@@ -255,45 +180,4 @@ fn attach<'a>(
 fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
     let damaged = || LoadError::Damaged("it does not name one audit log for each HSM".to_owned());
     (one == other).then_some(()).ok_or_else(damaged)
-}
-
-/// Returns the text of a chunk, if the storage has it.
-type ChunkText<'a> = dyn Fn(&ChunkKey) -> Option<String> + 'a;
-
-/// Reads chunks. Each is read once, and the logs that have it share it.
-pub struct ChunkReader<'a> {
-    text: Box<ChunkText<'a>>,
-    chunks: BTreeMap<ChunkKey, Linked>,
-}
-
-impl<'a> ChunkReader<'a> {
-    /// Returns a reader that gets the text of a chunk from `text`.
-    pub fn new(text: impl Fn(&ChunkKey) -> Option<String> + 'a) -> Self {
-        Self { text: Box::new(text), chunks: BTreeMap::new() }
-    }
-
-    fn read(&mut self, key: &ChunkKey) -> Result<Linked, LoadError> {
-        if let Some(known) = self.chunks.get(key) {
-            return Ok(known.clone());
-        }
-        let damaged = || LoadError::Damaged("a part of an audit log is missing or damaged".to_owned());
-        let text = (self.text)(key).filter(|text| ChunkKey::of(text) == *key).ok_or_else(damaged)?;
-        let Chunk { previous, events } = saved::read::<Chunk<Vec<AuditEvent>>>(&text).map_err(|_| damaged())?;
-        let linked = Linked { previous, events: AuditChunk::new(events).ok_or_else(damaged)? };
-        self.chunks.insert(key.clone(), linked.clone());
-        Ok(linked)
-    }
-
-    /// Reads a chunk and all chunks before it, and returns them in order. The chain cannot be a circle, because each
-    /// key is the digest of a text that has the key before it.
-    fn chain(&mut self, last: Option<&ChunkKey>) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
-        let (mut chain, mut next) = (Vec::new(), last.cloned());
-        while let Some(key) = next {
-            let Linked { previous, events } = self.read(&key)?;
-            chain.push(events);
-            next = previous;
-        }
-        chain.reverse();
-        Ok(chain)
-    }
 }

@@ -14,10 +14,13 @@ use super::{
     environment,
     failure::Failure,
     lookup,
-    options::{FLAGS, Flag, Options, Request, Subcommand, TEXTS, TOOLS, Task, Value, WorldOptions},
+    options::{FLAGS, Flag, InitOptions, Options, Request, Subcommand, TEXTS, TOOLS, Task, Topic, Value, WorldOptions},
 };
 
 const PROGRAM: &str = "hsm-dojo";
+
+/// The subcommand that prints the help of another one.
+const HELP: &str = "help";
 
 /// Id of the arguments that are no options.
 const WORDS: &str = "files";
@@ -44,7 +47,9 @@ fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
     // From the first word that is no option of the simulator, everything is for the tool.
     let for_tool = || words().trailing_var_arg(true).allow_hyphen_values(true);
     let tools = TOOLS.map(|(_, word, name)| command(word, &Flag::is_for_tools).about(name).arg(for_tool()));
-    command(PROGRAM, &|flag| flag.is_for(None)).version(env!("CARGO_PKG_VERSION")).subcommands(own).subcommands(tools)
+    let help = command(HELP, &|flag| flag.name == HELP).about("show the help of a command").arg(words());
+    let program = command(PROGRAM, &|flag| flag.is_for(None)).version(env!("CARGO_PKG_VERSION"));
+    program.subcommands(own).subcommands(tools).subcommand(help)
 }
 
 /// Returns an option that takes any value. `lookup` checks it, because the ids of drills are in no list.
@@ -59,7 +64,7 @@ fn argument(flag: &Flag) -> Arg {
         Value::Number => with_value(arg, "NUMBER"),
         Value::File => with_value(arg, "FILE").value_hint(ValueHint::FilePath),
         Value::Word(name, _) if flag.name == "sandbox" => with_value(arg, name).overrides_with("preset"),
-        Value::Word(name, _) => with_value(arg, name),
+        Value::Word(name, _) | Value::Text(name) => with_value(arg, name),
         Value::OptionalWord(name, words) => {
             with_value(arg, name).num_args(0..=1).require_equals(true).default_missing_value(words()[0])
         }
@@ -92,7 +97,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     }
     let matches = match program(argument).try_get_matches_from(&args) {
         Ok(matches) => matches,
-        Err(error) if error.kind() == ErrorKind::DisplayHelp => return Ok(Task::Help),
+        Err(error) if error.kind() == ErrorKind::DisplayHelp => return Ok(Task::Help(asked_topic(&args))),
         Err(error) if error.kind() == ErrorKind::DisplayVersion => return Ok(Task::Version),
         Err(error) => return Err(refusal(&error, &args)),
     };
@@ -106,19 +111,66 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
             Err(Failure::Usage(format!("--lesson, --drill, --list and --json do not go before {name}.")))
         }
-        Some((name, matches)) => Ok(subcommand(name, matches, given(matches, options.given)?)),
+        Some((HELP, matches)) => topic(&words(matches)).map(Task::Help),
+        Some((name, matches)) => subcommand(name, matches, given(matches, options.given)?),
         None if list => Ok(Task::List(json)),
         None => shell(options, json),
     }
 }
 
-fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Task {
-    let words = matches.get_many::<OsString>(WORDS).into_iter().flatten().cloned().collect();
+fn words(matches: &ArgMatches) -> Vec<OsString> {
+    matches.get_many::<OsString>(WORDS).into_iter().flatten().cloned().collect()
+}
+
+fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Result<Task, Failure> {
+    let words = words(matches);
     if let Some((tool, ..)) = TOOLS.into_iter().find(|(_, word, _)| *word == name) {
-        return Task::Tool(tool, given, words);
+        return Ok(Task::Tool(tool, given, words));
     }
     let own = Subcommand::find(name).expect("clap knows only the tools and these subcommands");
-    Task::Command(own, Request { given, words, json: has(matches, "json"), force: has(matches, "force") })
+    let init = InitOptions {
+        force: has(matches, "force"),
+        unconfigured: has(matches, "unconfigured"),
+        trust_anchor: value(matches, "trust-anchor").map(Into::into),
+        cluster_id: read(matches, "cluster-id", cluster_id)?,
+    };
+    Ok(Task::Command(own, Request { given, words, json: has(matches, "json"), init }))
+}
+
+/// Checks the id of a cluster (`docs/reference/hsm-model.md` 1).
+fn cluster_id(id: &str) -> Result<String, Failure> {
+    let is_letter = |letter: char| letter.is_ascii_alphanumeric();
+    match id.strip_prefix("cluster-").is_some_and(|rest| (11..=16).contains(&rest.len()) && rest.chars().all(is_letter))
+    {
+        true => Ok(id.to_owned()),
+        false => Err(Failure::Usage(format!("--cluster-id: {id:?} is not cluster- and 11 to 16 letters and digits."))),
+    }
+}
+
+/// Returns the words that select a subcommand.
+fn command_words() -> Vec<&'static str> {
+    Subcommand::ALL.map(Subcommand::name).into_iter().chain(TOOLS.map(|(_, word, _)| word)).chain([HELP]).collect()
+}
+
+/// Returns what the words behind `help` ask for.
+fn topic(words: &[OsString]) -> Result<Topic, Failure> {
+    let word = words.first().map_or(HELP.into(), |word| word.to_string_lossy());
+    let tool =
+        TOOLS.into_iter().find(|(_, own, real)| [*own, *real].contains(&&*word)).map(|(tool, ..)| Topic::Tool(tool));
+    let found = Subcommand::find(&word).map(Topic::Command).or(tool).or((word == HELP).then_some(Topic::Overview));
+    found.ok_or_else(|| lookup::unknown("command", &word, command_words()))
+}
+
+/// Returns what `-h` or `--help` asks for, by the arguments before it.
+fn asked_topic(args: &[OsString]) -> Topic {
+    let at = args.iter().position(|arg| arg == "--help" || arg == "-h").unwrap_or(args.len());
+    let whole = if args.get(at).is_some_and(|arg| arg == "--help") { Topic::All } else { Topic::Overview };
+    named_subcommand(&args[..at]).map_or(whole, Topic::Command)
+}
+
+/// Returns the subcommand in arguments that may be wrong.
+fn named_subcommand(args: &[OsString]) -> Option<Subcommand> {
+    Subcommand::find(program(argument).ignore_errors(true).try_get_matches_from(args).ok()?.subcommand_name()?)
 }
 
 /// Checks the options of the shell.
@@ -181,11 +233,13 @@ fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
         _ if word.starts_with('-') => format!("invalid option '{word}'"),
         _ => format!("unexpected argument {word:?}"),
     };
-    let understood = program(argument).ignore_errors(true).try_get_matches_from(args).ok();
-    match understood.and_then(|matches| Subcommand::find(matches.subcommand_name()?)) {
-        Some(own) => own.usage(&why),
-        None => Failure::Usage(format!("{why}.")),
-    }
+    let own = named_subcommand(args);
+    let options: Vec<_> = FLAGS.iter().filter(|flag| flag.is_for(own)).map(|flag| flag.name).collect();
+    let suggestion = match option.strip_prefix("--") {
+        Some(name) => lookup::suggestion(name, &options).replace("mean ", "mean --"),
+        None => lookup::suggestion(option, &command_words()),
+    };
+    Failure::Usage(own.map_or_else(|| format!("{why}."), |own| own.usage(&why).words()) + &suggestion)
 }
 
 #[cfg(test)]
@@ -240,7 +294,7 @@ mod tests {
         for flag in &FLAGS {
             let option = match flag.value {
                 Value::None => format!("--{}", flag.name),
-                Value::Number | Value::File => format!("--{}=1", flag.name),
+                Value::Number | Value::File | Value::Text(_) => format!("--{}=1", flag.name),
                 Value::Word(_, words) | Value::OptionalWord(_, words) => format!("--{}={}", flag.name, words()[0]),
             };
             for command in [None].into_iter().chain(Subcommand::ALL.map(Some)) {

@@ -1,9 +1,16 @@
 //! The configuration of a tool without a shell: where it is, which addresses it gives a new world, and why the tool
 //! could not start with it.
 
-use dojo_cluster::{cloudhsm_cli, cmu};
+use std::path::PathBuf;
 
-use super::local_file::LocalFile;
+use dojo_base::text::encoding_flaw;
+use dojo_cluster::{client::SDK_PORT, cloudhsm_cli, cmu};
+
+use super::{
+    certificate,
+    client_folder::ClientFolder,
+    local_file::{LocalFile, locate},
+};
 use crate::host::{ClientFiles, ClientPaths, Tool, World};
 
 /// The configuration file of a tool.
@@ -11,20 +18,28 @@ use crate::host::{ClientFiles, ClientPaths, Tool, World};
 pub(super) struct ConfigFile {
     pub tool: Tool,
     pub path: String,
-    /// The file at this path on this machine.
+    /// Where this machine has it, which may be in the client folder.
+    pub found: PathBuf,
+    /// The file there.
     pub file: LocalFile,
 }
 
 impl ConfigFile {
     /// Reads the configuration that a tool asks for when it starts with these arguments. CMU is told its path.
-    /// CloudHSM CLI knows one for each system, here that of a world.
-    pub fn read(tool: Tool, args: &[String], world: &World) -> Option<Self> {
+    /// CloudHSM CLI knows one for each system, here that of a world, unless it is told another one.
+    pub fn read(tool: Tool, args: &[String], world: &World, folder: Option<&ClientFolder>) -> Option<Self> {
         let path = match (tool, args) {
             (Tool::Cmu, [path]) => path.clone(),
             (Tool::Cmu, _) => return None,
-            _ => world.instance.flavour.cli_config().to_owned(),
+            _ => cloudhsm_cli::named_config(args).unwrap_or_else(|| world.instance.flavour.cli_config().to_owned()),
         };
-        Some(Self { tool, file: LocalFile::read(&path), path })
+        let found = locate(&path, folder);
+        Some(Self {
+            tool,
+            file: LocalFile::read(found.as_deref()),
+            found: found.unwrap_or_else(|| path.clone().into()),
+            path,
+        })
     }
 
     /// Returns the addresses that the file on this machine lists.
@@ -47,15 +62,34 @@ impl ConfigFile {
         }
     }
 
+    /// Says what is wrong with the certificate that the configuration names.
+    pub fn explain_trust_anchor(&self, world: &World, folder: Option<&ClientFolder>) -> Option<String> {
+        let bytes = self.file.or_in_lab(world, &self.path).ok()?;
+        let text = String::from_utf8_lossy(&bytes);
+        let paths = match self.tool {
+            Tool::Cmu => cmu::configured_trust_anchors(&text),
+            _ => vec![cloudhsm_cli::Config::read(&text).ok()?.servers().ok()?.1],
+        };
+        paths.iter().find_map(|path| {
+            let found = locate(path, folder);
+            // The tool has read a pipe already.
+            if found.as_ref().is_some_and(|found| !found.is_file()) {
+                return None;
+            }
+            let file = LocalFile::read(found.as_deref()).or_in_lab(world, path).ok();
+            let in_folder =
+                folder.zip(path.strip_prefix(super::client_folder::ETC)).map(|(folder, name)| folder.path().join(name));
+            let shown = found.or(in_folder).unwrap_or_else(|| path.into());
+            certificate::explain(&shown, file.as_deref(), &world.cluster)
+        })
+    }
+
     /// Says why the tool did not start, if the configuration is the reason.
     pub fn explain(&self, world: &World) -> Option<String> {
         let path = &self.path;
-        if self.tool == Tool::Cli && path != world.instance.flavour.cli_config() {
-            // The world is an earlier one on another system. Its own configuration was read.
-            return None;
-        }
+        let found = self.found.display();
         if let LocalFile::Unreadable(error) = &self.file {
-            return Some(format!("{path} on this machine cannot be read: {error}."));
+            return Some(format!("{found} on this machine cannot be read: {error}."));
         }
         let place = if matches!(self.file, LocalFile::Missing) { "in the lab" } else { "on this machine" };
         let Ok(bytes) = self.file.or_in_lab(world, path) else {
@@ -65,16 +99,25 @@ impl ConfigFile {
                 "There is no {path} that lists servers, neither on this machine nor in the lab.{other}"
             ));
         };
+        if encoding_flaw(&bytes).is_some() {
+            // The lab has said so.
+            return None;
+        }
         let text = String::from_utf8_lossy(&bytes);
         if let Some(why) = self.error(&text) {
-            return Some(format!("{path} {place} is no configuration that lists servers: {why}."));
+            return Some(format!("{found} {place} is no configuration that lists servers: {why}."));
         }
         let hosts = self.hosts(&text);
+        let servers = cloudhsm_cli::Config::read(&text).ok().and_then(|config| config.servers().ok());
+        if servers.is_some_and(|(servers, _)| servers.iter().all(|server| server.port != SDK_PORT)) {
+            let wanted = format!("an enabled server with the port {SDK_PORT}, in a cluster of the type hsm1 or hsm2m");
+            return Some(format!("{found} {place} lacks {wanted}."));
+        }
         let (known, unknown): (Vec<_>, Vec<_>) = hosts.iter().partition(|host| world.cluster.at(host).is_some());
         // One server is enough for CloudHSM CLI: it finds the others through it.
         let unknown = unknown.first().filter(|_| self.tool == Tool::Cmu || known.is_empty())?;
         let known: Vec<&str> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
         let has = if known.is_empty() { "no HSM".to_owned() } else { known.join(", ") };
-        Some(format!("{path} {place} lists the server {unknown}, which this world does not have. It has {has}."))
+        Some(format!("{found} {place} lists the server {unknown}, which this world does not have. It has {has}."))
     }
 }

@@ -1,42 +1,59 @@
-//! `configure` and `configure-cli` without a host shell: they write configurations of the lab's client instance.
+//! `configure` and `configure-cli` without a host shell: they write the configurations of the client, in the lab
+//! and in its real folder.
 
-use std::{path::Path, thread};
+use std::thread;
 
 use dojo_cluster::cloudhsm_cli::Environment;
 
 use super::{
+    certificate,
+    client_folder::TRUST_ANCHOR,
     exchange::Exchange,
     failure::Failure,
+    installation::failure,
     lab_clock::{Pace, passed, run_until_idle},
-    screen::{Screen, Waiting},
+    local_file::locate,
+    screen::{self, Screen, Waiting},
     settings::Settings,
 };
 use crate::{
     host::{ClientPaths, Flavour, Tool},
-    lab::FIRST_TERMINAL,
+    lab::{Effect, FIRST_TERMINAL},
 };
+
+const IN_THE_WAY: &str = "the tools read this file, and HSM Dojo did not make it. It was left as it is, and nothing has \
+                          changed. hsm-dojo install gives a lab a client folder of its own";
 
 /// Runs one of them with its arguments and returns its exit status.
 pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
-    let client = exchange.client();
-    let (effects, passed) = exchange.change(&mut lab, |lab, _| {
+    let (client, flavour) = (exchange.client(), lab.world().instance.flavour);
+    let own = if tool == Tool::Configure { flavour.cmu_config() } else { flavour.cli_config() };
+    // The tools would read that file, and not the one that is written.
+    let in_the_way = locate(own, None).filter(|_| exchange.folder().is_none());
+    let only_asks = args.iter().any(|arg| ["-h", "--help", "help", "-V", "--version"].contains(&arg.as_str()));
+    let (effects, passed) = exchange.change(&mut lab, |lab| {
         let before = lab.world().clock;
         let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, Environment::default());
         // It waits for nothing but the answer of an HSM.
-        Ok((run_until_idle(lab, FIRST_TERMINAL, effects, Pace::Skip), passed(lab, before)))
+        let effects = run_until_idle(lab, FIRST_TERMINAL, effects, Pace::Skip);
+        match &in_the_way {
+            Some(path) if !only_asks && effects.contains(&Effect::Exit(0)) => Err(failure(path, IN_THE_WAY)),
+            _ => Ok((effects, passed(lab, before))),
+        }
     })?;
     thread::sleep(exchange.pace().real(passed));
-    let mut screen = Screen::new().tools_only().strict(exchange.is_strict());
-    let Waiting::Exit(status) = screen.effects(&effects, |_| {})? else { return Ok(1) };
-    let flavour = lab.world().instance.flavour;
-    let own = if tool == Tool::Configure { flavour.cmu_config() } else { flavour.cli_config() };
-    if status == 0 && !exchange.is_kept() {
-        screen.notice("There is no state file, so this world and its configuration are not saved.");
-    } else if status == 0 && Path::new(own).is_file() {
-        screen.notice(&format!(
-            "The lab's {own} was written. This machine has a file there, too, which is read first; it was left as it is."
-        ));
+    let Waiting::Exit(status) = Screen::new().strict(exchange.is_strict()).effects(&effects, |_| {})? else {
+        return Ok(1);
+    };
+    // `configure --cmu` asks an HSM, and says of a wrong certificate only that it cannot connect.
+    if status != 0 && args.iter().any(|arg| arg == "--cmu") {
+        let (path, world) = (flavour.customer_ca(), lab.world());
+        let shown = exchange.folder().map_or_else(|| path.into(), |folder| folder.path().join(TRUST_ANCHOR));
+        certificate::explain(&shown, world.instance.bytes(path), &world.cluster).inspect(|words| screen::say(words));
+    }
+    if status == 0 && !only_asks && !exchange.is_kept() {
+        screen::say("There is no state file, so this world and its configuration are not saved.");
     }
     Ok(status)
 }

@@ -4,6 +4,7 @@
 use dojo_cluster::hsm::Client;
 
 use super::{
+    client_folder::{ClientFolder, shared_files_of},
     failure::{Failure, StateError},
     lab_clock::Pace,
     origin::Origin,
@@ -11,8 +12,8 @@ use super::{
     state_file::{ProcessSlot, SharedWorld, State, StateFile},
 };
 use crate::{
-    host::Flavour,
-    lab::{FIRST_TERMINAL, Lab},
+    host::{Flavour, Preset},
+    lab::{FIRST_TERMINAL, Lab, Start},
 };
 
 /// The world of this process, in a state file if there is one.
@@ -24,19 +25,53 @@ pub(super) struct Exchange {
     pub origin: Option<Origin>,
     /// This process, as the others know it.
     presence: Option<ProcessSlot>,
+    /// The real files of its client, if it has any.
+    folder: Option<ClientFolder>,
+    /// There was no world to load.
+    is_new: bool,
     /// True after the first change.
     open: bool,
 }
 
 impl Exchange {
-    /// Opens the state file of the settings. Returns it with a lab in which the world begins if it does not exist.
+    /// Opens the state file of the settings. Returns it with a lab that has its world, or in which that begins.
     /// `flavour` is that of its machines where the settings name none.
     pub fn open(settings: Settings, flavour: Flavour) -> Result<(Self, Lab), Failure> {
         let file = settings.state.as_deref().map(StateFile::open).transpose()?.map(StateFile::recent_records_only);
+        let lock = file.as_ref().map(StateFile::lock).transpose()?;
+        let presence = lock.as_ref().map(|lock| lock.enter()).transpose()?;
+        let state = lock.as_ref().map(|lock| lock.read()).transpose()?.flatten();
         let origin = settings.origin(flavour);
-        let lab = Lab::new(origin.start(), None);
-        let presence = file.as_ref().map(|file| file.lock()?.enter()).transpose()?;
-        Ok((Self { file, settings, origin: Some(origin), presence, open: false }, lab))
+        // The largest preset takes longer to make than a command.
+        let preset = if state.is_some() { Preset::default() } else { origin.preset };
+        let mut lab = Lab::new(Start { preset, ..origin.start() }, None);
+        let mut folder = None;
+        if let Some(file) = &file {
+            if let Some(state) = &state {
+                settings.check(file, state)?;
+                lab.set_world(state.world().clone());
+            }
+            folder = ClientFolder::find(file.path(), state.as_ref(), settings.installed.as_ref());
+            if let Some(folder) = folder.as_ref().filter(|folder| !folder.is_named_by(file.path(), state.as_ref())) {
+                folder.follow(lab.world())?;
+            }
+        }
+        drop(lock);
+        let (is_new, origin) = (state.is_none(), state.map_or(Some(origin), |state| state.origin()));
+        Ok((Self { file, settings, origin, presence, folder, is_new, open: false }, lab))
+    }
+
+    /// Returns the real files of the client, if the world has any.
+    pub fn folder(&self) -> Option<&ClientFolder> {
+        self.folder.as_ref()
+    }
+
+    /// Gives a world that does not exist yet the addresses of a configuration.
+    pub fn adopt(&mut self, lab: &mut Lab, hosts: &[String]) {
+        if let Some(origin) = self.origin.as_mut().filter(|_| self.is_new && !hosts.is_empty()) {
+            origin.adopt(hosts);
+            lab.set_world(origin.world());
+        }
     }
 
     /// Returns the client that holds the device sessions of this process.
@@ -49,43 +84,36 @@ impl Exchange {
         Self { file: self.file.map(StateFile::with_old_records), ..self }
     }
 
-    /// Changes the world as other processes have left it. `act` gets the world's origin if there was none to load, and
-    /// may replace it. Nothing is saved if it fails.
-    pub fn change<T>(
-        &mut self,
-        lab: &mut Lab,
-        act: impl FnOnce(&mut Lab, Option<&mut Origin>) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
+    /// Changes the world as other processes have left it. Nothing is saved if `act` fails.
+    pub fn change<T>(&mut self, lab: &mut Lab, act: impl FnOnce(&mut Lab) -> Result<T, Failure>) -> Result<T, Failure> {
         let client = self.client();
         let opened = std::mem::replace(&mut self.open, true);
-        let Some(file) = &self.file else {
-            let origin = if opened { None } else { self.origin.as_mut() };
-            return act(lab, origin);
-        };
+        let Some(file) = &self.file else { return act(lab) };
         let lock = file.lock()?;
-        let Some(mut state) = lock.read()? else {
-            if opened {
-                // This process may have only the newest audit records, and whoever removed the world wants a new one.
-                return Err(file.error(StateError::Removed));
-            }
-            let outcome = act(lab, self.origin.as_mut())?;
-            let world = lab.world().clone();
-            let state = State::World(Box::new(SharedWorld { world, origin: self.origin.clone() }));
-            lock.save(&state)?;
-            return Ok(outcome);
+        let (mut state, mut is_changed) = match lock.read()? {
+            Some(state) => (state, false),
+            // This process may have only the newest audit records, and whoever removed the world wants a new one.
+            None if opened || !self.is_new => return Err(file.error(StateError::Removed)),
+            None => (State::World(Box::new(SharedWorld::new(lab.world().clone(), self.origin.clone()))), true),
         };
         self.settings.check(file, &state)?;
         self.origin = state.origin();
-        let world = state.world().clone();
+        let mut world = state.world().clone();
+        if let Some(folder) = &self.folder {
+            folder.import(&mut world);
+            is_changed |= !opened && folder.be_named_by(file.path(), &mut state, true);
+        }
         if world != *lab.world() {
             lab.forget_history();
         }
+        let before = shared_files_of(&world);
         // Also where both are equal: the file knows its audit records by where they are in memory.
         lab.set_world(world);
         // An earlier process with the number of this one has ended.
         lab.drop_lost_clients(|other| if other == client { opened } else { file.is_present(&state, other) });
-        let outcome = act(lab, None)?;
-        if state.world() != lab.world() {
+        let outcome = act(lab)?;
+        self.folder.iter().try_for_each(|folder| folder.export(&before, lab.world()))?;
+        if is_changed || state.world() != lab.world() {
             state.set_world(lab.world().clone());
             lock.save(&state)?;
         }
@@ -96,7 +124,7 @@ impl Exchange {
     pub fn leave(&mut self, lab: &mut Lab) -> Result<(), Failure> {
         let client = self.client();
         match lab.world().cluster.clients().contains(&client) {
-            true => self.change(lab, |lab, _| {
+            true => self.change(lab, |lab| {
                 lab.drop_lost_clients(|other| other != client);
                 Ok(())
             }),

@@ -89,6 +89,11 @@ impl Failure {
         }
     }
 
+    /// Returns the message without the advice to read the help.
+    pub fn words(&self) -> String {
+        if let Self::Usage(words) = self { words.clone() } else { self.to_string() }
+    }
+
     /// True if the reader of the output has gone, so that no message is needed.
     pub fn is_broken_pipe(&self) -> bool {
         self.status() == BROKEN_PIPE

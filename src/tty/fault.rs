@@ -54,7 +54,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
 /// Changes the world in a state file, and returns what was done.
 fn change(settings: Settings, input: Input) -> Result<String, Failure> {
     let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
-    exchange.change(&mut lab, |lab, _| {
+    exchange.change(&mut lab, |lab| {
         let mut world = lab.world().clone();
         let done = apply(&mut world, input)?;
         lab.set_world(world);

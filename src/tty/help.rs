@@ -1,14 +1,18 @@
-//! The texts of `--help`, `--version` and `--list`, and the man page.
+//! The texts of `--help`, `--version` and `--list`.
 
 use dojo_base::saved;
 use serde::Serialize;
 
 use super::{
-    fault,
-    options::{FLAGS, Flag, Subcommand, TOOLS, Value},
+    check, fault,
+    options::{FLAGS, Flag, Subcommand, TOOLS, Topic, Value},
     shell, wrap,
 };
-use crate::{course, course::Entry, host::Preset};
+use crate::{
+    course,
+    course::Entry,
+    host::{Preset, Tool},
+};
 
 /// Returns the version of the program.
 pub(super) fn version() -> String {
@@ -49,43 +53,71 @@ pub(super) fn list_as_json() -> String {
     lines.map(|line| line + "\n").collect()
 }
 
-/// Returns the usage text.
-pub(super) fn help() -> String {
-    let sections = sections().into_iter().map(|(title, text)| format!("\n{title}:\n{text}"));
-    format!("HSM Dojo, {SUMMARY}.\n{}", sections.collect::<String>())
-}
-
-/// Returns the man page: the usage text in the language of `man`.
-pub(super) fn manual() -> String {
-    let sections = sections().into_iter().map(|(title, text)| format!(".SH {}\n{}", title.to_uppercase(), roff(&text)));
-    let name = format!("hsm\\-dojo \\- {}", escaped(SUMMARY));
-    let version = escaped(env!("CARGO_PKG_VERSION"));
-    let head = format!(".TH HSM\\-DOJO 1 \"\" \"HSM Dojo {version}\" \"\"\n.SH NAME\n{name}\n");
-    head + &sections.collect::<String>()
-}
-
-/// Returns a section of the usage text in the language of `man`. A row of a list is indented by two blanks, and its
-/// continuation by more.
-fn roff(text: &str) -> String {
-    let line = |line: &str| {
-        let words = line.trim_start();
-        match (line.len() - words.len(), words.split_once("  ")) {
-            (0, _) if words.is_empty() => ".PP\n".to_owned(),
-            (2, Some((term, what))) => format!(".TP\n\\fB{}\\fR\n{}\n", escaped(term), escaped(what.trim_start())),
-            (2, None) => format!(".TP\n\\fB{}\\fR\n", escaped(words)),
-            _ => escaped(words) + "\n",
+/// Returns a usage text.
+pub(super) fn help(topic: Topic) -> String {
+    match topic {
+        Topic::All => {
+            let sections = sections().into_iter().map(|(title, text)| format!("\n{title}:\n{text}"));
+            format!("HSM Dojo, {SUMMARY}.\n{}", sections.collect::<String>())
         }
-    };
-    text.lines().map(line).collect()
+        Topic::Overview => overview(),
+        Topic::Command(command) => of_command(command),
+        Topic::Tool(tool) => of_tool(tool),
+    }
 }
 
-/// Returns words without the characters that mean something to `man`.
-fn escaped(words: &str) -> String {
-    words.replace('\\', "\\e").replace('-', "\\-").replace('\'', "\\(aq")
+fn overview() -> String {
+    let own = Subcommand::ALL.map(|command| (command.name(), command.what().to_owned()));
+    let tools = TOOLS.map(|(_, word, program)| (word, format!("be {program}")));
+    let rows: Vec<_> = own.iter().chain(&tools).map(|(word, what)| (word, what.as_str())).collect();
+    let forms: String = FORMS.iter().map(|(form, _)| format!("  {form}\n")).collect();
+    format!(
+        "HSM Dojo, {SUMMARY}.\n\nUsage:\n{forms}\nCommands:\n{}\n\
+         'hsm-dojo help COMMAND' explains one command, and 'hsm-dojo --help' everything.\n",
+        columns(&rows)
+    )
+}
+
+fn of_command(command: Subcommand) -> String {
+    // Every command takes the options of a new world, but they matter only to these two.
+    let begins = matches!(command, Subcommand::Init | Subcommand::Install);
+    let is_shown =
+        |flag: &&Flag| flag.is_for(Some(command)) && (begins || !flag.is_for_tools() || flag.name == "state");
+    let flags: Vec<_> = FLAGS.iter().filter(is_shown).map(|flag| (flag_form(flag), flag.what)).collect();
+    let (about, example) = about(command);
+    format!("Usage:\n  {}\n\n{about}\nOptions:\n{}\nExample:\n  {example}\n", command.form(), columns(&flags))
+}
+
+fn of_tool(tool: Tool) -> String {
+    let (_, word, program) = TOOLS.into_iter().find(|(other, ..)| *other == tool).expect("every tool is in the table");
+    let flags: Vec<_> =
+        FLAGS.iter().filter(|flag| flag.is_for_tools()).map(|flag| (flag_form(flag), flag.what)).collect();
+    format!(
+        "Usage:\n  hsm-dojo {word} [OPTIONS] ARGUMENTS\n\nIt is {program}, as a link of that name to hsm-dojo is. ARGUMENTS are \
+         those of the real program.\n\nOptions:\n{}",
+        columns(&flags)
+    )
+}
+
+/// Returns what a subcommand does, and an example.
+fn about(command: Subcommand) -> (String, &'static str) {
+    match command {
+        Subcommand::Init => (INIT.to_owned(), "hsm-dojo init world.json --preset new-client --trust-anchor ourCA.crt"),
+        Subcommand::Install => (INSTALL.to_owned(), "hsm-dojo install bin --state world.json --strict"),
+        Subcommand::Certificate => (CERTIFICATE.to_owned(), "hsm-dojo certificate world.json > etc/customerCA.crt"),
+        Subcommand::Check => {
+            (CHECK.to_owned() + &columns(check::FORMS), "hsm-dojo check world.json 'state ACTIVE' 'user admin on all'")
+        }
+        Subcommand::Audit => (AUDIT.to_owned(), "hsm-dojo audit world.json --json"),
+        Subcommand::Users => (USERS.to_owned(), "hsm-dojo users world.json 10.0.1.12"),
+        Subcommand::Fault => {
+            (FAULTS.to_owned() + &columns(fault::CHANGES), "hsm-dojo fault world.json 10.0.1.12 unreachable")
+        }
+    }
 }
 
 /// Returns the parts of the usage text, each with its title.
-fn sections() -> [(&'static str, String); 8] {
+pub(super) fn sections() -> [(&'static str, String); 11] {
     let form = |form: &str, what: &str| format!("  {form}\n      {what}\n");
     let forms = FORMS.iter().map(|(line, what)| form(line, what));
     let commands = Subcommand::ALL.into_iter().map(|command| form(command.form(), command.what()));
@@ -94,14 +126,17 @@ fn sections() -> [(&'static str, String); 8] {
     });
     let flags: Vec<_> = FLAGS.iter().map(|flag| (flag_form(flag), flag.what)).collect();
     [
-        ("Usage", forms.chain(commands).chain(tools).collect()),
+        ("Synopsis", forms.chain(commands).chain(tools).collect()),
         ("Options", columns(&flags) + OPTIONS),
         ("Commands to the simulator at a prompt", columns(shell::COMMANDS)),
-        ("State files", STATE_FILES.to_owned()),
-        ("Faults", FAULTS.to_owned() + &columns(fault::CHANGES)),
+        ("State files", [INIT, INSTALL, CERTIFICATE, AUDIT, USERS].join("\n")),
+        ("Checks", about(Subcommand::Check).0),
+        ("Faults", about(Subcommand::Fault).0),
         ("Tools", TOOLS_ALONE.to_owned()),
         ("Environment", ENVIRONMENT.to_owned() + &columns(VARIABLES)),
         ("Exit status", EXIT_STATUS.to_owned() + &columns(STATUSES) + OUTPUT),
+        ("Files", columns(FILES)),
+        (EXAMPLES, Subcommand::ALL.map(|command| format!("  {}\n", about(command).1)).concat()),
     ]
 }
 
@@ -112,7 +147,7 @@ fn flag_form(flag: &Flag) -> String {
         Value::None => String::new(),
         Value::Number => " NUMBER".to_owned(),
         Value::File => " FILE".to_owned(),
-        Value::Word(name, _) => format!(" {name}"),
+        Value::Word(name, _) | Value::Text(name) => format!(" {name}"),
         Value::OptionalWord(name, _) => format!("[={name}]"),
     };
     format!("{letter}--{}{value}", flag.name)
@@ -128,7 +163,10 @@ fn columns(rows: &[(impl AsRef<str>, &str)]) -> String {
 /// Columns of the usage text where no terminal says how many there are.
 const WIDTH: usize = 120;
 
-const SUMMARY: &str = "a training simulator for hardware security module clusters";
+pub(super) const SUMMARY: &str = "a training simulator for hardware security module clusters";
+
+/// Title of the section whose lines are commands.
+pub(super) const EXAMPLES: &str = "Examples";
 
 /// How the program is called without a subcommand.
 const FORMS: &[(&str, &str)] = &[
@@ -139,25 +177,51 @@ const FORMS: &[(&str, &str)] = &[
     ("hsm-dojo --lesson ID [--state FILE]", "take a lesson"),
     ("hsm-dojo --drill[=LEVEL] [--state FILE]", "repair a broken cluster"),
     ("hsm-dojo --list [--json]", "list lessons and presets"),
+    ("hsm-dojo help [COMMAND]", "show a short help"),
 ];
 
 const OPTIONS: &str = "
 --preset, --host, --seed, --state, --real-time and --strict go with every command; for 'cmu', 'configure', 'cli' and
-'configure-cli', put them before the arguments of those. In place of FILE, 'audit', 'users', 'fault' and 'init' take
---state FILE.
+'configure-cli', put them before the arguments of those. In place of FILE, a command takes --state FILE.
 ";
 
-const STATE_FILES: &str = "\
+const INIT: &str = "\
 'hsm-dojo init' begins a world in a file. The tools, the shell and the other commands work on that one file, also at the
 same time. A world that exists must fit --preset, --seed and --host, or their variables, if given.
+";
 
+const INSTALL: &str = "\
 'hsm-dojo install' makes links to hsm-dojo in DIR, named cloudhsm_mgmt_util, configure, cloudhsm-cli and
 configure-cli, and beside them hsm-dojo.json, which has the settings. So they need no environment variables, as with
-'env -i' or sudo.
-
-'hsm-dojo audit' prints the audit logs in a state file, all of them in the order of time or that of the HSM at ADDRESS:
-as the log service delivers them, or with --json as one object a line. 'hsm-dojo users' prints the users of each HSM.
+'env -i' or sudo. It also makes the client folder etc: beside DIR if that is called bin, otherwise in it. The files
+there stand for those in /opt/cloudhsm/etc, and scripts may edit them. No file is replaced that 'install' did not make.
 ";
+
+const CERTIFICATE: &str = "\
+'hsm-dojo certificate' prints the trust anchor of the cluster in PEM: what a client needs as customerCA.crt.
+";
+
+const AUDIT: &str = "\
+'hsm-dojo audit' prints the audit logs in a state file, all of them in the order of time or that of the HSM at ADDRESS:
+as the log service delivers them, or with --json as one object a line.
+";
+
+const USERS: &str = "\
+'hsm-dojo users' prints the users of each HSM, or of the one at ADDRESS, with failed logins, locks and sessions.
+";
+
+const CHECK: &str = "\
+'hsm-dojo check' prints the facts that do not hold, and then ends with status 1. Each fact is one argument. WHERE is all
+(usual), any or an address. 'not' before a fact denies it, and then it must hold on no HSM:
+";
+
+const FILES: &[(&str, &str)] = &[
+    ("FILE, FILE.lock", "a state file, and the lock that processes take before they change it"),
+    ("DIR/hsm-dojo.json", "the settings of an installation"),
+    ("etc/cloudhsm-cli.cfg", "the configuration of CloudHSM CLI, which configure-cli writes"),
+    ("etc/cloudhsm_mgmt_util.cfg", "the configuration of CMU, which configure writes"),
+    ("etc/customerCA.crt", "the certificate with which the tools verify the cluster"),
+];
 
 const FAULTS: &str = "\
 'hsm-dojo fault' lists the HSMs in a state file with their faults. 'add' adds one from a backup of the first;
@@ -167,9 +231,10 @@ logout and remove are changes of their own:
 
 const TOOLS_ALONE: &str = "\
 As cloudhsm_mgmt_util, or 'hsm-dojo cmu', it is the management utility alone: for a terminal, a pipe, or a script
-written for the real one. Its argument is a configuration. That is looked for on this machine, then among the files of
-the lab, where it is /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg and 'configure' writes it. A new world takes the addresses
-of a file on this machine; in a world that exists, an address without an HSM times out.
+written for the real one. Its argument is a configuration. That is looked for in the client folder of 'install', on
+this machine, and among the files of the lab. The usual one is /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg, which
+'configure' writes. A new world takes the addresses of a file on this machine; in a world that exists, an address
+without an HSM times out.
 
 As cloudhsm-cli, or 'hsm-dojo cli', it is CloudHSM CLI: 'cloudhsm-cli interactive', or one command such as
 'cloudhsm-cli user list', which may log in with CLOUDHSM_ROLE and CLOUDHSM_PIN. Its configuration, which 'configure-cli'
@@ -194,7 +259,7 @@ That of the tools and of the shell is that of the real ones. Besides:
 ";
 
 const STATUSES: &[(&str, &str)] = &[
-    ("1", "a state file or the terminal cannot be used"),
+    ("1", "a state file or the terminal cannot be used; a fact of 'check' does not hold"),
     ("2", "wrong arguments or environment variables"),
     ("69", "not simulated: in strict mode, and for a link of any other name"),
     ("128+N", "ended by signal N; 141 when the reader of the output has gone"),
@@ -202,8 +267,7 @@ const STATUSES: &[(&str, &str)] = &[
 
 const OUTPUT: &str = "
 What the tools print goes to standard output, and their errors to standard error. The simulator's own words go to
-standard error, too, marked 'hsm-dojo:'. On a terminal the tools leave those words out, except an error that ends the
-run.
+standard error, too, marked 'hsm-dojo:'.
 
 Passwords that you type here do not belong to real systems, and real ones do not belong here.
 ";
@@ -214,6 +278,6 @@ mod tests {
 
     #[test]
     fn help_fits_a_usual_terminal() {
-        assert!(help().lines().all(|line| line.chars().count() <= WIDTH));
+        assert!(help(Topic::All).lines().all(|line| line.chars().count() <= WIDTH));
     }
 }

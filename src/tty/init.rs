@@ -1,19 +1,24 @@
-//! `hsm-dojo init` and `hsm-dojo install`: begin a world in a file, and make links that lead to it.
+//! `hsm-dojo init` and `hsm-dojo install`: begin a world in a file, and make links and a client folder that lead to it.
 
 use std::path::PathBuf;
 
 use super::{
+    certificate,
+    client_folder::{ClientFolder, TRUST_ANCHOR, files_of},
     failure::{Failure, StateError},
+    installation::Installation,
     options::{Request, Subcommand, TOOLS},
+    origin::Origin,
+    paths::absolute,
     screen,
-    settings::{Settings, absolute, described},
+    settings::{Settings, described},
     state_file::{SharedWorld, State, StateFile},
 };
 use crate::host::Flavour;
 
 /// Runs `hsm-dojo init` and returns the exit status. A state file that exists stays, unless it is to be replaced.
 pub(super) fn init(request: Request) -> Result<i32, Failure> {
-    let Request { mut given, words, force, .. } = request;
+    let Request { mut given, words, init, .. } = request;
     let mut words = words.into_iter();
     if given.state.is_none() {
         given.state = words.next().map(PathBuf::from);
@@ -23,15 +28,27 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     }
     let settings = Settings::new(given, None)?;
     let Some(path) = &settings.state else { return Err(Subcommand::Init.usage("init needs a file")) };
-    let file = StateFile::open(path)?;
+    let origin = Origin {
+        unconfigured: init.unconfigured,
+        trust_anchor: init.trust_anchor.as_deref().map(certificate::read).transpose()?,
+        cluster_id: init.cluster_id,
+        ..settings.origin(Flavour::default())
+    };
+    let file = StateFile::open(path)?.recent_records_only();
     let lock = file.lock()?;
-    if !force && let Some(state) = lock.read()? {
-        return Err(file.error(StateError::Taken(described(&state))));
+    let before = if init.force { lock.read().unwrap_or_default() } else { lock.read()? };
+    if let Some(state) = before.as_ref().filter(|_| !init.force) {
+        return Err(file.error(StateError::Taken(described(state))));
     }
-    let origin = settings.origin(Flavour::default());
-    let state = State::World(Box::new(SharedWorld { world: origin.world(), origin: Some(origin) }));
-    lock.save(&state)?;
-    screen::say(&format!("{} holds {}.", path.display(), described(&state)));
+    let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
+    if let Some(folder) = ClientFolder::find(file.path(), before.as_ref(), None).filter(|_| before.is_some()) {
+        let folder = folder.furnish_again(state.world())?;
+        folder.be_named_by(file.path(), &mut state, false);
+        name_foreign(&folder);
+    }
+    lock.replace(&state)?;
+    let cluster = state.world().cluster.id();
+    screen::say(&format!("{} holds {}. Its cluster is {cluster}.", path.display(), described(&state)));
     Ok(0)
 }
 
@@ -41,15 +58,66 @@ pub(super) fn install(request: Request) -> Result<i32, Failure> {
     let [folder] = words.as_slice() else { return Err(Subcommand::Install.usage("install needs one folder")) };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(given, None)?;
-    let Some(state) = &settings.state else { return Err(Subcommand::Install.usage("install needs a state file")) };
-    let file = StateFile::open(state)?;
-    if let Some(state) = file.read()? {
-        settings.check(&file, &state)?;
+    let Some(path) = &settings.state else { return Err(Subcommand::Install.usage("install needs a state file")) };
+    let file = StateFile::open(path)?.recent_records_only();
+    let state = file.read()?;
+    if let Some(state) = &state {
+        settings.check(&file, state)?;
     }
-    let state = absolute(state);
-    let path = state.display().to_string();
-    settings.installation(state).write(&folder)?;
+    let path = absolute(path);
+    let installation = settings.installation(path.clone()).link(&folder)?;
     let names = TOOLS.map(|(.., name)| name).join(", ");
-    screen::say(&format!("These programs in {} work on {path}: {names}.", folder.display()));
+    screen::say(&format!("These programs in {} work on {}: {names}.", folder.display(), path.display()));
+    match client_folder(installation, &settings, &file, state.as_ref()) {
+        Ok(None) => {}
+        Ok(Some(client)) => {
+            screen::say(&format!("Their configurations and certificates are in {}.", client.path().display()));
+            name_foreign(&client);
+        }
+        // The tools work without a folder, too.
+        Err(failure) => screen::say(&format!("{failure} So the configurations are only in the lab.")),
+    }
     Ok(0)
+}
+
+fn name_foreign(folder: &ClientFolder) {
+    if !folder.foreign().is_empty() {
+        let names = folder.foreign().join(", ");
+        screen::say(&format!(
+            "These files were there before. The tools read them, and nothing replaces them: {names}."
+        ));
+    }
+}
+
+/// Gives an installation its client folder. A world on Windows has none.
+fn client_folder(
+    installation: Installation,
+    settings: &Settings,
+    file: &StateFile,
+    state: Option<&State>,
+) -> Result<Option<ClientFolder>, Failure> {
+    let world = state.map_or_else(|| settings.origin(Flavour::default()).world(), |state| state.world().clone());
+    if world.instance.flavour != Flavour::Linux {
+        return Ok(None);
+    }
+    // The folder counts, so one that belongs to this world stays as it is.
+    let own = ClientFolder::of(installation.clone(), file.path()).filter(|own| own.is_named_by(file.path(), state));
+    let folder = match (own, state) {
+        // The lab has copies of the files that are gone, so the new ones come from its beginning.
+        (Some(own), Some(State::World(shared))) => own.fill_in(&shared.origin.as_ref().map_or(world, Origin::world))?,
+        _ => {
+            // Without a world, the certificate comes with the first tool. One that is there then is that of a script.
+            let mut files = files_of(&world);
+            files.retain(|name, _| state.is_some() || name != TRUST_ANCHOR);
+            ClientFolder::furnish(installation, &files)?
+        }
+    };
+    // Where the state file cannot be written now, the first tool that works on it does this.
+    if let Some(lock) = state.filter(|state| matches!(state, State::World(_))).and_then(|_| file.lock().ok())
+        && let Some(mut state) = lock.read()?
+        && folder.be_named_by(file.path(), &mut state, false)
+    {
+        lock.save(&state)?;
+    }
+    Ok(Some(folder))
 }

@@ -3,9 +3,8 @@
 //! A program that was started through such a link finds the file without any environment variable.
 
 use std::{
-    env,
-    ffi::OsString,
-    fs, io,
+    collections::BTreeMap,
+    env, fs, io,
     os::unix::fs::symlink,
     path::{Path, PathBuf},
 };
@@ -13,7 +12,13 @@ use std::{
 use dojo_base::saved;
 use serde::{Deserialize, Serialize};
 
-use super::{environment, failure::Failure, lab_clock::Pace, options::TOOLS, state_file::folder_of};
+use super::{
+    environment,
+    failure::Failure,
+    lab_clock::Pace,
+    options::TOOLS,
+    paths::{absolute, folder_of, place, reference},
+};
 use crate::host::{Flavour, Preset};
 
 /// Name of the file beside the links.
@@ -24,6 +29,7 @@ const PROGRAM: &str = "hsm-dojo";
 const KIND: &str = "installation";
 /// Format version of the file.
 const FORMAT: u32 = 1;
+const NOT_UTF_8: &str = "an installation can only name a state file whose path is UTF-8";
 /// Maximum number of links that lead to a program.
 const HOPS: usize = 40;
 
@@ -47,6 +53,24 @@ pub(super) struct Installation {
     /// How many times lab time goes faster than real time, as `HSM_DOJO_SPEED`. Without it waiting is skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<String>,
+    /// The folder that stands for `/opt/cloudhsm/etc`, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub etc: Option<Etc>,
+    /// Where this file is.
+    #[serde(skip)]
+    pub file: PathBuf,
+}
+
+/// What an installation knows of its client folder.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Etc {
+    /// A relative path starts at the folder of the installation's file.
+    pub folder: PathBuf,
+    /// The names of the files that `install` has made, with the digests of what it wrote.
+    pub made: BTreeMap<String, String>,
+    /// The names of the files that were there before. They are never replaced.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub foreign: Vec<String>,
 }
 
 /// The saved form.
@@ -79,47 +103,51 @@ impl Installation {
     }
 
     /// Reads the file.
-    fn read(path: &Path) -> Result<Self, Failure> {
+    pub fn read(path: &Path) -> Result<Self, Failure> {
         let text = fs::read_to_string(path).map_err(|error| failure(path, &error.to_string()))?;
         let saved: Saved = saved::read(&text).map_err(|error| failure(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
             return Err(failure(path, "this version did not write it"));
         }
         let settings = saved.settings;
-        Ok(Self { state: settings.state.map(|state| folder_of(path).join(state)), ..settings })
+        Ok(Self { state: settings.state.map(|state| folder_of(path).join(state)), file: path.to_owned(), ..settings })
     }
 
     /// Makes the links to this program in a folder, and the file beside them. Nothing is replaced but an earlier
     /// installation.
-    pub fn write(self, folder: &Path) -> Result<(), Failure> {
+    pub fn link(self, folder: &Path) -> Result<Self, Failure> {
         if let Some(state) = self.state.as_deref().filter(|state| state.to_str().is_none()) {
-            return Err(failure(state, "an installation can only name a state file whose path is UTF-8"));
+            return Err(failure(state, NOT_UTF_8));
         }
         let system = |path: &Path, error: io::Error| failure(path, &error.to_string());
         let program = env::current_exe().and_then(fs::canonicalize).map_err(|error| system(folder, error))?;
         let (links, file) = (TOOLS.map(|(.., name)| folder.join(name)), folder.join(FILE));
         check_free(&links, &file, &program)?;
         fs::create_dir_all(folder).map_err(|error| system(folder, error))?;
-        let (program_name, kind) = (PROGRAM.to_owned(), KIND.to_owned());
-        let text = saved::write(&Saved { program: program_name, kind, format: FORMAT, settings: self });
-        place(&file, |new| fs::write(new, text + "\n")).map_err(|error| system(&file, error))?;
+        let earlier = Self::read(&file).ok().and_then(|earlier| earlier.etc);
+        let installed = Self { file, etc: earlier, ..self };
+        installed.save()?;
         for link in &links {
             place(link, |new| symlink(&program, new)).map_err(|error| system(link, error))?;
         }
-        Ok(())
+        Ok(installed)
     }
-}
 
-/// Makes a file under another name and renames it, so that a program that starts meanwhile finds the old one or the new
-/// one.
-fn place(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Result<()> {
-    let mut name = OsString::from(".");
-    name.push(path.file_name().unwrap_or_default());
-    name.push(".hsm-dojo-new");
-    let new = folder_of(path).join(name);
-    // A killed process may have left it.
-    let _ = fs::remove_file(&new);
-    make(&new).and_then(|()| fs::rename(&new, path)).inspect_err(|_| _ = fs::remove_file(&new))
+    /// Writes the file.
+    pub fn save(&self) -> Result<(), Failure> {
+        let state = self.state.as_ref().map(|state| reference(&self.file, state, &self.project()));
+        let (program, kind, settings) = (PROGRAM.to_owned(), KIND.to_owned(), Self { state, ..self.clone() });
+        if let Some(state) = settings.state.as_deref().filter(|state| state.to_str().is_none()) {
+            return Err(failure(state, NOT_UTF_8));
+        }
+        let text = saved::write(&Saved { program, kind, format: FORMAT, settings });
+        place(&self.file, |new| fs::write(new, text + "\n")).map_err(|error| failure(&self.file, &error.to_string()))
+    }
+
+    /// Returns the folder that has the folder of the links.
+    pub fn project(&self) -> PathBuf {
+        folder_of(folder_of(&absolute(&self.file))).to_owned()
+    }
 }
 
 /// Refuses to replace what is not of an earlier installation. The links beside its file are its own, whatever name the
@@ -141,6 +169,6 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
     }
 }
 
-fn failure(path: &Path, why: &str) -> Failure {
+pub(super) fn failure(path: &Path, why: &str) -> Failure {
     Failure::Installation { path: path.to_owned(), why: why.to_owned() }
 }

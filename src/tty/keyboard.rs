@@ -15,7 +15,7 @@ use std::{
     collections::VecDeque,
     fs,
     io::{self, IsTerminal, Read, Write},
-    os::{fd::AsFd, unix::net::UnixStream},
+    os::{fd::AsRawFd, unix::net::UnixStream},
     panic, process,
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
@@ -25,8 +25,8 @@ use std::{
     time::{Duration, Instant},
 };
 
+use filedescriptor::{POLLIN, poll, pollfd};
 use rustix::{
-    event::{PollFd, PollFlags, Timespec, poll},
     process::{getpgrp, getsid},
     termios::{InputModes, LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr},
 };
@@ -378,10 +378,9 @@ impl Keyboard {
             if let Some(answer) = self.signal() {
                 return Some(answer);
             }
-            let mut inbox = [PollFd::from_borrowed_fd(self.inbox.as_fd(), PollFlags::IN)];
             // A time that is too long for the system is waited for in parts.
-            let part = Timespec::try_from(left.min(Duration::from_secs(3_600))).ok();
-            let _ = poll(&mut inbox, part.as_ref());
+            let part = left.clamp(Duration::from_millis(1), Duration::from_secs(3_600));
+            let _ = poll(&mut [readable(&self.inbox)], Some(part));
         }
     }
 
@@ -405,12 +404,13 @@ impl Keyboard {
 
     /// Waits for input or a signal; true if standard input is ready.
     fn wait(&self) -> bool {
-        let stdin = io::stdin();
-        let wanted = |fd| PollFd::from_borrowed_fd(fd, PollFlags::IN);
-        let mut both = [wanted(stdin.as_fd()), wanted(self.inbox.as_fd())];
+        let mut both = [readable(&io::stdin()), readable(&self.inbox)];
         match poll(&mut both, None) {
-            Ok(_) => both[1].revents().is_empty(),
-            Err(error) => error != rustix::io::Errno::INTR,
+            Ok(_) => both[1].revents == 0,
+            Err(filedescriptor::Error::Poll(error) | filedescriptor::Error::Io(error)) => {
+                error.kind() != io::ErrorKind::Interrupted
+            }
+            Err(_) => true,
         }
     }
 
@@ -453,9 +453,12 @@ fn handled_signals() -> Vec<i32> {
 
 /// Returns true if standard input can be read without waiting.
 fn is_ready() -> bool {
-    let stdin = io::stdin();
-    let mut wanted = [PollFd::from_borrowed_fd(stdin.as_fd(), PollFlags::IN)];
-    poll(&mut wanted, Some(&Timespec::default())).is_ok_and(|count| count > 0)
+    poll(&mut [readable(&io::stdin())], Some(Duration::ZERO)).is_ok_and(|count| count > 0)
+}
+
+/// Returns the request to wait until something can be read.
+fn readable(stream: &impl AsRawFd) -> pollfd {
+    pollfd { fd: stream.as_raw_fd(), events: POLLIN, revents: 0 }
 }
 
 /// Reads available input; `None` at its end and on errors.

@@ -1,10 +1,18 @@
 //! Files that a tool without a shell reads and writes: those of this machine. What it does not have is read in the lab.
 
-use std::{borrow::Cow, fs, io, io::Read};
+use std::{
+    borrow::Cow,
+    fs, io,
+    io::Read,
+    path::{Path, PathBuf},
+};
 
 use dojo_base::program::FileFailure;
 
-use super::screen::Screen;
+use super::{
+    client_folder::{self, ClientFolder, ETC},
+    screen,
+};
 use crate::host::World;
 
 /// Maximum number of bytes that are read of a file.
@@ -19,7 +27,9 @@ pub(super) enum LocalFile {
 }
 
 impl LocalFile {
-    pub fn read(path: &str) -> Self {
+    /// Reads what [`locate`] has found.
+    pub fn read(path: Option<&Path>) -> Self {
+        let Some(path) = path else { return Self::Missing };
         let mut bytes = Vec::new();
         let read = fs::File::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes));
         match read {
@@ -51,15 +61,27 @@ impl LocalFile {
     }
 }
 
-/// Returns true if this machine has no file at a path. The file is not opened, because it may be a pipe.
-pub(super) fn is_absent(path: &str) -> bool {
-    fs::metadata(path).is_err_and(|error| is_missing(&error))
+/// Returns where this machine has the file that a tool asks for; `None` where it has none. The file is not opened,
+/// because it may be a pipe.
+pub(super) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBuf> {
+    let is_there = |path: &PathBuf| !fs::metadata(path).is_err_and(|error| is_missing(&error));
+    let name = path.strip_prefix(ETC);
+    let in_folder = folder.zip(name).map(|(folder, name)| folder.path().join(name)).filter(is_there);
+    // A file that `install` has made there belongs to another world, or it would be in the folder of this one.
+    let is_meant = |_: &PathBuf| !name.is_some_and(client_folder::is_installed_at_real_path);
+    in_folder.or_else(|| Some(PathBuf::from(path)).filter(is_there).filter(is_meant))
+}
+
+/// Returns true if the lab answers for a path: this machine has no such file, or the lab has a copy of it.
+pub(super) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
+    let is_shared = folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_shared);
+    is_shared && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
 }
 
 /// Writes a file of this machine, and says why where that fails.
-pub(super) fn write(path: &str, bytes: &[u8], screen: &Screen) -> Result<Vec<u8>, FileFailure> {
+pub(super) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     fs::write(path, bytes).map(|()| Vec::new()).map_err(|error| {
-        screen.notice(&format!("{path} on this machine cannot be written: {error}."));
+        screen::say(&format!("{path} on this machine cannot be written: {error}."));
         FileFailure
     })
 }

@@ -11,9 +11,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Mode of a lock file, whatever the umask says: whoever may use the state file may lock it, and reading is enough for
-/// that. The file is empty.
-const READABLE: u32 = 0o644;
+/// Mode of a lock file, whatever the umask says: whoever may use the state file may lock it. NFS locks only a file
+/// that is open for writing. The file is empty.
+const SHARED: u32 = 0o666;
 
 /// An exclusive lock, released on drop.
 #[derive(Debug)]
@@ -55,14 +55,14 @@ impl LockFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => (open(true), false),
             opened => (opened, true),
         };
-        // A lock file of another user can be locked, but not written.
+        // Another user may have made it with fewer rights. A local disk locks it all the same.
         let file = opened.or_else(|error| match error.kind() {
             io::ErrorKind::PermissionDenied => File::open(path).map_err(|_| error),
             _ => Err(error),
         })?;
-        if file.metadata()?.mode() & 0o777 != READABLE {
+        if file.metadata()?.mode() & 0o777 != SHARED {
             // Only the owner may change it.
-            let _ = file.set_permissions(Permissions::from_mode(READABLE));
+            let _ = file.set_permissions(Permissions::from_mode(SHARED));
         }
         Ok(Self { path: path.to_owned(), file, is_old })
     }
@@ -131,6 +131,6 @@ mod tests {
         fs::write(&path, "").unwrap();
         fs::set_permissions(&path, Permissions::from_mode(0o600)).unwrap();
         LockFile::take(&path).unwrap();
-        assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o644);
+        assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o666);
     }
 }

@@ -58,5 +58,19 @@ pub(super) fn hsm(world: &World, address: &str) -> Result<usize, Failure> {
 
 /// Returns the error about a name that there is not.
 pub(super) fn unknown(what: &str, id: &str, known: Vec<&str>) -> Failure {
-    Failure::Usage(format!("there is no {what} {id:?}; there is {}.", known.join(", ")))
+    Failure::Usage(not_among(what, id, &known))
+}
+
+/// Returns the words of that error.
+pub(super) fn not_among(what: &str, id: &str, known: &[&str]) -> String {
+    format!("there is no {what} {id:?}; there is {}.{}", known.join(", "), suggestion(id, known))
+}
+
+/// Returns a question that names the known word which is most like a wrong one; nothing if none is like it.
+pub(super) fn suggestion(wrong: &str, known: &[&str]) -> String {
+    let rated = known.iter().map(|word| (strsim::jaro_winkler(&wrong.to_lowercase(), &word.to_lowercase()), word));
+    let best = rated
+        .filter(|(similarity, word)| *similarity > 0.85 && **word != wrong)
+        .max_by(|one, other| one.0.total_cmp(&other.0));
+    best.map(|(_, word)| format!(" Did you mean {word}?")).unwrap_or_default()
 }

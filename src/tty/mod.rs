@@ -3,7 +3,7 @@
 //! It prints effects, reads lines and keeps state files. It knows no rule of the simulator and no output of the tools;
 //! its own messages go to standard error with a mark.
 //!
-//! From the bottom up; each file uses only files above it:
+//! From the bottom up:
 //!
 //! ```text
 //! failure       errors, their messages and exit statuses
@@ -18,10 +18,12 @@
 //! environment   environment variables
 //! options       options and subcommands
 //! origin        how a world began
+//! paths         paths between state files and installations
 //! lock_file     locks beside a state file
-//! journal       the file of a world with a long audit log
+//! journal       the file of a world with long audit logs or many users
 //! state_file    state files and their locks
 //! installation  the file beside the links of hsm-dojo install
+//! client_folder the real files that stand for /opt/cloudhsm/etc
 //! settings      which world a command is for
 //! exchange      changes of a world that processes share
 //! target        the state file of a subcommand
@@ -31,13 +33,16 @@
 //! audit_view    :audit
 //! audit         hsm-dojo audit
 //! users         hsm-dojo users
+//! check         hsm-dojo check
+//! certificate   hsm-dojo certificate, --trust-anchor
 //! fault         hsm-dojo fault, :fault
 //! configure     configure and configure-cli without a shell
 //! local_file    files of this machine, for a tool without a shell
 //! config_file   the configuration of a tool, on this machine or in the lab
 //! tool          CMU and CloudHSM CLI without a shell
 //! shell         the host shell
-//! help          --help, --list, --version, the man page
+//! help          --help, --list, --version
+//! man_page      the same for man
 //! command_line  their parser, and completions for shells
 //! mod           chooses what to run
 //! ```
@@ -46,6 +51,9 @@
 
 mod audit;
 mod audit_view;
+mod certificate;
+mod check;
+mod client_folder;
 mod coach;
 mod command_line;
 mod config_file;
@@ -67,8 +75,10 @@ mod line;
 mod local_file;
 mod lock_file;
 mod lookup;
+mod man_page;
 mod options;
 mod origin;
+mod paths;
 mod prose;
 mod screen;
 mod settings;
@@ -128,10 +138,10 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         }
     }
     match command_line::parse(args)? {
-        Task::Help => print(&help::help()),
+        Task::Help(topic) => print(&help::help(topic)),
         Task::Version => print(&help::version()),
         Task::List(json) => print(&if json { help::list_as_json() } else { help::list() }),
-        Task::Generate(None) => Screen::new().print(&help::manual()).map(|()| 0),
+        Task::Generate(None) => Screen::new().print(&man_page::text()).map(|()| 0),
         Task::Generate(Some(shell)) => Screen::new().print(&command_line::completions(shell)).map(|()| 0),
         Task::Tool(tool, given, args) => run_tool(tool, Settings::new(given, None)?, &args),
         Task::Command(command, request) => run_command(command, request),
@@ -154,6 +164,8 @@ fn run_command(command: Subcommand, request: Request) -> Result<i32, Failure> {
         Subcommand::Users => users::run(request),
         Subcommand::Init => init::init(request),
         Subcommand::Install => init::install(request),
+        Subcommand::Check => check::run(request),
+        Subcommand::Certificate => certificate::run(request),
     }
 }
 

@@ -19,8 +19,8 @@ use crate::{
 /// What the program is to do.
 #[derive(Debug)]
 pub(super) enum Task {
-    /// Print the usage text.
-    Help,
+    /// Print a usage text.
+    Help(Topic),
     /// Print the version.
     Version,
     /// Print the lessons and presets, as JSON if true.
@@ -33,6 +33,19 @@ pub(super) enum Task {
     Command(Subcommand, Request),
     /// Open the host shell.
     Shell(Options),
+}
+
+/// What a usage text is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Topic {
+    /// The commands, in short.
+    Overview,
+    /// Everything.
+    All,
+    /// A subcommand on a state file.
+    Command(Subcommand),
+    /// A tool.
+    Tool(Tool),
 }
 
 /// The tools of the real machine that this program stands in for: each with its subcommand and with its real name.
@@ -67,6 +80,8 @@ pub(super) enum Value {
     None,
     Number,
     File,
+    /// Any word, which the help calls by this name.
+    Text(&'static str),
     /// One of these words, which the help calls by this name.
     Word(&'static str, fn() -> Vec<&'static str>),
     /// The same, or nothing for the first of them. The word follows `=`.
@@ -93,11 +108,14 @@ const NO_TOOL: Takers = Takers::Only(&[
     Some(Subcommand::Audit),
     Some(Subcommand::Users),
     Some(Subcommand::Fault),
+    Some(Subcommand::Check),
+    Some(Subcommand::Certificate),
 ]);
+const INIT: Takers = Takers::Only(&[Some(Subcommand::Init)]);
 const LISTS: Takers = Takers::Only(&[None, Some(Subcommand::Audit), Some(Subcommand::Users), Some(Subcommand::Fault)]);
 
 /// Every option.
-pub(super) const FLAGS: [Flag; 15] = [
+pub(super) const FLAGS: [Flag; 18] = [
     flag("lesson", Value::Word("ID", lookup::lessons), SHELL, "take a lesson; it begins at your own computer"),
     flag(
         "drill",
@@ -128,12 +146,10 @@ pub(super) const FLAGS: [Flag; 15] = [
         "wait for slow and unreachable HSMs as long as in the lab (usual: waiting is skipped)",
     ),
     flag("strict", Value::None, Takers::Every, "end the run with status 69 at the first command that is not simulated"),
-    flag(
-        "force",
-        Value::None,
-        Takers::Only(&[Some(Subcommand::Init)]),
-        "replace the world that the file of 'init' has already",
-    ),
+    flag("force", Value::None, INIT, "replace the world that the file of 'init' has already"),
+    flag("unconfigured", Value::None, INIT, "begin with a client that has no address and no certificate"),
+    flag("trust-anchor", Value::File, INIT, "begin with a cluster that trusts the certificate in FILE: your own CA"),
+    flag("cluster-id", Value::Text("ID"), INIT, "begin with a cluster of this id"),
     flag("list", Value::None, SHELL, "list lessons and presets"),
     flag("json", Value::None, LISTS, "print one JSON object a line"),
     flag(
@@ -142,7 +158,7 @@ pub(super) const FLAGS: [Flag; 15] = [
         SHELL,
         "print the man page (man), or the completions for a shell: bash, zsh, fish or powershell",
     ),
-    flag("help", Value::None, NO_TOOL, "show this"),
+    flag("help", Value::None, NO_TOOL, "show the help; -h, and the help of a command, is short"),
     flag("version", Value::None, SHELL, "show the version"),
 ];
 
@@ -159,6 +175,10 @@ pub(super) enum Subcommand {
     Init,
     /// Make links in a folder.
     Install,
+    /// Test facts.
+    Check,
+    /// Print the trust anchor.
+    Certificate,
 }
 
 /// The options that say which world a command is for.
@@ -185,8 +205,17 @@ pub(super) struct Request {
     /// The arguments that are not options.
     pub words: Vec<OsString>,
     pub json: bool,
+    pub init: InitOptions,
+}
+
+/// The options that only `init` has.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct InitOptions {
     /// Replace a world that exists.
     pub force: bool,
+    pub unconfigured: bool,
+    pub trust_anchor: Option<PathBuf>,
+    pub cluster_id: Option<String>,
 }
 
 /// How the host shell opens.
@@ -226,7 +255,8 @@ impl Flag {
 
 impl Subcommand {
     /// Every subcommand.
-    pub const ALL: [Self; 5] = [Self::Init, Self::Install, Self::Audit, Self::Users, Self::Fault];
+    pub const ALL: [Self; 7] =
+        [Self::Init, Self::Install, Self::Certificate, Self::Check, Self::Audit, Self::Users, Self::Fault];
 
     /// Finds a subcommand by its word.
     pub fn find(word: &str) -> Option<Self> {
@@ -241,6 +271,8 @@ impl Subcommand {
             Self::Users => "users",
             Self::Init => "init",
             Self::Install => "install",
+            Self::Check => "check",
+            Self::Certificate => "certificate",
         }
     }
 
@@ -250,7 +282,11 @@ impl Subcommand {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
-            Self::Init => "hsm-dojo init FILE [--preset PRESET] [--seed NUMBER] [--host HOST] [--force]",
+            Self::Init => {
+                "hsm-dojo init FILE [--preset PRESET] [--unconfigured] [--trust-anchor FILE] [--force] [OPTION]..."
+            }
+            Self::Check => "hsm-dojo check FILE FACT...",
+            Self::Certificate => "hsm-dojo certificate FILE",
             Self::Install => {
                 "hsm-dojo install DIR --state FILE [--preset PRESET] [--seed NUMBER] [--host HOST] [--strict] [--real-time]"
             }
@@ -264,7 +300,9 @@ impl Subcommand {
             Self::Fault => "list the HSMs with their faults, or change one",
             Self::Users => "print the users of each HSM",
             Self::Init => "begin a world in a file",
-            Self::Install => "make links under the names of the real programs",
+            Self::Install => "make links under the names of the real programs, and their client folder",
+            Self::Check => "end with status 1 unless all facts hold",
+            Self::Certificate => "print the certificate that the cluster trusts",
         }
     }
 

@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// How a world began.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Origin {
     /// The preset.
     pub preset: Preset,
@@ -23,13 +23,22 @@ pub(super) struct Origin {
     /// True if the seed was given. Lab time then moves only by what happens in the lab, and not with real time.
     #[serde(default)]
     pub fixed_clock: bool,
+    /// The client is as its packages bring it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unconfigured: bool,
+    /// The certificate that the cluster trusts in place of that of the lab, in PEM.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trust_anchor: Option<String>,
+    /// The id of the cluster in place of the one that follows from the seed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster_id: Option<String>,
 }
 
 impl Origin {
     /// Returns how the world of a lab began.
     pub fn of_lab(start: &Start) -> Self {
         let Start { preset, flavour, seed, fixed_clock, .. } = *start;
-        Self { preset, flavour, seed, addresses: Vec::new(), fixed_clock }
+        Self { preset, flavour, seed, fixed_clock, ..Self::default() }
     }
 
     /// Returns the start of a lab without a lesson.
@@ -41,11 +50,17 @@ impl Origin {
     /// addresses give the active cluster of `three-hsms` in place of `activation`.
     pub fn world(&self) -> World {
         let at = |preset: Preset| preset.world_at(self.flavour, self.seed, &self.addresses);
-        match (self.addresses.len(), self.preset) {
+        let mut world = match (self.addresses.len(), self.preset) {
             (0, preset) => preset.world(self.flavour, self.seed),
-            (2.., Preset::Activation) => at(Preset::ThreeHsms),
+            (2.., Preset::Activation | Preset::NewClient) => at(Preset::ThreeHsms),
             (_, preset) => at(preset),
+        };
+        self.cluster_id.iter().for_each(|id| world.cluster.set_id(id));
+        self.trust_anchor.iter().for_each(|pem| world.trust(pem));
+        if self.unconfigured {
+            world.unconfigure();
         }
+        world
     }
 
     /// Takes the addresses of a configuration from outside, if the preset does not have all of them.
@@ -78,7 +93,7 @@ mod tests {
             (Preset::Activation, &["10.0.1.12"], UserType::Preco, ClusterState::Initialized),
             (Preset::OldCluster, &["10.9.0.1", "10.9.0.2"], UserType::Pco, ClusterState::Active),
         ] {
-            let mut origin = Origin { preset, flavour: Flavour::Linux, seed: 1, addresses: vec![], fixed_clock: true };
+            let mut origin = Origin { preset, seed: 1, ..Origin::default() };
             origin.adopt(&hosts.iter().map(|host| (*host).to_owned()).collect::<Vec<_>>());
             let world = origin.world();
             let distinct = hosts.iter().collect::<BTreeSet<_>>().len();

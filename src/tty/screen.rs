@@ -4,19 +4,14 @@
 //! The only escape code that is written clears the screen.
 
 use std::{
-    fs,
     io::{self, IsTerminal, Write},
-    os::{
-        fd::{AsFd, BorrowedFd},
-        unix::fs::MetadataExt,
-    },
+    os::fd::AsFd,
 };
 
 use dojo_base::{
     clock::LabTime,
     text::{undirected, visible},
 };
-use rustix::{fs::fstat, termios::isatty};
 
 use super::{failure::Failure, wrap};
 use crate::lab::{Effect, Prompt};
@@ -48,8 +43,6 @@ pub(super) struct Screen {
     is_terminal: bool,
     /// What is not simulated ends the run.
     strict: bool,
-    /// Only output of the tools reaches this terminal. Notices go to standard error if that leads elsewhere.
-    tools_only: bool,
     /// The tool prints JSON. Where that does not go to a terminal, it asks for hidden entries on standard error.
     for_data: bool,
     /// The last prompt was on standard error. So is the line break behind the entry.
@@ -60,7 +53,7 @@ impl Screen {
     /// Creates the standard output of this process.
     pub fn new() -> Self {
         let is_terminal = io::stdout().is_terminal();
-        Self { is_terminal, strict: false, tools_only: false, for_data: false, has_asked_apart: false }
+        Self { is_terminal, strict: false, for_data: false, has_asked_apart: false }
     }
 
     /// Ends the run at what is not simulated.
@@ -68,21 +61,9 @@ impl Screen {
         Self { strict, ..self }
     }
 
-    /// Keeps notices away from the terminal of the tools.
-    pub fn tools_only(self) -> Self {
-        Self { tools_only: true, ..self }
-    }
-
     /// Keeps the prompts of hidden entries out of output that another program reads.
     pub fn for_data(self, for_data: bool) -> Self {
         Self { for_data, ..self }
-    }
-
-    /// Shows a notice of the simulator.
-    pub fn notice(&self, words: &str) {
-        if !(self.tools_only && errors_share_the_terminal()) {
-            say(words);
-        }
     }
 
     /// True if standard output is a terminal.
@@ -141,7 +122,7 @@ impl Screen {
                 Effect::Print(text) => self.print(&text.plain())?,
                 Effect::PrintError(text) => error(&text.plain()),
                 Effect::NotSimulated(words) if self.strict => return Err(Failure::NotSimulated(words.clone())),
-                Effect::Notice(words) | Effect::NotSimulated(words) => self.notice(words),
+                Effect::Notice(words) | Effect::NotSimulated(words) => say(words),
                 Effect::Clear => self.clear()?,
                 Effect::Prompt(prompt) => return Ok(Waiting::Prompt(prompt.clone())),
                 Effect::Exit(status) => return Ok(Waiting::Exit(*status)),
@@ -176,15 +157,6 @@ pub(super) fn say(text: &str) {
     let rows = text.lines().flat_map(|line| wrap::rows(&visible(line), width_of(line)));
     let marked: String = rows.map(|row| marked(&row) + "\n").collect();
     let _ = errors.lock().write_all(marked.as_bytes());
-}
-
-/// True if standard error is the terminal that standard input or standard output is, also under the name `/dev/tty`.
-fn errors_share_the_terminal() -> bool {
-    let terminal = |stream: BorrowedFd| if isatty(stream) { fstat(stream).ok() } else { None };
-    let Some(errors) = terminal(io::stderr().as_fd()) else { return false };
-    let is_own = fs::metadata("/dev/tty").is_ok_and(|own| own.rdev() == errors.st_rdev);
-    let streams = [terminal(io::stdout().as_fd()), terminal(io::stdin().as_fd())];
-    streams.into_iter().flatten().any(|other| is_own || other.st_rdev == errors.st_rdev)
 }
 
 fn marked(row: &str) -> String {

@@ -1,9 +1,8 @@
 //! Which world a command is for: the options, then the environment, then the file of an installation.
 
 use std::{
-    fs,
     hash::{BuildHasher, RandomState},
-    path::{Path, PathBuf},
+    path::PathBuf,
     process,
 };
 
@@ -14,7 +13,7 @@ use super::{
     lab_clock::Pace,
     options::WorldOptions,
     origin::Origin,
-    state_file::{State, StateFile, folder_of},
+    state_file::{State, StateFile},
 };
 use crate::{
     host::{Flavour, Preset},
@@ -40,12 +39,14 @@ pub(super) struct Settings {
     asked: (Option<Preset>, Option<u64>, Option<Flavour>),
     /// The options ask for a new world where there is none.
     pub begins_world: bool,
+    /// The installation through which the program was started.
+    pub installed: Option<Installation>,
 }
 
 impl Settings {
     /// Returns the settings from options and environment, and from the folder in which the program was installed.
     pub fn new(given: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
-        let installed = installation.unwrap_or_default();
+        let installed = installation.clone().unwrap_or_default();
         let asked = (given.preset.or(environment::preset()?), given.seed.or(environment::seed()?), given.flavour);
         Ok(Self {
             preset: asked.0.or(installed.preset),
@@ -56,6 +57,7 @@ impl Settings {
             asked,
             begins_world: given.preset.is_some() || given.seed.is_some(),
             state: given.state.or_else(environment::state).or(installed.state),
+            installed: installation,
         })
     }
 
@@ -71,6 +73,7 @@ impl Settings {
             flavour: None,
             asked: (None, seed, None),
             begins_world: false,
+            installed: None,
         })
     }
 
@@ -81,7 +84,7 @@ impl Settings {
             Pace::Speed(speed) => Some(speed.to_string()),
         };
         let Self { preset, seed, flavour: host, strict, .. } = *self;
-        Installation { state: Some(state), preset, seed, host, strict, speed }
+        Installation { state: Some(state), preset, seed, host, strict, speed, ..Installation::default() }
     }
 
     /// Returns the seed of a new world: an unpredictable one if none was given.
@@ -95,8 +98,8 @@ impl Settings {
             preset: self.preset.unwrap_or_default(),
             flavour: self.flavour.unwrap_or(flavour),
             seed: self.seed(),
-            addresses: Vec::new(),
             fixed_clock: self.seed.is_some(),
+            ..Origin::default()
         }
     }
 
@@ -128,13 +131,5 @@ pub(super) fn described(state: &State) -> String {
             Some(origin) => sandbox("a world", origin),
             None => format!("a world ({})", shared.world.instance.flavour.id()),
         },
-    }
-}
-
-/// Returns the absolute form of a path, which need not exist. Its folder is without links and `..`.
-pub(super) fn absolute(path: &Path) -> PathBuf {
-    match (fs::canonicalize(folder_of(path)), path.file_name()) {
-        (Ok(folder), Some(name)) => folder.join(name),
-        _ => std::path::absolute(path).unwrap_or_else(|_| path.to_owned()),
     }
 }

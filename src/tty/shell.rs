@@ -153,7 +153,7 @@ impl<'a> Terminal<'a> {
             Storage::Lab { fixed_clock, strict, .. } => (*fixed_clock, *strict),
             Storage::World(exchange) => {
                 let client = exchange.client();
-                exchange.change(&mut lab, |lab, _| {
+                exchange.change(&mut lab, |lab| {
                     lab.open_shell_of(FIRST_TERMINAL, client);
                     Ok(())
                 })?;
@@ -445,7 +445,7 @@ impl<'a> Terminal<'a> {
             (effects, passed(lab, before))
         };
         let (effects, passed) = match &mut self.storage {
-            Storage::World(exchange) => exchange.change(&mut lab, |lab, _| Ok(act(lab)))?,
+            Storage::World(exchange) => exchange.change(&mut lab, |lab| Ok(act(lab)))?,
             Storage::Lab { lock, .. } => {
                 let outcome = act(&mut lab);
                 lock.as_ref().map_or(Ok(()), |lock| lock.save_lab(&lab.save()))?;

@@ -1,5 +1,5 @@
 //! State files: reads the two kinds, a world and a lab, locks them, and replaces them atomically. A world with a long
-//! audit log is a [`Journal`], to which a save appends.
+//! audit log or many users is a [`Journal`], to which a save appends.
 //!
 //! A file that cannot be read as a state file is refused and left as it is, byte for byte. Processes that share a state
 //! file use a lock file beside it. Each that may hold device sessions also keeps a small file of its own locked there,
@@ -9,7 +9,7 @@ use std::{
     cell::RefCell,
     ffi::OsString,
     fs::{self, File, OpenOptions, Permissions},
-    io::{self, Read, Seek, Write},
+    io::{self, Read, Write},
     os::unix::fs::{MetadataExt, PermissionsExt},
     path::{Path, PathBuf},
     string::FromUtf8Error,
@@ -27,9 +27,10 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     failure::{Failure, StateError},
-    journal::{self, Journal, Save},
+    journal::{self, Journal, Save, format_2},
     lock_file::{self, LockFile},
     origin::Origin,
+    paths::folder_of,
 };
 use crate::{
     host::World,
@@ -54,6 +55,8 @@ const FIRST_PROCESS: u32 = 1 << 31;
 pub(super) struct StateFile {
     path: PathBuf,
     journal: RefCell<Journal>,
+    /// The world of the last save that the journal knows.
+    known: RefCell<Option<SharedWorld>>,
     /// Old audit records of a world are not read.
     recent: bool,
 }
@@ -83,10 +86,25 @@ pub(super) enum State {
 }
 
 /// A world and how it began. Files of earlier versions do not say how.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct SharedWorld {
     pub world: World,
     pub origin: Option<Origin>,
+    /// The file of the installation that has its client folder. A relative path starts at the folder of the state file.
+    pub installation: Option<PathBuf>,
+}
+
+impl SharedWorld {
+    pub fn new(world: World, origin: Option<Origin>) -> Self {
+        Self { world, origin, installation: None }
+    }
+
+    /// Returns its text, with `world` in place of its own.
+    fn text(&self, world: &World) -> String {
+        let (program, kind) = (PROGRAM.to_owned(), WORLD.to_owned());
+        let (start, installation) = (self.origin.clone(), self.installation.clone());
+        saved::write(&Saved { program, kind, format: WORLD_FORMAT, start, installation, world })
+    }
 }
 
 impl State {
@@ -115,12 +133,6 @@ impl State {
     }
 }
 
-/// Returns the text of a world in one text.
-fn world_text(world: &World, origin: Option<&Origin>) -> String {
-    let (program, kind, start) = (PROGRAM.to_owned(), WORLD.to_owned(), origin.cloned());
-    saved::write(&Saved { program, kind, format: WORLD_FORMAT, start, world })
-}
-
 /// The fields that every version of both kinds has.
 #[derive(Deserialize)]
 struct Head {
@@ -138,6 +150,8 @@ struct Saved<W> {
     format: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     start: Option<Origin>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    installation: Option<PathBuf>,
     world: W,
 }
 
@@ -149,7 +163,7 @@ impl StateFile {
         }
         // Resolves symbolic links, so that replacing the file keeps the link.
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-        let file = Self { path, journal: RefCell::default(), recent: false };
+        let file = Self { path, journal: RefCell::default(), known: RefCell::default(), recent: false };
         if let Ok(target) = fs::read_link(&file.path) {
             return Err(file.error(StateError::DanglingLink(target)));
         }
@@ -165,14 +179,26 @@ impl StateFile {
 
     /// Reads all audit records from now on.
     pub fn with_old_records(self) -> Self {
+        self.forget();
         Self { recent: false, ..self }
+    }
+
+    /// Returns the path, without symbolic links if the file exists.
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Forgets what was read and written, so that the next reading begins anew.
+    fn forget(&self) {
+        self.journal.take();
+        self.known.take();
     }
 
     /// Returns the kind of state; `None` if nothing is saved yet.
     fn kind(&self) -> Result<Option<Kind>, Failure> {
         Ok(match self.contents()? {
             None => None,
-            Some(Contents::Journal(_)) => Some(Kind::World),
+            Some(Contents::Journal(_) | Contents::Format2(_)) => Some(Kind::World),
             Some(Contents::Text(text)) => Some(kind(&text).map_err(|error| self.error(error))?),
         })
     }
@@ -258,15 +284,19 @@ impl StateFile {
         }
         let unreadable = |error| self.system("it cannot be read", error);
         let mut file = File::open(&self.path).map_err(unreadable)?;
-        let is_journal = Journal::is_one(&mut file).map_err(unreadable)?;
-        if metadata.len() > if is_journal { journal::BYTES_MAX } else { saved::BYTES_MAX as u64 } {
+        let mut bytes = Vec::new();
+        (&file).take(journal::HEADER.len() as u64).read_to_end(&mut bytes).map_err(unreadable)?;
+        let (is_journal, is_format_2) = (bytes == journal::HEADER.as_bytes(), bytes == format_2::HEADER.as_bytes());
+        if metadata.len() > if is_journal || is_format_2 { journal::BYTES_MAX } else { saved::BYTES_MAX as u64 } {
             return Err(self.error(StateError::TooLarge));
         }
         if is_journal {
             return Ok(Some(Contents::Journal(file)));
         }
-        let mut bytes = Vec::new();
-        file.rewind().and_then(|()| file.read_to_end(&mut bytes)).map_err(unreadable)?;
+        if is_format_2 {
+            return Ok(Some(Contents::Format2(file)));
+        }
+        file.read_to_end(&mut bytes).map_err(unreadable)?;
         if bytes.is_empty() {
             // An empty file, as mktemp creates it, holds nothing to lose.
             return Ok(None);
@@ -279,19 +309,47 @@ impl StateFile {
     /// Reads the state; `None` if nothing is saved yet. Needs no lock, because a save is there as a whole or not at
     /// all.
     pub fn read(&self) -> Result<Option<State>, Failure> {
-        let mut journal = self.journal.borrow_mut();
-        let parsed = |text: &str| parse(text).map_err(|error| self.error(error));
-        match self.contents()? {
+        let read = match self.contents()? {
             None => Ok(None),
-            Some(Contents::Text(text)) => parsed(&text).map(Some),
-            Some(Contents::Journal(mut file)) => {
-                let text = journal.read(&mut file, self.recent).map_err(|error| self.unreadable(error))?;
-                let mut state = parsed(&text)?;
-                if let State::World(shared) = &mut state {
-                    journal.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
-                }
-                Ok(Some(state))
+            Some(Contents::Text(text)) => parse(&text).map(Some).map_err(|error| self.error(error)),
+            Some(Contents::Format2(file)) => {
+                self.read_format_2(file).map(|shared| Some(State::World(Box::new(shared))))
             }
+            Some(Contents::Journal(file)) => {
+                let shared = self.read_journal(&file).inspect_err(|_| self.forget())?;
+                return Ok(Some(State::World(Box::new(shared))));
+            }
+        };
+        self.forget();
+        read
+    }
+
+    fn read_journal(&self, file: &File) -> Result<SharedWorld, Failure> {
+        let mut journal = self.journal.borrow_mut();
+        if let Some(known) = self.known.borrow().as_ref().filter(|_| journal.is_current(file)) {
+            return Ok(known.clone());
+        }
+        let mut shared = self.parse_world(&journal.read(file, self.recent).map_err(|error| self.unreadable(error))?)?;
+        journal.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
+        self.known.replace(Some(shared.clone()));
+        Ok(shared)
+    }
+
+    fn read_format_2(&self, mut file: File) -> Result<SharedWorld, Failure> {
+        let mut bytes = Vec::new();
+        file.read_to_end(&mut bytes).map_err(|error| self.system("it cannot be read", error))?;
+        let saved = format_2::Saved::read(&bytes).map_err(|error| self.unreadable(error))?;
+        let mut shared = self.parse_world(&saved.text)?;
+        saved.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
+        Ok(shared)
+    }
+
+    /// Reads the line of a journal that has the world.
+    fn parse_world(&self, text: &str) -> Result<SharedWorld, Failure> {
+        match parse(text) {
+            Ok(State::World(shared)) => Ok(*shared),
+            Err(error @ (StateError::Damaged(_) | StateError::Newer(_))) => Err(self.error(error)),
+            _ => Err(self.unreadable(journal::Error::Damaged)),
         }
     }
 
@@ -303,45 +361,35 @@ impl StateFile {
         }
     }
 
-    /// Saves a world: appends what has changed, if its audit log is long.
-    fn write_world(&self, SharedWorld { world, origin }: &SharedWorld) -> Result<(), Failure> {
-        let mut journal = self.journal.borrow_mut();
-        let mut old = match self.contents()? {
-            Some(Contents::Journal(file)) => Some(file),
-            _ => None,
-        };
-        if old.is_none() {
-            journal.forget();
-        }
-        let text = |world: &World| world_text(world, origin.as_ref());
-        let save = journal.save(old.as_mut(), world.clone(), text).map_err(|error| self.unreadable(error))?;
-        let written = match save {
-            None => self.write(&text(world)),
-            Some(Save::Whole(bytes)) => self.write(&String::from_utf8_lossy(&bytes)),
+    /// Saves a world: appends what has changed, if it is large.
+    fn write_world(&self, shared: &SharedWorld) -> Result<(), Failure> {
+        // A file that is to be replaced may be damaged.
+        let old = if let Ok(Some(Contents::Journal(file))) = self.contents() { Some(file) } else { None };
+        let save = self.journal.borrow_mut().save(old.as_ref(), &shared.world, |world| shared.text(world));
+        let written = match save.map_err(|error| self.unreadable(error))? {
+            None => {
+                self.forget();
+                return self.write(&shared.text(&shared.world));
+            }
+            Some(Save::Whole(bytes)) => self.replace(&bytes),
             Some(Save::Append(at, bytes)) => {
                 let opened = OpenOptions::new().write(true).open(&self.path);
-                let appended = opened.and_then(|mut file| journal::append(&mut file, at, &bytes));
-                appended.map_err(|error| self.system("it cannot be written", error))
+                opened.and_then(|mut file| journal::append(&mut file, at, &bytes))
             }
         };
-        match (written, fs::metadata(&self.path)) {
-            (Ok(()), Ok(metadata)) => journal.saved(metadata.ino()),
-            (Ok(()), Err(_)) => journal.forget(),
-            (Err(failure), _) => {
-                journal.forget();
-                return Err(failure);
-            }
-        }
+        let metadata = written.and_then(|()| fs::metadata(&self.path)).inspect_err(|_| self.forget());
+        self.journal.borrow_mut().saved(metadata.map_err(|error| self.system("it cannot be written", error))?.ino());
+        self.known.replace(Some(shared.clone()));
         Ok(())
     }
 
     fn write(&self, text: &str) -> Result<(), Failure> {
-        self.replace(text).map_err(|error| self.system("it cannot be written", error))
+        self.replace(text.as_bytes()).map_err(|error| self.system("it cannot be written", error))
     }
 
     /// Writes a temporary file and renames it, so that a reader sees either the old text or the new one. The caller has
     /// the lock.
-    fn replace(&self, text: &str) -> io::Result<()> {
+    fn replace(&self, bytes: &[u8]) -> io::Result<()> {
         let new = self.beside(".", ".hsm-dojo-new");
         // The lock keeps others away, so a file of this name is from a process that was killed.
         let _ = fs::remove_file(&new);
@@ -349,7 +397,7 @@ impl StateFile {
         // A new state file is made as any other file; the system takes from these rights what the umask denies.
         builder.prefix(new.file_name().unwrap_or_default()).rand_bytes(0).permissions(Permissions::from_mode(0o666));
         let mut file = builder.tempfile_in(folder_of(&self.path))?;
-        file.as_file_mut().write_all(text.as_bytes())?;
+        file.as_file_mut().write_all(bytes)?;
         if let Ok(metadata) = fs::metadata(&self.path) {
             lock_file::give(file.as_file(), &metadata)?;
         }
@@ -393,6 +441,12 @@ impl FileLock<'_> {
         }
     }
 
+    /// Replaces the state by one that has nothing to do with it.
+    pub fn replace(&self, state: &State) -> Result<(), Failure> {
+        self.file.forget();
+        self.save(state)
+    }
+
     /// Replaces the state by the text of a lab.
     pub fn save_lab(&self, text: &str) -> Result<(), Failure> {
         self.file.write(text)
@@ -421,6 +475,8 @@ enum Contents {
     Text(String),
     /// A world with what was appended.
     Journal(File),
+    /// The same in an earlier form. The file is read up to the end of its first line.
+    Format2(File),
 }
 
 /// Kind of state in a file.
@@ -464,9 +520,9 @@ fn parse(text: &str) -> Result<State, StateError> {
     let tree = parsed(text)?;
     match kind_of_tree(&tree)? {
         Kind::World => {
-            let Saved { world, start: origin, .. } = saved::read_tree::<Saved<World>>(&tree)
+            let Saved { world, start: origin, installation, .. } = saved::read_tree::<Saved<World>>(&tree)
                 .map_err(|error: saved::Error| StateError::Damaged(error.to_string()))?;
-            Ok(State::World(Box::new(SharedWorld { world, origin })))
+            Ok(State::World(Box::new(SharedWorld { world, origin, installation })))
         }
         Kind::Lab => SavedLab::read(text).map(|lab| State::Lab(Box::new(lab))).map_err(|error| match error {
             LoadError::Unreadable(error) => StateError::Unreadable(error),
@@ -476,11 +532,6 @@ fn parse(text: &str) -> Result<State, StateError> {
             LoadError::Damaged(what) => StateError::Damaged(what),
         }),
     }
-}
-
-/// Returns the folder of a path.
-pub(super) fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 #[cfg(test)]
@@ -533,13 +584,13 @@ mod tests {
             preset: Preset::ThreeHsms,
             flavour: Flavour::Windows,
             seed: 3,
-            addresses: vec![],
             fixed_clock: true,
+            ..Origin::default()
         };
         let lock = file.lock().unwrap();
         assert!(lock.read().unwrap().is_none());
         for origin in [Some(origin.clone()), None] {
-            let shared = || SharedWorld { world: Preset::ThreeHsms.world(Flavour::Windows, 3), origin: origin.clone() };
+            let shared = || SharedWorld::new(Preset::ThreeHsms.world(Flavour::Windows, 3), origin.clone());
             lock.save(&State::World(Box::new(shared()))).unwrap();
             let Some(State::World(read)) = lock.read().unwrap() else { panic!("another kind") };
             assert_eq!(*read, shared());

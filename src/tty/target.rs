@@ -1,6 +1,7 @@
 //! The state file that a subcommand names, and the words behind it.
 
 use super::{
+    client_folder::ClientFolder,
     failure::{Failure, StateError},
     options::{Request, Subcommand},
     settings::Settings,
@@ -50,6 +51,11 @@ impl Target {
             Some(state) => {
                 self.settings.check(&self.file, &state)?;
                 let mut world = state.world().clone();
+                match ClientFolder::find(self.file.path(), Some(&state), None) {
+                    Some(folder) if folder.is_named_by(self.file.path(), Some(&state)) => folder.import(&mut world),
+                    Some(folder) => folder.import_changes(&mut world),
+                    None => {}
+                }
                 if self.command != Subcommand::Audit {
                     // The log gets its records of these when the next command saves the world.
                     world.drop_lost_clients(|client| self.file.is_present(&state, client));

@@ -1,7 +1,6 @@
 //! A tool that asks for commands, without a host shell, as scripts for the real one expect it.
 //!
-//! With a state file separate processes share a world. On a terminal only the tool's own output appears: a notice of
-//! the simulator goes to standard error if that leads elsewhere, and is left out if it does not.
+//! With a state file separate processes share a world. Notices of the simulator go to standard error.
 
 use std::{rc::Rc, time::Duration};
 
@@ -9,6 +8,7 @@ use dojo_base::clock::LabTime;
 use dojo_cluster::assets::Certificates;
 
 use super::{
+    client_folder::ClientFolder,
     config_file::ConfigFile,
     environment,
     exchange::Exchange,
@@ -20,7 +20,7 @@ use super::{
     settings::Settings,
 };
 use crate::{
-    host::{Flavour, Tool},
+    host::{Flavour, Tool, World},
     lab::{Effect, FIRST_TERMINAL, Input, Lab},
 };
 
@@ -28,7 +28,7 @@ use crate::{
 pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
-    let config = ConfigFile::read(tool, args, process.lab.world());
+    let config = ConfigFile::read(tool, args, process.lab.world(), process.exchange.folder());
     let effects = process.start(tool, args, config.as_ref())?;
     let outcome = run_until_exit(&mut process, &mut keyboard, effects);
     if outcome.is_err() {
@@ -92,7 +92,7 @@ struct Process {
 
 impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
-        let screen = Screen::new().tools_only().strict(settings.strict).for_data(tool == Tool::Cli);
+        let screen = Screen::new().strict(settings.strict).for_data(tool == Tool::Cli);
         let (exchange, mut lab) = Exchange::open(settings, flavour_of(args.first().map_or("", String::as_str)))?;
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
@@ -103,20 +103,20 @@ impl Process {
     fn start(&mut self, tool: Tool, args: &[String], config: Option<&ConfigFile>) -> Result<Vec<Effect>, Failure> {
         let hosts = config.map(ConfigFile::local_hosts).unwrap_or_default();
         let (client, pace) = (self.exchange.client(), self.exchange.pace());
-        let effects = self.exchange.change(&mut self.lab, |lab, origin| {
-            if let (Some(origin), false) = (origin, hosts.is_empty()) {
-                origin.adopt(&hosts);
-                lab.set_world(origin.world());
-            }
+        self.exchange.adopt(&mut self.lab, &hosts);
+        let folder = self.exchange.folder().cloned();
+        let effects = self.exchange.change(&mut self.lab, |lab| {
             let variables = environment::of_tools(&lab.world().salt);
             let effects = lab.open_tool(FIRST_TERMINAL, client, tool, args, variables);
-            Ok(run_in_lab(lab, effects, config, pace))
+            Ok(run_in_lab(lab, effects, config, folder.as_ref(), pace))
         })?;
         let mut effects = self.exchange_files(effects, config)?;
-        if let (Some(config), [.., Effect::Exit(1)]) = (config, effects.as_slice())
-            && let Some(words) = config.explain(self.lab.world())
-        {
-            effects.insert(effects.len() - 1, Effect::Notice(words));
+        // CMU starts without a certificate, too.
+        let (has_failed, world) = (matches!(effects.last(), Some(Effect::Exit(1))), self.lab.world());
+        let cause = config.filter(|_| has_failed).and_then(|config| config.explain(world));
+        let certificate = config.filter(|_| has_failed || tool == Tool::Cmu);
+        if let Some(words) = cause.or_else(|| certificate?.explain_trust_anchor(world, folder.as_ref())) {
+            effects.insert(effects.len().saturating_sub(1), Effect::Notice(words));
         }
         self.clock = LabClock::at(self.lab.world().clock, self.exchange.has_fixed_clock(), pace);
         Ok(effects)
@@ -130,11 +130,11 @@ impl Process {
 
     /// Runs the tool to its next prompt, or to the next file of this machine.
     fn step(&mut self, now: LabTime, input: Input) -> Result<Vec<Effect>, Failure> {
-        let pace = self.clock.pace();
-        let (effects, passed) = self.exchange.change(&mut self.lab, |lab, _| {
+        let (pace, folder) = (self.clock.pace(), self.exchange.folder().cloned());
+        let (effects, passed) = self.exchange.change(&mut self.lab, |lab| {
             let before = lab.world().clock.max(now);
             let effects = lab.apply(now, FIRST_TERMINAL, input);
-            let effects = run_in_lab(lab, effects, None, pace);
+            let effects = run_in_lab(lab, effects, None, folder.as_ref(), pace);
             Ok((effects, passed(lab, before)))
         })?;
         self.passed += passed;
@@ -154,9 +154,10 @@ impl Process {
             let file = match effects.last() {
                 Some(Effect::ReadFile(path)) => match config.take_if(|config| config.path == *path) {
                     Some(config) => config.file.or_in_lab(world, path),
-                    None => LocalFile::read(path).or_in_lab(world, path),
+                    None => LocalFile::read(local_file::locate(path, self.exchange.folder()).as_deref())
+                        .or_in_lab(world, path),
                 },
-                Some(Effect::WriteFile { path, bytes }) => local_file::write(path, bytes, &self.screen),
+                Some(Effect::WriteFile { path, bytes }) => local_file::write(path, bytes),
                 _ => return Ok(effects),
             };
             effects.pop();
@@ -173,14 +174,20 @@ impl Process {
 
 /// Runs the tool to its next prompt, or to the next file that this machine has. Any other file is the lab's own. The
 /// configuration has been read already.
-fn run_in_lab(lab: &mut Lab, effects: Vec<Effect>, config: Option<&ConfigFile>, pace: Pace) -> Vec<Effect> {
-    let is_absent = |path: &str| match config.filter(|config| config.path == path) {
+fn run_in_lab(
+    lab: &mut Lab,
+    effects: Vec<Effect>,
+    config: Option<&ConfigFile>,
+    folder: Option<&ClientFolder>,
+    pace: Pace,
+) -> Vec<Effect> {
+    let is_in_lab = |path: &str, world: &World| match config.filter(|config| config.path == path) {
         Some(config) => matches!(config.file, LocalFile::Missing),
-        None => local_file::is_absent(path),
+        None => local_file::is_in_lab(path, folder, world),
     };
     let mut effects = run_until_idle(lab, FIRST_TERMINAL, effects, pace);
     while let Some(Effect::ReadFile(path)) = effects.last()
-        && is_absent(path)
+        && is_in_lab(path, lab.world())
     {
         let file = LocalFile::Missing.or_in_lab(lab.world(), path);
         effects.pop();
@@ -199,7 +206,7 @@ fn flavour_of(path: &str) -> Flavour {
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
+    use std::{fs, path::PathBuf};
 
     use dojo_cluster::{assets, cloudhsm_cli::Config};
 
@@ -214,7 +221,7 @@ mod tests {
         let mut process = Process::new(Tool::Cli, settings, &args).unwrap();
         change(&mut process.lab);
         let path = Flavour::Linux.cli_config().to_owned();
-        let config = ConfigFile { tool: Tool::Cli, path, file };
+        let config = ConfigFile { tool: Tool::Cli, found: PathBuf::from(&path), path, file };
         let effects = process.start(Tool::Cli, &args, Some(&config)).unwrap();
         let shown = effects.into_iter().filter_map(|effect| match effect {
             Effect::Print(text) | Effect::PrintError(text) => Some(text.plain()),
@@ -249,9 +256,10 @@ mod tests {
         let missing = format!(
             "Could not read configuration-referenced file hsm_ca_file at location {path}: No such file or directory\n"
         );
-        assert_eq!(list_users(file(&config), |_| {}).0, missing);
+        assert!(list_users(file(&config), |_| {}).0.starts_with(&format!("{missing}There is no {path}")));
         fs::write(path, bytes(assets::CLIENT_CRT)).unwrap();
-        assert_eq!(list_users(file(&config), |_| {}).0, "Failed to initialize hsm1 context\n");
+        let foreign = format!("Failed to initialize hsm1 context\n{path} is the certificate of ");
+        assert!(list_users(file(&config), |_| {}).0.starts_with(&foreign));
         fs::write(path, bytes(assets::CUSTOMER_CA)).unwrap();
         assert!(list_users(file(&config), |_| {}).0.contains("unactivated-admin"));
     }

@@ -24,7 +24,10 @@ fn the_man_page_says_what_the_help_says() {
     assert!(page.starts_with(".TH HSM\\-DOJO 1 "), "{page}");
     for line in page.lines().filter(|line| line.starts_with(['.', '\''])) {
         let request = line.split(' ').next().unwrap();
-        assert!([".TH", ".SH", ".TP", ".PP"].contains(&request), "man would not print {line:?}");
+        assert!([".TH", ".SH", ".TP", ".PP", ".nf", ".fi"].contains(&request), "man would not print {line:?}");
+    }
+    for section in ["SYNOPSIS", "OPTIONS", "FILES", "EXAMPLES"] {
+        assert!(page.contains(&format!("\n.SH {section}\n")), "{section}");
     }
     let text = page.replace("\\fB", "").replace("\\fR", "").replace("\\-", "-").replace("\\(aq", "'");
     assert_eq!(options(&text), options(&help));
@@ -67,12 +70,37 @@ fn bash_completes_options_their_values_and_subcommands() {
 }
 
 #[test]
-fn every_subcommand_shows_the_help() {
-    let native = Native::new();
-    let help = run(native.dojo(&["--help"]), "").out;
-    for command in ["init", "install", "audit", "users", "fault"] {
-        assert_eq!(run(native.dojo(&[command, "--help"]), "").out, help, "{command}");
+fn a_typo_gets_a_suggestion() {
+    for (line, meant) in [
+        ("instal bin", "install"),
+        ("help chekc", "check"),
+        ("--stirct", "--strict"),
+        ("init w --trust-ancor ca.crt", "--trust-anchor"),
+        ("--preset three-hsm", "three-hsms"),
+    ] {
+        let wrong = run(Native::new().dojo(&line.split(' ').collect::<Vec<_>>()), "");
+        assert!(wrong.status == Some(2) && wrong.words.contains(&format!("Did you mean {meant}?")), "{}", wrong.words);
     }
+    assert!(!run(Native::new().dojo(&["xyz"]), "").words.contains("Did you mean"));
+}
+
+#[test]
+fn every_subcommand_has_a_short_help_with_an_example() {
+    let native = Native::new();
+    let help = |args: &[&str]| {
+        let run = run(native.dojo(args), "");
+        assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{args:?}");
+        run.out
+    };
+    let overview = help(&["help"]);
+    assert!(overview == help(&["-h"]) && overview.lines().count() < 25, "{overview}");
+    for command in ["init", "install", "certificate", "check", "audit", "users", "fault"] {
+        let own = help(&["help", command]);
+        assert!(own == help(&[command, "-h"]) && own == help(&[command, "w", "--help"]), "{command}");
+        assert!(own.contains(&format!("Example:\n  hsm-dojo {command} ")) && own.lines().count() < 35, "{own}");
+        assert!(overview.contains(&format!("\n  {command} ")) && own.lines().all(|line| line.len() <= 120), "{own}");
+    }
+    assert!(help(&["help", "cli"]).contains("It is cloudhsm-cli"));
     let unknown = run(native.dojo(&["--generate", "csh"]), "");
     assert_eq!((unknown.out.as_str(), unknown.status), ("", Some(2)));
     assert!(unknown.words.contains("there is man, bash, zsh, fish, powershell"), "{}", unknown.words);

@@ -6,9 +6,9 @@ use hsm_dojo::lab::SAVE_FORMAT;
 
 use crate::pipe::{CONFIG, Native, Run, Talk, run};
 
-/// A world that an earlier version has saved in this form.
-const RECORD: &str = include_str!("long_log.txt");
-const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":2}\n";
+/// Worlds that were saved as journals of the formats 2 and 3. The second has pages of users, too.
+const RECORDS: [&str; 2] = [include_str!("long_log.txt"), include_str!("long_log_3.txt")];
+const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
 const OPENED: &str = "E2E enabled on server 0(10.0.2.9)";
 
 fn dojo(native: &Native, words: &[&str]) -> Run {
@@ -134,13 +134,16 @@ fn a_long_log_in_one_text_is_opened_and_saved_in_the_new_form() {
 }
 
 #[test]
-fn a_world_that_was_saved_in_this_form_opens() {
-    let native = Native::new();
-    native.put("world", RECORD);
-    let before = sequences(&native);
-    assert_eq!(before, (0..75).collect::<Vec<_>>());
-    let used = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
-    assert_eq!(used.out.matches("loginHSM success").count(), 1, "{}", used.words);
-    assert!(fs::read_to_string(native.path("world")).unwrap().starts_with(RECORD), "it is appended to");
-    assert_eq!(sequences(&native).len(), 78);
+fn a_journal_of_every_format_opens() {
+    for (record, records, users) in [(RECORDS[0], 75, 2), (RECORDS[1], 77, 72)] {
+        let native = Native::new();
+        native.put("world", record);
+        assert_eq!(sequences(&native), (0..records).collect::<Vec<_>>());
+        let used = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
+        assert_eq!(used.out.matches("loginHSM success").count(), 1, "{}", used.words);
+        let is_appended = fs::read_to_string(native.path("world")).unwrap().starts_with(record);
+        assert!(is_journal(&native) && is_appended == record.starts_with(HEADER));
+        assert_eq!(sequences(&native), (0..records + 3).collect::<Vec<_>>());
+        assert_eq!(dojo(&native, &["users", "world"]).out.lines().count(), users);
+    }
 }

@@ -153,7 +153,7 @@ fn errors_of_the_command_line_go_to_standard_error() {
     assert!(wrong.words.starts_with("error: unrecognized subcommand 'update'"), "{}", wrong.words);
     let cluster = configure(&["--cluster-id", "cluster-1"]);
     assert_eq!((cluster.out.as_str(), cluster.status), ("", Some(1)));
-    assert!(cluster.words.starts_with("No credentials in the property bag\n"), "{}", cluster.words);
+    assert!(cluster.words.starts_with("hsm-dojo: This lab has one cluster, cluster-"), "{}", cluster.words);
 }
 
 #[test]

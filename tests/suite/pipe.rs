@@ -122,6 +122,31 @@ impl Native {
         self.command(PROGRAM, args)
     }
 
+    /// Runs lines in the real bash, with the program as `hsm-dojo` and with the folder `bin` in `PATH`.
+    pub fn bash(&self, lines: &str) -> Run {
+        let own = Path::new(PROGRAM).parent().unwrap().to_owned();
+        let others = std::env::var_os("PATH").unwrap();
+        let path = std::env::join_paths([self.path("bin"), own].into_iter().chain(std::env::split_paths(&others)));
+        let mut command = self.command("bash", &["--norc", "-c", lines]);
+        crate::machine::surround(&mut command).env("PATH", path.unwrap());
+        run(command, "")
+    }
+
+    /// The same for lines that must all succeed. Returns what they print.
+    #[track_caller]
+    pub fn ok(&self, lines: &str) -> String {
+        let run = self.bash(&format!("set -euo pipefail\n{lines}"));
+        assert_eq!(run.status, Some(0), "{lines}\n{}{}", run.out, run.words);
+        run.out
+    }
+
+    /// A folder with the world `w.json` of these options, and its tools in `bin`.
+    pub fn installed(options: &str) -> Self {
+        let native = Self::new();
+        native.ok(&format!("hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json"));
+        native
+    }
+
     pub fn utility(&self, config: &str) -> Command {
         self.command(self.path("cloudhsm_mgmt_util"), &[config])
     }

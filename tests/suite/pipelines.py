@@ -78,7 +78,7 @@ class Pipelines(unittest.TestCase):
         one.sendline("quit")
         self.assert_ended(one, 0)
 
-    def test_a_hidden_entry_is_not_echoed_and_the_terminal_shows_only_the_utility(self):
+    def test_a_hidden_entry_is_not_echoed_and_the_terminal_names_what_is_not_simulated(self):
         self.install("single")
         child = self.utility()
         child.sendline("loginHSM CO admin -hpswd")
@@ -87,7 +87,8 @@ class Pipelines(unittest.TestCase):
         shown = self.ask(child, "co12345")
         self.assertIn("loginHSM success", shown)
         self.assertNotIn("co12345", shown)
-        self.assertNotIn("dojo", self.ask(child, "findAllKeys").lower())
+        self.assertNotIn("dojo", shown.lower())
+        self.assertIn("hsm-dojo: The real utility knows findAllKeys", self.ask(child, "findAllKeys"))
 
     def test_a_fault_that_is_set_while_a_script_waits_is_met_by_its_command(self):
         self.install("three-hsms")

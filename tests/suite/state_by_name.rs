@@ -176,25 +176,23 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
 }
 
 #[test]
-fn the_terminal_shows_the_output_of_the_utility_and_nothing_else() {
+fn the_terminal_shows_the_output_of_the_utility_and_marked_notices() {
     let native = Rc::new(installed());
     fs::remove_file(native.path("world")).unwrap();
     let mut terminal = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &[CONFIG]);
     terminal.expect(&format!("{START}{MAIN}"));
-    terminal.type_line("getKeyInfo 7", MAIN);
+    let notice = "hsm-dojo: The real utility knows getKeyInfo; HSM Dojo does not yet. Nothing was sent.";
+    terminal.type_line("getKeyInfo 7", &format!("{notice}\r\n{MAIN}"));
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
-    let mut missing = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["none.cfg"]);
-    missing.expect("Failed to parse none.cfg\r\n");
-    missing.ended(1);
-    let ssl = ["--ssl", "--pkey", "a", "--cert", "b"];
-    Terminal::on(Rc::clone(&native), "bin/configure", &ssl).ended(1);
-    let script = format!("exec bin/cloudhsm_mgmt_util {CONFIG} 2>/dev/tty");
-    let mut named = Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", &script]);
-    named.expect(&format!("{START}{MAIN}"));
-    named.type_line("getKeyInfo 7", MAIN);
-    named.type_line("quit", QUIT);
-    named.ended(0);
+    let mut ssl = Terminal::on(Rc::clone(&native), "bin/configure", &["--ssl", "--pkey", "a", "--cert", "b"]);
+    ssl.expect("hsm-dojo: HSM Dojo does not have configure --ssl yet. Nothing was changed.\r\n");
+    ssl.ended(1);
+    native.put("bom.cfg", "\u{feff}{}");
+    let mut marked = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["bom.cfg"]);
+    marked.expect("Failed to parse bom.cfg\r\nhsm-dojo: bom.cfg begins with a byte-order mark.");
+    marked.expect(" Save it as UTF-8 without a byte-order mark.\r\n");
+    marked.ended(1);
     // Standard error that leads elsewhere has the notices.
     let script = format!("exec bin/cloudhsm_mgmt_util {CONFIG} 2>notices");
     let mut apart = Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", &script]);
@@ -255,7 +253,10 @@ fn init_begins_a_world_once() {
     let first = init(&["world", "--preset", "single", "--seed", "4", "--host", "windows"]);
     assert_eq!(
         (first.words.as_str(), first.status),
-        ("hsm-dojo: world holds a world of the preset single (windows, seed 4).\n", Some(0))
+        (
+            "hsm-dojo: world holds a world of the preset single (windows, seed 4). Its cluster is cluster-j7j2kg7yb2m.\n",
+            Some(0)
+        )
     );
     let bytes = || fs::read(native.path("world")).unwrap();
     let before = bytes();
@@ -431,7 +432,7 @@ fn only_a_missing_configuration_is_called_missing() {
     assert_eq!(unreachable.words, "", "the configuration is there");
     run(bare(&native, "bin/configure", &["-a", "10.9.9.9"]), "");
     let unknown = run(native.shared(), "listUsers\n").words;
-    assert!(unknown.contains(&format!("{CONFIG} in the lab lists the server 10.9.9.9")), "{unknown}");
+    assert!(unknown.contains("etc/cloudhsm_mgmt_util.cfg on this machine lists the server 10.9.9.9"), "{unknown}");
     let mut missing = native.utility("/opt/cloudhsm/etc/none.cfg");
     missing.env("HSM_DOJO_STATE", "world");
     let missing = run(missing, "listUsers\n").words;
@@ -440,7 +441,7 @@ fn only_a_missing_configuration_is_called_missing() {
     let spoilt = format!("sudo cp /opt/cloudhsm/etc/client.crt {CONFIG}\n");
     assert_eq!(run(native.dojo(&["--state", "world"]), spoilt).status, Some(0));
     let spoilt = run(native.shared(), "").words;
-    assert!(spoilt.starts_with(&format!("hsm-dojo: {CONFIG} in the lab is no configuration that lists servers: ")));
+    assert!(spoilt.contains("etc/cloudhsm_mgmt_util.cfg on this machine is no configuration that lists servers: "));
     native.put("port.cfg", r#"{"servers": [{"name": "a", "hostname": "10.0.2.9", "port": "2225"}]}"#);
     let port = run(native.utility("port.cfg"), "");
     assert_eq!(port.out, "Failed to parse port.cfg\n");
@@ -522,7 +523,7 @@ fn faults_users_and_lists_can_be_had_as_json() {
     assert!(locked.len() == 3 && locked.iter().all(|user| user["name"] == "admin" && user["login_failures"] == 6));
     let list = objects(&dojo(&native, &["--list", "--json"]).out);
     let ids = |kind: &str| list.iter().filter(|entry| entry["kind"] == kind).count();
-    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 7));
+    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 8));
     assert_eq!(dojo(&native, &["users", "world", "10.9.9.9"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "world", "10.0.2.9", "x"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "missing"]).status, Some(1));
@@ -697,8 +698,7 @@ fn an_installation_keeps_all_settings() {
     assert_eq!(run(install, "").status, Some(0));
     let text = fs::read_to_string(native.path("bin/hsm-dojo.json")).unwrap();
     let file: Value = serde_json::from_str(&text).unwrap();
-    let later = fs::canonicalize(native.path("")).unwrap().join("later");
-    let expected = serde_json::json!({"state": later, "preset": null, "seed": 1, "host": "windows", "strict": true, "speed": "1000000000"});
+    let expected = serde_json::json!({"state": "../later", "preset": null, "seed": 1, "host": "windows", "strict": true, "speed": "1000000000"});
     for (name, value) in expected.as_object().unwrap() {
         assert_eq!(&file["settings"][name], value, "{name}");
     }

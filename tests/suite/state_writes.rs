@@ -89,10 +89,10 @@ fn new_files_have_the_rights_that_the_umask_leaves_and_everybody_may_lock_them()
     for (umask, state) in [("022", 0o644), ("007", 0o660), ("077", 0o600)] {
         let init = ["init", umask];
         assert_eq!(run(after(&native, &format!("umask {umask}"), PROGRAM, &init), "").status, Some(0));
-        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (state, 0o644));
+        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (state, 0o666));
         fs::set_permissions(native.path(umask), fs::Permissions::from_mode(0o666)).unwrap();
         assert_eq!(run(native.dojo(&["fault", umask, "10.0.1.12", "slow"]), "").status, Some(0));
-        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (0o666, 0o644));
+        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (0o666, 0o666));
     }
 }
 

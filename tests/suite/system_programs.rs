@@ -177,3 +177,77 @@ fn timeout_ends_what_takes_too_long() {
         assert_eq!(sandbox(&[line, "echo $?"]), status, "{line}");
     }
 }
+
+#[test]
+fn urandom_has_no_end_and_gives_other_bytes_each_time() {
+    let mut terminal = Terminal::sandbox(Preset::Activation);
+    let line = "P=$(LC_ALL=C tr -dc 'A-Za-z0-9' </dev/urandom | head -c 32); echo \"$P\"";
+    let (first, second) = (printed(&mut terminal, &[line]), printed(&mut terminal, &[line]));
+    assert!(first.len() == 33 && first.trim_end().chars().all(|letter| letter.is_ascii_alphanumeric()), "{first}");
+    assert!(first != second && first == sandbox(&[line]), "the seed decides");
+    for (line, answer) in [
+        ("head -c 5000 /dev/urandom | wc -c", "5000\n"),
+        ("cat /dev/random | head -n 3 | wc -l", "3\n"),
+        ("od -An -N4 -tx1 /dev/urandom | wc -w", "4\n"),
+        ("xxd -p -l 16 /dev/urandom | wc -c", "33\n"),
+        ("base64 </dev/urandom | head -n 2 | wc -c", "154\n"),
+        ("read -r line </dev/urandom; echo $?", "0\n"),
+    ] {
+        assert_eq!(sandbox(&[line]), answer, "{line}");
+    }
+    // The terminal presses Ctrl-C after a while.
+    assert_eq!(sandbox(&["wc -c /dev/urandom", "echo $?"]), "130\n");
+}
+
+#[test]
+fn nc_finds_the_ports_of_an_hsm_that_answers() {
+    let version = "Ncat: Version 7.50 ( https://nmap.org/ncat )\n";
+    let connected = "Ncat: Connected to 10.0.1.12:2223.\nNcat: 0 bytes sent, 0 bytes received in 0.01 seconds.\n";
+    for (line, answer) in [
+        ("nc -z 10.0.1.12 2225", "0\n".to_owned()),
+        ("nc -vz 10.0.1.12 2223", format!("{version}{connected}0\n")),
+        ("nc -zv -w 2 10.0.1.12 443", format!("{version}Ncat: Connection timed out.\n1\n")),
+        ("nc -z 10.0.9.9 2223", "1\n".to_owned()),
+        ("nc -zv localhost 2223", format!("{version}Ncat: Connection refused.\n1\n")),
+        ("nc -z 10.0.1.12 port", "Ncat: Invalid port number \"port\". QUITTING.\n2\n".to_owned()),
+        ("nc 10.0.1.12 2223", "127\n".to_owned()),
+    ] {
+        assert_eq!(sandbox(&[&format!("{line}; echo $?")]), answer, "{line}");
+    }
+    let from_outside = printed(&mut Terminal::lesson("activate-linux"), &["nc -z 10.0.1.12 2223; echo $?"]);
+    assert_eq!(from_outside, "1\n");
+}
+
+#[test]
+fn ssh_refuses_a_key_file_that_others_may_read() {
+    let ssh = "ssh -i cloudhsm-client.pem ec2-user@10.0.0.10";
+    let mut terminal = Terminal::lesson("activate-linux");
+    let said = printed(&mut terminal, &["chmod 640 cloudhsm-client.pem", ssh, "yes"]);
+    assert!(said.contains("\nPermissions 0640 for 'cloudhsm-client.pem' are too open.\n"), "{said}");
+    assert!(said.ends_with("bad permissions\nPermission denied (publickey,gssapi-keyex,gssapi-with-mic).\n"), "{said}");
+    terminal.play(&["chmod 600 cloudhsm-client.pem", ssh]);
+    assert_eq!(terminal.prompt(), LINUX);
+}
+
+#[test]
+fn the_sandbox_says_why_a_name_is_refused() {
+    let mut terminal = Terminal::sandbox(Preset::Single);
+    terminal.play(&[
+        "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345",
+        "/opt/cloudhsm/bin/cloudhsm-cli user create --username cu-web-outbound --role crypto-user --password Kiyomizu8",
+    ]);
+    assert!(terminal.screen.contains("Invalid input data/params"), "{}", terminal.screen);
+    assert!(matches!(&terminal.notices[..], [notice] if notice.contains("letters, digits and underscores")));
+}
+
+#[test]
+fn a_configuration_for_the_hsms_of_today_activates() {
+    let mut terminal = Terminal::sandbox(Preset::NewClient);
+    terminal.play(&[
+        "sudo cp customerCA.crt /opt/cloudhsm/etc; sudo /opt/cloudhsm/bin/configure-cli -a 10.0.1.12",
+        "jq '.clusters[0].type = \"hsm2m\"' /opt/cloudhsm/etc/cloudhsm-cli.cfg > c.json",
+        "sudo cp c.json /opt/cloudhsm/etc/cloudhsm-cli.cfg",
+        "/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7",
+    ]);
+    assert_eq!(terminal.state(), "ACTIVE", "{}", terminal.screen);
+}

@@ -422,9 +422,10 @@ fn the_commands_of_cloudhsm_cli_are_listed_with_the_options_that_work() {
         "user delete",
         "user change-mfa token-sign",
         "user change-quorum token-sign register",
+        "user replicate",
     ];
     assert_eq!(names(" USER "), [&["login"], &users[..]].concat());
-    assert_eq!(names("").len(), 19);
+    assert_eq!(names("").len(), 20);
     let create = &view::commands(cloudhsm_cli::PROGRAM, "user create")[0];
     assert_eq!(
         create.syntax,

@@ -122,6 +122,17 @@ impl Text {
     }
 }
 
+/// Returns what keeps a program that expects plain UTF-8 from reading a text file, as editors of Windows save it.
+pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
+    match bytes {
+        [0xef, 0xbb, 0xbf, ..] => Some("begins with a byte-order mark"),
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, 1..=255, 0, ..] | [0, 1..=255, 0, 1..=255, ..] => {
+            Some("is in UTF-16")
+        }
+        _ => None,
+    }
+}
+
 /// Returns true if bytes have [`MASK`] in them. A longer row of stars is a rule, as in the CAUTION box.
 pub fn has_mask(bytes: &[u8]) -> bool {
     bytes.split(|byte| *byte != b'*').any(|stars| stars == MASK.as_bytes())

@@ -83,6 +83,8 @@ texts! {
     /// `docs/reference/host.md` 11, row 4: the address answers, but nothing listens on the port.
     CONNECTION_REFUSED = "Connection refused";
 
+    /// `docs/reference/cloudhsm-cli.md` 16: `configure-cli` with both ways to name HSMs.
+    CONFIGURE_ADDRESS_AND_CLUSTER = "error: the argument '-a <ENI IP address>...' cannot be used with '--cluster-id <Cluster ID>'";
     /// `docs/reference/host.md` 9.3: configure by somebody who may not write its files.
     CONFIGURE_DENIED = "Permission denied: '{path}'";
     /// `docs/reference/host.md` 9.3: an option of configure without its value.

@@ -175,6 +175,8 @@ pub enum Fact {
     EnoughApprovers,
     /// A file of the client instance is named like a public key, and has a private one.
     PrivateKeyAsPublic,
+    /// Others may read the key file for `ssh` on the learner's own computer.
+    KeyUnprotected,
     /// This terminal has a quorum token on every server.
     HasToken {
         /// Number of its service.
@@ -307,6 +309,7 @@ pub static FACTS: &[FactKind] = &[
     kind("copied", &["path", "in"], |given| Ok(Fact::Copied { path: given.text("path")?, folder: given.text("in")? })),
     kind("lines-saved", &["with"], |given| Ok(Fact::LinesSaved(given.text("with")?))),
     kind("private-key-as-public", &[], |_| Ok(Fact::PrivateKeyAsPublic)),
+    kind("key-unprotected", &[], |_| Ok(Fact::KeyUnprotected)),
 ];
 
 impl Fact {

@@ -50,7 +50,7 @@ pub use system::{
     packages::Package,
     services::{Daemon, Service},
 };
-pub use world::{Extension, Machines, World};
+pub use world::{Extension, Machines, Port, World};
 
 #[cfg(test)]
 mod tests;

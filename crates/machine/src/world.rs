@@ -31,6 +31,11 @@ pub trait World: Any {
     /// Returns what the simulator adds to the machines.
     fn extension(&self) -> &'static Extension;
 
+    /// Returns what a machine finds at a port of an address that is not one of the machines.
+    fn port(&self, _from: MachineId, _address: &str, _port: u16) -> Port {
+        Port::Silent
+    }
+
     /// Is called when a service of the extension has started.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 
@@ -42,6 +47,17 @@ pub trait World: Any {
     /// Is called when an environment variable is set, or removed with an empty value. What the simulator keeps in
     /// `derived` is inherited and saved together with the variables.
     fn variable_set(&self, _name: &str, _value: &str, _derived: &mut Value) {}
+}
+
+/// What a connection finds at a port.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Port {
+    /// A server listens there.
+    Open,
+    /// The connection is refused.
+    Closed,
+    /// No answer comes.
+    Silent,
 }
 
 /// What a simulator adds to the machines.

@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::{EventPattern, Fact, Quantifier, Stream};
 
-use crate::host::{ClientFiles, Session, World};
+use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World};
 
 /// What a lesson sees of a lab.
 pub struct Scene<'a> {
@@ -128,6 +128,10 @@ impl dojo_lesson::Scene for Scene<'_> {
                 Service::ALL.into_iter().all(|service| hsm.m_value(service) as usize <= approvers.max(1))
             }),
             Fact::PrivateKeyAsPublic => self.world.instance.files.has_text(".pub", "PRIVATE KEY"),
+            Fact::KeyUnprotected => {
+                let Machine { files, home, user, .. } = &self.world.laptop;
+                files.find(&home.join(KEY_FILE), user).is_ok_and(|key| key.mode & 0o077 != 0)
+            }
             Fact::HasToken { service, approvals } => self.terminal(|session| {
                 self.device(&Quantifier::Everywhere, &|hsm| {
                     let is_meant =

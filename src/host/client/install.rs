@@ -73,9 +73,29 @@ pub fn asset(name: &str) -> Contents {
 }
 
 fn set_up_sdk_3(machine: &mut Machine, at: LabTime) {
-    let (flavour, unnamed) = (Flavour::Linux, [("server1".to_owned(), String::new())]);
-    let cmu = (flavour.cmu_config(), config::cmu(flavour, &unnamed));
-    set_up(machine, &[cmu, (flavour.client_config(), config::daemon(flavour, &unnamed))], at);
+    set_up(machine, &sdk_3_as_installed(Flavour::Linux), at);
+}
+
+/// Returns the configurations of Client SDK 3 as its package brings them, with their paths.
+fn sdk_3_as_installed(flavour: Flavour) -> [(&'static str, String); 2] {
+    let unnamed = [("server1".to_owned(), String::new())];
+    [
+        (flavour.cmu_config(), config::cmu(flavour, &unnamed)),
+        (flavour.client_config(), config::daemon(flavour, &unnamed)),
+    ]
+}
+
+/// Removes the trust anchor, and makes the configurations of a machine what their packages bring.
+pub fn unconfigure(machine: &mut Machine) {
+    let (flavour, style) = (machine.flavour, machine.files.style());
+    let cli = (flavour.cli_config(), config::cli_as_installed(flavour));
+    for (path, text) in sdk_3_as_installed(flavour).into_iter().chain([cli]) {
+        if let Some(entry) = machine.files.entry_mut(&style.path(path)) {
+            entry.contents = Contents::text(text);
+        }
+    }
+    // A file that is not there is missing already.
+    _ = machine.files.remove(&style.path(flavour.customer_ca()));
 }
 
 fn set_up_sdk_5(machine: &mut Machine, at: LabTime) {

@@ -23,7 +23,16 @@ configure -h | --help
 
 impl SimpleProgram for Configure {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
+        let mut words: Vec<&str> = arguments.iter().map(String::as_str).collect();
+        if words.contains(&"--ssl") {
+            words = without_ssl(&words);
+            let done = if words.is_empty() { "Nothing was changed" } else { "The other options count" };
+            context.console.not_simulated(format!("HSM Dojo does not have configure --ssl yet. {done}."));
+            if words.is_empty() {
+                context.refuse("configure", "not-yet");
+                return 1;
+            }
+        }
         let outcome = match words[..] {
             ["-h" | "--help"] => {
                 context.print(SYNTAX);
@@ -34,11 +43,6 @@ impl SimpleProgram for Configure {
             ["-m"] => list_known("1", context),
             ["-m", "-i", daemon] if is_number(daemon) => list_known(daemon, context),
             [option @ ("-a" | "--cmu")] => Err(fill(inferred::CONFIGURE_NO_VALUE, &[("option", option)])),
-            ["--ssl", ..] => {
-                context.console.not_simulated("HSM Dojo does not have configure --ssl yet. Nothing was changed.");
-                context.refuse("configure", "not-yet");
-                return 1;
-            }
             _ => {
                 context.print(SYNTAX);
                 return 1;
@@ -47,6 +51,21 @@ impl SimpleProgram for Configure {
         let Err(words) = outcome else { return 0 };
         context.error_line(&words);
         1
+    }
+}
+
+/// Returns the words without `--ssl` and the options that belong to it.
+fn without_ssl<'a>(mut words: &[&'a str]) -> Vec<&'a str> {
+    let mut others = Vec::new();
+    loop {
+        words = match words {
+            ["--pkey" | "--cert", _, rest @ ..] | ["--ssl", rest @ ..] => rest,
+            [other, rest @ ..] => {
+                others.push(*other);
+                rest
+            }
+            [] => return others,
+        };
     }
 }
 

@@ -3,11 +3,18 @@
 use dojo_base::{
     arguments,
     arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value},
+    saved,
+    text::encoding_flaw,
 };
-use dojo_cluster::{cloudhsm_cli::Config, inferred, inferred::fill};
+use dojo_cluster::{
+    cloudhsm_cli::{Config, other_cluster},
+    inferred,
+    inferred::fill,
+};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
+use super::lab_world;
 use crate::host::{ClientPaths, client::config};
 
 /// `configure-cli`.
@@ -47,7 +54,7 @@ const fn later(name: &'static str, about: &'static str) -> CommandSpec {
     CommandSpec { name, about, accepts_any_words: true, ..CommandSpec::PLAIN }
 }
 
-/// Its options (`docs/reference/cloudhsm-cli.md` 2.3). Those without a function in [`change`] are not simulated.
+/// Its options (`docs/reference/cloudhsm-cli.md` 2.3). Those of later versions (16) follow the published ones.
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
@@ -59,12 +66,17 @@ pub static TABLE: CommandSpec = CommandSpec {
         option("server-client-cert-file", "Client/certificate/file"),
         option("server-client-key-file", "Private/key/file"),
         Opt { possible: &["error", "warn", "info", "debug", "trace"], ..option("log-level", "LOG_LEVEL") },
-        Opt { possible: &["weekly", "daily"], ..option("log-rotation", "LOG_ROTATION") },
+        Opt { possible: &["weekly", "daily", "hourly", "never"], ..option("log-rotation", "LOG_ROTATION") },
         option("log-file", "Log/file/path"),
         switch("disable-key-availability-check"),
         switch("enable-key-availability-check"),
         switch("disable-validate-key-at-init"),
         switch("enable-validate-key-at-init"),
+        Opt { possible: &["term", "file"], ..option("log-type", "LOG TYPE") },
+        Opt { possible: &["off", "standard"], ..option("default-retry-mode", "RETRY MODE") },
+        option("client-cert-hsm-tls-file", "CLIENT CERTIFICATE HSM TLS FILE"),
+        option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE"),
+        switch("enable-ecdsa-with-weak-hash-function"),
     ],
     // A word that is no option is taken for a subcommand. Later versions have these.
     commands: &[later("add-cluster", "Add a cluster"), later("remove-cluster", "Remove a cluster")],
@@ -92,21 +104,30 @@ impl SimpleProgram for ConfigureCli {
             }
         };
         if let [later] = matches.path[..] {
-            return context.report_unsupported(&format!("configure-cli {}", later.name));
+            let name = later.name;
+            return not_yet(format!("HSM Dojo does not have configure-cli {name} yet. Nothing was changed."), context);
         }
-        if matches.has("cluster-id") {
-            context.error_line(NO_CREDENTIALS);
-            context.refuse(TABLE.name, "no-credentials");
-            return 1;
+        let addresses = match addresses(&matches, context) {
+            Ok(addresses) => addresses,
+            Err(status) => return status,
+        };
+        let (simulated, ignored): (Vec<_>, Vec<_>) = matches.given().partition(|name| !NOT_SIMULATED.contains(name));
+        if !ignored.is_empty() {
+            let notice = format!("HSM Dojo does not have configure-cli --{} yet.", ignored.join(", --"));
+            if simulated.is_empty() {
+                return not_yet(notice + " Nothing was changed.", context);
+            }
+            context.console.not_simulated(notice + " The other options count.");
         }
-        if let Some(later) = matches.given().find(|name| !SIMULATED.contains(name)) {
-            context
-                .console
-                .not_simulated(format!("HSM Dojo does not have configure-cli --{later} yet. Nothing was changed."));
-            context.refuse(TABLE.name, "not-yet");
-            return 1;
+        if let Some(cause) = flaw(context) {
+            // A learner mends the file in this way. That of a script may be the only copy of its settings.
+            if context.has_no_shell() {
+                context.console.notice(format!("{cause}. Nothing was changed. Mend the file, or remove it."));
+                return 1;
+            }
+            context.console.notice(format!("{cause}, so a new file takes its place."));
         }
-        match configure(&matches, context) {
+        match configure(&matches, &addresses, context) {
             Ok(()) => 0,
             Err(words) => {
                 context.error_line(&words);
@@ -116,36 +137,104 @@ impl SimpleProgram for ConfigureCli {
     }
 }
 
-/// The options that change something here.
-const SIMULATED: [&str; 5] = ["a", "hsm-ca-cert", "log-level", "log-rotation", "log-file"];
+/// The options that change nothing here, though they would on a real machine.
+const NOT_SIMULATED: [&str; 9] = [
+    "endpoint",
+    "server-client-cert-file",
+    "server-client-key-file",
+    "disable-validate-key-at-init",
+    "enable-validate-key-at-init",
+    "default-retry-mode",
+    "client-cert-hsm-tls-file",
+    "client-key-hsm-tls-file",
+    "enable-ecdsa-with-weak-hash-function",
+];
 
-/// Changes what the options name, and leaves the rest of the file as it is. No HSM is asked.
-fn configure(matches: &Matches, context: &mut ProgramContext) -> Result<(), String> {
+fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
+    context.console.not_simulated(notice);
+    context.refuse(TABLE.name, "not-yet");
+    1
+}
+
+/// Returns the addresses that the options name, or those of the cluster that they name.
+///
+/// # Errors
+/// The exit status, after the program has said what is wrong.
+fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    let Some(id) = matches.get("cluster-id") else { return Ok(matches.all("a").to_vec()) };
+    // The client instance of a lab has no credentials. A machine on which a script runs is taken to have them.
+    if !context.has_no_shell() {
+        context.error_line(NO_CREDENTIALS);
+        context.refuse(TABLE.name, "no-credentials");
+        return Err(1);
+    }
+    if matches.has("a") {
+        context.error_line(inferred::CONFIGURE_ADDRESS_AND_CLUSTER);
+        context.refuse(TABLE.name, "usage");
+        return Err(2);
+    }
+    let cluster = &lab_world(context.world).cluster;
+    match other_cluster(id, cluster) {
+        None => Ok(cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect()),
+        Some(notice) => Err(not_yet(notice + " Nothing was changed.", context)),
+    }
+}
+
+/// Says why the configuration that is there cannot be changed.
+fn flaw(context: &ProgramContext) -> Option<String> {
+    let path = context.flavour().cli_config();
+    let bytes = context.read(path).ok()?;
+    let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
+    Some(match encoding_flaw(bytes) {
+        Some(flaw) => format!("{path} {flaw}"),
+        None => format!("{path} is no configuration ({error})"),
+    })
+}
+
+/// Changes what the options name, and leaves all other members of the file as they are. No HSM is asked.
+fn configure(matches: &Matches, addresses: &[String], context: &mut ProgramContext) -> Result<(), String> {
     let flavour = context.flavour();
     let path = flavour.cli_config();
     let text = context.read(path).map(|bytes| String::from_utf8_lossy(bytes).into_owned());
-    let installed = || config::cli(flavour, &[]);
-    let mut config = text.ok().and_then(|text| Config::read(&text).ok()).unwrap_or_else(installed);
-    let addresses: Vec<&str> = matches.all("a").iter().map(String::as_str).collect();
-    if !addresses.is_empty() {
-        config.set_addresses(&addresses);
+    let usable = text.ok().filter(|text| Config::read(text).is_ok()).and_then(|text| saved::parse(&text).ok());
+    let mut file = usable.unwrap_or_else(|| saved::write_tree(&config::cli(flavour, &[])));
+    for entry in file["clusters"].as_array_mut().into_iter().flatten() {
+        change_cluster(&mut entry["cluster"], matches, addresses);
     }
-    if let Some(path) = matches.get("hsm-ca-cert") {
-        config.set_trust_anchor(path);
-    }
-    for (name, value) in [
-        ("log-level", &mut config.logging.log_level),
-        ("log-rotation", &mut config.logging.log_interval),
-        ("log-file", &mut config.logging.log_file),
+    for (option, member) in [
+        ("log-type", "log_type"),
+        ("log-level", "log_level"),
+        ("log-rotation", "log_interval"),
+        ("log-file", "log_file"),
     ] {
-        if let Some(given) = matches.get(name) {
-            given.clone_into(value);
+        if let Some(given) = matches.get(option) {
+            file["logging"][member] = given.into();
         }
     }
     let (at, user, now) = (context.resolve(path), context.user.clone(), context.now());
-    let written = context.files_mut().write_as(&at, config.text().into_bytes(), &user, now);
+    let written = context.files_mut().write_as(&at, saved::write_indented(&file).into_bytes(), &user, now);
     written.map_err(|_| {
         context.refuse(TABLE.name, "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
+}
+
+/// Changes the member `cluster` of a file that [`Config::read`] has accepted.
+fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
+    if !addresses.is_empty() {
+        cluster["servers"] = Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
+    }
+    for (option, member) in [("hsm-ca-cert", "hsm_ca_file"), ("cluster-id", "cluster_id")] {
+        if let Some(given) = matches.get(option) {
+            cluster[member] = given.into();
+        }
+    }
+    for (option, disables) in [("disable-key-availability-check", true), ("enable-key-availability-check", false)] {
+        if matches.has(option) {
+            if !cluster["options"].is_object() {
+                cluster["options"] = saved::Value::Null;
+            }
+            cluster["options"]["disable_key_availability_check"] = disables.into();
+        }
+    }
 }

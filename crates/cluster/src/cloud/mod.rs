@@ -13,7 +13,10 @@ pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
 use serde::{Deserialize, Serialize};
 
-use crate::hsm::{Client, Hsm, HsmError, Operation, Reply, SessionHandle, UserType};
+use crate::{
+    assets,
+    hsm::{Client, Hsm, HsmError, Operation, Reply, SessionHandle, UserType, first_certificate},
+};
 
 /// State of a cluster, as far as labs have it (`docs/reference/hsm-model.md` 2.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,13 +107,16 @@ pub struct Cluster {
     /// 0 where none was removed.
     #[serde(default, skip_serializing_if = "is_zero")]
     sessions_given: u32,
+    /// The owner's certificate in PEM, where that is not the one of the lab.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    trust_anchor: Option<String>,
 }
 
 impl Cluster {
     /// Returns a cluster of initialized devices: ACTIVE unless one of them still has its PRECO.
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
         let (id, state) = (id.into(), ClusterState::Initialized);
-        let mut cluster = Self { id, state, nodes, backup: Vec::new(), sessions_given: 0 };
+        let mut cluster = Self { id, state, nodes, backup: Vec::new(), sessions_given: 0, trust_anchor: None };
         cluster.update_state();
         cluster
     }
@@ -118,6 +124,28 @@ impl Cluster {
     /// Returns the identifier, such as `cluster-igklspoyj5v`.
     pub fn id(&self) -> &str {
         &self.id
+    }
+
+    /// Gives the cluster another identifier.
+    pub fn set_id(&mut self, id: &str) {
+        id.clone_into(&mut self.id);
+    }
+
+    /// Returns the owner's certificate in PEM, where that is not the one of the lab.
+    pub fn own_trust_anchor(&self) -> Option<&str> {
+        self.trust_anchor.as_deref()
+    }
+
+    /// Returns the owner's certificate in PEM.
+    pub fn trust_anchor(&self) -> &str {
+        self.own_trust_anchor().or(assets::installed(assets::CUSTOMER_CA)).unwrap_or_default()
+    }
+
+    /// Makes all HSMs trust the first certificate in a text. Nothing changes if it has none.
+    pub fn trust(&mut self, pem: &str) {
+        let Some(certificate) = first_certificate(pem) else { return };
+        self.devices_mut().for_each(|hsm| hsm.trust(&certificate));
+        self.trust_anchor = Some(pem.to_owned());
     }
 
     /// Returns the state.

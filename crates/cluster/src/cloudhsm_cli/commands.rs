@@ -10,13 +10,13 @@ use super::{
     CloudhsmCli, Context, PROGRAM,
     answers::{Answers, succeeded},
     given::{Replay, Stop},
-    reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Strategy, UserRow, Users, role_word, success},
+    reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users, role_word, success},
     request::{Action, PASSWORD_LENGTH, Request, Role},
     token_sign::Factors,
 };
 use crate::{
     client::EventOrigin,
-    hsm::{Hsm, HsmError, KeyChange, Operation, Service, User, UserType},
+    hsm::{Hsm, HsmError, KeyChange, Operation, Reply, Service, User, UserType},
     inferred,
     secret::Secret,
 };
@@ -46,6 +46,7 @@ impl CloudhsmCli {
             Action::Activate => return Ok(self.activate(password()?, context)?),
             Action::HsmInfo => return Ok(self.hsm_info(context)?),
             Action::ListUsers => return Ok(self.list_users(context)?),
+            Action::ReplicateUser => return Ok(self.replicate_user(user_type, name, context)?),
             Action::GenerateToken => return self.generate_token(request, replay, context),
             Action::ListTokens => return self.list_tokens(context),
             Action::ListQuorumValues => return self.list_quorum_values(context),
@@ -275,9 +276,44 @@ impl CloudhsmCli {
         Err(Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster"))
     }
 
-    /// Lists the users, sorted by role and name, with what differs between the HSMs.
+    /// Copies a user to the HSMs that lack it, from the first one that has it (`docs/reference/cloudhsm-cli.md` 16).
+    fn replicate_user(&mut self, user_type: UserType, name: &str, context: &mut Context) -> Result<String, Refusal> {
+        let servers = self.connections.connected();
+        for index in &servers {
+            self.connections.require_login(*index, true, &mut context.network)?;
+        }
+        let id_on = |index: &usize| Some(self.hsm(*index, context)?.user(user_type, name)?.id());
+        let (source, id) =
+            servers.iter().find_map(|index| Some((*index, id_on(index)?))).ok_or(HsmError::NoSuchUser)?;
+        let lacking: Vec<_> = servers.iter().copied().filter(|index| id_on(index).is_none()).collect();
+        let extracted = self.perform_on(&[source], &Operation::ExtractUser { id }, context).remove(0)?;
+        let Reply::MaskedUser(user) = extracted else { return Err(HsmError::NoSuchUser.into()) };
+        let answers = self.perform_on(&lacking, &Operation::InsertUser(&user), context);
+        let (failed, all) = (answers.iter().filter(|answer| answer.is_err()).count(), servers.len());
+        if failed > 0 {
+            return Err(Refusal::new(
+                "not-replicated",
+                format!("User replicate failed on {failed} of {all} connections"),
+            ));
+        }
+        let is_meant = |row: &UserRow| row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type);
+        let mut user = self.user_rows(&servers, context).into_iter().find(is_meant).ok_or(HsmError::NoSuchUser)?;
+        user.quorum.get_or_insert_default();
+        Ok(success(&Replicated { user, message: "Successfully replicated user" }))
+    }
+
     fn list_users(&mut self, context: &mut Context) -> Result<String, Refusal> {
         let servers = self.reading("listUsers", context)?;
+        let users = self.user_rows(&servers, context);
+        for index in servers {
+            let address = self.connections.servers()[index].hostname.clone();
+            context.console.report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", address));
+        }
+        Ok(success(&Users { users }))
+    }
+
+    /// Returns the users of some HSMs, sorted by role and name, with what differs between them.
+    fn user_rows(&self, servers: &[usize], context: &Context) -> Vec<UserRow> {
         let mut found = Vec::new();
         let mut has_quorum = false;
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
@@ -305,12 +341,7 @@ impl CloudhsmCli {
                 cluster_coverage: agree(same.len() == servers.len(), "full"),
             }
         });
-        let users = users.collect();
-        for index in servers {
-            let address = self.connections.servers()[index].hostname.clone();
-            context.console.report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", address));
-        }
-        Ok(success(&Users { users }))
+        users.collect()
     }
 
     fn hsm_info(&mut self, context: &mut Context) -> Result<String, Refusal> {

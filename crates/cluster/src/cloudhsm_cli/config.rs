@@ -10,8 +10,9 @@ use crate::{
     inferred::fill,
 };
 
-/// The kind of HSMs in an emulated cluster. A tool that is configured for another kind reaches none.
-const HSM_TYPE: &str = "hsm1";
+/// The kinds of HSMs that an emulated cluster stands for, that of a new file first. A tool that is configured for
+/// another kind reaches none.
+const HSM_TYPES: [&str; 2] = ["hsm1", "hsm2m"];
 
 /// What stands for an address in a file that nobody has configured yet.
 pub const NO_ADDRESS: &str = "%%HSM_IP_ADDRESS%%";
@@ -20,8 +21,7 @@ pub const NO_ADDRESS: &str = "%%HSM_IP_ADDRESS%%";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
     clusters: Vec<Entry>,
-    /// Where the tool writes its log.
-    pub logging: Logging,
+    logging: Logging,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +34,8 @@ struct Entry {
 struct Cluster {
     hsm_ca_file: String,
     servers: Vec<Host>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    client_cert_hsm_tls_path: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,22 +47,20 @@ struct Host {
 
 /// How the tool writes its log. The lab has none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Logging {
+struct Logging {
     log_type: String,
-    /// Path of the log.
-    pub log_file: String,
-    /// What is written: `error` to `trace`.
-    pub log_level: String,
-    /// When a new file begins: `daily` or `weekly`.
-    pub log_interval: String,
+    log_file: String,
+    log_level: String,
+    log_interval: String,
 }
 
 impl Config {
     /// Returns the file as `configure-cli` writes it for HSMs at these addresses.
     pub fn new(trust_anchor: &str, log_file: &str, addresses: &[&str]) -> Self {
-        let cluster = Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses) };
+        let cluster =
+            Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses), client_cert_hsm_tls_path: None };
         Self {
-            clusters: vec![Entry { r#type: HSM_TYPE.to_owned(), cluster }],
+            clusters: vec![Entry { r#type: HSM_TYPES[0].to_owned(), cluster }],
             logging: Logging {
                 log_type: "file".to_owned(),
                 log_file: log_file.to_owned(),
@@ -83,14 +83,18 @@ impl Config {
         saved::write_indented(self)
     }
 
-    /// Replaces the addresses of the HSMs.
-    pub fn set_addresses(&mut self, addresses: &[&str]) {
-        self.clusters.iter_mut().for_each(|entry| entry.cluster.servers = hosts(addresses));
+    /// Returns the member `servers` for HSMs at these addresses.
+    pub fn servers_member(addresses: &[&str]) -> saved::Value {
+        saved::write_tree(&hosts(addresses))
     }
 
-    /// Replaces the path of the trust anchor.
-    pub fn set_trust_anchor(&mut self, path: &str) {
-        self.clusters.iter_mut().for_each(|entry| path.clone_into(&mut entry.cluster.hsm_ca_file));
+    /// Returns what the file asks for that is not simulated.
+    pub(super) fn unsupported(&self) -> Option<&'static str> {
+        match &self.clusters[..] {
+            [_, _, ..] => Some("several clusters"),
+            [Entry { cluster, .. }] if cluster.client_cert_hsm_tls_path.is_some() => Some("mutual TLS"),
+            _ => None,
+        }
     }
 
     /// Returns the HSMs that the tool asks for the cluster, and the path of the trust anchor.
@@ -105,11 +109,11 @@ impl Config {
         if more.is_some() {
             return Err(SEVERAL_CLUSTERS.to_owned());
         }
-        let Cluster { hsm_ca_file: trust_anchor, mut servers } = cluster;
+        let Cluster { hsm_ca_file: trust_anchor, mut servers, .. } = cluster;
         if let Some(wrong) = servers.iter().find(|host| !is_host(&host.hostname)) {
             return Err(invalid("hostname", &wrong.hostname));
         }
-        servers.retain(|host| host.enable && r#type == HSM_TYPE);
+        servers.retain(|host| host.enable && HSM_TYPES.contains(&r#type.as_str()));
         let server = |host: Host| Server::new(host.hostname.clone(), host.hostname, host.port, trust_anchor.clone());
         Ok((servers.into_iter().map(server).collect(), trust_anchor))
     }

@@ -129,6 +129,31 @@ Options:
       --approval <APPROVAL>
           Filepath of signed quorum token file to approve operation";
 
+pub(super) const USER_REPLICATE: &str = "\
+Replicate a user from a source to a destination cluster
+
+Usage: user replicate --username <USERNAME> --role <ROLE> --source-cluster-id <SOURCE_CLUSTER_ID> --destination-cluster-id <DESTINATION_CLUSTER_ID>
+
+Options:
+      --username <USERNAME>
+          Username of the user to replicate
+
+      --role <ROLE>
+          Role the user has in the cluster
+
+          Possible values:
+          - crypto-user: A CryptoUser has the ability to manage and use keys
+          - admin:       An Admin has the ability to manage user accounts
+
+      --source-cluster-id <SOURCE_CLUSTER_ID>
+          Source cluster ID
+
+      --destination-cluster-id <DESTINATION_CLUSTER_ID>
+          Destination cluster ID
+
+  -h, --help
+          Print help (see a summary with '-h')";
+
 pub(super) const USER_CHANGE_MFA: &str = "\
 Change a user's Mfa Strategy
 

@@ -7,7 +7,10 @@ use dojo_base::{
     text,
 };
 
-use super::table::{self, ROOT};
+use super::{
+    later::GLOBAL,
+    table::{self, ROOT},
+};
 use crate::inferred;
 
 /// The options whose values are passwords.
@@ -95,7 +98,12 @@ impl Position {
             return true;
         }
         let name = word.split_once('=').map_or(word, |(name, _)| name);
-        let option = self.command().options.iter().find(|option| name.strip_prefix("--") == Some(option.name));
+        let option = self
+            .command()
+            .options
+            .iter()
+            .chain(GLOBAL.options)
+            .find(|option| name.strip_prefix("--") == Some(option.name));
         self.option = option.filter(|option| option.value != Value::None && name == word);
         option.is_some() || ["--help", "-h", "--version", "-V"].contains(&word)
     }

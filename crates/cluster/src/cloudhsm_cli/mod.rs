@@ -10,6 +10,7 @@ mod config;
 mod environment;
 mod given;
 mod help;
+mod later;
 pub mod line;
 mod reply;
 mod request;
@@ -31,6 +32,7 @@ use dojo_base::{
 };
 pub use environment::{Environment, PIN, ROLE};
 use given::{Given, Replay, Stop};
+pub use later::{named_config, other_cluster};
 use reply::Refusal;
 pub use reply::role_word;
 use request::Request;
@@ -296,7 +298,7 @@ fn parse(
     passwords: &[String],
     context: &mut Context,
 ) -> Result<Option<Request>, i32> {
-    let matches = arguments::parse(root, words, name).map_err(|EarlyExit { text, status }| {
+    let early_exit = |EarlyExit { text, status }, context: &mut Context| {
         if status == 0 {
             context.console.print(&text);
         } else {
@@ -307,16 +309,42 @@ fn parse(
             context.console.report(ToolEvent::refused(PROGRAM, &command_of(root, words), reason));
         }
         status
-    })?;
+    };
+    let (global, words) = later::take_global(words).map_err(|exit| early_exit(exit, context))?;
+    let at_prompt = matches!(name, Name::Hidden);
+    let config = (at_prompt && global.has("config")).then(|| format!("{} --config", command_of(root, &words)));
+    if let Some(later) = later::unsupported(&words).or(config) {
+        return Err(not_yet(&later, context));
+    }
+    let matches = arguments::parse(root, &words, name).map_err(|exit| early_exit(exit, context))?;
+    let mut ids: Vec<_> = global.get("cluster-id").into_iter().map(Some).collect();
+    if matches.command() == Action::ReplicateUser.command() {
+        ids.extend(table::CLUSTER_IDS.map(|option| matches.get(option)));
+    }
+    let cluster = &*context.network.cluster;
+    let wrong = |id: Option<&str>| match id {
+        Some(id) => later::other_cluster(id, cluster),
+        None => Some(format!(
+            "The real tool needs --source-cluster-id and --destination-cluster-id. This lab has one cluster, {}.",
+            cluster.id()
+        )),
+    };
+    if let Some(notice) = ids.into_iter().find_map(wrong) {
+        context.console.not_simulated(notice + " Nothing was sent.");
+        context.console.report(ToolEvent::refused(PROGRAM, &matches.command(), "not-yet"));
+        return Err(1);
+    }
     if matches.command() == "interactive" {
         return Ok(None);
     }
-    Request::new(&matches, context.salt).map(Some).map_err(|name| {
-        let words = format!("The real tool knows {name}; HSM Dojo does not yet. Nothing was sent.");
-        context.console.not_simulated(words);
-        context.console.report(ToolEvent::refused(PROGRAM, &name, "not-yet"));
-        1
-    })
+    Request::new(&matches, context.salt).map(Some).map_err(|name| not_yet(&name, context))
+}
+
+/// Says that a command or an option is not simulated, and returns the exit status.
+fn not_yet(name: &str, context: &mut Context) -> i32 {
+    context.console.not_simulated(format!("The real tool knows {name}; HSM Dojo does not yet. Nothing was sent."));
+    context.console.report(ToolEvent::refused(PROGRAM, name, "not-yet"));
+    1
 }
 
 /// Returns the words at the beginning of a line that name a command.

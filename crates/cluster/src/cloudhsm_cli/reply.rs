@@ -65,6 +65,13 @@ pub(super) struct Users {
     pub users: Vec<UserRow>,
 }
 
+/// The answer to `user replicate`.
+#[derive(Serialize)]
+pub(super) struct Replicated {
+    pub user: UserRow,
+    pub message: &'static str,
+}
+
 #[derive(Serialize)]
 pub(super) struct Hsms {
     pub hsms: Vec<HsmRow>,

@@ -12,7 +12,7 @@ use crate::{
     secret::{Salt, Secret},
 };
 
-/// The options that come later.
+/// The options that work only in the arguments of the tool, and not at its prompt.
 pub const OPTIONS_LATER: [&str; 1] = ["config"];
 
 /// The options that have fields of their own in a request.
@@ -41,6 +41,8 @@ pub enum Action {
     ChangePassword,
     /// `user delete`.
     DeleteUser,
+    /// `user replicate`.
+    ReplicateUser,
     /// `login ... mfa-token-sign`.
     LoginWithFactor,
     /// `user change-mfa token-sign`.
@@ -64,8 +66,8 @@ pub enum Action {
 }
 
 impl Action {
-    /// Every action with its command. The other commands of the table come later.
-    pub const ALL: [(Self, &'static str); 18] = [
+    /// Every action with its command. The other commands of the table are not simulated.
+    pub const ALL: [(Self, &'static str); 19] = [
         (Self::Activate, "cluster activate"),
         (Self::HsmInfo, "cluster hsm-info"),
         (Self::Login, "login"),
@@ -74,6 +76,7 @@ impl Action {
         (Self::CreateUser, "user create"),
         (Self::ChangePassword, "user change-password"),
         (Self::DeleteUser, "user delete"),
+        (Self::ReplicateUser, "user replicate"),
         (Self::LoginWithFactor, "login mfa-token-sign"),
         (Self::ChangeFactor, "user change-mfa token-sign"),
         (Self::RegisterKey, "user change-quorum token-sign register"),
@@ -172,13 +175,10 @@ impl Request {
     /// Returns the request of a parsed command.
     ///
     /// # Errors
-    /// The words of the command or the option that is not here yet.
+    /// The words of a command that is not simulated.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
-        let action = Action::find(&command).ok_or_else(|| command.clone())?;
-        if let Some(later) = matches.given().find(|name| OPTIONS_LATER.contains(name)) {
-            return Err(format!("{command} --{later}"));
-        }
+        let action = Action::find(&command).ok_or(command)?;
         let username = matches.get("username").unwrap_or_default();
         let password = matches.get("password").or_else(|| matches.get("change-password"));
         let others = matches.given().filter(|name| !FIELDS.contains(name));

@@ -6,9 +6,9 @@
 
 use dojo_base::{arguments::Name, event::ToolEvent, program::Outcome};
 
-use super::{CloudhsmCli, Config, Context, PROGRAM, State, config, request::Request, table};
+use super::{CloudhsmCli, Config, Context, PROGRAM, State, config, later, request::Request, table};
 use crate::{
-    client::{Connections, Encryption, SDK_PORT, Server},
+    client::{Connections, Encryption, SDK_PORT, Server, explain_encoding},
     hsm::Closing,
     inferred::fill,
 };
@@ -27,7 +27,10 @@ impl CloudhsmCli {
             Err(status) => Outcome::Ended(status),
             Ok(then) => {
                 self.single = then.is_some();
-                self.stay(State::Configuring { path: context.config.to_owned(), then })
+                self.stay(State::Configuring {
+                    path: later::named_config(arguments).unwrap_or_else(|| context.config.to_owned()),
+                    then,
+                })
             }
         }
     }
@@ -40,7 +43,11 @@ impl CloudhsmCli {
         then: Option<Request>,
         context: &mut Context,
     ) -> Outcome {
-        let config = file.and_then(|file| Config::read(&String::from_utf8_lossy(&file)).ok());
+        let config = file.as_ref().and_then(|file| Config::read(&String::from_utf8_lossy(file)).ok());
+        explain_encoding(path, file.as_deref(), context.console);
+        if let Some(what) = config.as_ref().and_then(Config::unsupported) {
+            context.console.not_simulated(format!("{path} asks for {what}, which HSM Dojo does not have yet."));
+        }
         let servers = config.ok_or_else(|| config::unreadable(path)).and_then(Config::servers);
         let (servers, trust_anchor) = match servers {
             Ok(servers) => servers,

@@ -75,6 +75,15 @@ const USER: CommandSpec = CommandSpec {
         CommandSpec { options: &[USERNAME, ROLE, APPROVAL], ..published("delete", help::USER_DELETE) },
         CHANGE_MFA,
         CHANGE_QUORUM,
+        CommandSpec {
+            options: &[
+                USERNAME,
+                ROLE,
+                option(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
+                option(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
+            ],
+            ..published("replicate", help::USER_REPLICATE)
+        },
     ],
     ..plain("user", inferred::ABOUT_USER)
 };
@@ -148,6 +157,10 @@ const QUORUM: CommandSpec = CommandSpec {
 const KEY: CommandSpec = CommandSpec { accepts_any_words: true, ..plain("key", inferred::ABOUT_KEY) };
 
 const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
+
+/// The options of `user replicate` that name clusters. The real tool needs both. Here a notice says so, which also
+/// names the one cluster of the lab.
+pub(super) const CLUSTER_IDS: [&str; 2] = ["source-cluster-id", "destination-cluster-id"];
 
 const USERNAME: Opt = required("username", "USERNAME");
 const ROLE: Opt = Opt { possible: &["crypto-user", "admin"], ..required("role", "ROLE") };

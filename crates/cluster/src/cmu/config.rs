@@ -62,6 +62,14 @@ pub fn configured_hosts(text: &str) -> Vec<String> {
     parse(text).unwrap_or_default().into_iter().map(|server| server.hostname).collect()
 }
 
+/// Returns the paths of the trust anchors that a configuration file names, each once.
+pub fn configured_trust_anchors(text: &str) -> Vec<String> {
+    let mut paths: Vec<_> = parse(text).unwrap_or_default().into_iter().map(|server| server.owner_cert_path).collect();
+    paths.sort();
+    paths.dedup();
+    paths
+}
+
 /// Returns what is wrong with a text that is no configuration.
 pub fn config_error(text: &str) -> Option<String> {
     parse(text).err()

@@ -16,7 +16,7 @@ mod table;
 mod task;
 mod wording;
 
-pub use config::{config_error, configured_hosts};
+pub use config::{config_error, configured_hosts, configured_trust_anchors};
 use dojo_base::{
     clock::LabTime,
     console::{Console, Prompt},

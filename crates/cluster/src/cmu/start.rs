@@ -12,7 +12,7 @@ use super::{
     config, wording,
 };
 use crate::{
-    client::{Connections, OpenError, PORT},
+    client::{Connections, OpenError, PORT, explain_encoding},
     hsm::Closing,
     inferred,
 };
@@ -31,8 +31,9 @@ impl Cmu {
 
     /// Reads the configuration and connects to the first server.
     pub(super) fn configured(&mut self, path: &str, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
-        let Some(servers) = file.and_then(|file| config::parse(&String::from_utf8_lossy(&file)).ok()) else {
+        let Some(servers) = file.as_ref().and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok()) else {
             context.console.line(&inferred::fill(inferred::CONFIG_UNREADABLE, &[("path", path)]));
+            explain_encoding(path, file.as_deref(), context.console);
             commands::report_start("config-file", context);
             return Outcome::Ended(1);
         };

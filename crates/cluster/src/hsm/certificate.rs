@@ -8,6 +8,7 @@ use base64::{
     Engine, alphabet,
     engine::{GeneralPurpose, general_purpose::NO_PAD},
 };
+use dojo_base::bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -169,8 +170,14 @@ impl Hsm {
         der.map_or(Verdict::NotACertificate, |der| self.verdict(Sha256::digest(der).into()))
     }
 
+    /// Makes the device trust this certificate in DER, in place of that of the lab.
+    pub(crate) fn trust(&mut self, certificate: &[u8]) {
+        self.owner = Some(Bytes(Sha256::digest(certificate).to_vec()));
+    }
+
     fn verdict(&self, digest: [u8; 32]) -> Verdict {
-        match [TRUST_ANCHOR, TRUST_ANCHOR_BEFORE].contains(&digest) && !self.unclaimed {
+        let of_lab = || [TRUST_ANCHOR, TRUST_ANCHOR_BEFORE].contains(&digest);
+        match self.owner.as_ref().map_or_else(of_lab, |owner| owner.0 == digest) && !self.unclaimed {
             true => Verdict::Right,
             false => Verdict::Foreign,
         }
@@ -178,7 +185,7 @@ impl Hsm {
 }
 
 /// Returns the DER of the first certificate in a text.
-fn first_certificate(text: &str) -> Option<Vec<u8>> {
+pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     let mut lines = text.lines().map(str::trim_end);
     lines.find(|line| *line == "-----BEGIN CERTIFICATE-----")?;
     // Where the end line is missing, a part of the certificate is missing too.

@@ -22,7 +22,7 @@ use std::{fmt, rc::Rc};
 
 pub use audit::{AuditEvent, AuditResponse, Opcode};
 pub use audit_log::{AuditChunk, AuditLog, CHUNK_EVENTS};
-pub use certificate::{Card, CertificateKind, Verdict};
+pub use certificate::{Card, CertificateKind, Verdict, first_certificate};
 use dojo_base::{bytes::Bytes, clock::LabTime};
 pub use error::HsmError;
 pub use operation::{Closing, MaskedUser, Operation, Reply};
@@ -30,6 +30,7 @@ use perform::Subject;
 pub use proof::{Proof, SignatureVerdict};
 use quorum::MValues;
 pub use quorum::{Approval, RECORD_LENGTH, Service, TOKENS_MAX, Token, TokenScope, VALIDITY};
+pub use rules::is_user_name;
 use serde::{Deserialize, Serialize};
 pub use user::{KeyChange, PublicKey, User, UserType};
 
@@ -106,6 +107,9 @@ pub struct Hsm {
     /// It has no owner yet: it holds the certificates of its manufacturer only.
     #[serde(default)]
     unclaimed: bool,
+    /// SHA-256 of its owner's certificate in DER, where that is not the one of the lab.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    owner: Option<Bytes>,
     #[serde(default)]
     node_id: u32,
     #[serde(default, skip_serializing_if = "MValues::is_default")]
@@ -142,6 +146,7 @@ impl Hsm {
             last_user: 0,
             card: Card::default(),
             unclaimed: false,
+            owner: None,
             node_id: 0,
             m_values: MValues::default(),
             tokens: Vec::new(),

@@ -193,7 +193,7 @@ impl Hsm {
 }
 
 /// Returns true for a name that a new user can have (`docs/reference/cmu.md` 7.3).
-fn is_user_name(name: &str) -> bool {
+pub fn is_user_name(name: &str) -> bool {
     (1..=NAME_MAX).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 

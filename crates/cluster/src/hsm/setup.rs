@@ -58,6 +58,7 @@ impl Hsm {
             last_user: self.last_user,
             card,
             unclaimed: self.unclaimed,
+            owner: self.owner.clone(),
             node_id: 0,
             m_values: self.m_values,
             tokens: Vec::new(),

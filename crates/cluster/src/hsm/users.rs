@@ -5,6 +5,18 @@ use std::rc::Rc;
 use super::{Hsm, User, UserType};
 
 impl Hsm {
+    /// Removes all users and returns them, so that they can be saved apart.
+    ///
+    /// The device is not usable until [`Hsm::attach_users`] has put them back.
+    pub fn detach_users(&mut self) -> Rc<Vec<Rc<User>>> {
+        std::mem::take(&mut self.users)
+    }
+
+    /// Puts the users back.
+    pub fn attach_users(&mut self, users: Rc<Vec<Rc<User>>>) {
+        self.users = users;
+    }
+
     /// Adds a user under its own id, or under the next free id if another user has that id.
     pub(super) fn take_in(&mut self, user: User) {
         let is_taken = self.user_by_id(user.id()).is_some();

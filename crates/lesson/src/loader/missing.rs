@@ -73,6 +73,7 @@ fn opposite(fact: &Fact) -> Option<String> {
         Fact::CertificateRight => "The issuing certificate on the instance is not that of the cluster.".to_owned(),
         Fact::TrustAnchor(path) => format!("`{path}` is not the issuing certificate of the cluster."),
         Fact::Copied { path, folder } => format!("There is no copy of `{path}` in `{folder}`."),
+        Fact::KeyUnprotected => "Only you may read the key file for `ssh`.".to_owned(),
         Fact::LinesSaved(text) => format!("There is no file in which every line has `{text}`."),
         Fact::FileWith { name: Some(name), newer: Some(other), .. } => format!("`{name}` is older than `{other}`."),
         Fact::FileWith { name: Some(name), text, .. } if text.is_empty() => {

@@ -14,7 +14,7 @@ use dojo_base::{
 use super::{
     installed, launch,
     program::Program,
-    streams::{PipeId, Pipes, Sink, Streams},
+    streams::{PipeId, Pipes, Sink, Source, Streams},
 };
 use crate::{
     World,
@@ -208,6 +208,28 @@ impl ProgramContext<'_> {
         self.files().read(&self.resolve(written), &self.user)
     }
 
+    /// Opens a file as standard input.
+    ///
+    /// # Errors
+    /// As [`Files::read`].
+    pub(crate) fn open_input(&mut self, written: &str) -> Result<Source, FileError> {
+        if self.is_random(written) {
+            return Ok(Source::Pipe(self.pipes.open_random()));
+        }
+        let bytes = self.read(written)?.to_vec();
+        Ok(Source::Pipe(self.pipes.open(bytes)))
+    }
+
+    /// Returns true for a file that has random bytes without end. It can only be read as a stream.
+    pub(crate) fn is_random(&self, written: &str) -> bool {
+        self.flavour() == Flavour::Linux && ["/dev/urandom", "/dev/random"].contains(&written)
+    }
+
+    /// Returns true for a program that a front end has started without a shell.
+    pub fn has_no_shell(&self) -> bool {
+        self.streams.errors == Sink::Errors
+    }
+
     /// Returns true for the file in which nothing is, and stays.
     fn is_nothing(&self, written: &str) -> bool {
         match self.flavour() {
@@ -218,7 +240,7 @@ impl ProgramContext<'_> {
 
     /// Returns true if nobody writes to a pipe any more.
     pub(crate) fn input_is_closed(&self, pipe: PipeId) -> bool {
-        !self.written.contains(&pipe)
+        !self.written.contains(&pipe) && !self.pipes.is_random(pipe)
     }
 
     /// Opens a file for output: an empty one, unless it `appends`.

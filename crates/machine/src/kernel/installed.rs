@@ -102,7 +102,7 @@ const LINUX: Names = Names {
               gpasswd gpg groupadd groupdel groups gunzip gzip halt hash help hexdump host hostnamectl iconv if \
               ifconfig insmod install ionice ip iptables jobs join killall last lastlog ldd link ln localectl \
               locate logger loginctl logname look losetup lsattr lsblk lscpu lsmod lsof lspci mapfile mkfifo \
-              mkfs mknod modprobe mount mountpoint namei nc netstat newgrp nice nproc nslookup numfmt \
+              mkfs mknod modprobe mount mountpoint namei netstat newgrp nice nproc nslookup numfmt \
               passwd patch pathchk perl pgrep pidof ping pinky pkill popd poweroff pr pushd python python2 \
               python2.7 readonly reboot rename renice reset route rsync runcon scp screen script sdiff setfacl \
               setsid sftp sha1sum sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace \

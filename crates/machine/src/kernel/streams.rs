@@ -107,11 +107,17 @@ impl Pipe {
 /// Bytes that a pipe can hold while nobody reads it, as when the output of `yes` is to become a variable.
 const PIPE_MAX: usize = 8 << 20;
 
+/// Blocks of 32 random bytes in a refill.
+const RANDOM_BLOCKS: usize = 64;
+
 /// The pipes of a session. A pipe is here for as long as somebody reads it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pipes {
     last: PipeId,
     open: BTreeMap<PipeId, Pipe>,
+    /// The pipes that never end, because random bytes refill them, each with the number of its refills.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    random: BTreeMap<PipeId, u32>,
 }
 
 impl Pipes {
@@ -120,6 +126,28 @@ impl Pipes {
         self.last += 1;
         self.open.insert(self.last, Pipe { bytes, read: 0 });
         self.last
+    }
+
+    /// Opens a pipe from which random bytes come without end.
+    pub fn open_random(&mut self) -> PipeId {
+        let pipe = self.open(Vec::new());
+        self.random.insert(pipe, 0);
+        pipe
+    }
+
+    /// Returns true for such a pipe.
+    pub fn is_random(&self, pipe: PipeId) -> bool {
+        self.random.contains_key(&pipe)
+    }
+
+    /// Writes more bytes to such a pipe. `chance` gives the same bytes for the same words.
+    pub fn refill(&mut self, pipe: PipeId, chance: impl Fn(&str) -> [u8; 32]) {
+        let Some(refills) = self.random.get_mut(&pipe) else { return };
+        *refills = refills.wrapping_add(1);
+        let refill = *refills;
+        for block in 0..RANDOM_BLOCKS {
+            self.write(pipe, &chance(&format!("{pipe} {refill} {block}")));
+        }
     }
 
     /// Writes to a pipe. Returns false if nobody reads it any more, or it is full. The last write may be too long, so
@@ -155,6 +183,7 @@ impl Pipes {
     /// Closes every pipe that nobody reads.
     pub fn close_unread(&mut self, is_read: impl Fn(PipeId) -> bool) {
         self.open.retain(|pipe, _| is_read(*pipe));
+        self.random.retain(|pipe, _| self.open.contains_key(pipe));
     }
 
     /// Returns true if there was no pipe yet. The number of the last one is never taken again.

@@ -46,7 +46,14 @@ impl Filter for Base64 {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        let wants = self.kept.add(bytes, Self::NAME, context);
+        // The input may have no end. Four lines are a whole number of bytes, whatever their width.
+        let (kept, unit) = (&mut self.kept.bytes.0, self.width.max(1).saturating_mul(3));
+        if !self.decodes && kept.len() >= unit {
+            let rest = kept.split_off(kept.len() - kept.len() % unit);
+            context.write(&encode(&std::mem::replace(kept, rest), self.width));
+        }
+        wants
     }
 
     fn end(&mut self, context: &mut ProgramContext) {

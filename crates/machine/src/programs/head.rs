@@ -24,6 +24,8 @@ pub struct Head {
 
 impl Filter for Head {
     const NAME: &'static str = "head";
+    // An input without end may have no line break either.
+    const BY_LINES: bool = false;
     const OPENS_FOLDERS: bool = true;
 
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
@@ -43,8 +45,7 @@ impl Filter for Head {
         }
         let part = &bytes[..self.extent.first(self.left, bytes)];
         context.write(part);
-        self.left -=
-            if self.extent.is_bytes { part.len() } else { part.split_inclusive(|byte| *byte == b'\n').count() };
+        self.left -= if self.extent.is_bytes { part.len() } else { part.iter().filter(|byte| **byte == b'\n').count() };
         if self.left == 0 { Wants::Next } else { Wants::More }
     }
 

@@ -37,6 +37,7 @@ pub mod mkdir;
 pub mod mktemp;
 pub mod mstsc;
 pub mod mv;
+pub mod nc;
 pub mod nl;
 pub mod nohup;
 pub mod od;

@@ -91,7 +91,7 @@ impl Filter for Od {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.kept.add_up_to((self.skipped, self.length), bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {

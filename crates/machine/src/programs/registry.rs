@@ -77,6 +77,7 @@ registry! {
         "more" => pager::Pager<true>, linux(&["more"]);
         "mv" => EachFile<mv::Mv>, linux(&["mv"]);
         "nano" => editor::Nano, linux(&["nano"]);
+        "nc" => nc::Nc, linux(&["nc", "ncat"]);
         "nl" => FilterProgram<nl::Nl>, linux(&["nl"]);
         "nohup" => nohup::Nohup, linux(&["nohup"]);
         "od" => FilterProgram<od::Od>, linux(&["od"]);

@@ -25,6 +25,9 @@ pub struct Ssh {
     /// The key and the user are those of the instance.
     admitted: bool,
     asked_again: bool,
+    /// The key file that others may use, as it was typed, with its mode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    unprotected: Option<(String, u16)>,
 }
 
 /// Exit status of a connection that failed.
@@ -149,7 +152,8 @@ impl Ssh {
         if host != LINUX_ADDRESS {
             return unreachable(host, context);
         }
-        self.admitted = is_admitted(&options, context);
+        self.unprotected = options.key.and_then(|key| Some((key.to_owned(), open_mode(key, context)?)));
+        self.admitted = self.unprotected.is_none() && is_admitted(&options, context);
         let laptop = context.machine();
         if laptop.files.read(&PathStyle::Linux.path(KNOWN_HOSTS), &laptop.user).is_ok() {
             return self.connect(context);
@@ -190,9 +194,24 @@ impl Ssh {
             context.log_in(MachineId::Instance);
             return Outcome::Running;
         }
+        if let Some((key, mode)) = &self.unprotected {
+            let rule = "@".repeat(59);
+            context.error_line(&format!(
+                "{rule}\n@         WARNING: UNPROTECTED PRIVATE KEY FILE!          @\n{rule}\n\
+                 Permissions 0{mode:03o} for '{key}' are too open.\n\
+                 It is required that your private key files are NOT accessible by others.\n\
+                 This private key will be ignored.\nLoad key \"{key}\": bad permissions"
+            ));
+        }
         context.error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
-        refused(context, "permission-denied")
+        refused(context, if self.unprotected.is_some() { "unprotected-key" } else { "permission-denied" })
     }
+}
+
+/// Returns the mode of a key file that belongs to this user, if it gives others any right.
+fn open_mode(key: &str, context: &ProgramContext) -> Option<u16> {
+    let entry = context.files().find(&context.resolve(key), &context.user).ok()?;
+    (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
 /// Returns true for the user of the instance with the key that it knows.

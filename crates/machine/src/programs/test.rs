@@ -167,7 +167,7 @@ fn find<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
 
 /// Returns true for anything that is there, also for what has no entry.
 fn exists(path: &str, context: &ProgramContext) -> bool {
-    find(path, context).is_some() || path == "/dev/null" || is_root(path, context)
+    find(path, context).is_some() || path == "/dev/null" || context.is_random(path) || is_root(path, context)
 }
 
 fn is_root(path: &str, context: &ProgramContext) -> bool {

@@ -66,7 +66,7 @@ impl Filter for Xxd {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add(bytes, Self::NAME, context)
+        self.kept.add_up_to((self.start, self.length.filter(|_| !self.reverts)), bytes, Self::NAME, context)
     }
 
     fn end(&mut self, context: &mut ProgramContext) {

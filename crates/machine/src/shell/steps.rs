@@ -436,8 +436,8 @@ impl Shell {
             match redirection {
                 Redirection::Read(file) => {
                     let file = expansion.text(file)?;
-                    match expansion.context.read(&file).map(<[u8]>::to_vec) {
-                        Ok(bytes) => streams.input = Source::Pipe(expansion.context.pipes.open(bytes)),
+                    match expansion.context.open_input(&file) {
+                        Ok(source) => streams.input = source,
                         Err(error) => failure = Some((file, error)),
                     }
                 }

@@ -14,6 +14,7 @@ use crate::{
     kernel::{
         context::ProgramContext,
         run::{INTERRUPTED, Interactive, Run},
+        streams::Source,
     },
 };
 
@@ -51,6 +52,22 @@ impl BufferedInput {
         }
         self.bytes.0.extend_from_slice(bytes);
         Wants::More
+    }
+
+    /// The same for a program that needs only `length` bytes behind the first `skipped` ones, if it has such a limit.
+    pub fn add_up_to(
+        &mut self,
+        (skipped, length): (usize, Option<usize>),
+        bytes: &[u8],
+        program: &str,
+        context: &mut ProgramContext,
+    ) -> Wants {
+        match self.add(bytes, program, context) {
+            Wants::More if length.is_some_and(|length| self.bytes.0.len() >= skipped.saturating_add(length)) => {
+                Wants::Next
+            }
+            wants => wants,
+        }
     }
 }
 
@@ -165,6 +182,11 @@ impl<F: Filter> FilterProgram<F> {
             }
             if self.filter.takes_operand(&file) {
                 continue;
+            }
+            if context.is_random(&file) {
+                context.streams.input = Source::Pipe(context.pipes.open_random());
+                self.filter.begin(Some(&file), context);
+                return Outcome::Running;
             }
             let bytes = match context.read(&file).map(<[u8]>::to_vec) {
                 Ok(bytes) => bytes,

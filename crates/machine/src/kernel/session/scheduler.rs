@@ -54,9 +54,11 @@ impl Session {
             if turns == TURNS {
                 break;
             }
-            let Some((id, event)) = self.take_next(world, console) else { break };
-            turns += usize::from(event == Event::Time);
-            self.step(id, event, world, console);
+            let Some((id, next)) = self.next(world) else { break };
+            turns += usize::from(matches!(next, Next::Turn | Next::Refill));
+            if let Some(event) = self.take(id, next, world, console) {
+                self.step(id, event, world, console);
+            }
         }
         if let Some(Program::Shell(shell)) = self.foreground_mut() {
             shell.print_pending_newline(console);
@@ -89,12 +91,14 @@ impl Session {
                 (Waiting::Turn, _) => turn = Some((process.id, Next::Turn)),
                 (Waiting::File(_), _) if !self.has_no_shell() => return Some((process.id, Next::File)),
                 (waiting @ (Waiting::Line(_) | Waiting::Input), Source::Pipe(pipe)) => {
-                    let (unread, is_closed) = (self.pipes.unread(pipe), !self.processes.write_to(pipe));
+                    let (unread, is_random) = (self.pipes.unread(pipe), self.pipes.is_random(pipe));
+                    let is_closed = !is_random && !self.processes.write_to(pipe);
                     let is_line = matches!(waiting, Waiting::Line(_));
+                    let needs_more = unread.is_empty() || is_line && !is_closed && !unread.contains(&b'\n');
                     match unread {
                         [] if is_closed => return Some((process.id, Next::EndOfInput)),
-                        [] => {}
-                        unread if is_line && !is_closed && !unread.contains(&b'\n') => {}
+                        _ if needs_more && is_random => turn = Some((process.id, Next::Refill)),
+                        _ if needs_more => {}
                         _ => return Some((process.id, if is_line { Next::Line } else { Next::Bytes })),
                     }
                 }
@@ -104,9 +108,8 @@ impl Session {
         turn
     }
 
-    /// Takes what a process has to do next, as an event.
-    fn take_next(&mut self, world: &mut dyn World, console: &mut Console) -> Option<(ProcessId, Event)> {
-        let (id, next) = self.next(world)?;
+    /// Takes what a process has to do next, as an event; `None` where the process is told nothing.
+    fn take(&mut self, id: ProcessId, next: Next, world: &mut dyn World, console: &mut Console) -> Option<Event> {
         let index = self.processes.index(id)?;
         let pipe = match self.processes.0[index].streams.input {
             Source::Pipe(pipe) => pipe,
@@ -118,6 +121,11 @@ impl Session {
                 PendingEvent::Ended(status) => Event::ProgramsEnded(status),
             },
             Next::Turn => Event::Time,
+            Next::Refill => {
+                let (session, now) = (self.number, world.now().micros());
+                self.pipes.refill(pipe, |words| world.chance(&format!("urandom {session} {now} {words}")));
+                return None;
+            }
             Next::Bytes => Event::Bytes(self.pipes.take(pipe)),
             Next::EndOfInput => Event::EndOfInput,
             Next::Line => {
@@ -139,7 +147,7 @@ impl Session {
                 Event::File(world.machine_mut(machine).serve(request, &folder, &user, now))
             }
         };
-        Some((id, event))
+        Some(event)
     }
 
     /// Hands one event to a process, and does what follows from it.
@@ -340,4 +348,6 @@ pub(super) enum Next {
     File,
     /// It has its turn.
     Turn,
+    /// It needs more of the random bytes that it reads.
+    Refill,
 }

@@ -1,0 +1,82 @@
+//! The trust anchor of a world: `hsm-dojo certificate`, the file of `--trust-anchor`, and what is said of a wrong one.
+
+use std::path::Path;
+
+use dojo_base::text::encoding_flaw;
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{Verdict, first_certificate},
+};
+use x509_cert::{Certificate, der::Decode};
+
+use super::{
+    failure::Failure,
+    local_file::LocalFile,
+    options::{Request, Subcommand},
+    screen::Screen,
+    target::Target,
+};
+
+/// Runs `hsm-dojo certificate` and returns the exit status.
+pub(super) fn run(request: Request) -> Result<i32, Failure> {
+    let target = Target::new(Subcommand::Certificate, request)?;
+    if let Some(word) = target.words.first() {
+        return Err(Subcommand::Certificate.usage(&format!("unexpected argument {word:?}")));
+    }
+    Screen::new().print(target.world()?.cluster.trust_anchor()).map(|()| 0)
+}
+
+/// Returns the certificates in a file, in PEM. Anything else in it, such as a private key, is left out.
+pub(super) fn read(path: &Path) -> Result<String, Failure> {
+    let wrong = |why: &str| Failure::Usage(format!("--trust-anchor: {} {why}.", path.display()));
+    let bytes = match LocalFile::read(Some(path)) {
+        LocalFile::Bytes(bytes) => bytes,
+        LocalFile::Missing => return Err(wrong("does not exist")),
+        LocalFile::Unreadable(error) => return Err(wrong(&format!("cannot be read: {error}"))),
+    };
+    let blocks = pem::parse_many(&bytes).unwrap_or_default();
+    let certificates: Vec<_> = blocks.into_iter().filter(|block| block.tag() == "CERTIFICATE").collect();
+    let text = pem::encode_many_config(&certificates, pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF));
+    subject(&text).map(|_| text).ok_or_else(|| wrong(&no_certificate(&bytes)))
+}
+
+/// Says what is wrong with the file that a tool takes for the trust anchor, and which certificate the lab has.
+pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Option<String> {
+    let (path, hsm) = (path.display(), cluster.nodes().first()?.hsm());
+    let own = subject(cluster.trust_anchor()).unwrap_or_default();
+    let cause = match file.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
+        None => format!("There is no {path} that can be read"),
+        Some((_, Verdict::Right)) => return None,
+        Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
+            Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
+                format!("Only the first certificate in {path} counts, and that is one of {subject}")
+            }
+            Some(subject) if subject == own => format!("{path} is another certificate with the same subject"),
+            Some(subject) => format!("{path} is the certificate of {subject}"),
+            None => format!("{path} {}", no_certificate(bytes)),
+        },
+    };
+    Some(format!(
+        "{cause}. The cluster of this lab trusts one certificate, of {own}. hsm-dojo certificate prints it, and hsm-dojo \
+         init --trust-anchor makes a cluster that trusts yours."
+    ))
+}
+
+/// Returns the subject of the first certificate in a text.
+fn subject(text: &str) -> Option<String> {
+    Some(Certificate::from_der(&first_certificate(text)?).ok()?.tbs_certificate().subject().to_string())
+}
+
+/// Says why a file has no certificate.
+fn no_certificate(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(bytes);
+    match encoding_flaw(bytes) {
+        Some(flaw) => format!("{flaw}; save it as UTF-8 without a byte-order mark"),
+        None if Certificate::from_der(bytes).is_ok() => {
+            "is in DER; openssl x509 -inform DER converts it to PEM".to_owned()
+        }
+        None if text.contains("PRIVATE KEY-----") => "is a private key, and not its certificate".to_owned(),
+        None if text.contains("CERTIFICATE REQUEST-----") => "is a request for a certificate".to_owned(),
+        None => "has no complete certificate in PEM".to_owned(),
+    }
+}

@@ -1,0 +1,176 @@
+//! `hsm-dojo check`: tests a world with the facts of lessons, written as words.
+
+use dojo_base::text::visible;
+use dojo_cluster::hsm::is_user_name;
+use dojo_lesson::{FACTS, FactKind};
+
+use super::{
+    failure::Failure,
+    lookup,
+    options::{Request, Subcommand},
+    screen::Screen,
+    target::Target,
+};
+use crate::{
+    course::{Fact, Scene},
+    host::World,
+};
+
+/// The facts that need no terminal, as they are written, with what each means.
+pub(super) const FORMS: &[(&str, &str)] = &[
+    ("state STATE", "the cluster is INITIALIZED or ACTIVE"),
+    ("user NAME [type TYPE] [on WHERE]", "the user exists; TYPE is admin, crypto-user, PRECO, CO, PCO, CU or AU"),
+    ("no-other-users NAME...", "no HSM has another user, but for the appliance user"),
+    ("officers NUMBER [on WHERE]", "at least so many officers are not locked"),
+    ("password NAME is PASSWORD [on WHERE]", "the user has this password"),
+    ("locked NAME [on WHERE]", "the user is locked out"),
+    ("failures NAME least NUMBER [on WHERE]", "the user has at least so many failed logins"),
+    ("servers-agree WHAT [name NAME]", "the HSMs have the same users, ids or passwords"),
+    ("key-registered NAME for USE [on WHERE]", "the user has a key for quorum or for login"),
+    ("m-value SERVICE is NUMBER [on WHERE]", "the service 3 or 4 needs so many approvals"),
+    ("enough-approvers", "as many officers have keys as each quorum needs"),
+    ("officer-logged-in [on WHERE]", "an officer has a session"),
+    ("healthy", "no HSM has a fault"),
+    ("configured", "the configuration of CMU lists exactly the HSMs"),
+    ("cli-configured", "that of CloudHSM CLI lists an HSM, and the right .crt file of etc"),
+    ("certificate-right", "customerCA.crt is the trust anchor"),
+];
+
+const TYPES: [&str; 7] = ["admin", "crypto-user", "PRECO", "CO", "PCO", "CU", "AU"];
+
+/// Exit status where a fact does not hold.
+const DOES_NOT_HOLD: i32 = 1;
+
+type Fields = Vec<(String, String)>;
+
+/// A fact as it was written.
+struct Claim {
+    kind: &'static FactKind,
+    fields: Fields,
+    is_negated: bool,
+}
+
+/// Runs `hsm-dojo check` and returns the exit status.
+pub(super) fn run(request: Request) -> Result<i32, Failure> {
+    let target = Target::new(Subcommand::Check, request)?;
+    if target.words.is_empty() {
+        return Err(Subcommand::Check.usage("check needs a fact"));
+    }
+    let (world, mut report) = (target.world()?, String::new());
+    for words in &target.words {
+        let wrong = |why| Failure::Usage(format!("{words:?}: {why}"));
+        let claim = Claim::parse(words, &world).map_err(wrong)?;
+        let holds = claim.holds(&claim.fields, &world).map_err(wrong)?;
+        if let Some(name) = claim.unknown_user(&world) {
+            report += &format!("does not hold: {} (no HSM has the user {name})\n", visible(words));
+        } else if !holds {
+            report += &format!("does not hold: {}{}\n", visible(words), claim.exceptions(&world));
+        }
+    }
+    Screen::new().print(&report)?;
+    Ok(if report.is_empty() { 0 } else { DOES_NOT_HOLD })
+}
+
+impl Claim {
+    /// Reads `[not] NAME [VALUE] [FIELD VALUE]...`. The value behind the name is that of the first field.
+    fn parse(words: &str, world: &World) -> Result<Self, String> {
+        let words: Vec<_> = words.split_whitespace().collect();
+        let (is_negated, words) = words.strip_prefix(&["not"]).map_or((false, &words[..]), |rest| (true, rest));
+        let (name, mut rest) = words.split_first().ok_or("a fact is missing.")?;
+        let name = if *name == "cluster-state" { "state" } else { name };
+        let names: Vec<_> = FORMS.iter().filter_map(|(form, _)| form.split(' ').next()).collect();
+        let index = names.iter().position(|known| *known == name);
+        let form = FORMS[index.ok_or_else(|| lookup::not_among("fact", name, &names))?].0;
+        let in_lessons = if name == "state" { "cluster-state" } else { name };
+        let kind = FACTS.iter().find(|kind| kind.name == in_lessons).expect("a test reads each form");
+        let mut fields = Fields::new();
+        match (kind.fields, rest) {
+            (["names"], [_, ..]) => fields.push(("names".into(), std::mem::take(&mut rest).join(" "))),
+            ([first, ..], [value, others @ ..]) if others.len() % 2 == 0 && *first != "on" => {
+                fields.push(((*first).into(), (*value).into()));
+                rest = others;
+            }
+            _ => {}
+        }
+        for pair in rest.chunks(2) {
+            match pair {
+                [field, value] if kind.fields.contains(field) && field_of(&fields, field).is_none() => {
+                    fields.push(((*field).into(), (*value).into()));
+                }
+                _ => return Err(format!("say: {form}. A fact is one argument, so put quotes around it.")),
+            }
+        }
+        if kind.fields.contains(&"on") && field_of(&fields, "on").is_none() {
+            fields.push(("on".into(), "all".into()));
+        }
+        for (field, value) in &mut fields {
+            match (field.as_str(), value.as_str()) {
+                // Without this, `not user bob` would hold for a user who is left on one HSM.
+                ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
+                ("name" | "names", names) => {
+                    if let Some(wrong) = names.split(' ').find(|name| !is_user_name(name) || *name == "on") {
+                        return Err(format!("{wrong:?} is no name of a user. Say: {form}."));
+                    }
+                }
+                ("type", word) if !TYPES.contains(&word) => return Err(lookup::not_among("type", word, &TYPES)),
+                ("on", "all" | "everywhere") => *value = "everywhere".into(),
+                ("on", "any" | "somewhere") => *value = "somewhere".into(),
+                ("on", address) => _ = lookup::hsm(world, address).map_err(|failure| failure.words())?,
+                ("is", state) if name == "state" && !["INITIALIZED", "ACTIVE"].contains(&state) => {
+                    return Err(lookup::not_among("state", state, &["INITIALIZED", "ACTIVE"]));
+                }
+                ("service", service) if !["3", "4"].contains(&service) => {
+                    return Err(lookup::not_among("service", service, &["3", "4"]));
+                }
+                _ => {}
+            }
+        }
+        Ok(Self { kind, fields, is_negated })
+    }
+
+    fn holds(&self, fields: &Fields, world: &World) -> Result<bool, String> {
+        let types = match field_of(fields, "type") {
+            _ if !self.kind.fields.contains(&"type") => vec![None],
+            None => ["PRECO", "CO", "PCO", "CU", "AU"].map(Some).to_vec(),
+            Some("admin") => vec![Some("CO"), Some("PCO")],
+            Some("crypto-user") => vec![Some("CU")],
+            other => vec![other],
+        };
+        let mut holds = false;
+        for user_type in types {
+            let fields = user_type.map_or_else(|| fields.clone(), |word| with(fields, "type", word));
+            let fact = Fact::read(self.kind.name, &fields).map_err(|why| why + ".")?;
+            holds |= fact.holds(&Scene { world, session: None });
+        }
+        Ok(holds != self.is_negated)
+    }
+
+    /// Returns the user whom the claim describes, if there is none of that name. Else a typing mistake would pass.
+    fn unknown_user(&self, world: &World) -> Option<&str> {
+        let name = field_of(&self.fields, "name").filter(|_| self.kind.name != "user")?;
+        let mut users = world.cluster.nodes().iter().flat_map(|node| node.hsm().users());
+        (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
+    }
+
+    /// Names the HSMs because of which the claim does not hold, if the others are as it says.
+    fn exceptions(&self, world: &World) -> String {
+        let addresses = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str());
+        let fails = |address: &&str| self.holds(&with(&self.fields, "on", address), world) == Ok(false);
+        let failing: Vec<_> = addresses.filter(fails).collect();
+        let is_about_all = matches!(field_of(&self.fields, "on"), Some("everywhere" | "somewhere"));
+        match is_about_all && (1..world.cluster.nodes().len()).contains(&failing.len()) {
+            true => format!(" (because of {})", visible(&failing.join(", "))),
+            false => String::new(),
+        }
+    }
+}
+
+fn field_of<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {
+    fields.iter().find(|(field, _)| field == name).map(|(_, value)| value.as_str())
+}
+
+/// Returns the fields with another value for one of them.
+fn with(fields: &Fields, name: &str, value: &str) -> Fields {
+    let others = fields.iter().filter(|(field, _)| field != name).cloned();
+    others.chain([(name.to_owned(), value.to_owned())]).collect()
+}

@@ -1,0 +1,86 @@
+//! `hsm-dojo check`: facts that hold, facts that do not, and words that are no fact.
+
+use crate::pipe::{CONFIG, Native, run};
+
+#[test]
+fn each_fact_holds_where_it_is_so_and_only_there() {
+    let native = Native::installed("--preset out-of-sync");
+    native.ok(&format!("cloudhsm_mgmt_util {CONFIG} <<<'loginHSM CU example_user wrong-1'"));
+    let mut tried = Vec::new();
+    for (holds, fails) in [
+        ("state ACTIVE", "state INITIALIZED"),
+        ("cluster-state is ACTIVE", "not state ACTIVE"),
+        ("user admin", "user nobody on any"),
+        ("user Example_User on any", "user example_user on all"),
+        ("user example_user type crypto-user on 10.0.2.9", "user example_user type CO on 10.0.2.9"),
+        ("user admin type admin", "user admin type CU"),
+        ("not user nobody", "not user example_user"),
+        ("no-other-users admin example_officer example_user", "no-other-users admin"),
+        ("officers 2", "officers 3"),
+        ("password admin is co12345", "password example_officer is password1"),
+        ("not user nobody on all", "not user example_user on all"),
+        ("not locked ADMIN", "not locked amdin on any"),
+        ("servers-agree ids name admin", "servers-agree passwords name exampel_user"),
+        ("not locked admin", "locked admin on any"),
+        ("failures example_user least 1 on 10.0.2.9", "failures example_user least 2 on any"),
+        ("servers-agree passwords name admin", "servers-agree users"),
+        ("not key-registered admin for quorum", "key-registered admin for login"),
+        ("m-value 3 is 1", "m-value 3 is 2"),
+        ("enough-approvers", "not enough-approvers"),
+        ("not officer-logged-in", "officer-logged-in on any"),
+        ("healthy", "not healthy"),
+        ("configured", "not configured"),
+        ("cli-configured", "not cli-configured"),
+        ("certificate-right", "not certificate-right"),
+    ] {
+        let checked = run(native.dojo(&["check", "w.json", holds, fails]), "");
+        let lines: Vec<_> = checked.out.lines().map(|line| line.split(" (").next().unwrap()).collect();
+        assert_eq!((lines, checked.status), (vec![&*format!("does not hold: {fails}")], Some(1)), "{}", checked.words);
+        tried.push(holds);
+    }
+    let all = run(native.dojo(&[&["check", "w.json"], &tried[..]].concat()), "");
+    assert_eq!((all.out.as_str(), all.words.as_str(), all.status), ("", "", Some(0)));
+    let help = native.ok("hsm-dojo help check");
+    let forms = help.lines().skip_while(|line| !line.starts_with("  state ")).take_while(|line| !line.is_empty());
+    for name in forms.filter_map(|line| line.strip_prefix("  ")?.split(' ').next()) {
+        assert!(tried.iter().any(|fact| fact.trim_start_matches("not ").starts_with(name)), "{name} is not tried");
+    }
+    let partly = native.bash("hsm-dojo check w.json 'user example_user'");
+    assert_eq!(partly.out, "does not hold: user example_user (because of 10.0.3.11)\n");
+}
+
+#[test]
+fn a_refused_user_is_no_user() {
+    let native = Native::installed("--preset single");
+    let checked = native.bash(
+        "hsm-dojo fault w.json 10.0.2.9 'fails createUser alice 1 max-users'
+        CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 cloudhsm-cli user create --username alice --role crypto-user \
+            --password Kiyomizu8 >/dev/null
+        hsm-dojo check w.json 'user alice on all'",
+    );
+    assert_eq!((checked.out.as_str(), checked.status), ("does not hold: user alice on all\n", Some(1)));
+}
+
+#[test]
+fn what_is_no_fact_never_passes() {
+    let native = Native::installed("--preset single");
+    for (facts, cause) in [
+        ("", "check needs a fact"),
+        ("''", "a fact is missing"),
+        ("not", "a fact is missing"),
+        ("user admin", "the fact user needs name"),
+        ("'not usr admin'", "Did you mean user?"),
+        ("'not state active'", "Did you mean ACTIVE?"),
+        ("'not user admin on 10.9.9.9'", "there is no HSM at 10.9.9.9"),
+        ("'not user admin type officer'", "there is no type"),
+        ("'not user admin,bob'", "is no name of a user"),
+        ("'no-other-users admin on all'", "is no name of a user"),
+        ("'not user admin on'", "say: user NAME"),
+        ("'not m-value 7 is 2'", "there is no service"),
+        ("'not logged-in'", "there is no fact"),
+        ("'officers many'", "a number from 1"),
+    ] {
+        let refused = native.bash(&format!("hsm-dojo check w.json {facts}"));
+        assert!(refused.status == Some(2) && refused.words.contains(cause), "{facts}: {}", refused.words);
+    }
+}

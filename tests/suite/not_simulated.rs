@@ -1,0 +1,128 @@
+//! Commands and options of the real tools either work, or say that they are not simulated.
+
+use std::fs;
+
+use crate::{
+    machine,
+    pipe::{CONFIG, Native},
+};
+
+const ADMIN: &str = "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345";
+
+fn reference(name: &str) -> String {
+    fs::read_to_string(format!("{}/docs/reference/{name}.md", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+/// Returns the lines in the table of section 16, each with whether it is simulated.
+fn listed() -> Vec<(String, bool)> {
+    let text = reference("cloudhsm-cli");
+    let rows = text.split_once("\n## 16. ").unwrap().1.lines().filter_map(|line| line.strip_prefix("| `"));
+    let row = |row: &str| (row.split('`').next().unwrap().to_owned(), !row.contains("| not simulated |"));
+    rows.map(row).collect()
+}
+
+#[test]
+fn every_line_of_the_reference_works_or_says_that_it_does_not() {
+    let native = Native::installed("--preset single --cluster-id cluster-1234abcdefg");
+    assert!(listed().len() > 40);
+    for (line, is_simulated) in listed() {
+        let (strict, lenient) =
+            [1, 0].map(|strict| native.bash(&format!("{ADMIN}; HSM_DOJO_STRICT={strict} {line}"))).into();
+        if is_simulated {
+            assert_eq!((strict.words.as_str(), strict.status), ("", Some(0)), "{line}: {}", strict.out);
+            continue;
+        }
+        assert_eq!((strict.status, lenient.status), (Some(69), Some(1)), "{line}: {}", strict.words);
+        for run in [strict, lenient] {
+            assert!(run.out.is_empty() && run.words.starts_with("hsm-dojo: "), "{line}: {}{}", run.out, run.words);
+            assert!(!run.words.contains("error"), "{line}: {}", run.words);
+        }
+    }
+}
+
+#[test]
+fn the_table_has_every_published_option_of_configure_cli() {
+    let (text, lines) = (reference("cloudhsm-cli"), listed());
+    let syntax = text.split_once("configure-[ pkcs11").unwrap().1.split_once("```").unwrap().0;
+    for option in syntax.split(['[', ']', ' ', '\n']).filter(|word| word.starts_with("--")) {
+        assert!(lines.iter().any(|(line, _)| line.starts_with("configure-cli ") && line.contains(option)), "{option}");
+    }
+}
+
+#[test]
+fn every_command_of_cmu_works_or_ends_a_strict_run() {
+    let native = Native::installed("--preset single");
+    let text = reference("cmu");
+    let headings = text.lines().filter_map(|line| line.strip_prefix("### 9.")?.split_once(' ')).map(|(_, rest)| rest);
+    let names: Vec<_> = headings.filter(|rest| !rest.contains(' ')).collect();
+    assert!(names.len() > 20, "{names:?}");
+    for name in names {
+        let run = native.bash(&format!("HSM_DOJO_STRICT=1 cloudhsm_mgmt_util {CONFIG} <<<$'server 0\\n{name}'"));
+        let expected = if hsm_dojo::cmu::COMMANDS.iter().any(|command| command.name == name) { 0 } else { 69 };
+        assert!(run.status == Some(expected) && !run.out.contains("Invalid command"), "{name}: {}", run.out);
+    }
+}
+
+#[test]
+fn one_option_does_not_cancel_a_call() {
+    machine::need("jq");
+    let native = Native::installed("--preset new-client");
+    native.ok(
+        "hsm-dojo certificate w.json >etc/customerCA.crt; configure-cli -a 10.0.1.12 --disable-key-availability-check",
+    );
+    native.ok("jq -e .clusters[0].cluster.options.disable_key_availability_check etc/cloudhsm-cli.cfg");
+    native.ok("cloudhsm-cli cluster activate --password Kiyomizu7");
+    for (line, option) in [
+        ("configure-cli -a 10.7.7.7 --endpoint x", "--endpoint"),
+        ("configure --ssl --pkey k --cert c -a 10.7.7.7", "--ssl"),
+    ] {
+        let run = native.bash(line);
+        assert!(
+            run.status == Some(0) && run.words.contains(&format!("{option} yet. The other options count.")),
+            "{}",
+            run.words
+        );
+        assert_eq!(native.bash(&format!("HSM_DOJO_STRICT=1 {line}")).status, Some(69));
+    }
+    native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; grep 10.7.7.7 etc/cloudhsm_mgmt_util.cfg");
+}
+
+#[test]
+fn a_configuration_that_asks_for_more_says_so() {
+    machine::need("jq");
+    for (change, what) in [
+        (".clusters += .clusters", "several clusters"),
+        (".clusters[0].cluster.client_cert_hsm_tls_path = \"c\"", "mutual TLS"),
+    ] {
+        let native = Native::installed("--preset single");
+        let run = native.bash(&format!(
+            "jq '{change}' etc/cloudhsm-cli.cfg >own.cfg; HSM_DOJO_STRICT=1 cloudhsm-cli user list --config own.cfg"
+        ));
+        assert!(run.status == Some(69) && run.words.contains(&format!("own.cfg asks for {what}")), "{}", run.words);
+    }
+}
+
+#[test]
+fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
+    let native = Native::installed("--preset out-of-sync --cluster-id cluster-1234abcdefg");
+    let replicate = |name: &str| {
+        format!(
+            "cloudhsm-cli user replicate --username {name} --role crypto-user --source-cluster-id cluster-1234abcdefg \
+             --destination-cluster-id cluster-1234abcdefg"
+        )
+    };
+    assert!(native.bash(&replicate("example_user")).out.contains("User is not logged in"));
+    assert!(native.bash(&format!("{ADMIN}; {}", replicate("nobody"))).out.contains("Specified user does not exist"));
+    native.ok("hsm-dojo fault w.json 10.0.3.11 'fails syncUser 1 max-users'");
+    let failed = native.bash(&format!("{ADMIN}; {}", replicate("example_user")));
+    assert!(
+        failed.status == Some(1) && failed.out.contains("User replicate failed on 1 of 3 connections"),
+        "{}",
+        failed.out
+    );
+    let answer = native.ok(&format!("{ADMIN}; {}", replicate("example_user")));
+    let user = serde_json::json!({"username": "example_user", "role": "crypto-user", "locked": "false", "mfa": [], "quorum": [], "cluster-coverage": "full"});
+    let data = serde_json::json!({"user": user, "message": "Successfully replicated user"});
+    assert_eq!(answer, format!("{:#}\n", serde_json::json!({"error_code": 0, "data": data})));
+    native.ok("hsm-dojo check w.json 'password example_user is password1 on all'");
+}
