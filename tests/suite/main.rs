@@ -73,3 +73,4 @@ mod walk_through;
 mod windows;
 mod wording;
 mod world_builder;
+mod wrong_scripts;

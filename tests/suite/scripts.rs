@@ -66,10 +66,12 @@ const OFFICER: (&str, &str) = ("CO_PASSWORD", "co12345");
 
 #[test]
 fn every_script_has_a_test_and_takes_its_tool_from_a_variable() {
-    let tests = fs::read_to_string(root().join("tests/suite/scripts.rs")).unwrap();
+    let tests = ["scripts.rs", "wrong_scripts.rs"]
+        .map(|name| fs::read_to_string(root().join("tests/suite").join(name)).unwrap())
+        .concat();
     let scripts: Vec<PathBuf> =
         fs::read_dir(root().join("examples/scripts")).unwrap().map(|entry| entry.unwrap().path()).collect();
-    for ((end, ..), count) in INTERPRETERS.iter().zip([2, 7, 3]) {
+    for ((end, ..), count) in INTERPRETERS.iter().zip([2, 7, 6]) {
         let of_kind = scripts.iter().filter(|script| script.extension().is_some_and(|other| other == *end));
         assert_eq!(of_kind.count(), count, "{end}");
     }
