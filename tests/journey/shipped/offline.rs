@@ -153,8 +153,7 @@ fn a_new_version_waits_for_the_learner_and_is_complete() {
     page.await_prompt(LINUX.instance);
     page.await_output(&output);
     assert_shows(&page, "B");
-    let caches: Vec<String> = page.ask("caches.keys()");
-    assert_eq!(caches.len(), 1, "the old version is gone: {caches:?}");
+    await_one_version(&page);
     page.site().lose(Some(""));
     page.reload();
     page.await_prompt(LINUX.instance);
@@ -213,12 +212,12 @@ fn an_update_in_one_tab_is_offered_in_the_other() {
 fn a_failed_update_changes_nothing_and_is_tried_again() {
     let page = kept_sandbox();
     let next = next_version();
-    page.site().serve(next.path());
     page.site().lose(Some(".wasm"));
+    page.site().serve(next.path());
     refused(&page);
     // A host during an update: the worker is new, and one file is still old.
-    page.site().lose(None);
     fs::write(next.path().join("icon.svg"), fs::read(site::built().join("icon.svg")).expect("an icon")).expect("room");
+    page.site().lose(None);
     refused(&page);
     page.site().lose(Some(""));
     page.reload();
@@ -287,12 +286,17 @@ fn refused(page: &Page) {
         Vec::new(),
     );
     page.wait_for("the end of the worker", || page.ask::<bool>("window.ended === 'redundant'").then_some(()));
-    let caches: Vec<String> = page.ask("caches.keys()");
-    assert_eq!(caches.len(), 1, "nothing is left of it: {caches:?}");
+    await_one_version(page);
     page.reload();
     page.await_prompt(LINUX.instance);
     assert!(!page.text().contains(NEWS));
     assert_shows(page, "A");
+}
+
+/// Waits until only one version is stored. The browser may be in the middle of an update of its own.
+#[track_caller]
+fn await_one_version(page: &Page) {
+    page.wait_for("only one version", || (page.ask::<Vec<String>>("caches.keys()").len() == 1).then_some(()));
 }
 
 /// Waits for the next version of the page. This asks no worker, because the earlier one stays while it has work.
