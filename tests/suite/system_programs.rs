@@ -251,3 +251,18 @@ fn a_configuration_for_the_hsms_of_today_activates() {
     ]);
     assert_eq!(terminal.state(), "ACTIVE", "{}", terminal.screen);
 }
+
+#[test]
+fn files_and_variables_are_not_masked_by_a_save() {
+    let mut terminal = Terminal::sandbox(Preset::Quorum);
+    terminal.play(&[
+        r"printf 'Number of Approvals = 2;\nApprover Type = CO;\nApprover Name = officer3;\n' > approval.txt",
+        "echo 'I am Captain Nemo' > hello.txt",
+        "export TEAM=Harbour-Lamp9",
+    ]);
+    let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());
+    assert_eq!(
+        printed(&mut opened, &["cat approval.txt hello.txt; echo \"$TEAM\""]),
+        "Number of Approvals = 2;\nApprover Type = CO;\nApprover Name = officer3;\nI am Captain Nemo\nHarbour-Lamp9\n"
+    );
+}
