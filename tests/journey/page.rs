@@ -705,9 +705,7 @@ impl Page {
     #[track_caller]
     pub fn assert_quiet(&self) {
         assert_eq!(self.complaints(), Vec::<String>::new(), "the console is not empty");
-        // The browser looks for a new worker when it likes, also while the host is away.
-        let is_update = |hit: &Hit| hit.status == 0 && hit.path.ends_with("/sw.js");
-        let missing: Vec<_> = self.hits().into_iter().filter(|hit| hit.status != 200 && !is_update(hit)).collect();
+        let missing: Vec<_> = self.hits().into_iter().filter(|hit| hit.status != 200).collect();
         assert_eq!(missing, [], "files are missing");
     }
 

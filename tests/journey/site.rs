@@ -44,6 +44,8 @@ pub enum Fault {
     RedirectToOtherName,
     /// The connection ends without an answer.
     Dropped,
+    /// The same for all files but the service worker, which the browser asks for when it likes.
+    DroppedButWorker,
     /// The connection ends in the middle of the file.
     Cut,
     /// The answer comes only when the fault ends.
@@ -248,7 +250,7 @@ impl Folder {
 
     fn answer(&self, path: &str) -> Answer {
         let fault = self.fault(path);
-        if fault == Some(Fault::Dropped) {
+        if fault == Some(Fault::Dropped) || fault == Some(Fault::DroppedButWorker) && !path.ends_with("/sw.js") {
             self.note(path, 0);
             return Answer { bytes: Vec::new(), ends: true };
         }
@@ -276,7 +278,7 @@ impl Folder {
             Some(Fault::Empty) => (headers, body) = (vec![headers.swap_remove(0)], Vec::new()),
             Some(Fault::Text(text)) => (headers, body) = (vec![headers.swap_remove(0)], text.as_bytes().to_vec()),
             Some(Fault::VariesByAll) => headers.push("Vary: *".to_owned()),
-            Some(Fault::Cut | Fault::Hangs | Fault::Dropped) | None => {}
+            Some(Fault::Cut | Fault::Hangs | Fault::Dropped | Fault::DroppedButWorker) | None => {}
         }
         self.note(path, status);
         let head = format!("HTTP/1.1 {status} -\r\n{}\r\nContent-Length: {}\r\n\r\n", headers.join("\r\n"), body.len());

@@ -47,7 +47,7 @@ fn after_the_first_load_everything_works_without_the_host() {
 fn every_lesson_opens_without_the_host_though_none_of_them_was_opened_before() {
     let page = Page::open("#/");
     page.await_text(KEPT);
-    page.site().lose(Some(""));
+    page.site().spoil(Some(("", site::Fault::DroppedButWorker)));
     for entry in course::catalogue() {
         page.execute(&format!("location.hash = '#/lesson/{}'", entry.id), Vec::new());
         page.await_text(entry.title);
