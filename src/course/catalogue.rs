@@ -31,7 +31,7 @@ pub struct Entry {
     pub host: &'static str,
     /// Preset of the world it starts in.
     pub world: &'static str,
-    /// Software of the client instance: `sdk-3`, `sdk-5` or `both`.
+    /// Software of the client instance: `sdk-3`, `sdk-5`, `both` or `none`.
     pub client: &'static str,
     /// How many steps it has.
     pub steps: usize,
@@ -41,6 +41,18 @@ pub struct Entry {
     pub file: &'static str,
     /// SHA-256 digest of the file.
     pub digest: [u8; 32],
+}
+
+impl Entry {
+    /// Returns true for a lesson or a drill on the road from an empty account.
+    pub fn is_on_road(&self) -> bool {
+        self.world == "empty-account"
+    }
+
+    /// Returns true for such a drill. It is one mistake, and has no number.
+    pub fn is_road_drill(&self) -> bool {
+        self.id.starts_with("repair-")
+    }
 }
 
 /// The catalogue as the build script wrote it.

@@ -9,6 +9,7 @@
 //! | `{@deputy}` | the name of the second officer ([`Scene::name`]) |
 //! | `{refused}` | the name of the user whose login was refused last |
 //! | `{tries}` | how many more wrong passwords lock that user on the HSM that has counted the most |
+//! | `{cluster}`, `{group}`, `{address}` | the cluster of an account, its security group, and its first HSM |
 
 use std::borrow::Cow;
 
@@ -18,6 +19,7 @@ use dojo_cluster::{
 };
 
 use super::{Block, Document, Inline, Scene};
+use crate::host::account;
 
 /// Placeholder for the id of a user whom the HSM does not have.
 const NO_ID: &str = "<id>";
@@ -60,6 +62,7 @@ fn value(words: &str, scene: &Scene) -> Option<String> {
         [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
         ["refused"] => Some(last_refused(scene)?.0.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
+        [name] => (account::code()?.fill)(scene.world, name),
         _ => None,
     }
 }

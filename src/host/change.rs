@@ -80,6 +80,9 @@ impl World {
     /// The change is impossible.
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
         let impossible = |why: &str| Unchanged { is_so_already: false, why: why.to_owned() };
+        if self.account.as_ref().is_some_and(|account| account.has_role) {
+            return Err(impossible("this account gets its HSMs from aws cloudhsmv2 create-hsm"));
+        }
         // A cluster that lost its only HSM before activation gets one in the same state.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
             return Err(impossible("this cluster can get another HSM only after it is ACTIVE"));

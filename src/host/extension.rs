@@ -8,7 +8,7 @@ use dojo_cluster::{
 use dojo_machine::{Code, Extension, Machine, MachineId, Port, Service};
 
 use super::{
-    World,
+    World, account,
     client::{daemon, install},
     tools,
 };
@@ -25,7 +25,16 @@ pub(super) static EXTENSION: Extension = Extension {
 
 #[cfg(not(in_parts))]
 fn code(id: &str) -> Option<&'static Code> {
-    Code::find(&[tools::TOOL_CODE, dojo_machine::LINUX_CODE, dojo_machine::WINDOWS_CODE, dojo_machine::OTHER_CODE], id)
+    Code::find(
+        &[
+            tools::TOOL_CODE,
+            tools::AWS_CODE,
+            dojo_machine::LINUX_CODE,
+            dojo_machine::WINDOWS_CODE,
+            dojo_machine::OTHER_CODE,
+        ],
+        id,
+    )
 }
 
 #[cfg(in_parts)]
@@ -74,10 +83,14 @@ impl dojo_machine::World for World {
     /// (`docs/reference/lifecycle.md` 8).
     fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
         match port {
-            _ if from != MachineId::Instance || !self.cluster.answers(address) => Port::Silent,
+            _ if from != MachineId::Instance || !self.cluster_at(address).is_reached(address, port) => Port::Silent,
             SDK_PORT..=PORT => Port::Open,
             _ => Port::Silent,
         }
+    }
+
+    fn archived(&self, name: &str) -> Option<&'static str> {
+        (account::code()?.root)(name)
     }
 
     fn service_started(&mut self, machine: MachineId, _: &Service) {

@@ -3,6 +3,7 @@
 //! A [`World`] is what all terminals of a lab share, and a [`Preset`] makes one. The client software is installed on
 //! its instance, with the tools as programs. A [`Session`] is the processes of one terminal.
 
+pub mod account;
 mod change;
 mod client;
 pub mod extension;
@@ -18,5 +19,5 @@ pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRE
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
-pub use tools::{TOOL_CODE, Tool};
+pub use tools::{AWS_CODE, TOOL_CODE, Tool};
 pub use world::World;

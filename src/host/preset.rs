@@ -1,11 +1,14 @@
 //! Presets: the worlds a lab can start in (`docs/reference/README.md`, "Presets").
 
-use dojo_base::clock::LabTime;
+use std::rc::Rc;
+
+use dojo_base::clock::{Era, LabTime};
 use dojo_cluster::{
     assets::CUSTOMER_CA,
     cloud::{Cluster, HSMS_MAX, Node},
     hsm::{Card, Hsm, Policy, USERS_MAX, UserType},
     secret::{Salt, Secret},
+    service::Account,
 };
 use dojo_machine::{Flavour, files::Contents};
 use serde::{Deserialize, Serialize};
@@ -36,6 +39,11 @@ pub enum Preset {
     Big,
     /// One HSM, INITIALIZED, and a client as its packages bring it: no address and no certificate.
     NewClient,
+    /// An account without a cluster, and the machines of 2026.
+    EmptyAccount,
+    /// The same in May 2023.
+    #[serde(rename = "empty-account-2023")]
+    EmptyAccount2023,
 }
 
 /// What a preset puts on its HSMs.
@@ -53,7 +61,7 @@ struct Recipe {
 
 impl Preset {
     /// Every preset.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 10] = [
         Self::Activation,
         Self::Single,
         Self::ThreeHsms,
@@ -62,6 +70,8 @@ impl Preset {
         Self::OldCluster,
         Self::Big,
         Self::NewClient,
+        Self::EmptyAccount,
+        Self::EmptyAccount2023,
     ];
 
     /// Returns the stable name.
@@ -75,6 +85,8 @@ impl Preset {
             Self::OldCluster => "old-cluster",
             Self::Big => "big",
             Self::NewClient => "new-client",
+            Self::EmptyAccount => "empty-account",
+            Self::EmptyAccount2023 => "empty-account-2023",
         }
     }
 
@@ -99,12 +111,27 @@ impl Preset {
             Self::NewClient => {
                 "One HSM at 10.0.1.12, initialized and never activated, and a client that nobody has configured: it has no address and no certificate. customerCA.crt is in your home folder."
             }
+            Self::EmptyAccount => {
+                "An AWS account without a cluster, today: create one with aws, and activate it with CloudHSM CLI."
+            }
+            Self::EmptyAccount2023 => {
+                "An AWS account without a cluster, in May 2023: create one with aws, and activate it with either tool."
+            }
         }
     }
 
     /// Finds a preset by its stable name.
     pub fn find(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|preset| preset.id() == id)
+    }
+
+    /// Returns the era of a preset that begins without a cluster; `None` for any other.
+    pub const fn empty_in(self) -> Option<Era> {
+        match self {
+            Self::EmptyAccount => Some(Era::Y2026),
+            Self::EmptyAccount2023 => Some(Era::Y2023),
+            _ => None,
+        }
     }
 
     fn recipe(self) -> Recipe {
@@ -128,6 +155,7 @@ impl Preset {
                 officer: (UserType::Preco, "password"),
                 ..active(fixed(&[("10.0.1.12", "us-west-2a")]))
             },
+            Self::EmptyAccount | Self::EmptyAccount2023 => active(Vec::new()),
             Self::Single => single(),
             Self::ThreeHsms => three(),
             Self::OutOfSync => Recipe { users: out_of_sync_users, ..three() },
@@ -148,6 +176,9 @@ impl Preset {
 
     /// Returns the world of this preset, with this software on the client instance.
     pub fn world_with(self, software: Software, flavour: Flavour, seed: u64) -> World {
+        if let Some(era) = self.empty_in() {
+            return empty(flavour, era, seed, software);
+        }
         let recipe = self.recipe();
         self.finish(build(flavour, seed, &recipe, &recipe.addresses, software))
     }
@@ -212,13 +243,37 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         cluster: Cluster::new(format!("cluster-{}", base32(seed, "cluster", 0)), nodes),
         laptop: install::laptop(flavour),
         instance: install::instance(flavour, &names, software),
+        account: None,
         certificates: None,
         salt,
         whole: true,
     }
 }
 
+/// Returns a world with an empty account.
+fn empty(flavour: Flavour, era: Era, seed: u64, software: Software) -> World {
+    let instance = install::new_instance(flavour, era, software);
+    let mut world = World {
+        salt: Salt::from_seed(seed),
+        clock: LabTime::default(),
+        cluster: Cluster::none(),
+        account: Some(Rc::new(Account::empty(era, &instance.address))),
+        laptop: install::laptop(flavour).of_era(era),
+        instance,
+        whole: true,
+        certificates: None,
+    };
+    world.begin_at(era.beginning());
+    world
+}
+
 impl World {
+    /// Lets a new world begin at this time.
+    pub fn begin_at(&mut self, time: LabTime) {
+        self.clock = time;
+        [&mut self.laptop, &mut self.instance].into_iter().for_each(|machine| machine.begin_at(time));
+    }
+
     /// Makes the client what its packages bring: its configurations name no HSM. The trust anchor is moved to the
     /// learner's home.
     pub fn unconfigure(&mut self) {
@@ -247,7 +302,8 @@ impl World {
     pub(super) fn restore_hsm(&mut self) -> Option<String> {
         let count = self.cluster.nodes().len();
         let (backup, room) = (self.cluster.source_of_added()?, count < HSMS_MAX);
-        let (ip, zone) = (count..).map(spread).find(|(ip, _)| self.cluster.at(ip).is_none()).filter(|_| room)?;
+        let is_taken = |ip: &str| self.cluster.at(ip).is_some() || self.account.iter().any(|all| all.has_hsm_at(ip));
+        let (ip, zone) = (count..).map(spread).find(|(ip, _)| !is_taken(ip)).filter(|_| room)?;
         // A world does not keep its seed. Lab time and cluster make the new identifier differ from all others.
         let id = |number| format!("hsm-{}", base32(self.clock.micros(), self.cluster.id(), number));
         let is_free = |id: &String| self.cluster.nodes().iter().all(|node| node.hsm().id() != id);
@@ -296,10 +352,16 @@ mod tests {
             assert_eq!(Preset::find(preset.id()), Some(preset));
             let world = preset.world(Flavour::Linux, 1);
             let active = world.cluster.state() == ClusterState::Active;
-            assert_eq!(active, !matches!(preset, Preset::Activation | Preset::NewClient), "{}", preset.id());
+            assert_eq!(
+                active,
+                !matches!(preset, Preset::Activation | Preset::NewClient) && preset.empty_in().is_none(),
+                "{}",
+                preset.id()
+            );
             let users: usize = world.cluster.nodes().iter().map(|node| node.hsm().users().len()).sum();
             let expected = match preset {
                 Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => (1, 2),
+                Preset::EmptyAccount | Preset::EmptyAccount2023 => (0, 0),
                 Preset::ThreeHsms => (3, 6),
                 Preset::OutOfSync => (3, 11),
                 Preset::Quorum => (2, 14),

@@ -14,11 +14,13 @@ pub enum Software {
     /// Both.
     #[default]
     Both,
+    /// None: the learner installs it.
+    None,
 }
 
 impl Software {
     /// The software in the order of its declaration.
-    pub const ALL: [Self; 3] = [Self::Sdk3, Self::Sdk5, Self::Both];
+    pub const ALL: [Self; 4] = [Self::Sdk3, Self::Sdk5, Self::Both, Self::None];
 
     /// Returns the stable name, as in lessons.
     pub const fn id(self) -> &'static str {
@@ -26,6 +28,7 @@ impl Software {
             Self::Sdk3 => "sdk-3",
             Self::Sdk5 => "sdk-5",
             Self::Both => "both",
+            Self::None => "none",
         }
     }
 
@@ -40,6 +43,7 @@ impl Software {
             Self::Sdk3 => sdk_3.to_vec(),
             Self::Sdk5 => sdk_5.to_vec(),
             Self::Both => [sdk_3, sdk_5].concat(),
+            Self::None => Vec::new(),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What all terminals of a lab share: the cluster, the machines and the clock.
+//! What all terminals of a lab share: the cluster with its account, the machines and the clock.
 
 use std::rc::Rc;
 
@@ -6,14 +6,15 @@ use dojo_base::clock::LabTime;
 use dojo_cluster::{
     assets::{self, Certificates},
     client::SDK_PORT,
-    cloud::{Cluster, Node},
+    cloud::{Cluster, ClusterState, Node},
     hsm::{Client, Verdict},
     secret::Salt,
+    service::Account,
 };
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{ClientFiles, ClientPaths};
+use super::{ClientFiles, ClientPaths, account};
 
 /// The world of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,8 +23,12 @@ pub struct World {
     pub salt: Salt,
     /// Lab time.
     pub clock: LabTime,
-    /// The cluster.
+    /// The cluster at hand: the first one, or the one whose HSMs were changed or connected to last. An empty account
+    /// has [`Cluster::none`].
     pub cluster: Cluster,
+    /// The account, with any other clusters. A world that began with a cluster has none until `aws` is used.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<Rc<Account>>,
     /// The learner's own computer.
     #[serde(deserialize_with = "with_assets")]
     pub laptop: Machine,
@@ -97,15 +102,17 @@ impl World {
     pub fn has_trust_anchor(&self, path: &str) -> bool {
         let is_right =
             |file| self.cluster.nodes().iter().all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right);
-        self.instance.bytes(path).is_some_and(is_right)
+        let has_owner =
+            !self.cluster.nodes().is_empty() || self.cluster.state() == ClusterState::Active || self.account.is_none();
+        has_owner && self.instance.bytes(path).is_some_and(is_right)
     }
 
     /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its
     /// sessions.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
-        let lost = |client: &Client| *client != Client::ELSEWHERE && !alive(*client);
-        for client in self.cluster.clients().into_iter().filter(lost) {
-            self.cluster.drop_client(self.clock, client);
+        self.cluster.drop_lost_clients(self.clock, &alive);
+        if let Some(code) = account::code() {
+            (code.drop_lost_clients)(self, &alive);
         }
     }
 

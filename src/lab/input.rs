@@ -1,6 +1,7 @@
 //! What can happen to a lab.
 
 use dojo_base::{
+    clock::LabTime,
     crypto::{Job, JobOutput},
     program::FileFailure,
 };
@@ -28,6 +29,8 @@ pub enum Input {
     EndOfInput,
     /// The time that a program asked for has come.
     Tick,
+    /// The wait for a change of the service is over: lab time moves on to this time, which is not time of the learner.
+    WaitUntil(LabTime),
     /// The Connect button: to the client instance without typing.
     Connect,
     /// An optional step of the lesson is left out. Holds its id.

@@ -179,6 +179,7 @@ impl Lab {
     /// Finishes an input: updates the progress, and adds the effect for what the terminal waits for. Mistakes in a line
     /// that was shown to the learner are not counted.
     pub(super) fn finish_input(&mut self, id: TerminalId, mut console: Console, cause: Cause) -> Vec<Effect> {
+        self.state.world.settle();
         for event in console.events() {
             debug_assert_eq!(
                 check_event(Stream::Keyboard, event.name(), event.fields().iter().map(|(name, _)| *name)),

@@ -112,6 +112,7 @@ impl Lab {
             Input::Redo => self.redo(&mut console),
             Input::Reset => self.reset(&mut console),
             Input::Skip(step) => self.skip(&step, &mut console),
+            Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
             Input::Check => self.count(Counter::Checks, usize::from(!self.waits_for_word(terminal))),
             Input::PutFile { machine, path, text } => self.put_file(machine, &path, text, &mut console),
@@ -128,6 +129,7 @@ impl Lab {
         *clock = before.max(at);
         let micros = clock.micros() - before.micros();
         self.count(Counter::Millis, usize::try_from(micros / 1000).unwrap_or(usize::MAX));
+        self.state.world.settle();
     }
 
     /// Returns the effects that show what a terminal waits for now. If the lesson is at a dead end, the coach says so

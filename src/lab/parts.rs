@@ -45,7 +45,7 @@ impl ChunkWriter {
     fn detach(&mut self, state: &State, named: &mut Vec<ChunkKey>) -> (State, Vec<Option<ChunkKey>>) {
         let mut state = state.clone();
         let mut last_chunks = Vec::new();
-        for hsm in state.world.cluster.devices_mut() {
+        for hsm in state.world.devices_mut() {
             let mut chain = self.seal(None, &hsm.detach_sealed());
             last_chunks.push(chain.last().cloned());
             // A chunk brings all chunks before it, so those in front of a known one are known.
@@ -168,7 +168,7 @@ fn attach<'a>(
     let states: Vec<_> = states.into_iter().collect();
     same_length(states.len(), sealed.len())?;
     for (state, last_chunks) in states.into_iter().zip(sealed) {
-        let devices: Vec<_> = state.world.cluster.devices_mut().collect();
+        let devices: Vec<_> = state.world.devices_mut().collect();
         same_length(devices.len(), last_chunks.len())?;
         for (hsm, last) in devices.into_iter().zip(last_chunks) {
             hsm.attach_sealed(chunks.chain(last.as_ref())?);

@@ -14,7 +14,7 @@ use dojo_cluster::{
 
 use crate::{
     course::{Change, Condition, Lesson, WorldChange},
-    host::{ClientFiles, MachineId, Session, World},
+    host::{ClientFiles, MachineId, Session, World, account},
 };
 
 /// Lab time between two lines that somebody types, in microseconds.
@@ -75,6 +75,9 @@ pub(super) fn apply_without_programs(change: &Change, world: &mut World) -> bool
             world.instance.spoil_issuing_certificate(which == "foreign", name);
             true
         }
+        WorldChange::Road(parts) => {
+            account::code().is_some_and(|code| parts.iter().all(|part| (code.stage)(world, part)))
+        }
         WorldChange::HasFile { name, text } => world.put_file(MachineId::Instance, name, Some(text.clone())).is_ok(),
         what => {
             let nodes = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
@@ -110,6 +113,7 @@ fn change_hsm(what: &WorldChange, ip: &str, world: &mut World) -> bool {
         WorldChange::Lists(_)
         | WorldChange::HasCertificate(_)
         | WorldChange::HasFile { .. }
+        | WorldChange::Road(_)
         | WorldChange::WasTyped(_) => false,
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use dojo_base::{
+    clock::{Era, LabTime},
     console::Effect,
     program::{FileRequest, Waiting},
 };
@@ -33,6 +34,9 @@ pub struct Start {
     /// it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fixed_clock: bool,
+    /// When it begins; `None` for the earliest time of its era.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub begins: Option<LabTime>,
 }
 
 impl Start {
@@ -41,12 +45,19 @@ impl Start {
     pub fn lesson(exercise: Exercise, seed: u64) -> Option<Self> {
         let preset = Preset::find(exercise.entry.world)?;
         let flavour = Flavour::find(exercise.entry.host)?;
-        Some(Self { lesson: Some(exercise.id().into_owned()), preset, flavour, seed, fixed_clock: false })
+        Some(Self { lesson: Some(exercise.id().into_owned()), ..Self::sandbox(preset, flavour, seed) })
     }
 
     /// Returns the start of the sandbox: on the client instance.
     pub fn sandbox(preset: Preset, flavour: Flavour, seed: u64) -> Self {
-        Self { lesson: None, preset, flavour, seed, fixed_clock: false }
+        Self { lesson: None, preset, flavour, seed, fixed_clock: false, begins: None }
+    }
+
+    /// Returns the same start at a real date, in Unix seconds. Only a lab of today with a running clock has one.
+    #[must_use]
+    pub fn on(self, today: u64) -> Self {
+        let has_date = self.preset.empty_in() == Some(Era::Y2026) && !self.fixed_clock;
+        Self { begins: has_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning())), ..self }
     }
 
     /// Panics where a lesson is not the one that this start names.
@@ -59,6 +70,7 @@ impl Start {
     pub(super) fn state(&self, lesson: Option<&Lesson>, apply: Apply) -> State {
         let software = lesson.and_then(|lesson| Software::find(&lesson.client)).unwrap_or_default();
         let mut world = self.preset.world_with(software, self.flavour, self.seed);
+        self.begins.into_iter().for_each(|time| world.begin_at(time));
         if let Some(lesson) = lesson {
             staging::apply_due(lesson, |after| after.is_none(), |_| false, apply, &mut world);
         }

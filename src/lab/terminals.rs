@@ -123,8 +123,7 @@ impl Lab {
             return;
         }
         if let Some(closed) = self.state.sessions.remove(&terminal) {
-            let world = &mut self.state.world;
-            world.cluster.drop_client(world.clock, closed.client());
+            self.drop_lost_clients(|client| client != closed.client());
         }
     }
 

@@ -23,7 +23,13 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     if let Some(word) = target.words.first() {
         return Err(Subcommand::Certificate.usage(&format!("unexpected argument {word:?}")));
     }
-    Screen::new().print(target.world()?.cluster.trust_anchor()).map(|()| 0)
+    let cluster = target.world()?.cluster;
+    if !cluster.state().is_claimed() {
+        return Err(Failure::Usage(
+            "This world has no cluster that is initialized, so it has no trust anchor.".to_owned(),
+        ));
+    }
+    Screen::new().print(cluster.trust_anchor()).map(|()| 0)
 }
 
 /// Returns the certificates in a file, in PEM. Anything else in it, such as a private key, is left out.

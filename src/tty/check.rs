@@ -18,7 +18,7 @@ use crate::{
 
 /// The facts that need no terminal, as they are written, with what each means.
 pub(super) const FORMS: &[(&str, &str)] = &[
-    ("state STATE", "the cluster is INITIALIZED or ACTIVE"),
+    ("state STATE", "the cluster is UNINITIALIZED, INITIALIZED or ACTIVE"),
     ("user NAME [type TYPE] [on WHERE]", "the user exists; TYPE is admin, crypto-user, PRECO, CO, PCO, CU or AU"),
     ("no-other-users NAME...", "no HSM has another user, but for the appliance user"),
     ("officers NUMBER [on WHERE]", "at least so many officers are not locked"),
@@ -35,6 +35,8 @@ pub(super) const FORMS: &[(&str, &str)] = &[
     ("cli-configured", "that of CloudHSM CLI lists an HSM, and the right .crt file of etc"),
     ("certificate-right", "customerCA.crt is the trust anchor"),
 ];
+
+const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
 
 const TYPES: [&str; 7] = ["admin", "crypto-user", "PRECO", "CO", "PCO", "CU", "AU"];
 
@@ -116,8 +118,8 @@ impl Claim {
                 ("on", "all" | "everywhere") => *value = "everywhere".into(),
                 ("on", "any" | "somewhere") => *value = "somewhere".into(),
                 ("on", address) => _ = lookup::hsm(world, address).map_err(|failure| failure.words())?,
-                ("is", state) if name == "state" && !["INITIALIZED", "ACTIVE"].contains(&state) => {
-                    return Err(lookup::not_among("state", state, &["INITIALIZED", "ACTIVE"]));
+                ("is", state) if name == "state" && !STATES.contains(&state) => {
+                    return Err(lookup::not_among("state", state, &STATES));
                 }
                 ("service", service) if !["3", "4"].contains(&service) => {
                     return Err(lookup::not_among("service", service, &["3", "4"]));

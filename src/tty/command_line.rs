@@ -134,7 +134,7 @@ fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Result<T
         trust_anchor: value(matches, "trust-anchor").map(Into::into),
         cluster_id: read(matches, "cluster-id", cluster_id)?,
     };
-    Ok(Task::Command(own, Request { given, words, json: has(matches, "json"), init }))
+    Ok(Task::Command(own, Request { given, words, json: has(matches, "json"), aws: has(matches, "aws"), init }))
 }
 
 /// Checks the id of a cluster (`docs/reference/hsm-model.md` 1).

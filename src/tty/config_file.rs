@@ -4,7 +4,10 @@
 use std::path::PathBuf;
 
 use dojo_base::text::encoding_flaw;
-use dojo_cluster::{client::SDK_PORT, cloudhsm_cli, cmu};
+use dojo_cluster::{
+    client::{PORT, SDK_PORT},
+    cloudhsm_cli, cmu,
+};
 
 use super::{
     certificate,
@@ -30,7 +33,7 @@ impl ConfigFile {
     pub fn read(tool: Tool, args: &[String], world: &World, folder: Option<&ClientFolder>) -> Option<Self> {
         let path = match (tool, args) {
             (Tool::Cmu, [path]) => path.clone(),
-            (Tool::Cmu, _) => return None,
+            (Tool::Cmu | Tool::Aws, _) => return None,
             _ => cloudhsm_cli::named_config(args).unwrap_or_else(|| world.instance.flavour.cli_config().to_owned()),
         };
         let found = locate(&path, folder);
@@ -112,6 +115,12 @@ impl ConfigFile {
         if servers.is_some_and(|(servers, _)| servers.iter().all(|server| server.port != SDK_PORT)) {
             let wanted = format!("an enabled server with the port {SDK_PORT}, in a cluster of the type hsm1 or hsm2m");
             return Some(format!("{found} {place} lacks {wanted}."));
+        }
+        let port = if self.tool == Tool::Cmu { PORT } else { SDK_PORT };
+        if hosts.iter().any(|host| world.cluster.at(host).is_some()) && !world.cluster.admits(port) {
+            return Some(format!(
+                "The security group of the cluster does not let the client instance reach port {port}. Give the instance that group, or add a rule to it."
+            ));
         }
         let (known, unknown): (Vec<_>, Vec<_>) = hosts.iter().partition(|host| world.cluster.at(host).is_some());
         // One server is enough for CloudHSM CLI: it finds the others through it.

@@ -6,7 +6,7 @@ use dojo_cluster::hsm::Client;
 use super::{
     client_folder::{ClientFolder, shared_files_of},
     failure::{Failure, StateError},
-    lab_clock::Pace,
+    lab_clock::{Pace, micros_since_change},
     origin::Origin,
     settings::Settings,
     state_file::{ProcessSlot, SharedWorld, State, StateFile},
@@ -105,6 +105,14 @@ impl Exchange {
         }
         if world != *lab.world() {
             lab.forget_history();
+        }
+        // A script may sleep between two processes while the service works.
+        if !opened
+            && !self.has_fixed_clock()
+            && world.account.as_ref().is_some_and(|account| account.pending(&world.cluster).is_some())
+        {
+            world.clock = world.clock.plus_micros(micros_since_change(file.path()));
+            world.settle();
         }
         let before = shared_files_of(&world);
         // Also where both are equal: the file knows its audit records by where they are in memory.

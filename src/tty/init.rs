@@ -7,7 +7,7 @@ use super::{
     client_folder::{ClientFolder, TRUST_ANCHOR, files_of},
     failure::{Failure, StateError},
     installation::Installation,
-    options::{Request, Subcommand, TOOLS},
+    options::{Request, Subcommand, links},
     origin::Origin,
     paths::absolute,
     screen,
@@ -28,6 +28,11 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     }
     let settings = Settings::new(given, None)?;
     let Some(path) = &settings.state else { return Err(Subcommand::Init.usage("init needs a file")) };
+    let is_about_cluster = init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
+    if is_about_cluster && settings.preset.is_some_and(|preset| preset.empty_in().is_some()) {
+        return Err(Subcommand::Init
+            .usage("an empty account has no cluster for --unconfigured, --trust-anchor and --cluster-id"));
+    }
     let origin = Origin {
         unconfigured: init.unconfigured,
         trust_anchor: init.trust_anchor.as_deref().map(certificate::read).transpose()?,
@@ -47,14 +52,17 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
         name_foreign(&folder);
     }
     lock.replace(&state)?;
-    let cluster = state.world().cluster.id();
-    screen::say(&format!("{} holds {}. Its cluster is {cluster}.", path.display(), described(&state)));
+    let cluster = match state.world().cluster.id() {
+        "" => "It has no cluster yet".to_owned(),
+        id => format!("Its cluster is {id}"),
+    };
+    screen::say(&format!("{} holds {}. {cluster}.", path.display(), described(&state)));
     Ok(0)
 }
 
 /// Runs `hsm-dojo install` and returns the exit status.
 pub(super) fn install(request: Request) -> Result<i32, Failure> {
-    let Request { given, words, .. } = request;
+    let Request { given, words, aws, .. } = request;
     let [folder] = words.as_slice() else { return Err(Subcommand::Install.usage("install needs one folder")) };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(given, None)?;
@@ -65,8 +73,8 @@ pub(super) fn install(request: Request) -> Result<i32, Failure> {
         settings.check(&file, state)?;
     }
     let path = absolute(path);
-    let installation = settings.installation(path.clone()).link(&folder)?;
-    let names = TOOLS.map(|(.., name)| name).join(", ");
+    let installation = settings.installation(path.clone()).link(&folder, &links(aws))?;
+    let names = links(aws).join(", ");
     screen::say(&format!("These programs in {} work on {}: {names}.", folder.display(), path.display()));
     match client_folder(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}

@@ -16,7 +16,6 @@ use super::{
     environment,
     failure::Failure,
     lab_clock::Pace,
-    options::TOOLS,
     paths::{absolute, folder_of, place, reference},
 };
 use crate::host::{Flavour, Preset};
@@ -115,13 +114,13 @@ impl Installation {
 
     /// Makes the links to this program in a folder, and the file beside them. Nothing is replaced but an earlier
     /// installation.
-    pub fn link(self, folder: &Path) -> Result<Self, Failure> {
+    pub fn link(self, folder: &Path, names: &[&str]) -> Result<Self, Failure> {
         if let Some(state) = self.state.as_deref().filter(|state| state.to_str().is_none()) {
             return Err(failure(state, NOT_UTF_8));
         }
         let system = |path: &Path, error: io::Error| failure(path, &error.to_string());
         let program = env::current_exe().and_then(fs::canonicalize).map_err(|error| system(folder, error))?;
-        let (links, file) = (TOOLS.map(|(.., name)| folder.join(name)), folder.join(FILE));
+        let (links, file) = (names.iter().map(|name| folder.join(name)).collect::<Vec<_>>(), folder.join(FILE));
         check_free(&links, &file, &program)?;
         fs::create_dir_all(folder).map_err(|error| system(folder, error))?;
         let earlier = Self::read(&file).ok().and_then(|earlier| earlier.etc);

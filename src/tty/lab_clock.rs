@@ -1,7 +1,10 @@
 //! Lab time in a terminal. It advances with real time from the time of the lab; a fixed clock does not. Waiting is
 //! skipped, or takes its time.
 
-use std::time::{Duration, Instant};
+use std::{
+    path::Path,
+    time::{Duration, Instant, UNIX_EPOCH},
+};
 
 use dojo_base::clock::LabTime;
 
@@ -34,6 +37,17 @@ impl Pace {
             Self::Speed(speed) => Duration::try_from_secs_f64(micros as f64 / 1e6 / speed).unwrap_or(Duration::MAX),
         }
     }
+}
+
+/// Returns the real Unix time in seconds.
+pub(super) fn today() -> u64 {
+    UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
+}
+
+/// Returns the real time since a file was written, in microseconds.
+pub(super) fn micros_since_change(file: &Path) -> u64 {
+    let elapsed = file.metadata().and_then(|metadata| metadata.modified()).ok().and_then(|time| time.elapsed().ok());
+    elapsed.map_or(0, |elapsed| u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX))
 }
 
 /// Relates lab time to real time.

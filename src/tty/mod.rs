@@ -39,7 +39,7 @@
 //! configure     configure and configure-cli without a shell
 //! local_file    files of this machine, for a tool without a shell
 //! config_file   the configuration of a tool, on this machine or in the lab
-//! tool          CMU and CloudHSM CLI without a shell
+//! tool          CMU, CloudHSM CLI and aws without a shell
 //! shell         the host shell
 //! help          --help, --list, --version
 //! man_page      the same for man
@@ -152,6 +152,7 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
     let args: Vec<String> = args.iter().map(|arg| arg.to_string_lossy().into_owned()).collect();
     match tool {
+        Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
         Tool::Cmu | Tool::Cli => tool::run(tool, settings, &args),
         Tool::Configure | Tool::ConfigureCli => configure::run(tool, settings, &args),
     }

@@ -8,7 +8,7 @@
 use std::{ffi::OsString, path::PathBuf};
 
 use clap_complete::Shell;
-use dojo_cluster::{cloudhsm_cli, cmu};
+use dojo_cluster::{aws_cli, cloudhsm_cli, cmu};
 
 use super::{failure::Failure, lookup};
 use crate::{
@@ -49,12 +49,18 @@ pub(super) enum Topic {
 }
 
 /// The tools of the real machine that this program stands in for: each with its subcommand and with its real name.
-pub(super) const TOOLS: [(Tool, &str, &str); 4] = [
+pub(super) const TOOLS: [(Tool, &str, &str); 5] = [
     (Tool::Cmu, "cmu", cmu::PROGRAM),
     (Tool::Configure, "configure", "configure"),
     (Tool::Cli, "cli", cloudhsm_cli::PROGRAM),
     (Tool::ConfigureCli, "configure-cli", "configure-cli"),
+    (Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
+
+/// Returns the names of the links that `install` makes. One for `aws` hides the real program, so it is made on request.
+pub(super) fn links(with_aws: bool) -> Vec<&'static str> {
+    TOOLS.into_iter().filter(|(tool, ..)| with_aws || *tool != Tool::Aws).map(|(.., name)| name).collect()
+}
 
 /// What `--generate` prints: the man page, or the completions for a shell.
 pub(super) const TEXTS: [(&str, Option<Shell>); 5] = [
@@ -115,7 +121,7 @@ const INIT: Takers = Takers::Only(&[Some(Subcommand::Init)]);
 const LISTS: Takers = Takers::Only(&[None, Some(Subcommand::Audit), Some(Subcommand::Users), Some(Subcommand::Fault)]);
 
 /// Every option.
-pub(super) const FLAGS: [Flag; 18] = [
+pub(super) const FLAGS: [Flag; 19] = [
     flag("lesson", Value::Word("ID", lookup::lessons), SHELL, "take a lesson; it begins at your own computer"),
     flag(
         "drill",
@@ -150,6 +156,12 @@ pub(super) const FLAGS: [Flag; 18] = [
     flag("unconfigured", Value::None, INIT, "begin with a client that has no address and no certificate"),
     flag("trust-anchor", Value::File, INIT, "begin with a cluster that trusts the certificate in FILE: your own CA"),
     flag("cluster-id", Value::Text("ID"), INIT, "begin with a cluster of this id"),
+    flag(
+        "aws",
+        Value::None,
+        Takers::Only(&[Some(Subcommand::Install)]),
+        "let 'install' make a link for aws, too; it hides the real one",
+    ),
     flag("list", Value::None, SHELL, "list lessons and presets"),
     flag("json", Value::None, LISTS, "print one JSON object a line"),
     flag(
@@ -205,6 +217,8 @@ pub(super) struct Request {
     /// The arguments that are not options.
     pub words: Vec<OsString>,
     pub json: bool,
+    /// `install` makes a link for `aws`.
+    pub aws: bool,
     pub init: InitOptions,
 }
 
@@ -287,9 +301,7 @@ impl Subcommand {
             }
             Self::Check => "hsm-dojo check FILE FACT...",
             Self::Certificate => "hsm-dojo certificate FILE",
-            Self::Install => {
-                "hsm-dojo install DIR --state FILE [--preset PRESET] [--seed NUMBER] [--host HOST] [--strict] [--real-time]"
-            }
+            Self::Install => "hsm-dojo install DIR --state FILE [--preset PRESET] [--aws] [--strict] [OPTION]...",
         }
     }
 

@@ -1,5 +1,6 @@
 //! How a world began. Its file remembers it, so that the options can be compared with it and `:reset` can begin again.
 
+use dojo_base::clock::LabTime;
 use dojo_cluster::cloud::HSMS_MAX;
 use serde::{Deserialize, Serialize};
 
@@ -23,6 +24,9 @@ pub(super) struct Origin {
     /// True if the seed was given. Lab time then moves only by what happens in the lab, and not with real time.
     #[serde(default)]
     pub fixed_clock: bool,
+    /// When it began; `None` for the earliest time of its era.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub begins: Option<LabTime>,
     /// The client is as its packages bring it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unconfigured: bool,
@@ -37,13 +41,17 @@ pub(super) struct Origin {
 impl Origin {
     /// Returns how the world of a lab began.
     pub fn of_lab(start: &Start) -> Self {
-        let Start { preset, flavour, seed, fixed_clock, .. } = *start;
-        Self { preset, flavour, seed, fixed_clock, ..Self::default() }
+        let Start { preset, flavour, seed, fixed_clock, begins, .. } = *start;
+        Self { preset, flavour, seed, fixed_clock, begins, ..Self::default() }
     }
 
     /// Returns the start of a lab without a lesson.
     pub fn start(&self) -> Start {
-        Start { fixed_clock: self.fixed_clock, ..Start::sandbox(self.preset, self.flavour, self.seed) }
+        Start {
+            fixed_clock: self.fixed_clock,
+            begins: self.begins,
+            ..Start::sandbox(self.preset, self.flavour, self.seed)
+        }
     }
 
     /// Returns the world at its beginning. A precrypto officer exists on the first HSM of a cluster only, so several
@@ -55,6 +63,7 @@ impl Origin {
             (2.., Preset::Activation | Preset::NewClient) => at(Preset::ThreeHsms),
             (_, preset) => at(preset),
         };
+        self.begins.into_iter().for_each(|time| world.begin_at(time));
         self.cluster_id.iter().for_each(|id| world.cluster.set_id(id));
         self.trust_anchor.iter().for_each(|pem| world.trust(pem));
         if self.unconfigured {
@@ -66,7 +75,7 @@ impl Origin {
     /// Takes the addresses of a configuration from outside, if the preset does not have all of them.
     pub fn adopt(&mut self, configured: &[String]) {
         let world = self.preset.world(self.flavour, self.seed);
-        if configured.iter().all(|host| world.cluster.at(host).is_some()) {
+        if self.preset.empty_in().is_some() || configured.iter().all(|host| world.cluster.at(host).is_some()) {
             return;
         }
         for host in configured {

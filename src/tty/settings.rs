@@ -10,7 +10,7 @@ use super::{
     environment,
     failure::{Failure, StateError},
     installation::Installation,
-    lab_clock::Pace,
+    lab_clock::{Pace, today},
     options::WorldOptions,
     origin::Origin,
     state_file::{State, StateFile},
@@ -94,13 +94,14 @@ impl Settings {
 
     /// Returns how a new world begins. `flavour` is that of its machines where the options name none.
     pub fn origin(&self, flavour: Flavour) -> Origin {
-        Origin {
+        let origin = Origin {
             preset: self.preset.unwrap_or_default(),
             flavour: self.flavour.unwrap_or(flavour),
             seed: self.seed(),
             fixed_clock: self.seed.is_some(),
             ..Origin::default()
-        }
+        };
+        Origin::of_lab(&origin.start().on(today()))
     }
 
     /// Checks that a saved state began as the options and the environment say, as far as the file tells.

@@ -110,7 +110,7 @@ fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
     let Some(exercise) = lesson else { return Ok(Lab::new(settings.origin(Flavour::default()).start(), None)) };
     let start = Start::lesson(exercise, settings.seed())
         .ok_or_else(|| Failure::Usage(format!("the lesson {} needs another version of HSM Dojo.", exercise.id())))?;
-    let start = Start { fixed_clock: settings.seed.is_some(), ..start };
+    let start = Start { fixed_clock: settings.seed.is_some(), ..start }.on(super::lab_clock::today());
     let lesson = built_in(&start);
     Ok(Lab::new(start, lesson))
 }

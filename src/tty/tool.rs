@@ -92,8 +92,9 @@ struct Process {
 
 impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
-        let screen = Screen::new().strict(settings.strict).for_data(tool == Tool::Cli);
-        let (exchange, mut lab) = Exchange::open(settings, flavour_of(args.first().map_or("", String::as_str)))?;
+        let screen = Screen::new().strict(settings.strict).for_data(tool != Tool::Cmu);
+        let config = args.first().filter(|_| tool != Tool::Aws).map_or("", String::as_str);
+        let (exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
         Ok(Self { lab, exchange, clock, passed: 0, screen })

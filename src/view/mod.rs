@@ -1,5 +1,6 @@
 //! What front ends show, as plain data. It needs no browser, so native tests cover it.
 
+mod account;
 mod audit;
 mod commands;
 mod history;
@@ -13,6 +14,7 @@ mod settings;
 mod summary;
 mod users;
 
+pub use account::{AccountView, Zone, account};
 pub use audit::{AuditColumns, AuditFilter, AuditRow, audit, raw};
 pub use commands::{CommandRow, commands, installed_tools, tool_name};
 pub use history::History;

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     course::{Exercise, Lesson},
-    host::{Flavour, TOOL_CODE, extension},
+    host::{AWS_CODE, Flavour, TOOL_CODE, account, extension},
     lab::{Lab, TerminalId},
 };
 
@@ -31,7 +31,7 @@ pub enum Part {
     Shell(Flavour),
     /// The tools with the operations of the devices, and [`ToolsPart`].
     Tools,
-    /// The other shell, all other programs, and [`RestPart`].
+    /// The other shell, all other programs, the account with its service, and [`RestPart`].
     Rest,
 }
 
@@ -64,6 +64,7 @@ pub(super) struct RestPart {
     pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
     pub read_drill: fn(Exercise, &str) -> Option<Lesson>,
     pub jobs: fn(&LabHandle) -> Html,
+    pub account: fn(&LabHandle) -> Html,
     pub dock_panel: fn(&LabHandle, DockTab) -> Vec<Html>,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
     pub worksheet: fn(&str) -> Html,
@@ -76,6 +77,7 @@ static REST: RestPart = RestPart {
     complete_file: storage::complete_file,
     read_drill: |drill, text| drill.read(text).ok(),
     jobs: effects::jobs,
+    account: dock::account,
     dock_panel: dock::contents,
     settings: settings::contents,
     worksheet: pages::worksheet,
@@ -148,5 +150,7 @@ pub fn register_deferred() {
     register_linux();
     register_windows();
     register_tools();
+    account::register();
+    extension::register_code(AWS_CODE);
     register(OTHER_CODE, Loaded { rest: Some(&REST), ..LOADED.get() });
 }

@@ -151,10 +151,9 @@ impl Typewriter for Page {
 
 #[test]
 fn the_walk_throughs_do_in_the_browser_what_is_written() {
-    let mut page = Page::open("#/sandbox?preset=activation");
-    page.run("cp /opt/cloudhsm/etc/customerCA.crt .", LINUX.instance);
+    let mut page = Page::open("#/sandbox?preset=empty-account-2023");
     page.run("sudo yum remove -y cloudhsm-client", LINUX.instance);
-    assert_eq!(walk_through::play(&walk_through::section(15), &mut page), 9);
+    assert_eq!(walk_through::play(&walk_through::section(15), &mut page), walk_through::COMPARED_ON_LINUX);
     page.goto("#/sandbox?preset=activation&host=windows");
     page.run(r"cd C:\Users\Administrator", r"C:\Users\Administrator>");
     page.run(r"move C:\ProgramData\Amazon\CloudHSM\customerCA.crt Downloads", r"C:\Users\Administrator>");

@@ -23,6 +23,7 @@
 #![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
 #![cfg(not(target_arch = "wasm32"))]
 
+mod account;
 mod activation;
 mod announcements;
 mod assets;

@@ -9,9 +9,15 @@ use crate::{
     solution::{Typing, solution},
 };
 
+/// Gives a new lab the seed of [`solution`], whose lines have identifiers that come from it.
+const SEED_1: &str = "const random = crypto.getRandomValues.bind(crypto);
+    crypto.getRandomValues = bytes => bytes.length === 8 ? bytes.fill(0).fill(1, 7) : random(bytes);";
+
 fn play_with_reloads(id: &str, stride: usize) {
     let lines = solution(id);
-    let page = Page::open(&format!("#/lesson/{id}"));
+    let page = Page::start();
+    page.run_first(SEED_1);
+    page.goto(&format!("#/lesson/{id}"));
     let (mut shown, mut open) = (FIRST_TERMINAL, FIRST_TERMINAL);
     for (number, Typing { terminal, before, line, after }) in (1..).zip(lines) {
         let name = if terminal == FIRST_TERMINAL { "Terminal".to_owned() } else { format!("Terminal {terminal}") };
@@ -60,4 +66,21 @@ fn two_factor() {
 #[test]
 fn shell_basics() {
     play_with_reloads("shell-basics", effort::stride(8, 8));
+}
+
+#[test]
+fn the_whole_road() {
+    play_with_reloads("the-whole-road", effort::stride(8, 8));
+}
+
+#[test]
+fn verify_identity() {
+    play_with_reloads("verify-identity", effort::stride(8, 8));
+}
+
+#[test]
+fn the_road_from_windows() {
+    for id in ["create-and-initialize-windows", "install-and-configure-windows"] {
+        play_with_reloads(id, effort::stride(8, 8));
+    }
 }

@@ -21,17 +21,19 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
     let script = format!("{} <<EOF", START_COMMANDS[0]);
     let mut wrong = Vec::new();
     for lesson in course::lessons() {
-        let (is_linux, has_cmu) = (lesson.host == "linux", lesson.client != "sdk-5");
+        // The road from an empty account begins without any tool.
+        let has_tool = lesson.client != "none";
+        let (is_linux, has_cmu) = (lesson.host == "linux", has_tool && lesson.client != "sdk-5");
         let create = "user create --username a-b --role crypto-user";
         let slips: [(bool, &[&str], &str); 11] = [
             (true, &["Own-Passw0rd"], "password-in-sight"),
             (true, &["^tool", "Own-Passw0rd"], "password-in-sight"),
-            (true, &["^tool", "ls -l"], "shell-in-tool"),
-            (true, &["^tool", "/opt/cloudhsm/bin/configure"], "shell-in-tool"),
+            (has_tool, &["^tool", "ls -l"], "shell-in-tool"),
+            (has_tool, &["^tool", "/opt/cloudhsm/bin/configure"], "shell-in-tool"),
             (is_linux, &["exit", "ssh -i cloudhsm-client.pem"], "ssh-usage"),
             (is_linux, &["cat <<EOF", "eof"], "document-end"),
             (is_linux, &["cat <<'END'", "a", "b", "END "], "document-end"),
-            (is_linux, &["/opt/cloudhsm/bin/ configure"], "not-a-program"),
+            (is_linux && has_tool, &["/opt/cloudhsm/bin/ configure"], "not-a-program"),
             (is_linux && has_cmu, &[&script, "createUser CU a password1", "quit", "EOF"], "script-lacks-answer"),
             // The lesson on users has a step for this.
             (
@@ -39,7 +41,7 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
                 &["^tool", "^as-admin", "createUser CU a-b secret12", "y"],
                 "bad-user-name",
             ),
-            (!has_cmu, &["^tool", "^as-admin", create, "password1", "password1"], "cli-bad-user-name"),
+            (has_tool && !has_cmu, &["^tool", "^as-admin", create, "password1", "password1"], "cli-bad-user-name"),
         ];
         for (_, lines, note) in slips.into_iter().filter(|(applies, ..)| *applies) {
             let mut terminal = Terminal::lesson(&lesson.id);

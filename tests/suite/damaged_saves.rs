@@ -11,6 +11,7 @@ use hsm_dojo::{
 use serde_json::{Value, json};
 
 use crate::{
+    account::{SUBNETS, Shell},
     effort, entries,
     support::{Terminal, load},
 };
@@ -65,13 +66,18 @@ fn pointers(tree: &Value, here: &str, found: &mut Vec<String>) {
 /// Changes every value of a saved text in turn. There are at least eight changes for each value. A usual run makes at
 /// least one of them, and all kinds take turns.
 fn assert_survives(text: &str, open: fn(&[u8])) {
+    assert_part_survives(text, "", effort::stride(97, 1), open);
+}
+
+/// The same for some of the values below a pointer.
+fn assert_part_survives(text: &str, part: &str, stride: usize, open: fn(&[u8])) {
     let tree: Value = serde_json::from_str(text).unwrap();
     let mut found = Vec::new();
-    pointers(&tree, "", &mut found);
+    pointers(tree.pointer(part).unwrap(), part, &mut found);
     let mut broken = Vec::new();
     let changes = found
         .iter()
-        .step_by(effort::stride(97, 1))
+        .step_by(stride)
         .flat_map(|pointer| others(tree.pointer(pointer).unwrap()).into_iter().map(move |other| (pointer, other)));
     for (pointer, other) in changes.step_by(effort::stride(1, 7)) {
         let mut changed = tree.clone();
@@ -149,6 +155,25 @@ fn a_command_with_wrong_answers_comes_to_an_end() {
 fn a_modified_world_is_refused_or_works() {
     let world = hsm_dojo::saved::write(Terminal::cmu(Preset::Single).lab.world());
     assert_survives(&world, entries::world);
+}
+
+#[test]
+fn a_modified_account_is_refused_or_works() {
+    let mut shell = Shell::active();
+    shell.ok(&format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"));
+    shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
+    assert_part_survives(&shell.0.lab.save(), "/state/world/account", effort::stride(11, 1), |text| {
+        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else { return };
+        let mut terminal = Terminal::of(lab);
+        drop(hsm_dojo::view::account(terminal.lab.world()));
+        terminal.play(&[
+            "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; aws ec2 describe-security-groups; sleep 400",
+            "id=$(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[-1].ClusterId')",
+            "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2b; sleep 400",
+            "aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip {address}; sleep 400",
+            "aws cloudhsmv2 delete-cluster --cluster-id $id; sleep 400; aws cloudhsmv2 describe-clusters",
+        ]);
+    });
 }
 
 #[test]

@@ -101,14 +101,15 @@ fn the_lessons_are_in_order_and_have_hints() {
     let several = ["several-hsms", "out-of-sync", "audit-log", "automation"];
     let quorum = ["quorum-first-time", "quorum-in-use", "two-factor"];
     let newer = ["users-cloudhsm-cli", "from-cmu-to-cloudhsm-cli", "quorum-cloudhsm-cli"];
-    assert_eq!(
-        ids,
-        [&today[..], &one_hsm, &several, &quorum, &newer, &["shell-basics", "drill", "drill-coverage", "drill-quorum"]]
-            .concat()
-    );
+    let road = ["create-and-initialize", "create-and-initialize-windows", "verify-identity"];
+    let client = ["install-and-configure", "install-and-configure-windows", "the-whole-road"];
+    let last = ["shell-basics", "drill", "drill-coverage", "drill-quorum"];
+    let (repairs, others): (Vec<_>, Vec<_>) = ids.iter().partition(|id| id.starts_with("repair-"));
+    assert_eq!(others, [&today[..], &one_hsm, &several, &quorum, &newer, &road, &client, &last].concat());
     for lesson in lessons() {
         assert!(lesson.next.as_ref().is_none_or(|next| course::built_in(next).is_some()));
-        assert!((10..=20).contains(&lesson.minutes), "{}", lesson.id);
+        let minutes = if repairs.contains(&&lesson.id) { 5..=5 } else { 10..=20 };
+        assert!(minutes.contains(&lesson.minutes), "{}", lesson.id);
         assert!(lesson.steps.iter().all(|step| step.hints.len() >= 2), "{}: a ladder has rungs", lesson.id);
         let optional: Vec<_> = lesson.steps.iter().filter(|step| step.optional).collect();
         assert!(optional.len() < lesson.steps.len() / 2, "{}", lesson.id);
@@ -177,6 +178,19 @@ fn the_untouched_start_reaches_nothing() {
     }
 }
 
+/// Returns the state of the cluster at the end of a lesson. Those about a part of the road end before ACTIVE.
+fn last_state(id: &str) -> &'static str {
+    match id.trim_end_matches("-windows").trim_start_matches("repair-") {
+        "old-type" | "no-mode" => "CREATE_IN_PROGRESS",
+        "verify-identity" | "zone" | "degraded" => "UNINITIALIZED",
+        "empty-csr" | "stale-csr" | "same-file" => "INITIALIZE_IN_PROGRESS",
+        "create-and-initialize" | "install-and-configure" | "closed-port" | "trust-anchor" | "no-address" => {
+            "INITIALIZED"
+        }
+        _ => "ACTIVE",
+    }
+}
+
 #[test]
 fn the_solutions_reach_every_goal_in_order() {
     for lesson in lessons() {
@@ -192,7 +206,7 @@ fn the_solutions_reach_every_goal_in_order() {
         }
         let mut mistakes = terminal.notes.iter().filter(|id| lesson.note(id).unwrap().teaches.is_some());
         assert_eq!(mistakes.next(), None, "the straight way has no mistake in it");
-        assert_eq!(terminal.state(), "ACTIVE");
+        assert_eq!(terminal.state(), last_state(&lesson.id), "{}", lesson.id);
         assert!(terminal.lab.progress().unwrap().is_complete(&lesson));
     }
 }
@@ -561,8 +575,8 @@ fn a_guide_has_no_line_at_a_dead_end_or_for_another_step() {
 
 #[test]
 fn only_a_lockout_is_a_dead_end_and_undo_leads_out_of_it() {
-    // The steps of `shell-basics` need no officer, and the preset for quorum has six of them.
-    let lessons = authored().into_iter();
+    // The steps of `shell-basics` and of the road need no officer, and the preset for quorum has six of them.
+    let lessons = authored().into_iter().filter(|one| one.lesson.world != "empty-account");
     for authored in lessons.filter(|one| one.lesson.id != "shell-basics" && one.lesson.world != "quorum") {
         let notes = authored.lesson.coach.iter().zip(&authored.examples);
         let ends: Vec<_> = notes.filter(|(note, _)| note.dead_end).collect();
@@ -740,7 +754,9 @@ fn a_guide_reaches_the_goal_after_a_few_random_lines() {
             let Some(step) = terminal.lab.current_step().cloned() else { continue };
             guide(&mut terminal, &step);
             let is_end = terminal.lab.situation(FIRST_TERMINAL).is_some_and(|situation| situation.way.is_empty());
-            let reached = has_reached(&terminal, &step.id) || is_end;
+            // On the road a random line may become the passphrase of the CA. `Show me` then asks the learner for it.
+            let is_own = authored.lesson.client == "none" && terminal.lab.tally().of(Counter::OwnPassphrases) > 0;
+            let reached = has_reached(&terminal, &step.id) || is_end || is_own;
             flaws.unless(reached, &terminal, || format!("no way to {} after {lines:?}", step.id));
         }
     }

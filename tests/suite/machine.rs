@@ -35,6 +35,9 @@ pub fn program(name: impl AsRef<OsStr>) -> Command {
 pub fn surround(command: &mut Command) -> &mut Command {
     command.envs(["PATH", "HOME"].into_iter().filter_map(|name| Some((name, env::var_os(name)?))));
     let modules = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/python");
+    // Should a script ever start a real AWS CLI of this machine, that finds no settings and asks nobody for any.
+    let nothing = ["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"].map(|name| (name, "/dev/null"));
+    command.envs(nothing).env("AWS_EC2_METADATA_DISABLED", "true");
     command.env("PYTHONPATH", modules).env("LC_ALL", "C.UTF-8").env("TERM", "dumb")
 }
 

@@ -6,10 +6,13 @@
 #[path = "../../fuzz/entries.rs"]
 mod entries;
 
+mod account;
 mod arguments;
 mod audit_command;
+mod aws;
 mod bad_input;
 mod certificate_chain;
+mod certificates;
 mod check;
 mod cli_lines;
 mod client_folder;

@@ -127,8 +127,8 @@ fn a_record_within_the_limit_has_the_lab_and_any_other_has_the_steps() {
             assert!(lab.is_none_or(|lab| lab == terminal.lab.save()), "{}", lesson.id);
         }
     }
-    // The others have keys, which nothing makes shorter.
-    assert_eq!((whole, course::lessons().len()), (16, 21), "labs that continue elsewhere also with SCORM 1.2");
+    // The others have keys or certificates, which nothing makes shorter.
+    assert_eq!((whole, course::lessons().len()), (20, 39), "labs that continue elsewhere also with SCORM 1.2");
 }
 
 #[test]

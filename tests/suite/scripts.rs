@@ -71,7 +71,7 @@ fn every_script_has_a_test_and_takes_its_tool_from_a_variable() {
         .concat();
     let scripts: Vec<PathBuf> =
         fs::read_dir(root().join("examples/scripts")).unwrap().map(|entry| entry.unwrap().path()).collect();
-    for ((end, ..), count) in INTERPRETERS.iter().zip([2, 7, 6]) {
+    for ((end, ..), count) in INTERPRETERS.iter().zip([2, 8, 10]) {
         let of_kind = scripts.iter().filter(|script| script.extension().is_some_and(|other| other == *end));
         assert_eq!(of_kind.count(), count, "{end}");
     }

@@ -142,14 +142,14 @@ fn the_configuration_is_the_documented_file() {
 #[test]
 fn missing_commands_and_syntax_are_reported_in_notices() {
     for line in [
-        "openssl x509",
+        "openssl crl",
         "vi",
         "/opt/cloudhsm/bin/key_mgmt_util",
         "sudo -l",
         "ls -s",
         "ls --help",
         "mv -T a b",
-        "watch ls",
+        "top",
         "wget https://example.com",
         "man ls",
     ] {
@@ -392,10 +392,9 @@ impl Typewriter for Terminal {
 
 #[test]
 fn the_walk_throughs_do_what_is_written() {
-    let mut linux = Terminal::sandbox(Preset::Activation);
-    // Until there is OpenSSL, the trust anchor is the one of the client.
-    linux.play(&["cp /opt/cloudhsm/etc/customerCA.crt .", "sudo yum remove -y cloudhsm-client", "ls /opt/cloudhsm"]);
-    assert_eq!(walk_through::play(&walk_through::section(15), &mut linux), 9);
+    let mut linux = Terminal::sandbox(Preset::EmptyAccount2023);
+    linux.play(&["sudo yum remove -y cloudhsm-client", "ls /opt/cloudhsm"]);
+    assert_eq!(walk_through::play(&walk_through::section(15), &mut linux), walk_through::COMPARED_ON_LINUX);
     let mut windows = windows();
     windows.play(&[r"cd C:\Users\Administrator", r"move C:\ProgramData\Amazon\CloudHSM\customerCA.crt Downloads"]);
     assert_eq!(walk_through::play(&walk_through::section(16), &mut windows), 3);

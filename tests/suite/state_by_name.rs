@@ -240,7 +240,7 @@ fn a_link_of_another_name_says_what_it_is() {
     assert_eq!(
         other.words,
         "hsm-dojo: key_mgmt_util is a link to hsm-dojo. HSM Dojo simulates only cloudhsm_mgmt_util, \
-         configure, cloudhsm-cli, configure-cli. Nothing was run.\n"
+         configure, cloudhsm-cli, configure-cli, aws. Nothing was run.\n"
     );
     let copy = native.copy_program("renamed");
     assert_eq!(run(native.command(copy, &["--version"]), "").status, Some(0), "a copy, not a link");
@@ -461,13 +461,13 @@ fn a_strict_run_ends_at_what_is_not_simulated() {
         (native.dojo(&["cmu", "--state", "world", "--strict", CONFIG]), lines, "The real utility knows getKeyInfo"),
         (strict(native.shared()), lines, "The real utility knows getKeyInfo"),
         (native.dojo(&["--strict", "--state", "world"]), &cmu, "The real utility knows getKeyInfo"),
-        (strict(native.dojo(&["--preset", "single"])), "nosuch\nopenssl x509\nls\n", "A real machine has openssl x509"),
+        (strict(native.dojo(&["--preset", "single"])), "nosuch\nopenssl crl\nls\n", "A real machine has openssl crl"),
         (strict(native.dojo(&[])), "x=(1 2)\nls\n", "A real bash has arrays"),
         (strict(native.dojo(&[])), "ls -s\nls\n", "A real machine has ls -s"),
         (strict(native.dojo(&[])), "ssh x\nls\n", "Only your own computer has ssh here"),
         (strict(native.dojo(&["--host", "windows"])), "tree\ndir\n", "A real machine has tree"),
         (native.dojo(&["configure", "--strict", "--ssl"]), "", "configure --ssl"),
-        (strict(native.dojo(&["--lesson", "users"])), ":connect\nopenssl x509\n:steps\n", "A real machine has openssl"),
+        (strict(native.dojo(&["--lesson", "users"])), ":connect\nopenssl crl\n:steps\n", "A real machine has openssl"),
     ] {
         let ended = run(command, input);
         assert_eq!(ended.status, NOT_SIMULATED, "{words}: {} {}", ended.out, ended.words);
@@ -523,7 +523,7 @@ fn faults_users_and_lists_can_be_had_as_json() {
     assert!(locked.len() == 3 && locked.iter().all(|user| user["name"] == "admin" && user["login_failures"] == 6));
     let list = objects(&dojo(&native, &["--list", "--json"]).out);
     let ids = |kind: &str| list.iter().filter(|entry| entry["kind"] == kind).count();
-    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 8));
+    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 10));
     assert_eq!(dojo(&native, &["users", "world", "10.9.9.9"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "world", "10.0.2.9", "x"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "missing"]).status, Some(1));

@@ -2,8 +2,11 @@
 //!
 //! Where the reference has only a note in brackets in place of output, or ends, only the next prompt is compared.
 
-/// Programs that come later. Their lines are typed too, and are not compared.
-const LATER: [&str; 2] = ["aws ", "openssl "];
+/// The lines on Linux whose output is compared.
+pub const COMPARED_ON_LINUX: usize = 19;
+
+/// The identifier of the cluster in the text. A lab has one of its own.
+const CLUSTER: &str = "cluster-igklspoyj5v";
 
 /// A terminal on the client instance.
 pub trait Typewriter {
@@ -31,9 +34,11 @@ pub fn play(text: &str, terminal: &mut impl Typewriter) -> usize {
     while let Some(line) = lines.next() {
         let (prompt, before) = (terminal.prompt(), terminal.output());
         let typed = line.strip_prefix(&prompt).unwrap_or_else(|| panic!("{line:?} has not the prompt {prompt:?}"));
+        let own = before.split_once("\"ClusterId\": \"").map_or(CLUSTER, |(_, rest)| &rest[..CLUSTER.len()]);
+        let typed = &typed.replace(CLUSTER, own);
         terminal.type_line(typed);
-        while terminal.prompt().contains("pass phrase") {
-            terminal.type_line("kiyomizu");
+        while terminal.prompt().contains("pass phrase") || terminal.prompt().ends_with("]:") {
+            terminal.type_line(if terminal.prompt().ends_with("]:") { "US" } else { "kiyomizu" });
         }
         let next = terminal.prompt();
         let (mut notes, mut expected) = (Vec::new(), Vec::new());
@@ -42,7 +47,7 @@ pub fn play(text: &str, terminal: &mut impl Typewriter) -> usize {
             if is_note { &mut notes } else { &mut expected }.push(line);
         }
         let is_told = !expected.is_empty() || notes.is_empty() && lines.peek().is_some();
-        if next == "> " || LATER.iter().any(|name| typed.starts_with(name)) || !is_told {
+        if next == "> " || !is_told {
             continue;
         }
         let output = terminal.output();

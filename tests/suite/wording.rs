@@ -124,6 +124,8 @@ fn every_inferred_string_names_its_section_of_the_reference_and_is_used() {
 fn no_inferred_string_is_repeated_outside_its_table() {
     // `nc` has these words from the system, too, and the machine does not know the table.
     let others = code_without_table().replacen("self.tell(\"Connection refused.\"", "", 1);
+    // The AWS CLI has these from Python, and they are attested there.
+    let others = others.replacen("argument --{}: expected one argument", "", 1);
     for (name, text) in inferred::ALL {
         for piece in text.split(['{', '}', '\n']).filter(|piece| piece.len() >= 12) {
             assert!(!others.contains(piece), "{name}: {piece:?} is repeated in another file");

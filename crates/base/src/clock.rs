@@ -6,14 +6,41 @@
 use serde::{Deserialize, Serialize};
 use time::{OffsetDateTime, format_description::parse_strftime_borrowed};
 
-/// Unix time, in seconds, at which every lab begins: 2023-05-12T14:02:11Z (`docs/reference/README.md`, "Data").
+/// Unix time, in seconds, at which lab time begins: 2023-05-12T14:02:11Z (`docs/reference/README.md`, "Data").
 const LAB_BEGINS_UNIX_SECONDS: u64 = 1_683_900_131;
 
 /// A moment of lab time, in microseconds since the lab began.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LabTime(u64);
 
+/// The time in which a lab plays. It decides the versions of all programs, and which HSMs can be created.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Era {
+    /// May 2023: Amazon Linux 2, `hsm1.medium`, and both generations of the client.
+    #[default]
+    #[serde(rename = "2023")]
+    Y2023,
+    /// September 2026 and later: Amazon Linux 2023, `hsm2m.medium`, and Client SDK 5.
+    #[serde(rename = "2026")]
+    Y2026,
+}
+
+impl Era {
+    /// Returns the earliest time at which a lab of this era begins.
+    pub const fn beginning(self) -> LabTime {
+        match self {
+            Self::Y2023 => LabTime(0),
+            Self::Y2026 => LabTime(1_221 * 86_400 * 1_000_000),
+        }
+    }
+}
+
 impl LabTime {
+    /// Returns the moment of a Unix time in seconds. An earlier time gives the first moment.
+    pub const fn from_unix_seconds(seconds: u64) -> Self {
+        Self(seconds.saturating_sub(LAB_BEGINS_UNIX_SECONDS).saturating_mul(1_000_000))
+    }
+
     /// Returns the moment `micros` microseconds after the lab began.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
@@ -69,6 +96,8 @@ mod tests {
     #[test]
     fn a_lab_begins_on_the_documented_second() {
         assert_eq!(LabTime::default().format("%a %b %e %T %Y"), "Fri May 12 14:02:11 2023");
+        assert_eq!(Era::Y2026.beginning().format("%F %T"), "2026-09-14 14:02:11");
+        assert_eq!(LabTime::from_unix_seconds(1_798_156_800).format("%F %T"), "2026-12-25 00:00:00");
     }
 
     #[test]

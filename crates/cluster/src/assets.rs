@@ -84,7 +84,7 @@ impl fmt::Debug for Certificates {
 }
 
 /// Returns the text after the line with this name, up to the next such line.
-fn section<'a>(file: &'a str, name: &str) -> Option<&'a str> {
+pub(crate) fn section<'a>(file: &'a str, name: &str) -> Option<&'a str> {
     file.split('#').find_map(|text| text.strip_prefix(' ')?.strip_prefix(name)?.strip_prefix('\n'))
 }
 

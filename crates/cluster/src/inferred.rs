@@ -239,6 +239,72 @@ texts! {
     ABOUT_INTERACTIVE = "Start the interactive mode";
     /// `docs/reference/cloudhsm-cli.md` 6.1: what it says of `quit`.
     ABOUT_QUIT = "Exit the CLI";
+    /// `docs/reference/lifecycle.md` 10.3: `configure-cli --cluster-id` finds no address.
+    CONFIGURE_NO_ACTIVE_HSM = "No active HSM was found for the cluster {id}";
+    /// `docs/reference/lifecycle.md` 10.3: a cluster is in another state.
+    API_STATE = "Cluster {id} is not in a valid state for this operation.";
+    /// `docs/reference/lifecycle.md` 10.3: delete-hsm for an HSM that is in a change.
+    API_HSM_STATE = "HSM {id} is being created or deleted.";
+    /// `docs/reference/lifecycle.md` 10.3: a backup is in another state.
+    API_BACKUP_STATE = "Backup {id} is not in the state {state}.";
+    /// `docs/reference/lifecycle.md` 10.3: initialize-cluster without an HSM.
+    API_NO_HSM = "Cluster {id} does not contain an active HSM.";
+    /// `docs/reference/lifecycle.md` 10.3: no certificate, or an expired one.
+    API_NO_CERTIFICATE = "The certificate provided is not valid.";
+    /// `docs/reference/lifecycle.md` 10.3: the trust anchor is no CA, is weak, or has expired.
+    API_TRUST_ANCHOR = "The trust anchor provided is not valid.";
+    /// `docs/reference/lifecycle.md` 10.3: a certificate for another key.
+    API_OTHER_KEY = "The signed certificate does not match the cluster's certificate signing request.";
+    /// `docs/reference/lifecycle.md` 10.3: a certificate of another CA.
+    API_OTHER_CA = "The signed certificate was not issued by the trust anchor provided.";
+    /// `docs/reference/lifecycle.md` 10.3: create-hsm in another zone.
+    API_NO_SUBNET = "Cluster {id} has no subnet in the Availability Zone {zone}.";
+    /// `docs/reference/lifecycle.md` 10.3: two subnets in one zone.
+    API_TWO_SUBNETS = "Only one subnet can be given for the Availability Zone {zone}.";
+    /// `docs/reference/lifecycle.md` 10.3: `--network-type DUALSTACK`.
+    API_NO_IPV6 = "The subnets of a DUALSTACK cluster must have IPv6 addresses.";
+    /// `docs/reference/lifecycle.md` 10.3: a backup of the other mode.
+    API_OTHER_MODE = "The mode of the cluster must be the mode of its source backup.";
+    /// `docs/reference/lifecycle.md` 10.3: a wrong `--ip-address`.
+    API_ADDRESS = "The IP address {address} is not available in the subnet {subnet}.";
+    /// `docs/reference/lifecycle.md` 10.3: delete-hsm.
+    API_WHICH_HSM = "Exactly one of HsmId, EniId and EniIp must be given.";
+    /// `docs/reference/lifecycle.md` 10.3: delete-cluster.
+    API_HSMS_LEFT = "Cluster {id} cannot be deleted while it contains HSMs.";
+    /// `docs/reference/lifecycle.md` 10.3: a quota.
+    API_QUOTA = "The limit of {limit} {what} has been reached.";
+    /// `docs/reference/lifecycle.md` 10.3: a wrong number of days.
+    API_RETENTION = "The backup retention must be between 7 and 379 days.";
+    /// `docs/reference/lifecycle.md` 10.3: modify-cluster without a change.
+    API_NO_CHANGE = "The request does not contain a modification.";
+    /// `docs/reference/lifecycle.md` 10.3: an unknown filter.
+    API_FILTER = "There is no filter with the name {name}.";
+    /// `docs/reference/lifecycle.md` 10.3: a wrong destination.
+    API_REGION = "A backup cannot be copied to the Region {region}.";
+    /// `docs/reference/lifecycle.md` 10.3: a policy without a statement.
+    API_POLICY = "The resource policy provided is not valid.";
+    /// `docs/reference/lifecycle.md` 10.3: a word that the model does not have.
+    API_ENUM = "Member must satisfy enum value set: [{set}]";
+    /// `docs/reference/lifecycle.md` 10.3: a text that is too long.
+    API_LENGTH = "Member must have length less than or equal to {limit}";
+    /// `docs/reference/lifecycle.md` 10.3: an unknown identifier of EC2. Only that of a subnet is attested.
+    EC2_MISSING = "The {what} '{id}' does not exist";
+    /// `docs/reference/lifecycle.md` 10.3: a wrong value for EC2.
+    EC2_VALUE = "Invalid value '{value}' in the request to EC2.";
+    /// `docs/reference/lifecycle.md` 10.3: a rule that is there.
+    EC2_DUPLICATE = "the specified rule \"{rule}, ALLOW\" already exists";
+    /// `docs/reference/lifecycle.md` 10.3: a rule that is not there.
+    EC2_NO_RULE = "The specified rule does not exist in this security group.";
+    /// `docs/reference/lifecycle.md` 10.3: `fileb://` for a text.
+    AWS_BYTES = "Invalid type for parameter {member}, type: <class 'bytes'>, valid types: <class 'str'>";
+    /// `docs/reference/lifecycle.md` 10.3: JSON of another form.
+    AWS_TYPE = "Invalid type for parameter {member}";
+    /// `docs/reference/lifecycle.md` 10.3: a malformed query.
+    AWS_QUERY_WRONG = "Invalid jmespath expression: Parse error at column {column}, for expression:";
+    /// `docs/reference/lifecycle.md` 10.3: a function with a wrong argument.
+    AWS_QUERY_FAILED = "The query has failed: {why}";
+    /// `docs/reference/lifecycle.md` 10.3: `--version` on Windows.
+    AWS_VERSION_ON_WINDOWS = "aws-cli/2.36.7 Python/3.13.11 Windows/2019Server exe/AMD64";
 }
 
 /// Audit response code of an operation that needs a login (`docs/reference/errors.md` 1.18). No code is published

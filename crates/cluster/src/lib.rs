@@ -2,10 +2,13 @@
 //!
 //! - [`hsm`]: one device, with its users, sessions and audit log;
 //! - [`cloud`]: the cluster, with the addresses and faults of its devices;
+//! - [`service`]: the provider's account and API, which create clusters;
 //! - [`client`]: the connections of a tool;
-//! - [`cmu`] and [`cloudhsm_cli`]: the tools. They ask for files, so they run on an emulated machine or on a real one.
+//! - [`cmu`], [`cloudhsm_cli`] and [`aws_cli`]: the tools. They ask for files, so they run on an emulated machine or on
+//!   a real one.
 
 pub mod assets;
+pub mod aws_cli;
 pub mod client;
 pub mod cloud;
 pub mod cloudhsm_cli;
@@ -14,3 +17,4 @@ pub mod hsm;
 pub mod hsm_text;
 pub mod inferred;
 pub mod secret;
+pub mod service;

@@ -7,12 +7,15 @@ use dojo_base::{
     crypto::{Encryption, Form, KeyKind, Refusal},
 };
 use md5::Md5;
+use p256::ecdsa::signature::hazmat::{PrehashSigner, PrehashVerifier};
 use pem::{EncodeConfig, HeaderMap, LineEnding, Pem};
 use rsa::{
+    Pkcs1v15Sign,
     pkcs1::{DecodeRsaPrivateKey, DecodeRsaPublicKey, EncodeRsaPrivateKey},
     pkcs8::{
         DecodePrivateKey, DecodePublicKey, EncodePrivateKey, EncodePublicKey, EncryptedPrivateKeyInfoRef,
-        PrivateKeyInfoRef, pkcs5::pbes2::Parameters,
+        PrivateKeyInfoRef,
+        pkcs5::pbes2::{Kdf, Parameters, Pbkdf2Prf},
     },
     sha2::Digest,
     traits::PublicKeyParts,
@@ -29,18 +32,34 @@ const ROUNDS: u32 = 2_048;
 pub(super) enum PrivateKey {
     Rsa(Box<rsa::PrivateKey>),
     P256(p256::ecdsa::SigningKey),
+    P384(p384::ecdsa::SigningKey),
 }
 
 /// A public key.
 pub(super) enum PublicKey {
     Rsa(rsa::PublicKey),
     P256(p256::ecdsa::VerifyingKey),
+    P384(p384::ecdsa::VerifyingKey),
 }
 
 impl PrivateKey {
-    /// Makes a key on the curve P-256.
+    /// Makes a key on the curve whose numbers are as long as the seed.
     pub fn new_ec(seed: &[u8]) -> Result<Self, Refusal> {
-        p256::ecdsa::SigningKey::from_slice(seed).map(Self::P256).map_err(|_| Refusal::NotAKey)
+        let key = match seed.len() {
+            48 => p384::ecdsa::SigningKey::from_slice(seed).map(Self::P384),
+            _ => p256::ecdsa::SigningKey::from_slice(seed).map(Self::P256),
+        };
+        key.map_err(|_| Refusal::NotAKey)
+    }
+
+    /// Signs bytes. Only RSA pads them.
+    pub fn sign(&self, padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
+        let signature = match self {
+            Self::Rsa(key) => return key.sign(padding, bytes).map_err(|_| Refusal::TooLong),
+            Self::P256(key) => key.sign_prehash(bytes).map(|der: p256::ecdsa::DerSignature| der.as_bytes().to_vec()),
+            Self::P384(key) => key.sign_prehash(bytes).map(|der: p384::ecdsa::DerSignature| der.as_bytes().to_vec()),
+        };
+        signature.map_err(|_| Refusal::NotADigest)
     }
 
     /// Reads the file of a key.
@@ -74,6 +93,9 @@ impl PrivateKey {
         if let Ok(key) = rsa {
             return Some(Self::Rsa(Box::new(key)));
         }
+        if let Ok(key) = p384::SecretKey::from_pkcs8_der(der).or_else(|_| p384::SecretKey::from_sec1_der(der)) {
+            return Some(Self::P384(key.into()));
+        }
         let key = p256::SecretKey::from_pkcs8_der(der).or_else(|_| p256::SecretKey::from_sec1_der(der)).ok()?;
         Some(Self::P256(key.into()))
     }
@@ -89,7 +111,10 @@ impl PrivateKey {
                 })
             }
             Form::Pkcs8 { pem } => Ok(in_pem(*pem, "PRIVATE KEY", self.pkcs8()?)),
-            Form::Protected(encryption) => protect(&self.pkcs8()?, encryption).ok_or(Refusal::NotAKey),
+            Form::Protected(how) => protect(&self.pkcs8()?, how, Pbkdf2Prf::HmacWithSha256).ok_or(Refusal::NotAKey),
+            Form::ProtectedWithSha1(how) => {
+                protect(&self.pkcs8()?, how, Pbkdf2Prf::HmacWithSha1).ok_or(Refusal::NotAKey)
+            }
             Form::Public { pem } => self.public().write(*pem),
         }
     }
@@ -99,6 +124,7 @@ impl PrivateKey {
         match self {
             Self::Rsa(key) => PublicKey::Rsa(key.to_public_key()),
             Self::P256(key) => PublicKey::P256(*key.verifying_key()),
+            Self::P384(key) => PublicKey::P384(*key.verifying_key()),
         }
     }
 
@@ -106,6 +132,7 @@ impl PrivateKey {
         let der = match self {
             Self::Rsa(key) => key.to_pkcs8_der(),
             Self::P256(key) => key.to_pkcs8_der(),
+            Self::P384(key) => key.to_pkcs8_der(),
         };
         der.map(|der| der.as_bytes().to_vec()).map_err(|_| Refusal::NotAKey)
     }
@@ -122,6 +149,10 @@ impl PrivateKey {
                 let der = key.to_sec1_der().map_err(|_| Refusal::NotAKey)?;
                 Ok(("EC PRIVATE KEY", der.to_vec()))
             }
+            Self::P384(key) => {
+                let der = p384::SecretKey::from(key).to_sec1_der().map_err(|_| Refusal::NotAKey)?;
+                Ok(("EC PRIVATE KEY", der.to_vec()))
+            }
         }
     }
 }
@@ -136,7 +167,22 @@ impl PublicKey {
         if let Ok(key) = rsa {
             return Ok(Self::Rsa(key));
         }
-        p256::ecdsa::VerifyingKey::from_public_key_der(der).map(Self::P256).map_err(|_| Refusal::NotAKey)
+        let p256 = p256::ecdsa::VerifyingKey::from_public_key_der(der).map(Self::P256);
+        p256.or_else(|_| p384::ecdsa::VerifyingKey::from_public_key_der(der).map(Self::P384))
+            .map_err(|_| Refusal::NotAKey)
+    }
+
+    /// Returns true if a signature is that of this key. Without a padding nothing is a signature of an RSA key.
+    pub fn verifies(&self, padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> bool {
+        match self {
+            Self::Rsa(key) => padding.is_some_and(|padding| key.verify(padding, bytes, signature).is_ok()),
+            Self::P256(key) => {
+                p256::ecdsa::Signature::from_der(signature).is_ok_and(|it| key.verify_prehash(bytes, &it).is_ok())
+            }
+            Self::P384(key) => {
+                p384::ecdsa::Signature::from_der(signature).is_ok_and(|it| key.verify_prehash(bytes, &it).is_ok())
+            }
+        }
     }
 
     /// Returns the key in PEM, or else in DER.
@@ -144,6 +190,7 @@ impl PublicKey {
         let der = match self {
             Self::Rsa(key) => key.to_public_key_der(),
             Self::P256(key) => key.to_public_key_der(),
+            Self::P384(key) => key.to_public_key_der(),
         };
         der.map(|der| in_pem(pem, "PUBLIC KEY", der.into_vec())).map_err(|_| Refusal::NotAKey)
     }
@@ -153,6 +200,7 @@ impl PublicKey {
         match self {
             Self::Rsa(key) => KeyKind::Rsa(key.n().as_ref().bit_width_vartime()),
             Self::P256(_) => KeyKind::P256,
+            Self::P384(_) => KeyKind::P384,
         }
     }
 
@@ -160,8 +208,14 @@ impl PublicKey {
     pub fn modulus(&self) -> Vec<u8> {
         match self {
             Self::Rsa(key) => key.n().as_ref().to_be_bytes_trimmed_vartime().into_vec(),
-            Self::P256(_) => Vec::new(),
+            Self::P256(_) | Self::P384(_) => Vec::new(),
         }
+    }
+
+    /// Returns the exponent of an RSA key.
+    pub fn exponent(&self) -> u64 {
+        let Self::Rsa(key) = self else { return 0 };
+        key.e().to_be_bytes_trimmed_vartime().iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte))
     }
 }
 
@@ -179,9 +233,12 @@ fn encoded(block: &Pem) -> Vec<u8> {
 }
 
 /// Protects a key in the way of PKCS#8.
-fn protect(der: &[u8], Encryption { passphrase, vector }: &Encryption) -> Option<Vec<u8>> {
+fn protect(der: &[u8], Encryption { passphrase, vector }: &Encryption, prf: Pbkdf2Prf) -> Option<Vec<u8>> {
     let vector = <[u8; 16]>::try_from(&*vector.0).ok()?;
-    let parameters = Parameters::generate_pbkdf2_sha256_aes256cbc(ROUNDS, &vector[..8], vector).ok()?;
+    let mut parameters = Parameters::generate_pbkdf2_sha256_aes256cbc(ROUNDS, &vector[..8], vector).ok()?;
+    if let Kdf::Pbkdf2(kdf) = &mut parameters.kdf {
+        kdf.prf = prf;
+    }
     let info = PrivateKeyInfoRef::try_from(der).ok()?;
     let protected = info.encrypt_with_params(parameters, passphrase).ok()?;
     Some(in_pem(true, "ENCRYPTED PRIVATE KEY", protected.as_bytes().to_vec()))

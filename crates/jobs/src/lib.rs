@@ -1,14 +1,19 @@
 //! Runs cryptographic jobs. The native program calls [`run`] in place. The page has a web worker for it (`main.rs`).
 
+mod certificates;
+mod chain;
 mod keys;
 mod search;
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Form, Job, JobOutput, Refusal},
+    crypto::{
+        Form, Job, JobOutput, Refusal,
+        x509::{Answer, Task},
+    },
+    saved,
 };
 use keys::{PrivateKey, PublicKey};
-use p256::ecdsa::signature::hazmat::{PrehashSigner, PrehashVerifier};
 use rsa::{
     Pkcs1v15Sign,
     sha2::{Sha224, Sha256, Sha384, Sha512},
@@ -18,6 +23,9 @@ use rsa::{
 pub fn run(job: &Job) -> JobOutput {
     let answer = match job {
         Job::Search(search) => return search::run(search),
+        Job::X509(task) => {
+            return JobOutput::X509(saved::write(&saved::read(task).map_or(Answer::Read(Vec::new()), x509)));
+        }
         Job::NewEcKey(seed) => PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false })),
         Job::Read { key, passphrase, is_public } => {
             return read(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused);
@@ -37,6 +45,18 @@ pub fn run(job: &Job) -> JobOutput {
         }
     };
     answer.map_or_else(JobOutput::Refused, |bytes| JobOutput::Made(Bytes(bytes)))
+}
+
+fn x509(task: Task) -> Answer {
+    match task {
+        Task::Read { file, kind, is_pem } => {
+            Answer::Read(certificates::read(&file.0, kind, is_pem).unwrap_or_default())
+        }
+        Task::Sign(template) => Answer::Read(certificates::sign(&template).into_iter().collect()),
+        Task::Check { certificate, trusted, untrusted, now } => {
+            Answer::Checked(chain::check(&certificate, &trusted, &untrusted, now))
+        }
+    }
 }
 
 /// Returns how a digest is padded: its length tells which one it is.
@@ -63,29 +83,15 @@ fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOut
 }
 
 fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
-    match PrivateKey::read(key, None)? {
-        PrivateKey::Rsa(key) => key.sign(padding, bytes).map_err(|_| Refusal::TooLong),
-        PrivateKey::P256(key) => {
-            let signature: p256::ecdsa::DerSignature = key.sign_prehash(bytes).map_err(|_| Refusal::NotADigest)?;
-            Ok(signature.as_bytes().to_vec())
-        }
-    }
+    PrivateKey::read(key, None)?.sign(padding, bytes)
 }
 
 /// Compares a signature. Without a padding the bytes are no digest, and nothing is a signature over them.
 fn verify(key: &[u8], padding: Option<Pkcs1v15Sign>, bytes: &[u8], signature: &[u8]) -> JobOutput {
-    let key = match PublicKey::read(key) {
-        Ok(key) => key,
-        Err(refusal) => return JobOutput::Refused(refusal),
-    };
-    let is_valid = match &key {
-        PublicKey::Rsa(key) => padding.is_some_and(|padding| key.verify(padding, bytes, signature).is_ok()),
-        PublicKey::P256(key) => {
-            let signature = p256::ecdsa::Signature::from_der(signature);
-            signature.is_ok_and(|signature| key.verify_prehash(bytes, &signature).is_ok())
-        }
-    };
-    JobOutput::Verified { kind: key.kind(), is_valid }
+    PublicKey::read(key).map_or_else(JobOutput::Refused, |key| JobOutput::Verified {
+        kind: key.kind(),
+        is_valid: key.verifies(padding, bytes, signature),
+    })
 }
 
 #[cfg(test)]

@@ -68,6 +68,14 @@ pub static EVENTS: &[EventKind] = &[
     event("document-end-missed", &[]),
     // `openssl` has written a key.
     event("key-written", &[]),
+    // `openssl req` or `openssl x509` has written the public key of its input.
+    event("public-key-shown", &["of"]),
+    // `diff` or `cmp` has found two files with public keys equal.
+    event("public-keys-equal", &[]),
+    // `openssl verify` has found no flaw in a chain of so many certificates. `root` is the common name of the last.
+    event("chain-verified", &["root", "length"]),
+    // `aws` has had an answer of the service.
+    event("service-answered", &["operation"]),
     // A line for a shell has a word in angle brackets.
     event("placeholder-typed", &[]),
     // The screen shows a password: `alone` on its line, or else behind `--password`.

@@ -19,6 +19,8 @@ pub trait Scene {
 pub enum Fact {
     /// State of the cluster, in the words of the API.
     ClusterState(String),
+    /// The road from an empty account has come so far: a name of [`ROAD`].
+    Road(String),
     /// A user of this type exists.
     UserIs {
         /// Name of the user.
@@ -110,6 +112,7 @@ pub enum Fact {
     /// The question of the terminal offers a roll-back that would restore a user.
     Restorable,
     /// The topmost program of the terminal.
+    /// PowerShell is both `shell` and `powershell`.
     TopProgram(String),
     /// The machine on which the terminal is: `laptop` or `instance`.
     OnMachine(String),
@@ -214,6 +217,29 @@ impl Quantifier {
     }
 }
 
+/// What the fact `road` can ask about the cluster at hand, each with the sentence for when it is not so. A file is
+/// saved anywhere in the learner's home on the client instance. It is in place under the name that the guide gives it.
+pub const ROAD: &[(&str, &str)] = &[
+    ("cluster", "The account has no cluster."),
+    ("waiting", "No change is under way."),
+    ("hsm-ordered", "The cluster has no HSM that is ready or on its way."),
+    ("hsm-ready", "No HSM of the cluster is `ACTIVE`."),
+    ("hsm-degraded", "No HSM of the cluster is `DEGRADED`."),
+    ("two-zones", "The cluster does not have two HSMs that are `ACTIVE` in different zones."),
+    ("request-saved", "No file in your home folder has the present CSR of the cluster."),
+    ("request-in-place", "`{cluster}_ClusterCsr.csr` does not have the present CSR of the cluster."),
+    ("identity-saved", "Your home folder lacks the certificate of the HSM, or one of the two hardware certificates."),
+    ("key-saved", "No file in your home folder has a private key."),
+    ("root-saved", "No file in your home folder has the certificate of a CA of your own."),
+    ("root-in-place", "`customerCA.crt` is no certificate, or is older than `customerCA.key`."),
+    ("signed", "No file in your home folder has a certificate of your own for the key of the cluster."),
+    ("signed-in-place", "`{cluster}_CustomerHsmCertificate.crt` is not for the present CSR and your present CA."),
+    ("claimed", "The service has not accepted your certificates."),
+    ("anchor-in-place", "`customerCA.crt` in your home folder is not the trust anchor of the cluster."),
+    ("client-installed", "CloudHSM CLI is not installed."),
+    ("ports-open", "The security group of the cluster does not let the client instance in."),
+];
+
 /// The names of what a terminal may wait for.
 const PROMPTS: &[&str] = &["command", "hidden", "confirm", "retry", "rollback", "answer", "host-key", "rest", "input"];
 
@@ -235,6 +261,9 @@ const fn kind(name: &'static str, fields: &'static [&'static str], read: Read) -
 /// Every fact.
 pub static FACTS: &[FactKind] = &[
     kind("cluster-state", &["is"], |given| Ok(Fact::ClusterState(given.text("is")?))),
+    kind("road", &["is"], |given| {
+        Ok(Fact::Road(given.one_of("is", &ROAD.iter().map(|(name, _)| *name).collect::<Vec<_>>())?))
+    }),
     kind("healthy", &[], |_| Ok(Fact::EachHealthy)),
     kind("planned", &["is", "on"], |given| Ok(Fact::Planned { fault: given.text("is")?, at: given.text("on")? })),
     kind("servers-agree", &["in", "name"], |given| {

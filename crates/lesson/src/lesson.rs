@@ -21,7 +21,7 @@ pub struct Lesson {
     pub host: String,
     /// Preset of the world it starts in.
     pub world: String,
-    /// Software of the client instance: `sdk-3`, `sdk-5` or `both`.
+    /// Software of the client instance: `sdk-3`, `sdk-5`, `both` or `none`.
     pub client: String,
     /// The user and the password that the solutions choose, if they choose one.
     pub chooses: Option<(String, String)>,
@@ -91,7 +91,31 @@ pub enum WorldChange {
     TokensExpired,
     /// Somebody else typed these lines into a shell of the client instance, one every 20 seconds.
     WasTyped(Vec<String>),
+    /// These parts of the road from an empty account are done, in this order: names of [`STAGES`].
+    Road(Vec<String>),
 }
+
+/// The parts of the road that a lesson can begin with.
+pub const STAGES: &[&str] = &[
+    // A cluster in two zones.
+    "cluster",
+    // Its first HSM: ready, or DEGRADED, or deleted and created again.
+    "hsm",
+    "failed-hsm",
+    "replaced-hsm",
+    // The files of the guide in the learner's home: the CSR as it is now, a CA, and its certificate for the first CSR.
+    "request",
+    "ca",
+    "signed",
+    // The service has accepted these.
+    "initialized",
+    // CloudHSM CLI, its trust anchor, and the address in its configuration.
+    "client",
+    "certificate",
+    "configured",
+    // The client instance has the security group of the cluster.
+    "ports",
+];
 
 /// The state of a user on an HSM.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -215,9 +239,14 @@ impl Lesson {
         step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
-    /// Returns true if somebody else types lines, at the start or later. Any program may run for them.
+    /// Returns true if somebody else types lines, at the start or later. Any program may run for that.
     pub fn has_typed_lines(&self) -> bool {
         self.changes.iter().any(|change| matches!(change.what, WorldChange::WasTyped(_)))
+    }
+
+    /// Returns true if somebody else has gone a part of the road from an empty account. That needs the service.
+    pub fn begins_on_the_road(&self) -> bool {
+        self.changes.iter().any(|change| matches!(change.what, WorldChange::Road(_)))
     }
 
     /// Returns the situation of a terminal while this step is current.

@@ -11,6 +11,6 @@ pub mod loader;
 
 pub use document::{Block, Document, Inline};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
-pub use facts::{FACTS, Fact, FactKind, Quantifier, Scene};
+pub use facts::{FACTS, Fact, FactKind, Quantifier, ROAD, Scene};
 pub use goal::Goal;
-pub use lesson::{Aside, Change, Condition, Lesson, Note, Situation, Step, WorldChange};
+pub use lesson::{Aside, Change, Condition, Lesson, Note, STAGES, Situation, Step, WorldChange};

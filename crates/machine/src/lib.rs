@@ -45,6 +45,7 @@ pub use kernel::{
 };
 pub use programs::registry::{LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 pub use system::{
+    archive::archive,
     flavour::Flavour,
     machine::{LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRESS},
     packages::Package,

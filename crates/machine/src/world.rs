@@ -36,6 +36,11 @@ pub trait World: Any {
         Port::Silent
     }
 
+    /// Returns the text of the file of this name in an [`archive`](crate::archive).
+    fn archived(&self, _name: &str) -> Option<&'static str> {
+        None
+    }
+
     /// Is called when a service of the extension has started.
     fn service_started(&mut self, _machine: MachineId, _service: &Service) {}
 

@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::{EventPattern, Fact, Quantifier, Stream};
 
-use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World};
+use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World, account};
 
 /// What a lesson sees of a lab.
 pub struct Scene<'a> {
@@ -103,6 +103,9 @@ impl dojo_lesson::Scene for Scene<'_> {
                 let nodes = self.world.cluster.nodes();
                 nodes.windows(2).all(|pair| agree(pair[0].hsm(), pair[1].hsm(), what, name.as_deref()))
             }
+            Fact::Road(name) => account::code().is_some_and(|code| (code.holds)(self.world, name)),
+            // Without a cluster both would hold for lack of any HSM.
+            Fact::Configured | Fact::EachHealthy if !self.world.cluster.state().is_claimed() => false,
             Fact::Configured => self.world.is_configured(),
             Fact::CliConfigured => self.world.is_cli_configured(),
             Fact::CertificateRight => self.world.has_right_certificate(),
@@ -154,6 +157,7 @@ impl dojo_lesson::Scene for Scene<'_> {
             }
             Fact::Restorable => self.terminal(Session::can_restore),
             Fact::Mode(mode) => self.terminal(|session| session.mode(self.world) == mode),
+            Fact::TopProgram(program) if program == "powershell" => self.terminal(|session| session.is_at_powershell()),
             Fact::TopProgram(program) => self.terminal(|session| session.program() == program),
             Fact::OnMachine(machine) => self.terminal(|session| session.is_connected() == (machine == "instance")),
             Fact::InFolder(folder) => {

@@ -1,6 +1,7 @@
 //! The client daemon, a service of the client instance (`docs/reference/host.md` 10 and 14.3).
 
 use dojo_base::saved;
+use dojo_cluster::{client::SDK_PORT, cloud::Cluster, hsm::Verdict};
 use dojo_machine::{Daemon, Flavour, MachineId, Service, files::Contents};
 
 use super::{ClientFiles, ClientPaths, install::ACCOUNT};
@@ -25,10 +26,8 @@ pub const SERVICES: &[(Flavour, Service)] = &[
 
 /// Writes the list of the HSMs that the daemon finds when it starts (`docs/reference/host.md` 3.4).
 pub fn list_hsms(world: &mut World, id: MachineId) {
-    if !connects(world, id) {
-        return;
-    }
-    let hosts: String = world.cluster.nodes().iter().map(|node| format!("{}\n", node.eni_ip)).collect();
+    let Some(cluster) = reached(world, id) else { return };
+    let hosts: String = cluster.nodes().iter().map(|node| format!("{}\n", node.eni_ip)).collect();
     let (now, machine) = (world.clock, world.machine_mut(id));
     let owner = if machine.flavour == Flavour::Linux { ACCOUNT.0 } else { machine.flavour.owner() };
     machine.files.put(&machine.cluster_info("1"), Contents::text(hosts), owner, 0o644, now);
@@ -36,16 +35,18 @@ pub fn list_hsms(world: &mut World, id: MachineId) {
 
 /// Returns its line in the log of the system (`docs/reference/host.md` 3.6).
 pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
-    connects(world, id).then_some("libevmulti_init: Ready !")
+    reached(world, id).map(|_| "libevmulti_init: Ready !")
 }
 
-/// Returns true if the client daemon of a machine reaches the HSM that it is configured for.
-fn connects(world: &World, id: MachineId) -> bool {
+/// Returns the cluster whose HSM the client daemon of a machine is configured for, if it reaches that.
+fn reached(world: &World, id: MachineId) -> Option<&Cluster> {
     let machine = world.machine(id);
     let config = machine.bytes(machine.client_config()).and_then(|bytes| std::str::from_utf8(bytes).ok());
     let config = config.and_then(|text| saved::read::<saved::Value>(text).ok()).unwrap_or_default();
     let host = config["server"]["hostname"].as_str().unwrap_or_default();
-    world.cluster.answers(host) && world.has_right_certificate()
+    let (cluster, anchor) = (world.cluster_at(host), world.instance.bytes(world.instance.flavour.customer_ca())?);
+    let is_trusted = cluster.nodes().iter().all(|node| node.hsm().verify_trust_anchor(anchor) == Verdict::Right);
+    (cluster.is_reached(host, SDK_PORT) && is_trusted).then_some(cluster)
 }
 
 #[cfg(test)]
@@ -75,7 +76,7 @@ mod tests {
                 assert!(!run(list, &mut world));
                 run(start, &mut world);
                 let mut reopened = saved::read(&saved::write(&world)).unwrap();
-                assert_eq!(run(list, &mut reopened), software != Software::Sdk5);
+                assert_eq!(run(list, &mut reopened), matches!(software, Software::Sdk3 | Software::Both));
             }
         }
     }

@@ -1,15 +1,15 @@
 //! The packages of the client, and the machines of a lab with the client installed (`docs/reference/host.md` 3.1, 8 and
 //! 14, `docs/reference/cloudhsm-cli.md` 2.1).
 
-use dojo_base::clock::LabTime;
+use dojo_base::clock::{Era, LabTime};
 use dojo_cluster::assets;
 use dojo_machine::{
-    Flavour, Machine, MachineId, Package,
+    Flavour, Machine, MachineId, Package, archive,
     files::{Contents, Files, PathStyle},
 };
 
 use super::{ClientPaths, config};
-use crate::host::Software;
+use crate::host::{Software, account::ROOTS};
 
 /// The learner's key file.
 pub const KEY_FILE: &str = assets::LEARNER_KEY;
@@ -32,7 +32,8 @@ const CLIENT: Package = Package {
         ("key_mgmt_util", 1_763_216),
         ("pkpspeed", 1_204_608),
     ],
-    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/",
+    system: (Flavour::Linux, Era::Y2023),
+    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/cloudhsm-client-latest.el7.x86_64.rpm",
     folder: "/opt/cloudhsm/bin",
     part_of: None,
     set_up: set_up_sdk_3,
@@ -43,6 +44,7 @@ const CLI: Package = Package {
     name: "cloudhsm-cli",
     version: "5.9.0-1.el7",
     programs: &[("cloudhsm-cli", 24_318_536), ("configure-cli", 11_406_728)],
+    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/cloudhsm-cli-latest.el7.x86_64.rpm",
     set_up: set_up_sdk_5,
     ..CLIENT
 };
@@ -52,12 +54,67 @@ const UTILITY: Package = Package {
     name: "cloudhsm-mgmt-util",
     version: "3.4.4-1.el7",
     programs: &[("cloudhsm_mgmt_util", 1_941_640), ("configure", 6_812_872)],
+    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/EL7/cloudhsm-mgmt-util-latest.el7.x86_64.rpm",
     part_of: Some(&CLIENT),
     ..CLIENT
 };
 
-/// The packages for Amazon Linux 2.
-pub const PACKAGES: &[Package] = &[CLIENT, UTILITY, CLI];
+/// CloudHSM CLI for Amazon Linux 2023.
+const CLI_2026: Package = Package {
+    version: "5.17.2-1.amzn2023",
+    system: (Flavour::Linux, Era::Y2026),
+    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Amzn2023/cloudhsm-cli-latest.amzn2023.x86_64.rpm",
+    ..CLI
+};
+
+/// The same for Windows, where no program lists packages.
+const CLI_ON_WINDOWS: Package = Package {
+    system: (Flavour::Windows, Era::Y2026),
+    source: "https://s3.amazonaws.com/cloudhsmv2-software/CloudHsmClient/Windows/AWSCloudHSMCLI-latest.msi",
+    programs: &[],
+    set_up: set_up_on_windows,
+    ..CLI_2026
+};
+
+/// The packages for all systems.
+pub const PACKAGES: &[Package] = &[CLIENT, UTILITY, CLI, CLI_2026, CLI_ON_WINDOWS];
+
+/// Installs CloudHSM CLI on a machine of 2026.
+pub fn install_today(machine: &mut Machine, at: LabTime) {
+    machine.install(if machine.flavour == Flavour::Linux { CLI_2026 } else { CLI_ON_WINDOWS }, at);
+}
+
+fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
+    put_windows_programs(machine, Software::Sdk5, at);
+    let (flavour, path) = (Flavour::Windows, Flavour::Windows.cli_config());
+    if machine.bytes(path).is_none() {
+        machine.files.put(path, Contents::text(config::cli_as_installed(flavour)), flavour.owner(), 0o644, at);
+    }
+}
+
+/// Returns the client instance of an empty account. Its software is as the packages bring it, and its home has the root
+/// certificates that the guide has people download.
+pub fn new_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
+    let mut machine = Machine::new(MachineId::Instance, flavour).of_era(era);
+    match era {
+        _ if software == Software::None => {}
+        Era::Y2026 => install_today(&mut machine, LabTime::default()),
+        Era::Y2023 => {
+            machine = Machine { start: machine.start, ..instance(flavour, &[], software) };
+            unconfigure(&mut machine);
+        }
+    }
+    let (files, user, start) = (&mut machine.files, &machine.user, LabTime::default());
+    for (name, _) in ROOTS {
+        let path = flavour.style().display(&machine.home.join("roots").join(&format!("{name}.zip")));
+        files.put(&path, archive(&format!("{name}.crt")), user, 0o644, start);
+    }
+    if flavour == Flavour::Windows {
+        let openssl = Contents::Program { name: "openssl".to_owned(), size: 809_472 };
+        files.put(r"C:\Program Files\OpenSSL-Win64\bin\openssl.exe", openssl, user, 0o755, start);
+    }
+    machine
+}
 
 /// Returns true for an address at which the real server of the packages has nothing.
 pub fn refuses_download(address: &str) -> bool {
@@ -159,11 +216,17 @@ fn install_on_linux(machine: &mut Machine, software: Software) {
     software.of(&[CLIENT], &[CLI]).into_iter().for_each(|package| machine.install(package, start));
 }
 
+/// The folder of the client's programs on Windows.
+const PROGRAMS: &str = r"C:\Program Files\Amazon\CloudHSM";
+
 fn install_on_windows(machine: &mut Machine, software: Software) {
-    let programs = r"C:\Program Files\Amazon\CloudHSM";
     machine.host_name = "EC2AMAZ-HSMDOJO".to_owned();
-    machine.start = PathStyle::Windows.path(programs);
-    let (files, user, start) = (&mut machine.files, &machine.user, LabTime::default());
+    machine.start = PathStyle::Windows.path(PROGRAMS);
+    put_windows_programs(machine, software, LabTime::default());
+}
+
+fn put_windows_programs(machine: &mut Machine, software: Software, at: LabTime) {
+    let (files, user) = (&mut machine.files, &machine.user);
     let cmu = [
         ("cloudhsm_client", 2_811_904),
         ("cloudhsm_mgmt_util", 2_093_568),
@@ -175,7 +238,7 @@ fn install_on_windows(machine: &mut Machine, software: Software) {
     let cli = [(r"bin\cloudhsm-cli", 25_167_872), (r"bin\configure-cli", 12_058_624)];
     for (path, size) in software.of(&cmu, &cli) {
         let name = path.trim_start_matches(r"bin\").into();
-        files.put(&format!(r"{programs}\{path}.exe"), Contents::Program { name, size }, user, 0o755, start);
+        files.put(&format!(r"{PROGRAMS}\{path}.exe"), Contents::Program { name, size }, user, 0o755, at);
     }
 }
 

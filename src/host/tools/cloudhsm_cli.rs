@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use dojo_base::{
+    clock::Era,
     console::{Console, PromptKind},
     program::{Event, Outcome, Waiting},
 };
@@ -10,7 +11,7 @@ use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmC
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-use super::{lab_world, lab_world_mut};
+use super::{lab_world, lab_world_mut, tells_version, turn_to_servers};
 use crate::host::ClientPaths;
 
 /// The tool.
@@ -22,13 +23,21 @@ pub struct Cli {
 
 impl Run for Cli {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        if matches!(&event, Event::Started(arguments) if tells_version(cli::PROGRAM, arguments, context)) {
+            return Outcome::Ended(0);
+        }
         let mut console = Console::default();
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
+        turn_to_servers(world, self.cli.servers(), &event, cli::configured_hosts);
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let environment = &super::environment(&context.derived);
         let mut tool_context = cli::Context { network, salt: &world.salt, config, environment, console: &mut console };
         let outcome = self.cli.handle(event, &mut tool_context);
+        if context.machine().era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown")
+        {
+            console.notice("These are the figures of an hsm1.medium. HSM Dojo does not have those of an hsm2m.medium.");
+        }
         context.pass_on(console);
         outcome
     }

@@ -1,7 +1,7 @@
 //! `configure` of the client, as far as CMU needs it: which HSMs its configuration lists (`docs/reference/cmu.md` 2.3,
 //! `docs/reference/host.md` 9).
 
-use dojo_cluster::{inferred, inferred::fill};
+use dojo_cluster::{client::PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
@@ -82,9 +82,10 @@ fn list_one(address: &str, context: &mut ProgramContext) -> Result<(), String> {
 fn list_cluster(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     let address = checked(address)?;
     let world = lab_world_mut(context.world);
-    world.clock = world.clock.plus_micros(world.cluster.delay(address));
+    world.turn_to_hosts(&[address]);
+    world.clock = world.clock.plus_micros(world.cluster.opening_delay(address, PORT));
     let asked = world.cluster.nodes().iter().position(|node| node.eni_ip == address);
-    let Some(first) = asked.filter(|_| world.cluster.answers(address) && world.has_right_certificate()) else {
+    let Some(first) = asked.filter(|_| world.cluster.is_reached(address, PORT) && world.has_right_certificate()) else {
         context.refuse("configure", "no-hsm");
         return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
     };

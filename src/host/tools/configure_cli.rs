@@ -10,11 +10,12 @@ use dojo_cluster::{
     cloudhsm_cli::{Config, other_cluster},
     inferred,
     inferred::fill,
+    service::{Phase, network::REGION},
 };
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
-use super::lab_world;
+use super::{aws::has_role, lab_world_mut, tells_version};
 use crate::host::{ClientPaths, client::config};
 
 /// `configure-cli`.
@@ -91,6 +92,9 @@ const NO_CREDENTIALS: &str = "No credentials in the property bag";
 
 impl SimpleProgram for ConfigureCli {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
+        if tells_version(TABLE.name, arguments, context) {
+            return 0;
+        }
         let matches = match arguments::parse(&TABLE, arguments, Name::Shown) {
             Ok(matches) => matches,
             Err(EarlyExit { text, status: 0 }) => {
@@ -162,8 +166,7 @@ fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
 /// The exit status, after the program has said what is wrong.
 fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
     let Some(id) = matches.get("cluster-id") else { return Ok(matches.all("a").to_vec()) };
-    // The client instance of a lab has no credentials. A machine on which a script runs is taken to have them.
-    if !context.has_no_shell() {
+    if !has_role(context) {
         context.error_line(NO_CREDENTIALS);
         context.refuse(TABLE.name, "no-credentials");
         return Err(1);
@@ -173,7 +176,22 @@ fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<Stri
         context.refuse(TABLE.name, "usage");
         return Err(2);
     }
-    let cluster = &lab_world(context.world).cluster;
+    let world = lab_world_mut(context.world);
+    world.settle();
+    let region = matches.get("region").filter(|_| world.account.is_some()).unwrap_or(REGION);
+    world.turn_to(|cluster| cluster.id() == id);
+    if let Some(record) = world.account.as_ref().map(|account| account.record_at_hand()) {
+        let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.phase == Phase::Unclaimed);
+        let ready = world.cluster.nodes().iter().map(|node| &node.eni_ip).chain(slots.map(|slot| &slot.address));
+        let addresses: Vec<_> = ready.filter(|_| world.cluster.id() == id && region == REGION).cloned().collect();
+        if addresses.is_empty() {
+            context.error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
+            context.refuse(TABLE.name, "no-hsm");
+            return Err(1);
+        }
+        return Ok(addresses);
+    }
+    let cluster = &world.cluster;
     match other_cluster(id, cluster) {
         None => Ok(cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect()),
         Some(notice) => Err(not_yet(notice + " Nothing was changed.", context)),

@@ -1,5 +1,6 @@
 //! The tools of the cluster as programs of a machine.
 
+mod aws;
 mod cloudhsm_cli;
 mod cloudhsm_mgmt_util;
 mod configure;
@@ -7,12 +8,18 @@ mod configure_cli;
 
 use std::any::Any;
 
-use dojo_base::saved::{self, Value};
+use dojo_base::{
+    clock::Era,
+    program::Event,
+    saved::{self, Value},
+};
 use dojo_cluster::{
+    aws_cli,
+    client::Server,
     cloudhsm_cli::{self as cli, Environment},
     cmu,
 };
-use dojo_machine::{Code, Installed};
+use dojo_machine::{Code, Installed, ProgramContext};
 
 pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil};
 use super::World;
@@ -21,9 +28,11 @@ const CMU: Installed = Installed::file("cmu", cmu::PROGRAM);
 const CONFIGURE: Installed = Installed::file("configure", "configure");
 const CLI: Installed = Installed::file("cli", cli::PROGRAM);
 const CONFIGURE_CLI: Installed = Installed::file("configure-cli", "configure-cli");
+const AWS: Installed = Installed::linux("aws", &[aws_cli::PROGRAM]);
+const AWS_ON_WINDOWS: Installed = Installed::windows("windows-aws", &[aws_cli::PROGRAM]);
 
 /// How a shell finds the tools.
-pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI];
+pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, AWS, AWS_ON_WINDOWS];
 
 /// The code of the tools.
 pub static TOOL_CODE: &[Code] = &[
@@ -32,6 +41,9 @@ pub static TOOL_CODE: &[Code] = &[
     Code::of::<Cli>(CLI.id),
     Code::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
+
+/// The code of the AWS CLI and of the service behind it.
+pub static AWS_CODE: &[Code] = &[Code::of::<aws::Aws>(AWS.id), Code::of::<aws::Aws>(AWS_ON_WINDOWS.id)];
 
 /// The programs that run without a shell, as scripts start them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +56,8 @@ pub enum Tool {
     Cli,
     /// `configure-cli`.
     ConfigureCli,
+    /// `aws`.
+    Aws,
 }
 
 impl Tool {
@@ -53,6 +67,7 @@ impl Tool {
             Self::Configure => &CONFIGURE,
             Self::Cli => &CLI,
             Self::ConfigureCli => &CONFIGURE_CLI,
+            Self::Aws => &AWS,
         }
     }
 }
@@ -67,6 +82,26 @@ fn lab_world(world: &dyn dojo_machine::World) -> &World {
 /// Returns the same, to be changed.
 fn lab_world_mut(world: &mut dyn dojo_machine::World) -> &mut World {
     <dyn Any>::downcast_mut(world).expect(OWN_WORLD)
+}
+
+/// Takes the cluster in hand with which a tool works: that of its servers, or of the configuration that it reads.
+fn turn_to_servers(world: &mut World, servers: &[Server], event: &Event, configured: fn(&str) -> Vec<String>) {
+    if world.account.as_ref().is_some_and(|account| account.clusters.len() > 1) {
+        world.turn_to_hosts(&match (servers, event) {
+            ([], Event::File(Ok(file))) => configured(&String::from_utf8_lossy(file)),
+            _ => servers.iter().map(|server| server.hostname.clone()).collect(),
+        });
+    }
+}
+
+/// Answers `--version` for a program of the Client SDK 5 of 2026. Returns false for any other arguments or machine.
+fn tells_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
+    let asks =
+        matches!(arguments, [only] if only == "--version" || only == "-V") && context.machine().era == Era::Y2026;
+    if asks {
+        context.line(&format!("{program} 5.17.2"));
+    }
+    asks
 }
 
 /// Returns the variables of CloudHSM CLI that a machine keeps for it. Damaged ones count as not set.

@@ -160,7 +160,7 @@ impl Journal {
     /// Puts the chunks and the users into the world that was read.
     pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
         let End { sealed, users, .. } = &self.last.as_ref().ok_or(Error::Damaged)?.end;
-        let devices: Vec<_> = world.cluster.devices_mut().collect();
+        let devices: Vec<_> = world.devices_mut().collect();
         if devices.len() != sealed.len() || devices.len() != users.len() {
             return Err(Error::Damaged);
         }
@@ -218,7 +218,7 @@ impl Journal {
 
     fn divide(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Option<Divided> {
         let (mut sealed, mut pages, mut users) = (Vec::new(), Vec::<Vec<_>>::new(), Vec::new());
-        for hsm in world.cluster.devices_mut() {
+        for hsm in world.devices_mut() {
             let log = hsm.detach_sealed();
             sealed.push((self.chunks.seal_end(&log), log.len()));
             let many = if hsm.users().len() > PAGE_USERS as usize { hsm.detach_users() } else { Rc::default() };

@@ -88,7 +88,7 @@ impl LabAddress {
     pub fn start(self, seed: u64) -> Start {
         match self {
             Self::Lesson { exercise, preset, flavour } => {
-                Start { lesson: Some(exercise.id().into_owned()), preset, flavour, seed, fixed_clock: false }
+                Start { lesson: Some(exercise.id().into_owned()), ..Start::sandbox(preset, flavour, seed) }
             }
             Self::Sandbox { preset, flavour } => Start::sandbox(preset, flavour, seed),
         }
@@ -101,7 +101,7 @@ impl LabAddress {
 
     /// Returns true if a lab with this start belongs here. Its clock does not matter.
     pub fn owns(self, start: &Start) -> bool {
-        Start { fixed_clock: start.fixed_clock, ..self.start(start.seed) } == *start
+        Start { fixed_clock: start.fixed_clock, begins: start.begins, ..self.start(start.seed) } == *start
     }
 }
 

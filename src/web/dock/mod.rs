@@ -2,6 +2,7 @@
 //!
 //! A tab is a plain function that draws its panel. What the pane remembers is part of the page's state.
 
+mod account;
 mod audit;
 mod commands;
 mod controls;
@@ -12,6 +13,7 @@ mod picture;
 mod tabs;
 mod users;
 
+pub(super) use account::account;
 pub use audit::use_follow;
 pub use files::EDITOR;
 pub use pane::dock;

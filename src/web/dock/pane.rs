@@ -8,6 +8,7 @@ use super::{
     tabs::{panels, tab_list},
 };
 use crate::web::{
+    deferred,
     elements::{bool_attribute, text_node},
     state::{
         LabHandle,
@@ -25,6 +26,7 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
         // The style sheet knows the width of the pane, and shows one of the two.
         concealed(handle, "picture")
             .unwrap_or_else(|| [picture(handle, false), picture(handle, true)].into_iter().collect()),
+        deferred::rest().map(|rest| (rest.account)(handle)).unwrap_or_default(),
         tab_list(handle),
         html! { <p class="said" role="status" aria-label="Cluster pane notices">{ text_node(&dock.said) }</p> },
     ];

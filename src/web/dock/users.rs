@@ -40,7 +40,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         parts.push(search(handle, "Find a user"));
     }
     parts.push(match nodes {
-        [] => text_element("p", "", "This cluster has no HSM yet."),
+        [] => text_element("p", "", "There are no users without an initialized cluster and an HSM."),
         [_] => group("div", "hsm", vec![one(&rows[..shown], has_roles)]),
         // The table may be wider than the pane. With the focus on it, keys scroll it.
         _ => html! {

@@ -12,4 +12,4 @@ pub use copying::{NOT_COPIED, copy_then};
 pub use demonstration::use_demonstration;
 pub use jobs::jobs;
 pub use reveal::use_reveal;
-pub use waking::use_waking;
+pub use waking::{use_waking, waiting_speed};

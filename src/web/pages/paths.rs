@@ -1,4 +1,5 @@
-//! The two paths through the lessons, one for each tool: where each begins, what comes next, and its lessons in order.
+//! The paths through the lessons, one for each tool and one from an empty account: where each begins, what comes next,
+//! and its lessons in order.
 
 use yew::prelude::*;
 
@@ -22,25 +23,37 @@ struct Path {
     title: &'static str,
     /// What the tool is.
     about: &'static str,
-    /// The tool is CMU alone.
-    is_cmu: bool,
+    /// The words of the button that begins it.
+    begin: &'static str,
+    /// The software that its lessons may have.
+    clients: &'static [&'static str],
 }
 
 /// `docs/reference/cloudhsm-cli.md` 14 has the dates.
-const PATHS: [Path; 2] = [
+const PATHS: [Path; 3] = [
     Path {
         tool: "CMU",
         for_whom: "For old clusters, existing runbooks and other clouds.",
         title: "An old cluster or another cloud: CMU",
         about: "The CloudHSM Management Utility belongs to Client SDK 3. Its releases up to 3.4.4 are at their end of support, and their HSM type ended on 31 March 2026.",
-        is_cmu: true,
+        begin: "Activate with CMU",
+        clients: &["sdk-3"],
     },
     Path {
         tool: "CloudHSM CLI",
         for_whom: "For new clusters, with Client SDK 5.",
         title: "A new cluster, Client SDK 5",
         about: "You activate and manage it with CloudHSM CLI.",
-        is_cmu: false,
+        begin: "Activate with CloudHSM CLI",
+        clients: &["sdk-5", "both"],
+    },
+    Path {
+        tool: "the AWS CLI",
+        for_whom: "For those who have no cluster yet.",
+        title: "From an empty account to ACTIVE",
+        about: "You create the cluster, prove that it is yours, and set up its client.",
+        begin: "Create a cluster",
+        clients: &["none"],
     },
 ];
 
@@ -51,8 +64,9 @@ fn is_variant(lesson: &Entry) -> bool {
 
 impl Path {
     fn lessons(&self) -> Vec<&'static Entry> {
-        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.id == SHELL_BASICS;
-        let is_its = |entry: &&Entry| !is_apart(entry) && (entry.client == "sdk-3") == self.is_cmu;
+        let is_apart =
+            |entry: &Entry| drill::is_template(entry.id) || entry.is_road_drill() || entry.id == SHELL_BASICS;
+        let is_its = |entry: &&Entry| !is_apart(entry) && self.clients.contains(&entry.client);
         course::catalogue().iter().filter(is_its).collect()
     }
 
@@ -74,10 +88,10 @@ fn is_begun(lesson: &Entry, book: &ProgressBook) -> bool {
     !record.complete && !record.done.is_empty()
 }
 
-/// Returns the two activations, as choices of equal rank.
+/// Returns the beginnings of the paths, as choices of equal rank.
 pub fn beginnings() -> Html {
     let choice = |path: &Path| {
-        let start = link("button primary", &lesson_hash(path.lessons()[0].id), &format!("Activate with {}", path.tool));
+        let start = link("button primary", &lesson_hash(path.lessons()[0].id), path.begin);
         group("div", "", vec![start, text_element("p", "", path.for_whom)])
     };
     group("div", "begin", PATHS.iter().map(choice).collect())
@@ -96,7 +110,7 @@ pub fn next_steps(book: &ProgressBook) -> Html {
     all.filter_map(step).collect()
 }
 
-/// Returns the lessons of both paths.
+/// Returns the lessons of all paths.
 pub fn lists(book: &ProgressBook) -> Html {
     let section = |path: &Path| {
         let next = path.next(book).map(|next| next.id);
@@ -107,6 +121,21 @@ pub fn lists(book: &ProgressBook) -> Html {
         group("section", "lesson-group", parts)
     };
     PATHS.iter().map(section).collect()
+}
+
+/// Returns the drills on the road from an empty account.
+pub fn road_drills(book: &ProgressBook) -> Html {
+    let item = |drill: &Entry| {
+        let said =
+            text_element("span", "progress-word", if book.lesson(drill.id).complete { " Completed" } else { "" });
+        group("li", "", vec![link("", &lesson_hash(drill.id), drill.title), said])
+    };
+    let drills = group(
+        "ul",
+        "road-drills",
+        course::catalogue().iter().filter(|entry| entry.is_road_drill()).map(item).collect(),
+    );
+    group("details", "mistakes", vec![text_element("summary", "", "Mistakes on the way to ACTIVE"), drills])
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {

@@ -80,7 +80,7 @@ impl Action {
             self,
             Self::Wake
                 | Self::JobsFailed
-                | Self::Input(Input::Job(..))
+                | Self::Input(Input::Job(..) | Input::WaitUntil(_))
                 | Self::ClearScreen
                 | Self::Hint
                 | Self::Check

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     course::Lesson,
-    lab::{ChunkReader, Lab, SavedLab, TerminalId},
+    lab::{ChunkReader, Lab, SavedLab, Start, TerminalId},
     view::Screen,
     web::{addresses::LabAddress, browser, deferred, state::ScreenHistory},
 };
@@ -70,8 +70,12 @@ pub fn is_stored(address: LabAddress) -> bool {
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     match deferred::rest() {
         Some(rest) => (rest.restore)(address, lesson),
-        None => OpenedLab::new(address, Lab::new_without_prelude(address.start(browser::seed()), lesson)),
+        None => OpenedLab::new(address, Lab::new_without_prelude(start(address), lesson)),
     }
+}
+
+fn start(address: LabAddress) -> Start {
+    address.start(browser::seed()).on((js_sys::Date::now() / 1_000.0) as u64)
 }
 
 impl OpenedLab {
@@ -87,7 +91,7 @@ impl OpenedLab {
 
     /// Opens the lab of an address as it was left.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
-        let mut opened = Self::new(address, Lab::new(address.start(browser::seed()), lesson.clone()));
+        let mut opened = Self::new(address, Lab::new(start(address), lesson.clone()));
         opened.read(address, lesson.clone());
         if let Some((_, lab)) = NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address)) {
             (opened.lab, opened.screens, opened.left) = (lab.open(lesson), Vec::new(), ScreenHistory::default());

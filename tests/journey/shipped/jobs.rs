@@ -6,7 +6,7 @@ use std::fs;
 use thirtyfour::Key;
 
 use crate::{
-    lesson::LINUX,
+    lesson::{CONNECT, LINUX},
     page::Page,
     site::{Fault, built},
 };
@@ -78,6 +78,30 @@ fn the_page_answers_while_a_key_is_made_and_ctrl_c_ends_that() {
     page.run(QUICK, LINUX.instance);
     page.run("head -1 quick.key", LINUX.instance);
     assert!(page.output().contains("-----BEGIN RSA PRIVATE KEY-----"), "{}", page.output());
+    page.assert_quiet();
+}
+
+#[test]
+fn the_page_answers_while_certificates_are_made_and_checked() {
+    let page = Page::open_alone("#/lesson/repair-same-file");
+    page.click(CONNECT);
+    page.await_prompt(LINUX.instance);
+    page.execute(COUNT_LONG_TASKS, Vec::new());
+    // The service checks the signature, and refuses it for another CA. So each try finds the same cluster.
+    let lines = [
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes -subj /CN=A -keyout a.key -out a.crt",
+        "openssl x509 -req -in *.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out b.crt",
+        "openssl verify -CAfile customerCA.crt b.crt",
+        "aws cloudhsmv2 initialize-cluster --cluster-id $(ls *.csr | cut -d_ -f1) --signed-cert file://b.crt --trust-anchor file://a.crt",
+    ];
+    let long_tasks = |_| {
+        page.execute("window.longTasks = 0", Vec::new());
+        lines.iter().for_each(|line| page.run(line, LINUX.instance));
+        page.ask::<u32>("window.longTasks")
+    };
+    let tries: Vec<_> = (0..TRIES).map(long_tasks).take_while(|count| *count != 0).collect();
+    assert!(tries.len() < TRIES, "{tries:?} long tasks");
+    page.wait_for("the refusal", || page.output().contains("was not issued by the trust anchor").then_some(()));
     page.assert_quiet();
 }
 

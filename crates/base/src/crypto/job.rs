@@ -11,7 +11,7 @@ use crate::bytes::Bytes;
 pub enum Job {
     /// A part of the search for an RSA key, short enough to be heard in between.
     Search(Search),
-    /// A new key on the curve P-256, from a seed of 32 bytes.
+    /// A new key from a seed: on the curve P-256 for 32 bytes, and on P-384 for 48.
     NewEcKey(Bytes),
     /// What the file of a key holds.
     Read {
@@ -62,6 +62,8 @@ pub enum Job {
         /// The signature.
         signature: Bytes,
     },
+    /// A [`Task`](super::x509::Task) in JSON.
+    X509(String),
 }
 
 /// What a job has given.
@@ -100,6 +102,8 @@ pub enum JobOutput {
         /// It is the key's signature over the digest.
         is_valid: bool,
     },
+    /// An [`Answer`](super::x509::Answer) in JSON.
+    X509(String),
     /// It cannot be done.
     Refused(Refusal),
 }
@@ -112,6 +116,8 @@ pub enum KeyKind {
     Rsa(u32),
     /// ECDSA on the curve P-256.
     P256,
+    /// ECDSA on the curve P-384.
+    P384,
 }
 
 /// Why a job cannot be done.
@@ -144,8 +150,10 @@ pub enum Form {
         /// PEM, or else DER.
         pem: bool,
     },
-    /// The same in PEM, protected: what `genpkey -aes256` and OpenSSL 3 write.
+    /// The same in PEM, protected: what OpenSSL 3 writes.
     Protected(Encryption),
+    /// The same with HMAC-SHA-1 for the passphrase: what `genpkey -aes256` of OpenSSL 1.0.2 writes.
+    ProtectedWithSha1(Encryption),
     /// The public key.
     Public {
         /// PEM, or else DER.

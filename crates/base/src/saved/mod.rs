@@ -45,6 +45,11 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
+/// Returns true for a value that is left out of a record.
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
 /// Returns the JSON of a value.
 ///
 /// # Panics

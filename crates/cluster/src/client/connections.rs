@@ -61,7 +61,7 @@ impl Connections {
 
     /// Returns the lab time at which an attempt to connect, started now, has succeeded or failed.
     pub fn opening_ends_at(&self, index: usize, network: &Network) -> LabTime {
-        let delay = network.cluster.delay(&self.servers[index].hostname);
+        let delay = network.cluster.opening_delay(&self.servers[index].hostname, self.servers[index].port);
         network.clock.plus_micros(MICROS_PER_SERVER.saturating_add(delay))
     }
 
@@ -71,7 +71,7 @@ impl Connections {
     /// [`OpenError`] if the address does not answer, or if nothing listens on the server's port.
     pub fn open(&mut self, index: usize, port: u16, network: &mut Network) -> Result<(), OpenError> {
         let server = &mut self.servers[index];
-        if !network.cluster.answers(&server.hostname) {
+        if !network.cluster.is_reached(&server.hostname, server.port) {
             return Err(OpenError::TimedOut);
         }
         let listens = server.port == port;

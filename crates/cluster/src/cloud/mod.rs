@@ -15,13 +15,23 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     assets,
-    hsm::{Client, Hsm, HsmError, Operation, Reply, SessionHandle, UserType, first_certificate},
+    hsm::{Card, Client, Hsm, HsmError, Operation, Reply, SessionHandle, UserType, first_certificate},
 };
 
-/// State of a cluster, as far as labs have it (`docs/reference/hsm-model.md` 2.1).
+/// State of a cluster, as far as labs have it (`docs/reference/lifecycle.md` 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "UPPERCASE")]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum ClusterState {
+    /// There is no cluster: it was deleted, or none was ever created.
+    Deleted,
+    /// The service builds it.
+    CreateInProgress,
+    /// Nobody has claimed it.
+    Uninitialized,
+    /// The service installs the owner's certificate.
+    InitializeInProgress,
+    /// The service removes it.
+    DeleteInProgress,
     /// The trust chain is in place; the PRECO has its first password.
     Initialized,
     /// A crypto officer administers it.
@@ -29,12 +39,22 @@ pub enum ClusterState {
 }
 
 impl ClusterState {
-    /// Returns the word that the API prints.
+    /// Returns the word that the API prints. It has none for a cluster that is not there.
     pub const fn word(self) -> &'static str {
         match self {
+            Self::Deleted => "NO CLUSTER",
+            Self::CreateInProgress => "CREATE_IN_PROGRESS",
+            Self::Uninitialized => "UNINITIALIZED",
+            Self::InitializeInProgress => "INITIALIZE_IN_PROGRESS",
+            Self::DeleteInProgress => "DELETE_IN_PROGRESS",
             Self::Initialized => "INITIALIZED",
             Self::Active => "ACTIVE",
         }
+    }
+
+    /// Returns true if the service has accepted the certificates of an owner.
+    pub const fn is_claimed(self) -> bool {
+        matches!(self, Self::InitializeInProgress | Self::Initialized | Self::Active)
     }
 }
 
@@ -110,15 +130,74 @@ pub struct Cluster {
     /// The owner's certificate in PEM, where that is not the one of the lab.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     trust_anchor: Option<String>,
+    /// The owner's certificate for the cluster in PEM, where the service was given one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    certificate: Option<String>,
+    /// The ports that its security group closes to the client instance.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    closed_ports: Vec<u16>,
 }
 
 impl Cluster {
     /// Returns a cluster of initialized devices: ACTIVE unless one of them still has its PRECO.
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
         let (id, state) = (id.into(), ClusterState::Initialized);
-        let mut cluster = Self { id, state, nodes, backup: Vec::new(), sessions_given: 0, trust_anchor: None };
+        let mut cluster = Self { id, state, nodes, ..Self::none() };
         cluster.update_state();
         cluster
+    }
+
+    /// Returns what stands in the place of a cluster that is not there.
+    pub fn none() -> Self {
+        Self {
+            id: String::new(),
+            state: ClusterState::Deleted,
+            nodes: Vec::new(),
+            backup: Vec::new(),
+            sessions_given: 0,
+            trust_anchor: None,
+            certificate: None,
+            closed_ports: Vec::new(),
+        }
+    }
+
+    /// Returns the cluster as a backup of its first HSM has it: without HSMs. `None` where it has none.
+    pub(crate) fn backed_up(&self, at: LabTime) -> Option<Self> {
+        let device = self.nodes.first()?.hsm().restored(String::new(), Card::default(), at);
+        Some(Self { nodes: Vec::new(), backup: vec![Node::new("", "", device)], ..self.clone() })
+    }
+
+    /// Sets a state to which the service has brought it.
+    pub(crate) fn set_state(&mut self, state: ClusterState) {
+        self.state = state;
+    }
+
+    /// Returns the owner's certificate for the cluster in PEM, where the service was given one.
+    pub fn certificate(&self) -> Option<&str> {
+        self.certificate.as_deref()
+    }
+
+    pub(crate) fn set_certificate(&mut self, pem: &str) {
+        self.certificate = Some(pem.to_owned());
+    }
+
+    pub(crate) fn close_ports(&mut self, ports: Vec<u16>) {
+        self.closed_ports = ports;
+    }
+
+    /// Returns true if its security group lets the client instance open a connection to a port.
+    pub fn admits(&self, port: u16) -> bool {
+        !self.closed_ports.contains(&port)
+    }
+
+    /// Returns true if an HSM at an address answers when the client instance opens a connection to a port.
+    pub fn is_reached(&self, eni_ip: &str, port: u16) -> bool {
+        self.answers(eni_ip) && self.admits(port)
+    }
+
+    /// Returns the lab time, in microseconds, that opening such a connection takes longer than usual.
+    pub fn opening_delay(&self, eni_ip: &str, port: u16) -> u64 {
+        if self.admits(port) { self.delay(eni_ip) } else { faults::GIVEN_UP_MICROS }
     }
 
     /// Returns the identifier, such as `cluster-igklspoyj5v`.
@@ -283,6 +362,13 @@ impl Cluster {
             if node.hsm().clients().any(|other| other == client) {
                 node.device_mut().drop_client(at, client);
             }
+        }
+    }
+
+    /// Ends the sessions of all clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its own.
+    pub fn drop_lost_clients(&mut self, at: LabTime, alive: &dyn Fn(Client) -> bool) {
+        for client in self.clients().into_iter().filter(|client| *client != Client::ELSEWHERE && !alive(*client)) {
+            self.drop_client(at, client);
         }
     }
 

@@ -144,6 +144,11 @@ impl CloudhsmCli {
         }
     }
 
+    /// Returns the servers that it connects to.
+    pub fn servers(&self) -> &[Server] {
+        self.connections.servers()
+    }
+
     /// Returns who is logged in on each HSM that it is connected to, by address.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));

@@ -2,7 +2,7 @@
 //!
 //! Each sentence is the opposite of its part, so it is true whenever the part is missing.
 
-use crate::{EventPattern, Fact, Goal, Quantifier, Stream};
+use crate::{EventPattern, Fact, Goal, Quantifier, ROAD, Stream};
 
 /// Returns a sentence for what is missing, in Markdown; `None` for a part that needs words of the author.
 pub(super) fn sentence(goal: &Goal) -> Option<String> {
@@ -32,6 +32,7 @@ fn opposite(fact: &Fact) -> Option<String> {
             Quantifier::Somewhere => format!("There is no `{user_type}` called `{name}`."),
             Quantifier::At(address) => format!("`{address}` has no `{user_type}` called `{name}`."),
         },
+        Fact::Road(name) => ROAD.iter().find(|(known, _)| known == name)?.1.to_owned(),
         Fact::NoOtherUsers(_) => "At least one HSM has another user.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` is not locked{}.", not_on(on)),
         Fact::Failures { name, least, on } => {

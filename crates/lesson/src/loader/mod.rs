@@ -227,8 +227,8 @@ impl Loader<'_> {
         if !matches!(raw.host.get_ref().as_str(), "linux" | "windows") {
             return Err(self.error(raw.host.span(), "host: linux or windows".into()));
         }
-        if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both") {
-            return Err(self.error(raw.client.span(), "client: sdk-3, sdk-5 or both".into()));
+        if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both" | "none") {
+            return Err(self.error(raw.client.span(), "client: sdk-3, sdk-5, both or none".into()));
         }
         if let Some(part) = raw.shows.as_ref().filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture")) {
             return Err(self.error(part.span(), "shows: audit or picture".into()));

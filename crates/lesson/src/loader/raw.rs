@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt};
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::{Condition, EventPattern, Fact, Goal, Stream, WorldChange, check_event};
+use crate::{Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -88,7 +88,7 @@ pub(super) struct RawChoice {
     pub password: String,
 }
 
-/// A change as it is written: exactly one of the last seven keys is set.
+/// A change as it is written: exactly one of the last eight keys is set.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
@@ -103,6 +103,7 @@ pub(super) struct RawChange {
     #[serde(default)]
     pub tokens_expired: bool,
     pub typed: Option<Vec<String>>,
+    pub road: Option<Vec<String>>,
 }
 
 /// A file of a change: with a text, or with the private or the public key of this name.
@@ -233,7 +234,7 @@ impl fmt::Display for Scalar {
 impl RawChange {
     /// Returns the change itself.
     pub fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let Self { fault, user, lists, certificate, file, tokens_expired, typed, .. } = self;
+        let Self { fault, user, lists, certificate, file, tokens_expired, typed, road, .. } = self;
         let mut set = [
             fault.as_ref().map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
             user.as_ref().map(|user| user.what(keys)),
@@ -242,13 +243,21 @@ impl RawChange {
             file.as_ref().map(|file| file.what(keys)),
             tokens_expired.then_some(Ok(WorldChange::TokensExpired)),
             typed.as_ref().map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
+            road.as_deref().map(road_change),
         ]
         .into_iter()
         .flatten();
         match (set.next(), set.next()) {
             (Some(what), None) => what,
-            _ => Err("one of fault, user, lists, certificate, file, tokens_expired and typed".into()),
+            _ => Err("one of fault, user, lists, certificate, file, tokens_expired, typed and road".into()),
         }
+    }
+}
+
+fn road_change(parts: &[String]) -> Result<WorldChange, String> {
+    match parts.iter().find(|part| !STAGES.contains(&part.as_str())) {
+        Some(other) => Err(format!("road: any of {}, not {other}", STAGES.join(", "))),
+        None => Ok(WorldChange::Road(parts.to_vec())),
     }
 }
 

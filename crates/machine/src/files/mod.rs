@@ -308,6 +308,11 @@ impl Files {
         masked.map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key)))).collect()
     }
 
+    /// Gives all entries this time of their last change.
+    pub fn date_all(&mut self, time: LabTime) {
+        Rc::make_mut(&mut self.entries).values_mut().for_each(|entry| entry.modified = time);
+    }
+
     /// Returns true if a file whose name has this ending has this text.
     pub fn has_text(&self, ending: &str, text: &str) -> bool {
         let has = |entry: &Entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(|own| own.contains(text));

@@ -12,13 +12,15 @@ use dojo_base::{
 };
 
 use super::{
-    installed, launch,
+    installed::{self, Installed},
+    launch,
     program::Program,
     streams::{PipeId, Pipes, Sink, Source, Streams},
 };
 use crate::{
     World,
     files::{FileError, Files, Path},
+    programs::registry,
     shell::Shell,
     system::{
         flavour::Flavour,
@@ -145,6 +147,7 @@ impl ProgramContext<'_> {
     fn windows_variables(&self) -> [(&'static str, String); 20] {
         let machine = self.machine();
         let home = machine.files.style().display(&machine.home);
+        let openssl = if machine.files.has_program("openssl") { r";C:\Program Files\OpenSSL-Win64\bin" } else { "" };
         [
             ("ALLUSERSPROFILE", r"C:\ProgramData".to_owned()),
             ("APPDATA", format!(r"{home}\AppData\Roaming")),
@@ -153,7 +156,7 @@ impl ProgramContext<'_> {
             ("HOMEDRIVE", "C:".to_owned()),
             ("HOMEPATH", home.trim_start_matches("C:").to_owned()),
             ("OS", "Windows_NT".to_owned()),
-            ("Path", r"C:\Windows\system32;C:\Windows;C:\Windows\System32\Wbem".to_owned()),
+            ("Path", r"C:\Windows\system32;C:\Windows;C:\Windows\System32\Wbem".to_owned() + openssl),
             ("PATHEXT", ".COM;.EXE;.BAT;.CMD".to_owned()),
             ("ProgramData", r"C:\ProgramData".to_owned()),
             ("ProgramFiles", r"C:\Program Files".to_owned()),
@@ -381,6 +384,30 @@ impl ProgramContext<'_> {
     pub(crate) fn start_shell(&mut self, shell: Shell, arguments: Vec<String>, user: Option<String>) {
         let (program, streams) = (Program::Shell(shell), self.streams.clone());
         self.launch = Some(Launch::Programs(vec![Stage { program, arguments, user, streams, variables: Vec::new() }]));
+    }
+
+    /// Asks for a program, with the streams of this one, or with other input.
+    pub(crate) fn start_program(
+        &mut self,
+        program: &'static Installed,
+        arguments: Vec<String>,
+        input: Option<Vec<u8>>,
+    ) {
+        let (program, mut streams) = (Program::new(program), self.streams.clone());
+        if let Some(bytes) = input {
+            streams.input = Source::Pipe(self.pipes.open(bytes));
+        }
+        self.launch =
+            Some(Launch::Programs(vec![Stage { program, arguments, user: None, streams, variables: Vec::new() }]));
+    }
+
+    /// Shows text through `less -FRX` on a terminal of Linux, and prints it anywhere else. The running program learns
+    /// of the pager's end as of any program that it has started.
+    pub fn page(&mut self, text: &str) {
+        match self.streams.output == Sink::Terminal && self.flavour() == Flavour::Linux && !self.has_no_shell() {
+            true => self.start_program(registry::by_id("less"), vec!["-FRX".to_owned()], Some(text.into())),
+            false => self.print(text),
+        }
     }
 
     /// Asks for a login shell on another machine in place of this program.

@@ -96,7 +96,7 @@ struct Names {
 const LINUX: Names = Names {
     built_ins: ". : alias break cd command continue eval exec exit export history let local logout read return set \
            shift source type umask unalias unset wait",
-    missing: "amazon-linux-extras arch at atq aws bc bg bunzip2 bzcat bzip2 cal chage chcon chgrp cksum \
+    missing: "amazon-linux-extras arch at atq bc bg bunzip2 bzcat bzip2 cal chage chcon chgrp cksum \
               cloud-init comm cpio crontab csplit dd declare diff3 dig dir dircolors dirs disown dmesg du \
               ec2-metadata ed ethtool expand factor fallocate fg fmt fold for fuser getent getfacl getopts \
               gpasswd gpg groupadd groupdel groups gunzip gzip halt hash help hexdump host hostnamectl iconv if \
@@ -107,16 +107,16 @@ const LINUX: Names = Names {
               python2.7 readonly reboot rename renice reset route rsync runcon scp screen script sdiff setfacl \
               setsid sftp sha1sum sha224sum sha384sum sha512sum shred shuf shutdown split ss ssh-keygen strace \
               strings stty sum swapoff swapon sync sysctl tar tcpdump timedatectl tload top traceroute trap \
-              truncate tsort tty typeset ulimit umount unexpand unlink unzip useradd userdel usermod users \
-              uuidgen vdir visudo vmstat w wall watch whatis whereis while xz xzcat zcat zdiff zgrep zip zless",
+              truncate tsort tty typeset ulimit umount unexpand unlink useradd userdel usermod users \
+              uuidgen vdir visudo vmstat w wall whatis whereis while xz xzcat zcat zdiff zgrep zip zless",
 };
 
 const WINDOWS: Names = Names {
     built_ins: "call cd chdir cmd color echo endlocal exit for goto if path pause popd powershell pushd rem set setlocal shift \
            start timeout title",
-    missing: "arp assoc attrib auditpol aws bcdedit bitsadmin certreq chkdsk choice cipher clip cmdkey comp compact control \
-           cscript curl diskpart dism doskey driverquery eventvwr expand explorer forfiles format fsutil ftp ftype getmac \
-           gpedit.msc gpresult gpupdate help icacls ipconfig logoff lusrmgr.msc mklink mmc mode msg msiexec msinfo32 \
+    missing: "arp assoc attrib auditpol bcdedit bitsadmin certreq chkdsk choice cipher clip cmdkey comp compact control \
+           cscript diskpart dism doskey driverquery eventvwr expand explorer forfiles format fsutil ftp ftype getmac \
+           gpedit.msc gpresult gpupdate help icacls ipconfig logoff lusrmgr.msc mklink mmc mode msg msinfo32 \
            nbtstat netsh netstat nltest nslookup openfiles pathping perfmon ping print prompt query reg regedit \
            regsvr32 replace robocopy route runas schtasks secedit services.msc setx sfc shutdown subst systeminfo takeown \
            tar taskkill taskmgr tracert tree typeperf tzutil verify vssadmin w32tm wevtutil winrm wmic wscript xcopy",
@@ -124,7 +124,7 @@ const WINDOWS: Names = Names {
 
 /// Commands of a real PowerShell that the table in `programs::windows::cmdlets` lacks.
 const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare compare-object convertfrom-csv convertfrom-json \
-           convertto-csv convertto-json copy-itemproperty curl diff enter-pssession epcsv expand-archive export-csv \
+           convertto-csv convertto-json copy-itemproperty diff enter-pssession epcsv export-csv \
            fc find-module fl foreach foreach-object format-list format-table ft gal gcm get-acl get-alias \
            get-ciminstance get-clipboard get-command get-computerinfo get-credential get-disk get-eventlog \
            get-executionpolicy get-help get-history get-host get-hotfix get-itemproperty get-job get-localuser \
@@ -132,13 +132,13 @@ const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare
            get-nettcpconnection get-process get-psdrive get-random get-scheduledtask get-timezone get-variable \
            get-volume get-windowsfeature get-winevent get-wmiobject ghy gm gp gps group group-object gv gwmi help \
            history icm iex ii import-certificate import-csv import-module install-module install-windowsfeature \
-           invoke-command invoke-expression invoke-item invoke-restmethod invoke-webrequest ipcsv ipmo irm iwr \
+           invoke-command invoke-expression invoke-item invoke-restmethod ipcsv ipmo irm \
            join-path kill man new-netfirewallrule new-object new-service new-variable out-gridview out-host \
            out-string pop-location popd powershell_ise ps push-location pushd read-host remove-itemproperty \
-           remove-variable resolve-dnsname resolve-path restart-computer saps set-acl set-alias set-date \
+           remove-variable resolve-dnsname resolve-path restart-computer set-acl set-alias set-date \
            set-executionpolicy set-item set-itemproperty set-service set-variable split-path spps start \
-           start-bitstransfer start-job start-process stop-computer stop-process tee tee-object test-connection \
-           test-netconnection test-wsman unblock-file wget where where-object write-error write-verbose \
+           start-bitstransfer start-job stop-computer stop-process tee tee-object test-connection \
+           test-netconnection test-wsman unblock-file where where-object write-error write-verbose \
            write-warning";
 
 /// Returns true for a command that a real PowerShell has and this one does not.

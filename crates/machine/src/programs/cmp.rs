@@ -67,6 +67,7 @@ impl Filter for Cmp {
         };
         let is_different = different.peek().is_some();
         if !is_different && shorter.is_none() {
+            self.pair.report_equal(context);
             return 0;
         }
         if self.is_silent {

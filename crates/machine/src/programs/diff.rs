@@ -88,6 +88,7 @@ impl Filter for Diff {
         let keys = |lines: &[&[u8]]| lines.iter().map(|line| self.key(line)).collect::<Vec<_>>();
         let (old_keys, new_keys) = (keys(&old), keys(&new));
         if old_keys == new_keys {
+            self.pair.report_equal(context);
             if self.tells_equal {
                 context.line(&format!("Files {one} and {other} are identical"));
             }

@@ -70,7 +70,7 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         lines.reverse();
     }
     let host = machine.host_name.clone();
-    let (first, last) = (full(LabTime::default()), full(context.now()));
+    let (first, last) = (full(context.machine().began), full(context.now()));
     context.line(&format!("-- Logs begin at {first}, end at {last}. --"));
     if lines.is_empty() {
         context.line("-- No entries --");

@@ -54,6 +54,7 @@ registry! {
         "df" => df::Df, linux(&["df"]);
         "diff" => FilterProgram<diff::Diff>, linux(&["diff"]);
         "dirname" => basename::Dirname, linux(&["dirname"]);
+        "dnf" => dnf::Dnf, file("dnf");
         "egrep" => grep::With<'E'>, linux(&["egrep"]).not_completed();
         "env" => env::Env, linux(&["env"]);
         "expr" => expr::Expr, linux(&["expr"]);
@@ -111,8 +112,10 @@ registry! {
         "true" => r#true::True, linux(&["true"]);
         "uname" => uname::Uname, linux(&["uname"]);
         "uniq" => FilterProgram<uniq::Uniq>, linux(&["uniq"]);
+        "unzip" => unzip::Unzip, linux(&["unzip"]);
         "uptime" => uptime::Uptime, linux(&["uptime"]);
         "vim" => editor::Vim, linux(&["vim", "vi"]);
+        "watch" => watch::Watch, linux(&["watch"]);
         "wc" => FilterProgram<wc::Wc>, linux(&["wc"]);
         "wget" => wget::Wget, linux(&["wget"]);
         "which" => which::Which, linux(&["which"]);
@@ -126,6 +129,7 @@ registry! {
         "certutil" => windows::certutil::Certutil, windows(&["certutil"]);
         "cmdlet" => windows::cmdlets::Cmdlet, file("cmdlet");
         "copy" => EachFile<windows::copy::Copy>, cmd(&["copy"]).not_completed();
+        "windows-curl" => curl::Curl, windows(&["curl"]);
         "windows-date" => windows::clock::Date, cmd(&["date"]);
         "del" => EachFile<windows::del::Del>, cmd(&["del", "erase"]);
         "fc" => windows::fc::Fc, windows(&["fc"]);
@@ -135,8 +139,10 @@ registry! {
         "md" => windows::md::Md, cmd(&["md", "mkdir"]);
         "windows-more" => FilterProgram<windows::more::More>, windows(&["more"]);
         "move" => EachFile<windows::r#move::Move>, cmd(&["move"]);
+        "msiexec" => windows::msiexec::Msiexec, windows(&["msiexec"]);
         "net" => windows::net::Net, windows(&["net"]);
         "notepad" => editor::Notepad, windows(&["notepad"]);
+        "windows-openssl" => openssl::Openssl, file("openssl");
         "rd" => EachFile<windows::rd::Rd>, cmd(&["rd", "rmdir"]);
         "ren" => windows::ren::Ren, cmd(&["ren", "rename"]);
         "sc" => windows::sc::Sc, windows(&["sc"]);

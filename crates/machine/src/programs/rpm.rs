@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::options::{flag, parse},
-    system::packages::{OF_SYSTEM, Package},
+    system::packages::{Package, of_system},
 };
 
 /// `rpm`.
@@ -24,7 +24,7 @@ impl SimpleProgram for Rpm {
         }
         let packages: Vec<Package> = context.packages().collect();
         let names = packages.iter().map(|package| (package.name, package.full_name()));
-        let of_system = OF_SYSTEM.iter().map(|(name, version)| (*name, format!("{name}-{version}.x86_64")));
+        let of_system = of_system(context).iter().map(|(name, version)| (*name, format!("{name}-{version}.x86_64")));
         let installed: Vec<(&str, String)> = names.chain(of_system).collect();
         if options.has('a') {
             let is_meant = |name: &str| {

@@ -1,5 +1,6 @@
 //! `uname`: which system runs on a machine.
 
+use dojo_base::clock::Era;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -29,11 +30,15 @@ impl SimpleProgram for Uname {
             Err(status) => return status,
         };
         let name = context.machine().full_host_name();
+        let (release, version) = match context.machine().era {
+            Era::Y2023 => ("5.10.178-162.673.amzn2.x86_64", "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
+            Era::Y2026 => ("6.1.163-186.299.amzn2023.x86_64", "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026"),
+        };
         let all = [
             ('s', "Linux"),
             ('n', &name),
-            ('r', "5.10.178-162.673.amzn2.x86_64"),
-            ('v', "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
+            ('r', release),
+            ('v', version),
             ('m', "x86_64"),
             ('p', "x86_64"),
             ('i', "x86_64"),

@@ -14,7 +14,7 @@ const MINUTES_BEFORE: u64 = 21;
 impl SimpleProgram for Uptime {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
         let now = context.now();
-        let minutes = MINUTES_BEFORE + now.micros() / 60_000_000;
+        let minutes = MINUTES_BEFORE + now.micros().saturating_sub(context.machine().began.micros()) / 60_000_000;
         let (days, hours, minutes) = (minutes / 1440, minutes / 60 % 24, minutes % 60);
         let days = match days {
             0 => String::new(),

@@ -3,11 +3,13 @@
 use std::fmt::Write;
 
 use dojo_base::{
+    clock::Era,
     console::Prompt,
     program::{Event, Outcome, Waiting},
 };
 use serde::{Deserialize, Serialize};
 
+use super::registry;
 use crate::{
     kernel::{
         context::ProgramContext,
@@ -28,7 +30,7 @@ pub struct Yum {
 const PLUGINS: &str = "Loaded plugins: extras_suggestions, langpacks, priorities, update-motd";
 
 /// A line across the screen.
-const RULE: &str = "================================================================================";
+pub(super) const RULE: &str = "================================================================================";
 
 impl Interactive for Yum {
     fn waiting(&self, _view: View) -> Waiting {
@@ -39,6 +41,11 @@ impl Interactive for Yum {
 impl Run for Yum {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
+            Event::Started(arguments) if context.machine().era == Era::Y2026 => {
+                context.start_program(registry::by_id("dnf"), arguments, None);
+                Outcome::Running
+            }
+            Event::ProgramsEnded(status) => Outcome::Ended(status),
             Event::Started(arguments) => match self.begin(&arguments, context) {
                 Ok(()) => Outcome::Running,
                 Err(status) => Outcome::Ended(status),
@@ -201,7 +208,7 @@ fn installed(name: &str, context: &mut ProgramContext) -> Option<Package> {
 }
 
 /// Packages that the real source of Amazon Linux has and that people install.
-const ELSEWHERE: &str = "docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat openssl11 \
+pub(super) const ELSEWHERE: &str = "docker gcc git htop httpd java-11-amazon-corretto make mariadb nginx nmap nmap-ncat openssl11 \
                          postgresql python3 python3-pip telnet tmux tree";
 
 /// Returns the package in a file that is to be installed, and says what becomes of it.

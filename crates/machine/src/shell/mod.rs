@@ -150,6 +150,11 @@ impl Shell {
         self.flavour
     }
 
+    /// Returns true while it is PowerShell.
+    pub fn is_powershell(&self) -> bool {
+        self.cmd.is_powershell()
+    }
+
     /// Returns the machine that the shell runs on.
     pub fn machine(&self) -> MachineId {
         self.machine

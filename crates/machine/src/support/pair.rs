@@ -1,5 +1,6 @@
 //! Two inputs that are compared, for `cmp` and `diff`.
 
+use dojo_base::event::ToolEvent;
 use serde::{Deserialize, Serialize};
 
 use super::filter::{BufferedInput, Wants};
@@ -45,6 +46,16 @@ impl Pair {
         match self.inputs.last_mut() {
             Some((_, kept)) => kept.add(bytes, program, context),
             None => Wants::More,
+        }
+    }
+
+    /// Tells a lesson that both are equal, if they are two files with a public key.
+    pub fn report_equal(&self, context: &mut ProgramContext) {
+        if self
+            .both()
+            .is_some_and(|[(one, bytes), (other, _)]| one != other && bytes.starts_with(b"-----BEGIN PUBLIC KEY"))
+        {
+            context.console.report(ToolEvent::new("public-keys-equal"));
         }
     }
 

@@ -8,7 +8,7 @@ use crate::files::PathStyle;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Flavour {
-    /// Amazon Linux 2, reached with `ssh` (`docs/reference/host.md` 2).
+    /// Amazon Linux, reached with `ssh` (`docs/reference/host.md` 2).
     #[default]
     Linux,
     /// Windows Server 2019, reached with Remote Desktop (`docs/reference/host.md` 14).

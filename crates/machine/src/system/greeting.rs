@@ -1,6 +1,9 @@
 //! What a machine prints when somebody arrives or leaves (`docs/reference/host.md` 2 and 14.1).
 
-use dojo_base::{clock::LabTime, console::Console};
+use dojo_base::{
+    clock::{Era, LabTime},
+    console::Console,
+};
 
 use super::{
     flavour::Flavour,
@@ -11,6 +14,10 @@ use super::{
 pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
     let last = machine.last_login.replace(now);
     match machine.flavour {
+        Flavour::Linux if machine.era == Era::Y2026 => {
+            console.print(AMAZON_LINUX_2023);
+            last.into_iter().for_each(|last| console.line(&last_login(last)));
+        }
         Flavour::Linux => {
             if let Some(last) = last {
                 console.line(&last_login(last));
@@ -38,6 +45,18 @@ const AMAZON_LINUX_2: &str = r"
       ___|\___|___|
 
 https://aws.amazon.com/amazon-linux-2/
+";
+
+const AMAZON_LINUX_2023: &str = r"   ,     #_
+   ~\_  ####_        Amazon Linux 2023
+  ~~  \_#####\
+  ~~     \###|
+  ~~       \#/ ___   https://aws.amazon.com/linux/amazon-linux-2023
+   ~~       V~' '->
+    ~~~         /
+      ~~._.   _/
+         _/ _/
+       _/m/'
 ";
 
 const WINDOWS_SERVER_2019: &str =

@@ -26,14 +26,8 @@ pub fn find(address: &str, context: &ProgramContext) -> Found {
 
 /// Says what of the Internet is here. Returns the exit status.
 pub fn say_not_here(address: &str, context: &mut ProgramContext) -> i32 {
-    let names: Vec<_> = context.world.extension().packages.iter().map(|package| package.name).collect();
-    let offer = match &names[..] {
-        [] => String::new(),
-        [only] => format!(" It has only the package of {only} for Amazon Linux 2."),
-        [others @ .., last] => {
-            format!(" It has only the packages of {} and {last} for Amazon Linux 2.", others.join(", "))
-        }
-    };
+    let sources: Vec<_> = context.offered_packages().map(|package| package.source).collect();
+    let offer = if sources.is_empty() { String::new() } else { format!(" It has only {}", sources.join(" and ")) };
     context
         .console
         .not_simulated(format!("{SIMULATOR} is not connected to the Internet, so {address} was not loaded.{offer}"));

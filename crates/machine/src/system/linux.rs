@@ -1,4 +1,4 @@
-//! The Linux machines of a lab: the learner's laptop, and a client instance with Amazon Linux 2
+//! The Linux machines of a lab: the learner's laptop, and a client instance with Amazon Linux
 //! (`docs/reference/host.md` 2 and 3).
 
 use dojo_base::clock::LabTime;
@@ -64,6 +64,21 @@ pub fn instance() -> Machine {
         files.put(path, Contents::text(text), "root", 0o644, start);
     }
     machine
+}
+
+/// Makes Amazon Linux 2023 of the files of Amazon Linux 2.
+pub fn upgrade(files: &mut Files) {
+    let release = "NAME=\"Amazon Linux\"\nVERSION=\"2023\"\nID=\"amzn\"\nID_LIKE=\"fedora\"\nVERSION_ID=\"2023\"\nPLATFORM_ID=\"platform:al2023\"\nPRETTY_NAME=\"Amazon Linux 2023\"\n";
+    let start = LabTime::default();
+    files.put("/etc/os-release", Contents::text(release), "root", 0o644, start);
+    files.put(
+        "/etc/system-release",
+        Contents::text("Amazon Linux release 2023 (Amazon Linux)\n"),
+        "root",
+        0o644,
+        start,
+    );
+    files.put("/usr/bin/dnf", Contents::Program { name: "dnf".to_owned(), size: 2_094 }, "root", 0o755, start);
 }
 
 /// Puts the folders on a machine that every Linux has, and that a learner uses.

@@ -1,8 +1,9 @@
 //! A machine of the lab: its files, its user and its names.
 
 use dojo_base::{
-    clock::LabTime,
+    clock::{Era, LabTime},
     program::{FileFailure, FileRequest},
+    saved::is_default,
 };
 use serde::{Deserialize, Serialize};
 
@@ -44,6 +45,12 @@ pub struct Machine {
     /// What was started and stopped on it.
     #[serde(default, skip_serializing_if = "Services::are_untouched")]
     pub services: Services,
+    /// The time of its system and its programs.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub era: Era,
+    /// When its lab began.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub began: LabTime,
 }
 
 /// Address of the Linux client instance (`docs/reference/host.md` 2).
@@ -64,6 +71,22 @@ impl Machine {
             (Flavour::Windows, MachineId::Laptop) => windows::laptop(),
             (Flavour::Windows, MachineId::Instance) => windows::instance(),
         }
+    }
+
+    /// Returns the same machine with the system of another era.
+    #[must_use]
+    pub fn of_era(mut self, era: Era) -> Self {
+        self.era = era;
+        if (era, self.flavour, self.id) == (Era::Y2026, Flavour::Linux, MachineId::Instance) {
+            linux::upgrade(&mut self.files);
+        }
+        self
+    }
+
+    /// Gives a new machine, and all of its files, the time at which its lab begins.
+    pub fn begin_at(&mut self, time: LabTime) {
+        self.began = time;
+        self.files.date_all(time);
     }
 
     /// Returns a machine without files.
@@ -87,6 +110,8 @@ impl Machine {
             files: Files::new(style),
             last_login: None,
             services: Services::default(),
+            era: Era::default(),
+            began: LabTime::default(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! What a machine has besides its programs: names, accounts, services and packages.
 
+pub mod archive;
 pub mod flavour;
 pub mod greeting;
 pub mod internet;

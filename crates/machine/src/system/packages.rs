@@ -1,10 +1,10 @@
-//! Packages for Amazon Linux 2 (`docs/reference/host.md` 8). An installed package is its files: nothing else says
+//! Packages (`docs/reference/host.md` 8). An installed package is its files: nothing else says
 //! whether it is there.
 
-use dojo_base::clock::LabTime;
+use dojo_base::clock::{Era, LabTime};
 
 use crate::{
-    Machine, ProgramContext,
+    Flavour, Machine, ProgramContext,
     files::{Contents, Path, PathStyle},
 };
 
@@ -21,7 +21,9 @@ pub struct Package {
     pub name: &'static str,
     /// Version and release.
     pub version: &'static str,
-    /// The address, up to the name of its file, at which it is downloaded.
+    /// The system for which it is.
+    pub system: (Flavour, Era),
+    /// The address at which it is downloaded.
     pub source: &'static str,
     /// The folder of its programs.
     pub folder: &'static str,
@@ -42,13 +44,12 @@ impl PartialEq for Package {
 impl Package {
     /// Finds the package that lies at an address of the Internet.
     pub(crate) fn at(address: &str, context: &ProgramContext) -> Option<Self> {
-        let mut all = context.world.extension().packages.iter().copied();
-        all.find(|Self { source, name, .. }| address == format!("{source}{name}-latest.el7.x86_64.rpm"))
+        context.offered_packages().find(|package| package.source == address)
     }
 
     /// Finds a package by its name.
     pub(crate) fn named(name: &str, context: &ProgramContext) -> Option<Self> {
-        context.world.extension().packages.iter().copied().find(|package| package.name == name)
+        context.offered_packages().find(|package| package.name == name)
     }
 
     /// Returns the file of the package. Its bytes are not here, only its size.
@@ -74,16 +75,17 @@ impl Package {
 }
 
 impl ProgramContext<'_> {
+    /// Returns the packages of the simulator for the system of this machine.
+    pub(crate) fn offered_packages(&self) -> impl Iterator<Item = Package> {
+        let system = (self.flavour(), self.machine().era);
+        self.world.extension().packages.iter().copied().filter(move |package| package.system == system)
+    }
+
     /// Returns the packages of the simulator that are installed.
     pub(crate) fn packages(&self) -> impl Iterator<Item = Package> {
         let has =
             |package: &Package| package.paths().next().is_some_and(|path| self.files().find(&path, "root").is_ok());
-        self.world
-            .extension()
-            .packages
-            .iter()
-            .copied()
-            .filter(move |package| has(package) && !package.part_of.is_some_and(has))
+        self.offered_packages().filter(move |package| has(package) && !package.part_of.is_some_and(has))
     }
 }
 
@@ -120,3 +122,18 @@ pub const OF_SYSTEM: &[(&str, &str)] = &[
     ("vim-enhanced", "9.0.1367-1.amzn2.0.1"),
     ("wget", "1.14-18.amzn2.1"),
 ];
+
+/// The same for Amazon Linux 2023.
+const OF_SYSTEM_2023: &[(&str, &str)] = &[
+    ("bash", "5.2.15-1.amzn2023.0.2"),
+    ("jq", "1.7.1-50.amzn2023"),
+    ("nano", "8.3-1.amzn2023"),
+    ("openssl", "1:3.2.2-1.amzn2023.0.1"),
+    ("unzip", "6.0-57.amzn2023.0.2"),
+    ("wget", "1.21.3-1.amzn2023.0.4"),
+];
+
+/// Returns those of a machine.
+pub fn of_system(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
+    if context.machine().era == Era::Y2026 { OF_SYSTEM_2023 } else { OF_SYSTEM }
+}

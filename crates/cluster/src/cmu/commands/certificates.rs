@@ -38,13 +38,14 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         let kind = number.and_then(CertificateKind::from_number).ok_or(HsmError::InvalidInput)?;
         let name = target.read(request.command.name, context)?.certificate(kind).ok_or(HsmError::NoCertificate)?;
         let own = context.network.cluster.own_trust_anchor();
-        if own.is_some() && kind == CertificateKind::Cluster {
+        let signed = context.network.cluster.certificate().filter(|_| kind == CertificateKind::Cluster);
+        if own.is_some() && kind == CertificateKind::Cluster && signed.is_none() {
             context.console.not_simulated(
                 "Your own CA signs the certificate of this cluster, and HSM Dojo does not have its key. Nothing was saved.",
             );
             return Ok(Next::Stop);
         }
-        let own = own.filter(|_| kind == CertificateKind::CustomerRoot);
+        let own = own.filter(|_| kind == CertificateKind::CustomerRoot).or(signed);
         let Some(text) = own.or(assets::installed(&name)).or_else(|| context.certificates?.text(&name)) else {
             context.console.notice("The simulator is still fetching its certificates. Nothing was saved; try again.");
             return Ok(Next::Stop);

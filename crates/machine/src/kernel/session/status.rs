@@ -112,6 +112,11 @@ impl Session {
         self.top().is_some_and(|program| program.as_shell().is_some())
     }
 
+    /// Returns true where that shell is PowerShell.
+    pub fn is_at_powershell(&self) -> bool {
+        self.top().and_then(Program::as_shell).is_some_and(|shell| shell.is_powershell())
+    }
+
     /// Returns the kind of the present prompt: `command`, `host-key` and so on; empty while the program is busy.
     pub fn prompt_kind(&self) -> &'static str {
         self.top().map_or("", |program| program.interactive().prompt_kind())

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 
 use dojo_base::{
     bytes::Bytes,
-    clock::LabTime,
+    clock::{Era, LabTime},
     crypto,
     crypto::{Encryption, Form, Job, JobOutput, KeyKind, Refusal, Search},
+    event::ToolEvent,
     replay::{self, Replay},
 };
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     messages::{self, messages},
     options::{Known, Options, Wrong},
+    version_3,
 };
 use crate::{
     files::FileError,
@@ -38,6 +40,8 @@ pub(super) enum Need {
     Input,
     /// A line of standard input.
     Line,
+    /// The same, at this prompt.
+    Question(String),
     /// A passphrase from the keyboard, at this prompt.
     Passphrase(String),
     /// The answer to a job.
@@ -139,8 +143,40 @@ impl<'a, 'b> Call<'a, 'b> {
     pub fn options(&mut self, known: &Known) -> Result<Options, Stop> {
         Options::read(self.arguments, known).map_err(|wrong| match wrong {
             Wrong::Missing(option) => self.report_unsupported(&option),
+            Wrong::Unknown(argument) => self.unknown_argument(known, &argument),
+            Wrong::Usage(_) if self.is_3() => self.usage(&format!("{}: Use -help for summary.", self.name)),
             Wrong::Usage(words) => self.usage(&words),
         })
+    }
+
+    /// Returns true for OpenSSL 3, and false for 1.0.2.
+    pub fn is_3(&self) -> bool {
+        self.context.machine().era == Era::Y2026
+    }
+
+    /// Returns when the command was started.
+    pub fn started(&self) -> LabTime {
+        self.progress.started
+    }
+
+    /// Says that the command has no such argument, and ends it.
+    pub fn unknown_argument(&mut self, known: &Known, argument: &str) -> Stop {
+        let name = self.name;
+        self.usage(&match argument.strip_prefix('-') {
+            _ if !self.is_3() => known.complaint(argument),
+            Some(option) if ["req", "x509", "dgst"].contains(&name) => {
+                format!("{name}: Unknown option or message digest: {option}\n{name}: Use -help for summary.")
+            }
+            Some(_) => format!("{name}: Unknown option: {argument}\n{name}: Use -help for summary."),
+            None => format!("{name}: Extra option: \"{argument}\"\n{name}: Use -help for summary."),
+        })
+    }
+
+    /// Reports why the command cannot do its work, says so in its words, and ends it.
+    pub fn refuse(&mut self, reason: &str, lines: &str) -> Stop {
+        let stop = self.fail(lines);
+        self.context.console.report(ToolEvent::refused("openssl", self.name, reason));
+        stop
     }
 
     /// Says that the arguments are wrong, and ends the command.
@@ -154,13 +190,65 @@ impl<'a, 'b> Call<'a, 'b> {
         Stop::Ended(self.context.report_unsupported(&format!("openssl {} {what}", self.name)))
     }
 
-    /// Writes a line to standard error.
-    pub fn say(&mut self, line: &str) {
-        self.said += 1;
-        if self.said > self.progress.said {
-            self.progress.said = self.said;
-            self.context.error_line(line);
+    /// Writes lines to standard error. Version 3 leaves out those of the library of 1.0.2: its own are not known.
+    pub fn say(&mut self, lines: &str) {
+        let is_3 = self.is_3();
+        if self.is_first_time() {
+            for line in lines.split('\n').filter(|line| !(is_3 && line.starts_with(messages::THREAD))) {
+                self.context.error_line(line);
+            }
         }
+    }
+
+    /// Writes text to standard output, before the command has ended.
+    pub fn tell(&mut self, text: &str) {
+        if self.is_first_time() {
+            self.context.print(text);
+        }
+    }
+
+    /// Counts an output. Returns false for one that an earlier call has made.
+    fn is_first_time(&mut self) -> bool {
+        self.said += 1;
+        let is_new = self.said > self.progress.said;
+        self.progress.said = self.progress.said.max(self.said);
+        is_new
+    }
+
+    /// Asks a question. Returns `None` where the input has ended.
+    pub fn ask(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
+        Ok(if let Entry::Line(line) = self.entry(Need::Question(prompt.to_owned()))? { Some(line) } else { None })
+    }
+
+    /// Writes a whole file besides the result.
+    pub fn write_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
+        if self.is_first_time() {
+            let sink = self.create(file, |file, error| messages::not_opened_in_words(file, "w", error))?;
+            self.context.write_to(&sink, bytes);
+        }
+        Ok(())
+    }
+
+    /// The same for a private key.
+    pub fn write_private(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
+        self.write_file(file, bytes)?;
+        self.keep_private(Some(file));
+        Ok(())
+    }
+
+    /// Lets only its owner read the file of a private key, as version 3 does.
+    pub fn keep_private(&mut self, file: Option<&str>) {
+        let path = file.filter(|_| self.is_3()).map(|file| self.context.resolve(file));
+        if let Some(entry) = path.and_then(|path| self.context.files_mut().entry_mut(&path)) {
+            entry.mode = 0o600;
+        }
+    }
+
+    fn create(&mut self, file: &str, complaint: impl FnOnce(&str, FileError) -> String) -> Result<Sink, Stop> {
+        self.context.open(file, false).map_err(|error| match self.is_3() {
+            true => self.fail(&version_3::not_opened(file, "writing", error)),
+            false => self.fail(&complaint(file, error)),
+        })
     }
 
     /// Says why the command cannot do its work, and ends it.
@@ -175,7 +263,7 @@ impl<'a, 'b> Call<'a, 'b> {
             return Ok(());
         }
         let output = match file {
-            Some(file) => self.context.open(file, false).map_err(|error| self.fail(&complaint(file, error)))?,
+            Some(file) => self.create(file, complaint)?,
             None => self.context.streams.output.clone(),
         };
         self.progress.output = Some(output);
@@ -227,11 +315,21 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Writes a key in this form, behind what the command has to say before.
     pub fn write_key(&mut self, before: &str, key: Bytes, form: Form) -> Result<(), Stop> {
+        let bytes = self.key_file(key, form)?;
+        self.write(&[before.as_bytes(), &bytes].concat());
+        Ok(())
+    }
+
+    /// Returns the form of PKCS#8 in which this version protects a key.
+    pub fn protected(&self, passphrase: String) -> Form {
+        let encryption = self.encryption(passphrase);
+        if self.is_3() { Form::Protected(encryption) } else { Form::ProtectedWithSha1(encryption) }
+    }
+
+    /// Returns the file of a key in this form.
+    pub fn key_file(&mut self, key: Bytes, form: Form) -> Result<Vec<u8>, Stop> {
         match self.job(Job::Write { key, form })? {
-            JobOutput::Made(Bytes(bytes)) => {
-                self.write(&[before.as_bytes(), &bytes].concat());
-                Ok(())
-            }
+            JobOutput::Made(Bytes(bytes)) => Ok(bytes),
             _ => Err(self.fail("unable to write key")),
         }
     }
@@ -244,6 +342,11 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Reads a key, and asks for its passphrase.
     pub fn read_key(&mut self, key: KeyFile) -> Result<Key, Stop> {
         let KeyFile { file, form, is_public, passphrase, name } = key;
+        let what = match (is_public, name.starts_with("CA ")) {
+            (true, _) => "public key",
+            (false, true) => "CA private key",
+            (false, false) => "private key",
+        };
         let is_der = match form.map(|form| form.as_bytes().first().map(u8::to_ascii_uppercase)) {
             None | Some(Some(b'P')) => false,
             Some(Some(b'D' | b'A')) => true,
@@ -254,6 +357,7 @@ impl<'a, 'b> Call<'a, 'b> {
             Some((_, Ok(bytes))) => bytes,
             // Nothing can be read from a folder, but it can be opened.
             Some((_, Err(FileError::IsAFolder))) => Vec::new(),
+            Some((file, Err(error))) if self.is_3() => return Err(self.fail(&version_3::not_loaded(what, file, error))),
             Some((file, Err(error))) => {
                 let why = messages::not_opened(file, "r", error);
                 return Err(self.fail(&format!("Error opening {name} {file}\n{why}\nunable to load {name}")));
@@ -262,6 +366,13 @@ impl<'a, 'b> Call<'a, 'b> {
         let has_form = is_der != messages::has_start(&bytes, is_public);
         let is_protected = has_form && !is_public && crypto::is_protected(&bytes);
         let passphrase = match passphrase {
+            // Version 3 asks once, and takes any length.
+            None if is_protected && self.is_3() => {
+                match self.entry(Need::Passphrase(format!("Enter pass phrase for {}:", file.unwrap_or("<stdin>"))))? {
+                    Entry::Line(line) => Some(line),
+                    Entry::Interrupt | Entry::End => return Err(self.fail(&version_3::not_read(what, file))),
+                }
+            }
             None if is_protected => match self.ask_passphrase(file, false)? {
                 None => {
                     let why = messages(&[messages::NO_PASSPHRASE]);
@@ -273,14 +384,18 @@ impl<'a, 'b> Call<'a, 'b> {
         };
         let job = Job::Read { key: Bytes(bytes.clone()), passphrase, is_public };
         let answer = if has_form { self.job(job)? } else { JobOutput::Refused(Refusal::NotAKey) };
+        let is_wrong = answer == JobOutput::Refused(Refusal::WrongPassphrase);
         let why = match answer {
             JobOutput::Read { kind, key, modulus } => return Ok(Key { kind, bytes: key, modulus: modulus.0 }),
-            JobOutput::Refused(Refusal::WrongPassphrase) => messages::bad_decrypt(&bytes),
+            _ if is_wrong && self.is_3() => version_3::messages(&version_3::BAD_DECRYPT),
+            _ if is_wrong => messages::bad_decrypt(&bytes),
+            _ if self.is_3() => String::new(),
             // `dgst` does not say why.
             _ if is_public && self.name == "dgst" => String::new(),
             _ => messages::no_key(&bytes, is_der, is_public),
         };
-        Err(self.fail(format!("unable to load {name}\n{why}").trim_end()))
+        let unable = if self.is_3() { version_3::not_read(what, file) } else { format!("unable to load {name}") };
+        Err(self.refuse(if is_wrong { "wrong-passphrase" } else { "no-key" }, format!("{unable}\n{why}").trim_end()))
     }
 
     /// Returns the passphrase that an argument such as `pass:` names.
@@ -346,7 +461,9 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Asks for a new passphrase as the library does it, which gives up at once. Then it returns why.
     pub fn ask_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
         let prompt = "Enter PEM pass phrase:";
-        let not_asked = || messages(&[messages::NOT_ASKED]);
+        let is_3 = self.is_3();
+        let not_asked =
+            || if is_3 { version_3::messages(&version_3::NO_NEW_PASSPHRASE) } else { messages(&[messages::NOT_ASKED]) };
         let mut first = None;
         for prompt in [prompt, &format!("Verifying - {prompt}")] {
             let Entry::Line(entry) = self.entry(Need::Passphrase(prompt.to_owned()))? else {
@@ -354,7 +471,8 @@ impl<'a, 'b> Call<'a, 'b> {
             };
             if !(SHORTEST..=LONGEST + 1).contains(&entry.len()) {
                 let length = format!("{}{} characters", messages::LENGTH, LONGEST + 1);
-                return Ok(Err(messages(&[&length, messages::NOT_ASKED])));
+                let length = if is_3 { version_3::messages(&[version_3::LENGTH]) } else { messages(&[&length]) };
+                return Ok(Err(format!("{length}\n{}", not_asked())));
             }
             if first.as_ref().is_some_and(|first| *first != entry) {
                 self.say("Verify failure");

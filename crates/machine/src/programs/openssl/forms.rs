@@ -7,7 +7,7 @@ use dojo_base::{
 
 use super::{
     call::{Call, KeyFile, Stop},
-    keys::is_pem,
+    keys::{is_pem, usual_form},
     messages::{self, messages},
     options::Known,
 };
@@ -39,7 +39,7 @@ const PKEY: Known = Known {
 pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&RSA)?;
     if let Some(operand) = options.operands.first() {
-        return Err(call.usage(&RSA.complaint(operand)));
+        return Err(call.unknown_argument(&RSA, operand));
     }
     let passphrase = call.given_passphrase(options.get("passin"))?;
     let new_passphrase = call.given_passphrase(options.get("passout"))?;
@@ -50,7 +50,7 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     let name = if is_public { "Public Key" } else { "Private Key" };
     let file = KeyFile { file: options.get("in"), form: options.get("inform"), is_public, passphrase, name };
     let key = call.read_key(file)?;
-    if key.kind == KeyKind::P256 {
+    if !matches!(key.kind, KeyKind::Rsa(_)) {
         return Err(call.fail(&messages(&[messages::NO_RSA_KEY])));
     }
     call.open(options.get("out"), |file, error| format!("{file}: {}", wording::linux(error)))?;
@@ -83,7 +83,8 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
             }
         },
     };
-    call.write_key(&shown, key.bytes, Form::Traditional { pem, encryption })
+    let form = usual_form(call, pem, encryption, options.get("out"));
+    call.write_key(&shown, key.bytes, form)
 }
 
 /// Writes a key of any kind in another form.
@@ -106,12 +107,13 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
     let form = match new_passphrase {
         _ if !pem => Form::Traditional { pem: false, encryption: None },
         _ if !options.has("aes256") && !options.has("aes-256-cbc") => Form::Pkcs8 { pem: true },
-        Some(given) => Form::Protected(call.encryption(given)),
+        Some(given) => call.protected(given),
         None => match call.ask_pem_passphrase()? {
-            Ok(passphrase) => Form::Protected(call.encryption(passphrase)),
+            Ok(passphrase) => call.protected(passphrase),
             // It says no more, and has succeeded.
             Err(_) => return Ok(()),
         },
     };
+    call.keep_private(options.get("out"));
     call.write_key("", key.bytes, form)
 }

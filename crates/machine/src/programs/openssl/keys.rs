@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{Form, Job, JobOutput, Search},
+    crypto::{Encryption, Form, Job, JobOutput, KeyKind, Search},
 };
 
 use super::{
@@ -20,6 +20,10 @@ const LEAST_BITS: u32 = 256;
 
 /// The curve P-256, as PEM names it.
 const P256: &str = "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
+/// The same for P-384.
+const P384: &str = "-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n";
+/// Version 3 shows so many checks for each prime.
+const CHECKS_OF_3: usize = 65;
 
 const GENRSA: Known = Known {
     values: "out passout rand",
@@ -50,11 +54,11 @@ const ECPARAM: Known = Known {
 
 /// Returns what is shown of the search for a key: a dot for each candidate, and the checks of a prime that was found
 /// for a key of so many bits.
-pub(super) fn progress(tested: u32, found: Option<u32>) -> String {
+pub(super) fn progress(tested: u32, found: Option<u32>, is_3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };
     let checks = CHECKS.iter().find(|(least, _)| bits / 2 >= *least).map_or(0, |(_, checks)| *checks);
-    format!("{dots}{}\n", "+".repeat(checks))
+    format!("{dots}{}\n", "+".repeat(if is_3 { CHECKS_OF_3 } else { checks }))
 }
 
 /// Makes an RSA key.
@@ -67,14 +71,19 @@ pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
         return Err(call.report_unsupported(&bits.to_string()));
     }
     let (file, passphrase) = (options.get("out"), call.given_passphrase(options.get("passout"))?);
-    call.open(file, |file, error| {
-        format!("{file}: {}\n{}", wording::linux(error), messages::not_opened(file, "w", error))
-    })?;
-    call.say(&format!("Generating RSA private key, {bits} bit long modulus"));
+    call.open_out(&options)?;
+    call.keep_private(file);
+    let is_3 = call.is_3();
+    if !is_3 {
+        call.say(&format!("Generating RSA private key, {bits} bit long modulus"));
+    }
     let key = call.new_rsa_key(bits)?;
-    call.say("e is 65537 (0x10001)");
+    if !is_3 {
+        call.say("e is 65537 (0x10001)");
+    }
     let passphrase = match passphrase {
         _ if !options.has("aes256") => None,
+        None if is_3 => Some(call.ask_pem_passphrase()?.map_err(|why| call.fail(&why))?),
         None => match call.ask_passphrase(file, true)? {
             None => return Err(call.fail(&messages(&[messages::NO_NEW_PASSPHRASE]))),
             asked => asked,
@@ -82,7 +91,18 @@ pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
         given => given,
     };
     let encryption = passphrase.map(|passphrase| call.encryption(passphrase));
-    call.write_key("", key, Form::Traditional { pem: true, encryption })
+    let form = usual_form(call, true, encryption, file);
+    call.write_key("", key, form)
+}
+
+/// Returns the form in which `genrsa` and `rsa` write a private key to a file. That of version 3 is PKCS#8.
+pub(super) fn usual_form(call: &mut Call, pem: bool, encryption: Option<Encryption>, file: Option<&str>) -> Form {
+    call.keep_private(file);
+    match encryption {
+        Some(encryption) if call.is_3() => Form::Protected(encryption),
+        None if call.is_3() => Form::Pkcs8 { pem },
+        encryption => Form::Traditional { pem, encryption },
+    }
 }
 
 /// Makes a key of any kind.
@@ -90,8 +110,8 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&GENPKEY)?;
     let kind = match options.get("algorithm").map(str::to_ascii_uppercase).as_deref() {
         None => return Err(call.usage(GENPKEY.usage)),
-        Some("RSA") => Kind::Rsa(1_024),
-        Some("EC") => Kind::Ec(false),
+        Some("RSA") => Kind::Rsa(if call.is_3() { 2_048 } else { 1_024 }),
+        Some("EC") => Kind::Ec(None),
         Some("DSA" | "DH" | "HMAC" | "CMAC") => return Err(call.report_unsupported("with this algorithm")),
         Some(_) => {
             let algorithm = options.get("algorithm").unwrap_or_default();
@@ -106,10 +126,11 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     }
     let passphrase = call.given_passphrase(options.get("pass"))?;
     call.open(options.get("out"), |file, _| format!("Can't open output file {file}"))?;
+    call.keep_private(options.get("out"));
     let key = match kind {
         Kind::Rsa(bits) => call.new_rsa_key(bits)?,
-        Kind::Ec(true) => new_ec_key(call)?,
-        Kind::Ec(false) => {
+        Kind::Ec(Some(curve)) => new_key(call, curve)?,
+        Kind::Ec(None) => {
             return Err(call.fail(&format!("Error generating key\n{}", messages(&[messages::CURVE_MISSING]))));
         }
     };
@@ -120,11 +141,11 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
         return call.write_key("", key, Form::Pkcs8 { pem: true });
     }
     match passphrase.map_or_else(|| call.ask_pem_passphrase(), |given| Ok(Ok(given)))? {
-        Ok(passphrase) => call.write_key("", key, Form::Protected(call.encryption(passphrase))),
+        Ok(passphrase) => call.write_key("", key, call.protected(passphrase)),
         Err(why) => {
             let read_key = messages(&["0907E06F:PEM routines:DO_PK8PKEY:read key:pem_pk8.c:130:"]);
-            call.say(&format!("Error writing key\n{why}\n{read_key}"));
-            Ok(())
+            let failure = call.fail(&format!("Error writing key\n{why}\n{read_key}"));
+            if call.is_3() { Err(failure) } else { Ok(()) }
         }
     }
 }
@@ -133,8 +154,8 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
 enum Kind {
     /// With so many bits.
     Rsa(u32),
-    /// Whether its curve was named.
-    Ec(bool),
+    /// With its curve, once that is named.
+    Ec(Option<KeyKind>),
 }
 
 impl Kind {
@@ -160,8 +181,8 @@ impl Kind {
                 (Self::Rsa(_), ("rsa_keygen_pubexp", "65537")) | (Self::Ec(_), ("ec_param_enc", "named_curve")) => {
                     continue;
                 }
-                (Self::Ec(is_named), ("ec_paramgen_curve", "P-256" | "prime256v1")) => {
-                    *is_named = true;
+                (Self::Ec(named), ("ec_paramgen_curve", name)) if curve(name).is_some() => {
+                    *named = curve(name);
                     continue;
                 }
                 (Self::Rsa(_), ("rsa_keygen_pubexp", _)) | (Self::Ec(_), ("ec_param_enc", "explicit")) => {
@@ -179,31 +200,52 @@ impl Kind {
     }
 }
 
-/// Makes a key on the curve P-256.
+/// Makes a key on a curve.
 pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&ECPARAM)?;
     if let Some(operand) = options.operands.first() {
-        return Err(call.usage(&ECPARAM.complaint(operand)));
+        return Err(call.unknown_argument(&ECPARAM, operand));
     }
     match options.get("name") {
-        Some("prime256v1" | "P-256") => {}
+        Some(name) if curve(name).is_some() => {}
         Some("secp256r1") => call.say("using curve name prime256v1 instead of secp256r1"),
         None => return Err(call.report_unsupported("without -name")),
         Some(name) if is_other_curve(name) => return Err(call.report_unsupported(&format!("-name {name}"))),
         Some(name) => return Err(call.fail(&format!("unknown curve name ({name})"))),
     }
     call.open(options.get("out"), |file, error| format!("{file}: {}", wording::linux(error)))?;
-    let curve = if options.has("noout") { "" } else { P256 };
+    let kind = options.get("name").and_then(curve).unwrap_or(KeyKind::P256);
+    let curve = match kind {
+        _ if options.has("noout") => "",
+        KeyKind::P384 => P384,
+        _ => P256,
+    };
     if !options.has("genkey") {
         call.write(curve.as_bytes());
         return Ok(());
     }
-    let key = new_ec_key(call)?;
+    call.keep_private(options.get("out"));
+    let key = new_key(call, kind)?;
     call.write_key(curve, key, Form::Traditional { pem: true, encryption: None })
 }
 
-fn new_ec_key(call: &mut Call) -> Result<Bytes, Stop> {
-    match call.job(Job::NewEcKey(Bytes(call.chance("key").to_vec())))? {
+/// Returns the kind of keys on the curve of this name.
+pub(super) fn curve(name: &str) -> Option<KeyKind> {
+    match name {
+        "P-256" | "prime256v1" => Some(KeyKind::P256),
+        "P-384" | "secp384r1" => Some(KeyKind::P384),
+        _ => None,
+    }
+}
+
+/// Makes a key of any kind, and returns it in DER.
+pub(super) fn new_key(call: &mut Call, kind: KeyKind) -> Result<Bytes, Stop> {
+    let seed = match kind {
+        KeyKind::Rsa(bits) => return call.new_rsa_key(bits),
+        KeyKind::P256 => call.chance("key").to_vec(),
+        KeyKind::P384 => [&call.chance("key")[..], &call.chance("rest of key")[..16]].concat(),
+    };
+    match call.job(Job::NewEcKey(Bytes(seed)))? {
         JobOutput::Made(key) => Ok(key),
         _ => Err(call.fail("Error generating key")),
     }
@@ -211,7 +253,7 @@ fn new_ec_key(call: &mut Call) -> Result<Bytes, Stop> {
 
 /// Returns true for a curve that only the real OpenSSL has.
 fn is_other_curve(name: &str) -> bool {
-    ["P-224", "P-384", "P-521", "secp224r1", "secp256k1", "secp384r1", "secp521r1"].contains(&name)
+    ["P-224", "P-521", "secp224r1", "secp256k1", "secp521r1"].contains(&name)
 }
 
 /// Returns true where a key is to be written in PEM.

@@ -4,7 +4,7 @@
 use crate::{files::FileError, support::wording};
 
 /// The number in front of each message: that of the thread. A real one differs from run to run.
-const THREAD: &str = "140271926343568";
+pub(super) const THREAD: &str = "140271926343568";
 
 /// A new passphrase could not be read.
 pub(super) const NO_NEW_PASSPHRASE: &str = "0906906F:PEM routines:PEM_ASN1_write_bio:read key:pem_lib.c:385:";
@@ -43,6 +43,9 @@ pub(super) const KEY_BITS: [&str; 2] = [
     "06089093:digital envelope routines:EVP_PKEY_CTX_ctrl:command not supported:pmeth_lib.c:381:",
 ];
 
+/// A certificate and a key do not belong together.
+pub(super) const MISMATCH: &str =
+    "0B080074:x509 certificate routines:X509_check_private_key:key values mismatch:x509_cmp.c:340:";
 /// The passphrase is not that of the key, which is protected in the traditional way.
 const BAD_DECRYPT: [&str; 2] = [
     "06065064:digital envelope routines:EVP_DecryptFinal_ex:bad decrypt:evp_enc.c:529:",
@@ -85,14 +88,28 @@ pub(super) fn no_key(file: &[u8], is_der: bool, is_public: bool) -> String {
             "0D0680A8:asn1 encoding routines:ASN1_CHECK_TLEN:wrong tag:tasn_dec.c:1239:",
             &format!("0D07803A:asn1 encoding routines:ASN1_ITEM_EX_D2I:nested asn1 error:tasn_dec.c:405:Type={kind}"),
         ]),
-        () if !has_start(file, is_public) => {
-            messages(&[&format!("0906D06C:{read}:no start line:pem_lib.c:707:Expecting: {expected}")])
-        }
+        () if !has_start(file, is_public) => no_start(expected),
         () if !String::from_utf8_lossy(file).contains("-----END ") => {
             messages(&[&format!("0906D066:{read}:bad end line:pem_lib.c:815:")])
         }
         () => messages(&[&format!("0906D064:{read}:bad base64 decode:pem_lib.c:824:")]),
     }
+}
+
+/// Returns what is said of a file without the PEM block that is expected.
+pub(super) fn no_start(expected: &str) -> String {
+    messages(&[&format!("0906D06C:PEM routines:PEM_read_bio:no start line:pem_lib.c:707:Expecting: {expected}")])
+}
+
+/// Returns what is said of a file of trusted certificates that cannot be opened.
+pub(super) fn not_loaded(file: &str, error: FileError) -> String {
+    let why = messages(&["0B084002:x509 certificate routines:X509_load_cert_crl_file:system lib:by_file.c:253:"]);
+    format!("{}\n{why}", not_opened_new(file, "r", error))
+}
+
+/// Returns the same as [`not_opened`], after the words of the system.
+pub(super) fn not_opened_in_words(file: &str, how: &str, error: FileError) -> String {
+    format!("{file}: {}\n{}", wording::linux(error), not_opened(file, how, error))
 }
 
 /// Returns what is said of a file that cannot be opened in this way (`r`, `w`).

@@ -1,18 +1,27 @@
-//! `openssl`: keys, signatures and digests (`docs/reference/host.md` 7). It is the OpenSSL 1.0.2 of Amazon Linux 2.
+//! `openssl`: keys, signatures, digests and certificates (`docs/reference/host.md` 7). It is OpenSSL 1.0.2 on the
+//! machines of 2023, and 3.2 on those of 2026.
 //!
 //! A command is a function that begins again whenever something has come for which it has waited: a passphrase, the
 //! answer to a job, the end of standard input. `call` has what came so far, and does nothing twice. All of it is saved
 //! while the command runs, a passphrase too.
 
 mod call;
+mod certificates;
+mod describe;
 mod forms;
 mod keys;
 mod messages;
 mod options;
 mod plain;
+mod req;
 mod signing;
+mod subject;
+mod verify;
+mod version_3;
+mod x509;
 
 use dojo_base::{
+    clock::Era,
     console::Prompt,
     crypto::{Job, JobOutput},
     event::ToolEvent,
@@ -44,18 +53,21 @@ const COMMANDS: &[(&str, CommandFn)] = &[
     ("pkey", forms::pkey),
     ("pkeyutl", signing::pkeyutl),
     ("rand", plain::rand),
+    ("req", req::req),
     ("rsa", forms::rsa),
     ("sha224", signing::dgst),
     ("sha256", signing::dgst),
     ("sha384", signing::dgst),
     ("sha512", signing::dgst),
+    ("verify", verify::verify),
     ("version", plain::version),
+    ("x509", x509::x509),
 ];
 
 /// Commands that only the real one has.
 const OTHERS: &str = "aes-128-cbc aes-256-cbc asn1parse ca ciphers cms crl crl2pkcs7 des3 dh dhparam dsa dsaparam ec \
-                      engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime req \
-                      ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts verify x509";
+                      engine errstr gendh gendsa md4 mdc2 nseq ocsp passwd pkcs12 pkcs7 pkcs8 pkeyparam prime \
+                      ripemd160 rmd160 rsautl s_client s_server s_time sess_id sha sha1 smime speed spkac ts";
 
 /// `openssl`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -71,6 +83,7 @@ impl Interactive for Openssl {
             None => Waiting::Turn,
             Some(Need::Input) => Waiting::Input,
             Some(Need::Line) => Waiting::Line(Prompt::answer("")),
+            Some(Need::Question(prompt)) => Waiting::Line(Prompt::answer(prompt)),
             Some(Need::Passphrase(prompt)) => Waiting::Keyboard(Prompt::hidden(prompt)),
             Some(Need::Job(job)) => Waiting::Job(job.clone()),
         }
@@ -148,14 +161,20 @@ impl Openssl {
     /// Takes the answer to the job that it waits for.
     fn take(&mut self, answer: JobOutput, context: &mut ProgramContext) {
         let Some(Need::Job(job)) = self.progress.waits_for.take() else { return };
+        let is_3 = context.machine().era == Era::Y2026;
+        let mut show = |tested, found| {
+            if !(is_3 && self.arguments.first().is_some_and(|name| name == "genrsa")) {
+                context.error(&keys::progress(tested, found, is_3));
+            }
+        };
         match (job, answer) {
             (Job::Search(before), JobOutput::Searched { tested, next }) => {
                 let has_found = next.has_first() && !before.has_first();
-                context.error(&keys::progress(tested, has_found.then_some(before.bits)));
+                show(tested, has_found.then_some(before.bits));
                 self.progress.search = Some(next);
             }
             (Job::Search(before), JobOutput::Found { tested, key }) => {
-                context.error(&keys::progress(tested, Some(before.bits)));
+                show(tested, Some(before.bits));
                 self.progress.key = Some(key);
             }
             (job, answer) => self.progress.answers.push((job, answer)),
@@ -168,7 +187,11 @@ fn refuse(name: &str, context: &mut ProgramContext) -> i32 {
     if OTHERS.split_ascii_whitespace().any(|other| other == name) {
         return context.report_unsupported(&format!("openssl {name}"));
     }
-    context.error_line(&format!("openssl:Error: '{name}' is an invalid command."));
     context.refuse("openssl", "usage");
+    if context.machine().era == Era::Y2026 {
+        context.error_line(&format!("Invalid command '{name}'; type \"help\" for a list."));
+        return 1;
+    }
+    context.error_line(&format!("openssl:Error: '{name}' is an invalid command."));
     0
 }

@@ -30,6 +30,8 @@ pub(super) struct Options {
 pub(super) enum Wrong {
     /// In the words of the command.
     Usage(String),
+    /// No version has this argument.
+    Unknown(String),
     /// Only the real command has this option.
     Missing(String),
 }
@@ -61,7 +63,7 @@ impl Options {
                 () if is_in(known.values) => rest.next().ok_or_else(|| Wrong::Usage(known.usage.to_owned()))?.clone(),
                 () if is_in(known.flags) => String::new(),
                 () if is_in(known.others) => return Err(Wrong::Missing(argument.clone())),
-                () => return Err(Wrong::Usage(known.complaint(argument))),
+                () => return Err(Wrong::Unknown(argument.clone())),
             };
             options.given.push((name.to_owned(), value));
         }
@@ -71,6 +73,11 @@ impl Options {
     /// Returns true if an option was given.
     pub fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
+    }
+
+    /// Returns all values of an option.
+    pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
+        self.given.iter().filter(move |(given, _)| given == name).map(|(_, value)| value.as_str())
     }
 
     /// Returns the last value of an option.

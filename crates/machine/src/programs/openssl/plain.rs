@@ -6,6 +6,7 @@ use super::{
     call::{Call, Stop},
     messages,
     options::Known,
+    version_3,
 };
 use crate::support::{
     base64::{decode, encode},
@@ -83,7 +84,8 @@ pub(super) fn version(call: &mut Call) -> Result<(), Stop> {
     if !options.operands.is_empty() {
         return Err(call.usage(VERSION.usage));
     }
-    call.context.line("OpenSSL 1.0.2k-fips  26 Jan 2017");
+    let version = if call.is_3() { version_3::VERSION } else { "OpenSSL 1.0.2k-fips  26 Jan 2017" };
+    call.context.line(version);
     Ok(())
 }
 
@@ -94,7 +96,7 @@ pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
         return Err(call.report_unsupported("without -base64"));
     }
     if let Some(operand) = options.operands.first() {
-        return Err(call.usage(&BASE64.complaint(operand)));
+        return Err(call.unknown_argument(&BASE64, operand));
     }
     let complaint = |how| {
         move |file: &str, error| {

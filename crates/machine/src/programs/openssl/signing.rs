@@ -37,7 +37,7 @@ const PKEYUTL: Known = Known {
 };
 
 /// Returns the digest of bytes; `None` for a digest that is not here.
-fn digest(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn digest(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     Some(match name {
         "md5" => Md5::digest(bytes).to_vec(),
         "sha224" => Sha224::digest(bytes).to_vec(),
@@ -63,7 +63,7 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     call.open(options.get("out"), |file, error| {
         format!("Error opening output file {file}\n{}", messages::not_opened_new(file, "wb", error))
     })?;
-    let default = if key_file.is_some() { "sha256" } else { "md5" };
+    let default = if key_file.is_some() || call.is_3() { "sha256" } else { "md5" };
     let names = options.given.iter().rev().map(|(name, _)| name.as_str()).chain([call.name]);
     let name = names.into_iter().find(|name| digest(name, &[]).is_some()).unwrap_or(default);
     let Some(key_file) = key_file else { return digests(call, &options, name) };
@@ -78,10 +78,11 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
     let digest = Bytes(digest(name, &bytes).unwrap_or_default());
     if let Some(signature) = signature {
         let is_valid = is_signed(call, key, is_public, |key| Job::Verify { key, digest, signature })?;
-        call.write(if is_valid { b"Verified OK\n" } else { b"Verification Failure\n" });
+        let failure = if call.is_3() { "Verification failure\n" } else { "Verification Failure\n" };
+        call.write(if is_valid { "Verified OK\n" } else { failure }.as_bytes());
         return if is_valid { Ok(()) } else { Err(Stop::Ended(1)) };
     }
-    let style = Style::new(&options, name, Some(key.kind));
+    let style = Style::new(&options, name, Some(key.kind), call.is_3());
     match call.job(Job::Sign { key: key.bytes, digest })? {
         JobOutput::Made(Bytes(signature)) => {
             call.write(&style.show(&signature, file));
@@ -96,7 +97,7 @@ pub(super) fn dgst(call: &mut Call) -> Result<(), Stop> {
 
 /// Shows the digests of files.
 fn digests(call: &mut Call, options: &Options, name: &str) -> Result<(), Stop> {
-    let style = Style::new(options, name, None);
+    let style = Style::new(options, name, None, call.is_3());
     let files = if options.operands.is_empty() { vec![None] } else { options.operands.iter().map(Some).collect() };
     let mut is_whole = true;
     for file in files {
@@ -143,6 +144,7 @@ fn signature_size(key: &Key) -> usize {
     match key.kind {
         KeyKind::Rsa(_) => key.modulus.len(),
         KeyKind::P256 => 72,
+        KeyKind::P384 => 104,
     }
 }
 
@@ -165,21 +167,24 @@ struct Style {
     separator: &'static str,
     /// What stands before the name of a file.
     title: String,
+    /// It stands before `stdin`, too.
+    is_always_titled: bool,
 }
 
 impl Style {
-    fn new(options: &Options, digest: &str, key: Option<KeyKind>) -> Self {
+    fn new(options: &Options, digest: &str, key: Option<KeyKind>, is_3: bool) -> Self {
         let last = options.given.iter().rfind(|(name, _)| ["hex", "binary"].contains(&name.as_str()));
         let kind = match key {
             Some(KeyKind::Rsa(_)) => "RSA-",
-            Some(KeyKind::P256) => "EC-",
+            Some(KeyKind::P256 | KeyKind::P384) => "EC-",
             None => "",
         };
         Self {
             is_binary: last.map_or(key.is_some(), |(name, _)| name == "binary"),
             is_plain: options.has("r"),
             separator: if options.has("c") { ":" } else { "" },
-            title: format!("{kind}{}", digest.to_uppercase()),
+            title: format!("{kind}{}", digest.to_uppercase().replace("SHA", if is_3 { "SHA2-" } else { "SHA" })),
+            is_always_titled: is_3,
         }
     }
 
@@ -192,7 +197,7 @@ impl Style {
             return format!("{} *{name}\n", to_hex(bytes)).into_bytes();
         }
         let digits: Vec<String> = bytes.iter().map(|byte| to_hex(&[*byte])).collect();
-        let title = if file.is_some() { &self.title } else { "" };
+        let title = if file.is_some() || self.is_always_titled { &self.title } else { "" };
         format!("{title}({name})= {}\n", digits.join(self.separator)).into_bytes()
     }
 }
@@ -238,8 +243,8 @@ pub(super) fn pkeyutl(call: &mut Call) -> Result<(), Stop> {
         let is_valid = has_length && is_signed(call, key, is_public, job)?;
         let words = if is_valid { "Signature Verified Successfully\n" } else { "Signature Verification Failure\n" };
         call.write(words.as_bytes());
-        // This version ends with this status also where the signature is right.
-        return Err(Stop::Ended(1));
+        // Version 1.0.2 ends with this status also where the signature is right.
+        return if is_valid && call.is_3() { Ok(()) } else { Err(Stop::Ended(1)) };
     }
     let job = match is_digest {
         true => Job::Sign { key: key.bytes, digest: bytes },

@@ -12,6 +12,7 @@ pub mod findstr;
 pub mod md;
 pub mod more;
 pub mod r#move;
+pub mod msiexec;
 pub mod names;
 pub mod net;
 pub mod rd;

@@ -115,6 +115,11 @@ pub struct Cmd {
 }
 
 impl Cmd {
+    /// Returns true after `powershell`, until its `exit`.
+    pub fn is_powershell(&self) -> bool {
+        self.powershell.is_some()
+    }
+
     /// Returns true if nothing has happened in it.
     pub fn is_new(&self) -> bool {
         *self == Self::default()

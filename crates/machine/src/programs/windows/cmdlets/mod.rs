@@ -4,6 +4,7 @@
 mod call;
 mod content;
 mod files;
+mod packages;
 mod system;
 
 use dojo_base::{
@@ -25,7 +26,7 @@ use crate::kernel::{
 const INPUT_MAX: usize = 16 << 20;
 
 /// Every command.
-const TABLES: [&[Definition]; 3] = [content::TABLE, files::TABLE, system::TABLE];
+const TABLES: [&[Definition]; 4] = [content::TABLE, files::TABLE, packages::TABLE, system::TABLE];
 
 /// A command of PowerShell that was called, and its input so far.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

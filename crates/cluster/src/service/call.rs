@@ -1,0 +1,183 @@
+//! One call of the API: what an operation gets, and how it refuses (`docs/reference/road-from-an-empty-account.md` 8).
+
+use dojo_base::{
+    clock::LabTime,
+    crypto::{Job, JobOutput},
+    replay::{self, Need},
+};
+use serde_json::{Map, Value};
+
+use super::{Account, Record, network::REGION, progress::QUERY_MICROS};
+use crate::{inferred, inferred::fill, secret::Salt};
+
+/// The members of a request, by the names of their options, such as `cluster-id`.
+pub type Request = Map<String, Value>;
+
+/// A refusal of the service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ApiError {
+    /// The class, such as `CloudHsmInvalidRequestException`.
+    pub class: &'static str,
+    /// The text.
+    pub message: String,
+    /// The cause, as events name it.
+    pub reason: &'static str,
+}
+
+/// Why an operation has no answer: it waits for a job, or it refuses.
+pub type Stop = replay::Stop<ApiError>;
+
+/// The reply of an operation.
+pub(super) type Answer = Result<Value, Stop>;
+
+/// A call. An operation is [replayed](replay), so it changes nothing before its last job is done.
+pub struct Call<'a> {
+    /// The account, with all of its clusters in their records.
+    pub account: &'a mut Account,
+    /// Lab time. A query may move it on.
+    pub clock: &'a mut LabTime,
+    /// Salt of the lab.
+    pub salt: &'a Salt,
+    /// The Region that is asked.
+    pub region: &'a str,
+    /// The caller has the role of the instance, and no access key of a user.
+    pub has_role: bool,
+    /// What is asked.
+    pub request: &'a Request,
+    /// Returns the output of a job, once that is there.
+    pub job: &'a mut dyn FnMut(Job) -> Result<JobOutput, Need>,
+}
+
+/// Returns the refusal of a request that is well formed, and cannot be done.
+pub(super) fn invalid(reason: &'static str, message: impl Into<String>) -> Stop {
+    Stop::Ended(ApiError { class: "CloudHsmInvalidRequestException", message: message.into(), reason })
+}
+
+/// Returns the refusal of a request about something that does not exist.
+pub(super) fn not_found(message: String) -> Stop {
+    Stop::Ended(ApiError { class: "CloudHsmResourceNotFoundException", message, reason: "not-found" })
+}
+
+/// The same for an identifier of this service.
+pub(super) fn no_resource(id: &str) -> Stop {
+    not_found(format!("The resource '{id}' was not found."))
+}
+
+/// Returns the refusal of a member that breaks a rule of the model.
+pub(super) fn malformed(option: &str, value: &str, rule: &str) -> Stop {
+    let mut words = option.split('-');
+    let first = words.next().unwrap_or_default().to_owned();
+    let member = words.fold(first, |member, word| member + &capitalized(word));
+    let frame = format!("1 validation error detected: Value '{value}' at '{member}' failed to satisfy constraint");
+    invalid("malformed", format!("{frame}: {rule}"))
+}
+
+/// The same for a pattern.
+pub(super) fn no_match(option: &str, value: &str, pattern: &str) -> Stop {
+    malformed(option, value, &format!("Member must satisfy regular expression pattern: {pattern}"))
+}
+
+/// Returns a word with a capital at its start.
+pub(crate) fn capitalized(word: &str) -> String {
+    let mut letters = word.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}
+
+/// Returns the texts of a value that is one text, or a list of them.
+pub(super) fn texts(value: &Value) -> Vec<&str> {
+    value
+        .as_array()
+        .map_or_else(|| value.as_str().into_iter().collect(), |all| all.iter().filter_map(Value::as_str).collect())
+}
+
+impl<'a> Call<'a> {
+    /// Returns a member; null where it is missing.
+    pub(super) fn get(&self, option: &str) -> &'a Value {
+        self.request.get(option).unwrap_or(&Value::Null)
+    }
+
+    /// Returns a member that is a text.
+    pub(super) fn text(&self, option: &str) -> Option<&'a str> {
+        self.get(option).as_str()
+    }
+
+    /// Returns a member that is one of some words.
+    pub(super) fn one_of(&self, option: &str, words: &[&str]) -> Result<Option<&'a str>, Stop> {
+        match self.text(option) {
+            Some(word) if !words.contains(&word) => {
+                Err(malformed(option, word, &fill(inferred::API_ENUM, &[("set", &words.join(", "))])))
+            }
+            word => Ok(word),
+        }
+    }
+
+    /// Returns a member that is an identifier of this kind (`docs/reference/lifecycle.md` 2.1).
+    pub(super) fn id(&self, option: &str, kind: &str) -> Result<&'a str, Stop> {
+        let id = self.text(option).unwrap_or_default();
+        let is_body = |body: &str| {
+            (11..=16).contains(&body.len()) && body.chars().all(|c| matches!(c, '2'..='7' | 'a'..='z' | 'A'..='Z'))
+        };
+        // A world from outside may have any identifier for its cluster.
+        match id.strip_prefix(kind).and_then(|rest| rest.strip_prefix('-')).is_some_and(is_body)
+            || self.find_cluster(id).is_some()
+        {
+            true => Ok(id),
+            false => Err(no_match(option, id, &format!("{kind}-[2-7a-zA-Z]{{11,16}}"))),
+        }
+    }
+
+    /// Returns the clusters of the Region that is asked.
+    pub(super) fn clusters(&self) -> &[Record] {
+        if self.region == REGION { &self.account.clusters } else { &[] }
+    }
+
+    pub(super) fn find_cluster(&self, id: &str) -> Option<usize> {
+        self.clusters().iter().position(|record| record.cluster.id() == id)
+    }
+
+    /// Returns the index of the cluster that the request names.
+    pub(super) fn cluster(&self) -> Result<usize, Stop> {
+        let id = self.id("cluster-id", "cluster")?;
+        self.find_cluster(id).ok_or_else(|| no_resource(id))
+    }
+
+    /// Returns the refusal for a cluster that is in another state.
+    pub(super) fn wrong_state(&self, index: usize) -> Stop {
+        invalid("wrong-state", fill(inferred::API_STATE, &[("id", self.account.clusters[index].cluster.id())]))
+    }
+
+    /// Returns the time at which something is done that begins now.
+    pub(super) fn after(&self, micros: u64) -> LabTime {
+        self.clock.plus_micros(micros)
+    }
+
+    /// Moves lab time on towards a change that a query has found, so that a loop does not wait real minutes.
+    pub(super) fn approach(&mut self, due: Option<LabTime>) {
+        if let Some(due) = due {
+            *self.clock = due.min(self.after(QUERY_MICROS)).max(*self.clock);
+            self.account.settle(*self.clock, self.salt);
+        }
+    }
+
+    /// Returns true if something passes `--filters`. `values` has what it is, by the names of the filters.
+    pub(super) fn passes(&self, values: &[(&str, &str)]) -> bool {
+        let filters = self.get("filters").as_object().into_iter().flatten();
+        filters
+            .into_iter()
+            .all(|(name, wanted)| values.iter().any(|(own, value)| own == name && texts(wanted).contains(value)))
+    }
+
+    /// Refuses a filter that has none of these names.
+    pub(super) fn check_filters(&self, known: &[&str]) -> Result<(), Stop> {
+        match self
+            .get("filters")
+            .as_object()
+            .into_iter()
+            .flat_map(Map::keys)
+            .find(|name| !known.contains(&name.as_str()))
+        {
+            Some(name) => Err(invalid("filter", fill(inferred::API_FILTER, &[("name", name)]))),
+            None => Ok(()),
+        }
+    }
+}

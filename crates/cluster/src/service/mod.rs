@@ -1,0 +1,23 @@
+//! The provider's service: an account with its network, its clusters and their backups, and the operations of its API
+//! (`docs/reference/lifecycle.md`, `docs/reference/road-from-an-empty-account.md`).
+//!
+//! A change that takes time has a moment at which it is due, and [`Account::settle`] completes it. So the service needs
+//! no timer, and a road that is half done is a plain value.
+
+mod account;
+mod backups;
+mod call;
+mod clusters;
+mod describe;
+mod ec2;
+mod hsms;
+pub mod identity;
+mod initialize;
+pub mod network;
+mod progress;
+pub mod table;
+mod tags;
+
+pub use account::{Account, Backup, Phase, Record, Slot};
+pub use call::{ApiError, Call, Request, Stop};
+pub use progress::{Pending, QUERY_MICROS};

@@ -1,0 +1,65 @@
+//! The tags of clusters and backups (`docs/reference/road-from-an-empty-account.md` 3.4).
+
+use serde_json::json;
+
+use super::{
+    ApiError, Call,
+    account::Tags,
+    call::{Answer, Stop, malformed, no_resource, texts},
+    describe::tag_list,
+};
+use crate::{inferred, inferred::fill};
+
+/// Tags of one resource at most.
+const TAGS_MAX: usize = 50;
+
+/// Returns tags after `--tag-list` has added to them or changed their values.
+pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
+    for tag in call.get("tag-list").as_array().into_iter().flatten() {
+        let [key, value] = ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
+        if let Some((text, limit)) =
+            [(&key, 128), (&value, 256)].into_iter().find(|(text, limit)| text.chars().count() > *limit)
+        {
+            return Err(malformed("tag-list", text, &fill(inferred::API_LENGTH, &[("limit", &limit.to_string())])));
+        }
+        match tags.iter_mut().find(|(known, _)| *known == key) {
+            Some(tag) => tag.1 = value,
+            None => tags.push((key, value)),
+        }
+    }
+    if tags.len() > TAGS_MAX {
+        let message = fill(inferred::API_QUOTA, &[("what", "tags"), ("limit", &TAGS_MAX.to_string())]);
+        return Err(Stop::Ended(ApiError {
+            class: "CloudHsmResourceLimitExceededException",
+            message,
+            reason: "quota",
+        }));
+    }
+    Ok(tags)
+}
+
+/// Returns the tags of the resource that the request names.
+fn of<'c>(call: &'c mut Call) -> Result<&'c mut Tags, Stop> {
+    let id = call.text("resource-id").unwrap_or_default();
+    match (call.find_cluster(id), call.find_backup(id)) {
+        (Some(index), _) => Ok(&mut call.account.clusters[index].tags),
+        (None, Some(index)) => Ok(&mut call.account.backups[index].tags),
+        (None, None) => Err(no_resource(id)),
+    }
+}
+
+pub(super) fn list(call: &mut Call) -> Answer {
+    Ok(json!({ "TagList": tag_list(of(call)?) }))
+}
+
+pub(super) fn tag(call: &mut Call) -> Answer {
+    let before = of(call)?.clone();
+    *of(call)? = changed(call, before)?;
+    Ok(json!({}))
+}
+
+pub(super) fn untag(call: &mut Call) -> Answer {
+    let keys = texts(call.get("tag-key-list"));
+    of(call)?.retain(|(key, _)| !keys.contains(&key.as_str()));
+    Ok(json!({}))
+}

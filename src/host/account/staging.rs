@@ -1,0 +1,101 @@
+//! Does parts of the road for a lesson that begins half way. `dojo_lesson::STAGES` says what each name means.
+
+use dojo_base::{replay::Need, saved::Value};
+use dojo_cluster::service::{
+    Call, Phase, identity,
+    network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
+    table::OPERATIONS,
+};
+use serde_json::json;
+
+use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
+
+pub(super) fn stage(world: &mut World, name: &str) -> bool {
+    part(world, name).is_some()
+}
+
+fn part(world: &mut World, name: &str) -> Option<()> {
+    let (id, group) =
+        (world.cluster.id().to_owned(), world.account.as_ref()?.record_at_hand().map(|record| record.group.clone()));
+    match name {
+        "cluster" => {
+            let subnets = [SUBNETS[0].id, SUBNETS[1].id];
+            call(world, "create-cluster", &json!({ "hsm-type": "hsm2m.medium", "mode": "FIPS", "subnet-ids": subnets }))
+        }
+        "hsm" => call(world, "create-hsm", &json!({ "cluster-id": id, "availability-zone": ZONES[0] })),
+        "failed-hsm" => {
+            part(world, "hsm")?;
+            world.change_account(|account| account.clusters.get_mut(account.at_hand)?.fail_hsm())?
+        }
+        "replaced-hsm" => {
+            let slots = &world.account.as_ref()?.record_at_hand()?.slots;
+            let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
+            call(world, "delete-hsm", &json!({ "cluster-id": id, "eni-ip": address }))?;
+            part(world, "hsm")
+        }
+        "request" => {
+            let request = world.account.as_ref()?.record_at_hand()?.identity().map(|identity| identity.request);
+            // Before the first HSM is ready, the command of the guide writes an empty file.
+            put(world, &format!("{id}_ClusterCsr.csr"), &request.map(|text| format!("{text}\n")).unwrap_or_default())
+        }
+        "ca" => put(world, "customerCA.key", identity::text("customer key")).and(put(
+            world,
+            "customerCA.crt",
+            identity::text("customer"),
+        )),
+        "signed" => put(world, &format!("{id}_CustomerHsmCertificate.crt"), identity::text("signed")),
+        "initialized" => {
+            let (now, [signed, anchor]) = (world.clock, ["signed", "customer"].map(identity::text));
+            world.change_account(|account| {
+                account.clusters.get_mut(account.at_hand).map(|cluster| cluster.claim(signed, anchor, now))
+            })??;
+            wait(world)
+        }
+        "client" => {
+            install::install_today(&mut world.instance, world.clock);
+            Some(())
+        }
+        "certificate" => put(world, world.instance.flavour.customer_ca(), identity::text("customer")),
+        "configured" => {
+            let files = world.instance.configurations_for(&[&world.cluster.nodes().first()?.eni_ip]);
+            files.into_iter().try_for_each(|(path, text)| put(world, path, &text))
+        }
+        "ports" => call(
+            world,
+            "modify-instance-attribute",
+            &json!({ "instance-id": INSTANCE, "groups": [DEFAULT_GROUP, group?] }),
+        ),
+        _ => None,
+    }
+}
+
+fn put(world: &mut World, path: &str, text: &str) -> Option<()> {
+    world.put_file(MachineId::Instance, path, Some(text.to_owned())).ok()
+}
+
+/// Calls an operation that needs no job, and waits for what it has begun.
+fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
+    let (operation, request) = (OPERATIONS.iter().find(|operation| operation.name == name)?, request.as_object()?);
+    let (mut clock, salt) = (world.clock, world.salt.clone());
+    let job = &mut |job| Err(Need::Job(job));
+    let answer = world.change_account(|account| {
+        (operation.run)(&mut Call {
+            account,
+            clock: &mut clock,
+            salt: &salt,
+            region: REGION,
+            has_role: true,
+            request,
+            job,
+        })
+    });
+    answer?.ok().and(wait(world))
+}
+
+fn wait(world: &mut World) -> Option<()> {
+    while let Some(pending) = world.account.as_ref()?.pending(&world.cluster) {
+        world.clock = world.clock.max(pending.due);
+        world.settle();
+    }
+    Some(())
+}

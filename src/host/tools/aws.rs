@@ -1,0 +1,121 @@
+//! The AWS CLI as a program of a machine: it gives the program its account, and the settings of its user.
+
+use std::rc::Rc;
+
+use dojo_base::{
+    clock::Era,
+    console::Console,
+    program::{Event, Outcome, Waiting},
+};
+use dojo_cluster::{
+    aws_cli::{AwsCli, Context, Home, VARIABLES, Version, with_home},
+    service::{Account, network::REGION},
+};
+use dojo_machine::{
+    Flavour, Interactive, MachineId, ProgramContext, Run, View,
+    files::{Contents, Path},
+};
+use serde::{Deserialize, Serialize};
+
+use super::{lab_world, lab_world_mut};
+
+/// The program.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Aws {
+    cli: AwsCli,
+}
+
+impl Interactive for Aws {
+    fn waiting(&self, _view: View) -> Waiting {
+        self.cli.waiting()
+    }
+
+    fn prompt_kind(&self) -> &'static str {
+        if matches!(self.cli.waiting(), Waiting::Line(_)) { "answer" } else { "" }
+    }
+}
+
+impl Run for Aws {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        if let Event::ProgramsEnded(_) = event {
+            return Outcome::Ended(0);
+        }
+        let event = match (event, context.variable("HOME").or_else(|| context.variable("USERPROFILE"))) {
+            (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
+            (event, _) => event,
+        };
+        let version = match (context.machine().era, context.flavour()) {
+            (Era::Y2023, _) => Version::V2_11,
+            (Era::Y2026, Flavour::Linux) => Version::V2_33,
+            (Era::Y2026, Flavour::Windows) => Version::V2_36,
+        };
+        let before = read_home(context);
+        let (mut home, mut console) = (before.clone(), Console::default());
+        let world = lab_world_mut(context.world);
+        let around = || Account::around(&world.cluster, &world.instance.address, &world.salt);
+        let had_account = world.account.is_some();
+        let mut account = world.account.take().map_or_else(around, Rc::unwrap_or_clone);
+        let end = account.with(&mut world.cluster, |account| {
+            let (clock, salt) = (&mut world.clock, &world.salt);
+            self.cli
+                .handle(event, &mut Context { account, clock, salt, version, home: &mut home, console: &mut console })
+        });
+        // A world that began with a cluster keeps its account from the first answer on.
+        let has_answer = console.events().iter().any(|event| event.name() == "service-answered");
+        world.account = (had_account || has_answer).then(|| Rc::new(account));
+        context.pass_on(console);
+        if home != before {
+            write_home(&home, context);
+        }
+        let Some(end) = end else { return Outcome::Running };
+        if end.is_paged && !end.output.is_empty() {
+            context.page(&end.output)
+        } else {
+            context.print(&end.output)
+        }
+        Outcome::Ended(end.status)
+    }
+}
+
+/// Returns true if a program has credentials without an access key. A machine on which a script runs is taken to have
+/// them.
+pub(super) fn has_role(context: &ProgramContext) -> bool {
+    let account = lab_world(context.world).account.as_ref();
+    context.has_no_shell() || context.machine == MachineId::Instance && account.is_some_and(|account| account.has_role)
+}
+
+fn path(name: &str, context: &ProgramContext) -> Path {
+    context.machine().home_of(&context.user).join(".aws").join(name)
+}
+
+fn text(name: &str, context: &ProgramContext) -> String {
+    String::from_utf8_lossy(context.files().read(&path(name, context), &context.user).unwrap_or_default()).into_owned()
+}
+
+fn read_home(context: &ProgramContext) -> Home {
+    let variables = VARIABLES.iter().filter_map(|(variable, setting)| Some((*setting, context.variable(variable)?)));
+    let mut config = text("config", context);
+    // The machine of a script is taken to be configured for the Region of the lab.
+    if config.is_empty() && context.has_no_shell() {
+        config = format!("[default]\nregion = {REGION}\n");
+    }
+    Home {
+        config,
+        credentials: text("credentials", context),
+        variables: variables.collect(),
+        has_role: has_role(context),
+        has_learner: !context.has_no_shell(),
+    }
+}
+
+/// Writes the files that `aws configure` has changed. The keys of a script may be real, so they are not kept.
+fn write_home(home: &Home, context: &mut ProgramContext) {
+    for (name, new) in [("config", &home.config), ("credentials", &home.credentials)] {
+        if *new != text(name, context) && (home.has_learner || name == "config") {
+            let (path, user, now) =
+                (context.files().style().display(&path(name, context)), context.user.clone(), context.now());
+            context.files_mut().put(&path, Contents::text(new), &user, 0o600, now);
+        }
+    }
+}
