@@ -14,6 +14,7 @@ use hsm_dojo::{
     hsm::Client,
     lab::{ChunkWriter, Effect, FIRST_TERMINAL, Input, Lab, Start},
     program::FileFailure,
+    view,
 };
 
 /// Returns a lab in which only the utility runs, at its prompt and logged in.
@@ -167,5 +168,50 @@ fn saving(criterion: &mut Criterion) {
     println!("save after 2,000 commands, beside one after 20: {ratio:.2} times; at most 1.5 times: {kept}");
 }
 
-criterion_group!(benches, commands, changes, growth, activation, saving);
+/// Returns CloudHSM CLI on two HSMs with this many keys, all of the user who is logged in.
+fn with_keys(count: usize) -> Lab {
+    let mut lab = Lab::new(Start::sandbox(Preset::Keys, Flavour::Linux, 1), None);
+    lab.open_shell_of(FIRST_TERMINAL, Client(1));
+    enter(&mut lab, &["/opt/cloudhsm/bin/cloudhsm-cli interactive"]);
+    enter(&mut lab, &["login --username alice --role crypto-user --password password1"]);
+    let held = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().keys().len();
+    for number in held(&lab)..count {
+        enter(&mut lab, &[&format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}")]);
+    }
+    assert_eq!(held(&lab), count);
+    lab
+}
+
+/// Measures what is done with as many keys as an HSM holds. The budget of each is a frame, 16 ms. A save must not grow
+/// with the keys that are unchanged.
+fn keys(criterion: &mut Criterion) {
+    let mut group = criterion.benchmark_group("keys");
+    let mut lab = with_keys(3_300);
+    for (name, line) in [
+        ("first page", "key list --verbose"),
+        ("filter", "key list --filter attr.label=key-3000"),
+        ("whole list", "key list --max-items 3300"),
+    ] {
+        group.bench_function(name, |bencher| bencher.iter(|| enter(&mut lab, &[line])));
+    }
+    group.bench_function("picture", |bencher| bencher.iter(|| view::picture(&lab, true)));
+    group.bench_function("tab", |bencher| bencher.iter(|| view::keys(lab.world(), "key-30", 50).1));
+    for mut lab in [with_keys(330), lab] {
+        let (count, mut chunk_writer) = (lab.world().cluster.nodes()[0].hsm().keys().len(), ChunkWriter::default());
+        let mut value = false;
+        group.bench_function(format!("change one of {count} and save"), |bencher| {
+            bencher.iter(|| {
+                value = !value;
+                enter(
+                    &mut lab,
+                    &[&format!("key set-attribute --filter key-reference=100 --name encrypt --value {value}")],
+                );
+                lab.save_parts(&mut chunk_writer).head.len()
+            });
+        });
+    }
+    group.finish();
+}
+
+criterion_group!(benches, commands, changes, growth, activation, saving, keys);
 criterion_main!(benches);

@@ -42,7 +42,9 @@ pub mod view;
 
 // The interface of a lab has types of these modules.
 pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
-pub use dojo_cluster::{assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, secret, service};
+pub use dojo_cluster::{
+    assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret, service,
+};
 pub use dojo_machine::files;
 
 #[cfg(not(target_arch = "wasm32"))]

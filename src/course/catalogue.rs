@@ -44,13 +44,13 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns true for a lesson or a drill on the road from an empty account.
-    pub fn is_on_road(&self) -> bool {
-        self.world == "empty-account"
+    /// Returns true for a lesson or a drill about keys.
+    pub fn is_about_keys(&self) -> bool {
+        self.world == "active-cluster"
     }
 
-    /// Returns true for such a drill. It is one mistake, and has no number.
-    pub fn is_road_drill(&self) -> bool {
+    /// Returns true for a drill that is one mistake, and has no number.
+    pub fn is_repair(&self) -> bool {
         self.id.starts_with("repair-")
     }
 }

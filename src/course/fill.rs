@@ -10,6 +10,8 @@
 //! | `{refused}` | the name of the user whose login was refused last |
 //! | `{tries}` | how many more wrong passwords lock that user on the HSM that has counted the most |
 //! | `{cluster}`, `{group}`, `{address}` | the cluster of an account, its security group, and its first HSM |
+//! | `{store}` | its key store of the KMS |
+//! | `{spare:label=a,sign=true}` | the check value of a key `a` that may not sign, else of the newest one |
 
 use std::borrow::Cow;
 

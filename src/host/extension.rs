@@ -3,7 +3,7 @@
 use dojo_base::{clock::LabTime, saved::Value};
 use dojo_cluster::{
     client::{PORT, SDK_PORT},
-    cloudhsm_cli::{PIN, ROLE},
+    cloudhsm_cli::Environment,
 };
 use dojo_machine::{Code, Extension, Machine, MachineId, Port, Service};
 
@@ -28,7 +28,7 @@ fn code(id: &str) -> Option<&'static Code> {
     Code::find(
         &[
             tools::TOOL_CODE,
-            tools::AWS_CODE,
+            tools::LATE_CODE,
             dojo_machine::LINUX_CODE,
             dojo_machine::WINDOWS_CODE,
             dojo_machine::OTHER_CODE,
@@ -103,7 +103,7 @@ impl dojo_machine::World for World {
 
     /// CloudHSM CLI reads its variables from here, because some saved labs have its password only as this digest.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
-        if [ROLE, PIN].contains(&name) {
+        if Environment::reads(name) {
             let mut environment = tools::environment(derived);
             environment.set(name, value, &self.salt);
             *derived = tools::derived(&environment);

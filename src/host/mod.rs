@@ -7,6 +7,7 @@ pub mod account;
 mod change;
 mod client;
 pub mod extension;
+pub mod keys;
 mod preset;
 mod session;
 mod software;
@@ -19,5 +20,5 @@ pub use dojo_machine::{Flavour, LINUX_ADDRESS, Machine, MachineId, WINDOWS_ADDRE
 pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
-pub use tools::{AWS_CODE, TOOL_CODE, Tool};
+pub use tools::{LATE_CODE, TOOL_CODE, Tool};
 pub use world::World;

@@ -14,7 +14,7 @@ use dojo_machine::{Flavour, files::Contents};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{ClientPaths, client::install, software::Software, world::World};
+use super::{ClientPaths, account, client::install, software::Software, world::World};
 
 /// A world to start in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,6 +44,10 @@ pub enum Preset {
     /// The same in May 2023.
     #[serde(rename = "empty-account-2023")]
     EmptyAccount2023,
+    /// Two HSMs, ACTIVE, CO `admin`/`co12345`, and the CUs `alice`, `bob` and `carol` with keys.
+    Keys,
+    /// An account of 2026 with two `hsm2m.medium`, and the same users without keys.
+    ActiveCluster,
 }
 
 /// What a preset puts on its HSMs.
@@ -61,7 +65,7 @@ struct Recipe {
 
 impl Preset {
     /// Every preset.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 12] = [
         Self::Activation,
         Self::Single,
         Self::ThreeHsms,
@@ -72,6 +76,8 @@ impl Preset {
         Self::NewClient,
         Self::EmptyAccount,
         Self::EmptyAccount2023,
+        Self::Keys,
+        Self::ActiveCluster,
     ];
 
     /// Returns the stable name.
@@ -87,6 +93,8 @@ impl Preset {
             Self::NewClient => "new-client",
             Self::EmptyAccount => "empty-account",
             Self::EmptyAccount2023 => "empty-account-2023",
+            Self::Keys => "keys",
+            Self::ActiveCluster => "active-cluster",
         }
     }
 
@@ -117,6 +125,12 @@ impl Preset {
             Self::EmptyAccount2023 => {
                 "An AWS account without a cluster, in May 2023: create one with aws, and activate it with either tool."
             }
+            Self::Keys => {
+                "Two HSMs with keys, for all three tools. Crypto officer: admin (password co12345). Crypto users: alice, bob and carol (password1)."
+            }
+            Self::ActiveCluster => {
+                "An AWS account of 2026 with two active hsm2m.medium, and no keys yet. Crypto officer: admin (password co12345). Crypto users: alice, bob and carol (password1)."
+            }
         }
     }
 
@@ -132,6 +146,11 @@ impl Preset {
             Self::EmptyAccount2023 => Some(Era::Y2023),
             _ => None,
         }
+    }
+
+    /// Returns true for a preset whose world needs the code that comes last.
+    pub const fn is_furnished(self) -> bool {
+        matches!(self, Self::Keys | Self::ActiveCluster)
     }
 
     fn recipe(self) -> Recipe {
@@ -164,6 +183,9 @@ impl Preset {
                 users: |_| &OFFICERS,
                 ..active(fixed(&[("10.0.2.14", "us-west-2b"), ("10.0.1.4", "us-west-2a")]))
             },
+            Self::Keys | Self::ActiveCluster => {
+                Recipe { users: |_| &CRYPTO_USERS, ..active((0..2).map(spread).collect()) }
+            }
             Self::OldCluster => Recipe { officer: (UserType::Pco, "co12345"), login_failures_max: 20, ..single() },
             Self::Big => Recipe { crypto_users: USERS_MAX as u32 - 2, ..active((0..HSMS_MAX).map(spread).collect()) },
         }
@@ -193,6 +215,9 @@ impl Preset {
         if self == Self::NewClient {
             world.unconfigure();
         }
+        if let Some(code) = account::code() {
+            (code.furnish)(&mut world, self);
+        }
         world
     }
 }
@@ -205,6 +230,10 @@ const OFFICERS: [(UserType, &str, &str); 5] = [
     (UserType::Co, "officer4", "password4"),
     (UserType::Co, "officer5", "password5"),
 ];
+
+/// The crypto users of the presets for keys.
+const CRYPTO_USERS: [(UserType, &str, &str); 3] =
+    [(UserType::Cu, "alice", "password1"), (UserType::Cu, "bob", "password1"), (UserType::Cu, "carol", "password1")];
 
 /// Returns the further users of an HSM of [`Preset::OutOfSync`].
 fn out_of_sync_users(index: usize) -> &'static [(UserType, &'static str, &'static str)] {
@@ -222,7 +251,7 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
     let (user_type, password) = recipe.officer;
     let device = |index: usize| {
         let officer = (user_type, "admin", Secret::new(&salt, password));
-        let policy = Policy { login_failures_max: recipe.login_failures_max };
+        let policy = Policy { login_failures_max: recipe.login_failures_max, ..Policy::default() };
         // In the published example the first HSM has the highest number (`docs/reference/cmu.md` 9.26).
         let node_id = (servers.len() - 1 - index) as u32;
         let device = Hsm::initialized(hsm_id(seed, index), policy, officer).with_node_id(node_id);
@@ -360,6 +389,7 @@ mod tests {
             );
             let users: usize = world.cluster.nodes().iter().map(|node| node.hsm().users().len()).sum();
             let expected = match preset {
+                Preset::Keys | Preset::ActiveCluster => (2, 10),
                 Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => (1, 2),
                 Preset::EmptyAccount | Preset::EmptyAccount2023 => (0, 0),
                 Preset::ThreeHsms => (3, 6),

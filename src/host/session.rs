@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     World,
     extension::EXTENSION,
-    tools::{Cli, CloudhsmMgmtUtil, Tool, derived},
+    tools::{Cli, CloudhsmMgmtUtil, KeyMgmtUtil, Tool, derived},
 };
 
 /// The processes of one terminal. It has the methods of [`dojo_machine::Session`], too.
@@ -81,7 +81,9 @@ impl Session {
     /// Returns who is logged in on each server of the tool that has the terminal, by address; nothing without a tool.
     pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
         let of_cmu = self.foreground().map(|CloudhsmMgmtUtil { cmu }| cmu.logins(&world.cluster));
-        of_cmu.or_else(|| self.foreground().map(|Cli { cli }| cli.logins(&world.cluster))).unwrap_or_default()
+        let of_cli = || self.foreground().map(|Cli { cli }| cli.logins(&world.cluster));
+        let of_kmu = || self.foreground().map(|KeyMgmtUtil { kmu }| kmu.logins(&world.cluster));
+        of_cmu.or_else(of_cli).or_else(of_kmu).unwrap_or_default()
     }
 
     /// Returns true if the utility asks what to do about a deletion that a roll-back would take back on some server.

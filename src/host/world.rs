@@ -7,7 +7,7 @@ use dojo_cluster::{
     assets::{self, Certificates},
     client::SDK_PORT,
     cloud::{Cluster, ClusterState, Node},
-    hsm::{Client, Verdict},
+    hsm::Client,
     secret::Salt,
     service::Account,
 };
@@ -100,11 +100,9 @@ impl World {
 
     /// Returns true when the file at a path of the client instance is the trust anchor of every HSM.
     pub fn has_trust_anchor(&self, path: &str) -> bool {
-        let is_right =
-            |file| self.cluster.nodes().iter().all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right);
         let has_owner =
             !self.cluster.nodes().is_empty() || self.cluster.state() == ClusterState::Active || self.account.is_none();
-        has_owner && self.instance.bytes(path).is_some_and(is_right)
+        has_owner && self.instance.bytes(path).is_some_and(|file| self.cluster.is_owned_by(file))
     }
 
     /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its

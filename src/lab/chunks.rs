@@ -1,13 +1,14 @@
-//! How audit logs are stored, in a browser and in a state file.
+//! How audit logs and keys are stored, in a browser and in a state file.
 //!
 //! An audit log only grows. Its full chunks are sealed: each is a text of its own, under the digest of that text, and
 //! names the chunk before it. So the key of the last chunk stands for the whole log. Two HSMs, or a lab and its undo
-//! snapshots, share equal chunks, and writing a chunk again changes nothing.
+//! snapshots, share equal chunks, and writing a chunk again changes nothing. A page of keys is a chunk, too,
+//! which names no other.
 
 use std::{collections::BTreeMap, rc::Rc};
 
 use dojo_base::{bytes::to_hex, saved};
-use dojo_cluster::hsm::{AuditChunk, AuditEvent};
+use dojo_cluster::hsm::{AuditChunk, AuditEvent, Key};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -47,6 +48,12 @@ struct Chunk<E> {
     events: E,
 }
 
+/// The saved form of a page of keys.
+#[derive(Serialize, Deserialize)]
+struct Page<K> {
+    keys: K,
+}
+
 /// A chunk with the key of the chunk before it.
 #[derive(Clone, Debug)]
 pub(super) struct Linked {
@@ -73,7 +80,7 @@ impl Linked {
 }
 
 fn damaged() -> LoadError {
-    LoadError::Damaged("a part of an audit log is missing or damaged".to_owned())
+    LoadError::Damaged("a part of an audit log or of the keys is missing or damaged".to_owned())
 }
 
 /// Remembers the chunks of earlier saves, so that the digest of each is computed once.
@@ -82,18 +89,33 @@ pub struct ChunkWriter {
     chunks: BTreeMap<ChunkKey, Linked>,
     /// The keys by the addresses of their chunks. Each chunk is kept here, so that its address is not used again.
     keys: BTreeMap<*const AuditChunk, (ChunkKey, Linked)>,
+    pages: Vec<(ChunkKey, Vec<Rc<Key>>)>,
 }
 
 impl ChunkWriter {
     /// Returns the text of a chunk that was part of the last saves, if its records are in memory.
     pub fn text(&self, key: &ChunkKey) -> Option<String> {
-        self.chunks.get(key).filter(|linked| linked.is_in_memory()).map(Linked::text)
+        self.chunks
+            .get(key)
+            .filter(|linked| linked.is_in_memory())
+            .map(Linked::text)
+            .or_else(|| self.pages.iter().find(|(other, _)| other == key).map(|(_, keys)| saved::write(&Page { keys })))
     }
 
     /// Forgets all chunks but these.
     pub fn retain(&mut self, keys: &[ChunkKey]) {
         self.chunks.retain(|key, _| keys.contains(key));
         self.keys.retain(|_, (key, _)| self.chunks.contains_key(key));
+        self.pages.retain(|(key, _)| keys.contains(key));
+    }
+
+    /// Returns the name of a page of keys.
+    pub(super) fn page(&mut self, keys: &[Rc<Key>]) -> ChunkKey {
+        self.pages.iter().find(|(_, other)| other == keys).map(|(name, _)| name.clone()).unwrap_or_else(|| {
+            let name = ChunkKey::of(&saved::write(&Page { keys }));
+            self.pages.push((name.clone(), keys.to_vec()));
+            name
+        })
     }
 
     /// Returns the keys of chunks that follow each other, behind the one with the key `previous`.
@@ -155,13 +177,32 @@ type ChunkText<'a> = dyn Fn(&ChunkKey) -> Option<String> + 'a;
 /// Reads chunks. Each is read once, and the logs that have it share it.
 pub struct ChunkReader<'a> {
     text: Box<ChunkText<'a>>,
+    pages: BTreeMap<ChunkKey, Vec<Rc<Key>>>,
     chunks: BTreeMap<ChunkKey, Linked>,
 }
 
 impl<'a> ChunkReader<'a> {
     /// Returns a reader that gets the text of a chunk from `text`.
     pub fn new(text: impl Fn(&ChunkKey) -> Option<String> + 'a) -> Self {
-        Self { text: Box::new(text), chunks: BTreeMap::new() }
+        Self { text: Box::new(text), pages: BTreeMap::new(), chunks: BTreeMap::new() }
+    }
+
+    /// Reads the keys on these pages.
+    pub(super) fn keys(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<Key>>, LoadError> {
+        let mut keys: Vec<Rc<Key>> = Vec::new();
+        for name in pages {
+            if !self.pages.contains_key(name) {
+                let text = (self.text)(name).filter(|text| ChunkKey::of(text) == *name).ok_or_else(damaged)?;
+                self.pages.insert(name.clone(), saved::read::<Page<_>>(&text).map_err(|_| damaged())?.keys);
+            }
+            // A page that is named again and again would fill the memory.
+            let page = &self.pages[name];
+            if keys.last().zip(page.first()).is_some_and(|(last, first)| last.handle >= first.handle) {
+                return Err(damaged());
+            }
+            keys.extend_from_slice(page);
+        }
+        Ok(keys)
     }
 
     pub(super) fn read(&mut self, key: &ChunkKey) -> Result<Linked, LoadError> {

@@ -78,6 +78,9 @@ pub(super) fn apply_without_programs(change: &Change, world: &mut World) -> bool
         WorldChange::Road(parts) => {
             account::code().is_some_and(|code| parts.iter().all(|part| (code.stage)(world, part)))
         }
+        WorldChange::HasKey(words) => {
+            account::code().is_some_and(|code| (code.stage_key)(world, words, change.server.as_deref()))
+        }
         WorldChange::HasFile { name, text } => world.put_file(MachineId::Instance, name, Some(text.clone())).is_ok(),
         what => {
             let nodes = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
@@ -114,6 +117,7 @@ fn change_hsm(what: &WorldChange, ip: &str, world: &mut World) -> bool {
         | WorldChange::HasCertificate(_)
         | WorldChange::HasFile { .. }
         | WorldChange::Road(_)
+        | WorldChange::HasKey(_)
         | WorldChange::WasTyped(_) => false,
     }
 }

@@ -47,7 +47,7 @@ fn is_path(word: &str) -> bool {
 fn is_like_password(word: &str, world: &World) -> bool {
     let kinds: [fn(char) -> bool; 3] = [char::is_uppercase, char::is_lowercase, char::is_numeric];
     let is_mixed = word.len() >= PASSWORD_MIN && kinds.into_iter().all(|kind| word.contains(kind));
-    let is_command = cmu::ALL_NAMES.iter().any(|name| word.to_lowercase().starts_with(&name.to_lowercase()));
+    let is_command = cmu::NAMES.iter().any(|name| word.to_lowercase().starts_with(&name.to_lowercase()));
     let is_name = is_command || is_path(word) || word.contains('.');
     let secret = Secret::new(&world.salt, word);
     (is_mixed && !is_name)

@@ -39,6 +39,10 @@ struct Record {
     user_name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     user_type: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key_handle: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    public_key_handle: Option<u32>,
 }
 
 /// Runs `hsm-dojo audit` and returns the exit status.
@@ -66,7 +70,7 @@ fn raw(world: &World, log: &[AuditRow]) -> String {
 fn data(world: &World, log: &[AuditRow]) -> String {
     let mut text = String::new();
     for AuditRow { hsm, event } in log {
-        let AuditEvent { at, sequence, reboot_counter, opcode, session, response, about } = event;
+        let AuditEvent { at, sequence, reboot_counter, opcode, session, response, about, keys } = event;
         let record = Record {
             hsm: world.cluster.nodes()[*hsm].hsm().id().to_owned(),
             usecs: at.unix_micros(),
@@ -79,6 +83,8 @@ fn data(world: &World, log: &[AuditRow]) -> String {
             response_text: hsm_text::response_text(response).to_owned(),
             user_name: about.as_ref().map(|(name, _)| name.to_string()),
             user_type: about.as_ref().map(|(_, user_type)| user_type.audit_name().to_owned()),
+            key_handle: keys.map(|(secret, _)| secret),
+            public_key_handle: keys.map(|(_, public)| public),
         };
         text += &saved::write(&record);
         text += "\n";

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     course::{Fact, Scene},
-    host::World,
+    host::{World, keys},
 };
 
 /// The facts that need no terminal, as they are written, with what each means.
@@ -27,6 +27,7 @@ pub(super) const FORMS: &[(&str, &str)] = &[
     ("failures NAME least NUMBER [on WHERE]", "the user has at least so many failed logins"),
     ("servers-agree WHAT [name NAME]", "the HSMs have the same users, ids or passwords"),
     ("key-registered NAME for USE [on WHERE]", "the user has a key for quorum or for login"),
+    ("key NAME=VALUE,... [on WHERE]", "a key has these attributes, owner, shared user or quorum"),
     ("m-value SERVICE is NUMBER [on WHERE]", "the service 3 or 4 needs so many approvals"),
     ("enough-approvers", "as many officers have keys as each quorum needs"),
     ("officer-logged-in [on WHERE]", "an officer has a session"),
@@ -107,6 +108,7 @@ impl Claim {
         }
         for (field, value) in &mut fields {
             match (field.as_str(), value.as_str()) {
+                ("with", words) => keys::check(words)?,
                 // Without this, `not user bob` would hold for a user who is left on one HSM.
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
                 ("name" | "names", names) => {

@@ -33,7 +33,7 @@ impl ConfigFile {
     pub fn read(tool: Tool, args: &[String], world: &World, folder: Option<&ClientFolder>) -> Option<Self> {
         let path = match (tool, args) {
             (Tool::Cmu, [path]) => path.clone(),
-            (Tool::Cmu | Tool::Aws, _) => return None,
+            (Tool::Cmu | Tool::Kmu | Tool::Aws, _) => return None,
             _ => cloudhsm_cli::named_config(args).unwrap_or_else(|| world.instance.flavour.cli_config().to_owned()),
         };
         let found = locate(&path, folder);

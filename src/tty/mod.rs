@@ -153,7 +153,7 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
     let args: Vec<String> = args.iter().map(|arg| arg.to_string_lossy().into_owned()).collect();
     match tool {
         Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
-        Tool::Cmu | Tool::Cli => tool::run(tool, settings, &args),
+        Tool::Cmu | Tool::Cli | Tool::Kmu => tool::run(tool, settings, &args),
         Tool::Configure | Tool::ConfigureCli => configure::run(tool, settings, &args),
     }
 }
@@ -219,7 +219,7 @@ mod tests {
         for name in ["", "hsm-dojo", "/opt/cloudhsm_mgmt_util/hsm-dojo", "hsm-dojo-0.1"] {
             assert_eq!(named(name), Name::Dojo, "{name}");
         }
-        for name in ["/opt/cloudhsm/bin/key_mgmt_util", "cloudhsm_mgmt_util.cfg", "configure2"] {
+        for name in ["/opt/cloudhsm/bin/pkpspeed", "cloudhsm_mgmt_util.cfg", "configure2"] {
             assert!(matches!(named(name), Name::Other(_)), "{name}");
         }
     }

@@ -8,7 +8,7 @@
 use std::{ffi::OsString, path::PathBuf};
 
 use clap_complete::Shell;
-use dojo_cluster::{aws_cli, cloudhsm_cli, cmu};
+use dojo_cluster::{aws_cli, cloudhsm_cli, cmu, kmu};
 
 use super::{failure::Failure, lookup};
 use crate::{
@@ -49,11 +49,12 @@ pub(super) enum Topic {
 }
 
 /// The tools of the real machine that this program stands in for: each with its subcommand and with its real name.
-pub(super) const TOOLS: [(Tool, &str, &str); 5] = [
+pub(super) const TOOLS: [(Tool, &str, &str); 6] = [
     (Tool::Cmu, "cmu", cmu::PROGRAM),
     (Tool::Configure, "configure", "configure"),
     (Tool::Cli, "cli", cloudhsm_cli::PROGRAM),
     (Tool::ConfigureCli, "configure-cli", "configure-cli"),
+    (Tool::Kmu, "kmu", kmu::PROGRAM),
     (Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
 

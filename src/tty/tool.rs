@@ -92,7 +92,7 @@ struct Process {
 
 impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
-        let screen = Screen::new().strict(settings.strict).for_data(tool != Tool::Cmu);
+        let screen = Screen::new().strict(settings.strict).for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
         let config = args.first().filter(|_| tool != Tool::Aws).map_or("", String::as_str);
         let (exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
         lab.set_certificates(Rc::new(Certificates::built_in()));

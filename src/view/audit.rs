@@ -34,7 +34,7 @@ pub struct AuditColumns {
     pub time: String,
     /// Sequence number, such as `0x2`.
     pub sequence: String,
-    /// Name and type of the user that the operation is about, such as `app_user (AU)`; empty if it is about none.
+    /// The user or the key that the operation is about, such as `app_user (AU)`; empty if it is about none.
     pub about: String,
     /// Response code and text, such as `0 SUCCESS`.
     pub response: String,
@@ -43,15 +43,18 @@ pub struct AuditColumns {
 impl AuditRow<'_> {
     /// Returns the columns of this record.
     pub fn columns(&self) -> AuditColumns {
-        let AuditEvent { at, sequence, response, about, .. } = self.event;
+        let AuditEvent { at, sequence, response, about, keys, .. } = self.event;
         // The text before the colon only says that this is a response.
         let text = response_text(response).rsplit(": ").next().unwrap_or_default();
         AuditColumns {
             time: at.format("%T"),
             sequence: format!("{sequence:#x}"),
-            about: about
-                .as_ref()
-                .map_or_else(String::new, |(name, user_type)| format!("{name} ({})", user_type_word(*user_type))),
+            about: match (about, keys) {
+                (Some((name, user_type)), _) => format!("{name} ({})", user_type_word(*user_type)),
+                (_, Some((0, key) | (key, 0))) => format!("key {key}"),
+                (_, Some((private, public))) => format!("keys {public} and {private}"),
+                (None, None) => String::new(),
+            },
             response: format!("{} {text}", response.code),
         }
     }

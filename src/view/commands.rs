@@ -4,22 +4,25 @@ use dojo_base::arguments::{CommandSpec, Opt};
 use dojo_cluster::{
     cloudhsm_cli,
     cloudhsm_cli::{OPTIONS_LATER, table},
-    cmu,
+    cmu, kmu,
 };
 
 use crate::host::World;
 
 /// The tools by the names of their programs, each with its usual name.
-const TOOLS: [(&str, &str); 2] = [(cloudhsm_cli::PROGRAM, "CloudHSM CLI"), (cmu::PROGRAM, "CMU")];
+const TOOLS: [(&str, &str); 3] =
+    [(cloudhsm_cli::PROGRAM, "CloudHSM CLI"), (cmu::PROGRAM, "CMU"), (kmu::PROGRAM, "KMU")];
 
 /// Returns the usual name of a program: that of a tool for HSMs is shorter than the name of its file.
 pub fn tool_name(program: &str) -> &str {
     TOOLS.iter().find(|(tool, _)| *tool == program).map_or(program, |(_, name)| name)
 }
 
-/// Returns the tools that are installed on the client instance, by the names of their programs.
+/// Returns the tools that are installed on the client instance, by the names of their programs. KMU counts
+/// once there are keys.
 pub fn installed_tools(world: &World) -> Vec<&'static str> {
-    TOOLS.iter().map(|(program, _)| *program).filter(|program| world.instance.files.has_program(program)).collect()
+    let tools = &TOOLS[..if world.cluster.has_keys() { TOOLS.len() } else { 2 }];
+    tools.iter().map(|(program, _)| *program).filter(|program| world.instance.files.has_program(program)).collect()
 }
 
 /// A command of a tool.
@@ -40,6 +43,12 @@ pub fn commands(program: &str, find: &str) -> Vec<CommandRow> {
     let mut rows = Vec::new();
     match program {
         cloudhsm_cli::PROGRAM => collect(&mut vec![&table::ROOT], &mut rows),
+        kmu::PROGRAM => rows.extend(kmu::table::COMMANDS.iter().map(|command| CommandRow {
+            name: command.name.to_owned(),
+            syntax: command.syntax(),
+            about: command.description,
+            params: Vec::new(),
+        })),
         _ => rows.extend(cmu::COMMANDS.iter().map(|command| of_cmu(command))),
     }
     let find = find.trim().to_ascii_lowercase();
@@ -73,7 +82,8 @@ fn collect(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
 fn of_cli(path: &[&'static CommandSpec]) -> CommandRow {
     let command = path[path.len() - 1];
     let name = path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ");
-    let options = command.options.iter().filter(|option| !OPTIONS_LATER.contains(&option.name));
+    let options =
+        command.options.iter().filter(|option| !OPTIONS_LATER.contains(&option.name) && option.name != "cluster-id");
     let form = |option: &Opt| if option.required { format!(" {option}") } else { format!(" [{option}]") };
     let choices = options.clone().filter(|option| !option.possible.is_empty());
     CommandRow {

@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 
 use crate::{
-    host::{MachineId, Session},
+    host::{MachineId, Session, account},
     lab::{FIRST_TERMINAL, Lab},
     view::{
         commands::tool_name,
@@ -154,6 +154,10 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
     if style.users > 0 && nodes.iter().any(|node| quorum_words(node.hsm()).is_some()) {
         style.height += LINE;
     }
+    let has_keys = style.users > 0 && world.cluster.has_keys();
+    let keys =
+        account::code().filter(|_| has_keys).map(|code| (code.key_summaries)(&world.cluster)).unwrap_or_default();
+    style.height += if keys.is_empty() { 0 } else { LINE };
     let mut cards = vec![machine(lab, MachineId::Laptop, width), machine(lab, MachineId::Instance, width)];
     let bus = MACHINE.height + 8;
     let start = cards[1].area.x + cards[1].area.width / 2;
@@ -169,7 +173,7 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
             _ => format!("H2V{}H{gate}V{y}", y - 6),
         };
         let link = format!("M{start} {}V{bus}{turn}", MACHINE.height);
-        cards.push(hsm(lab, node, Card { area, link, ..Card::default() }, &style));
+        cards.push(hsm(lab, node, Card { area, link, ..Card::default() }, &style, keys.get(index)));
     }
     let height = cards.last().map_or(0, |last| last.area.y + last.area.height);
     Picture { width, height, cards, summary: summary(lab) }
@@ -221,7 +225,7 @@ fn terminals(lab: &Lab, here: &[u32]) -> String {
     words
 }
 
-fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style) -> Card {
+fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style, keys: Option<&String>) -> Card {
     let (hsm, area) = (node.hsm(), card.area);
     let from_here = |(client, _): (Client, _)| client != Client::ELSEWHERE;
     card.linked = node.faults().answers() && hsm.sessions().any(from_here);
@@ -269,6 +273,9 @@ fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style) -> Card {
     }
     if let Some(words) = quorum_words(hsm) {
         card.write(x, y + LINE, "quorum", cut(&words, fits));
+    }
+    if let Some(words) = keys {
+        card.write(x, bottom - LINE, "quorum", cut(words, fits));
     }
     match slow_or_unreachable(node) {
         Some((sign, words)) => card.write(x, bottom, "fault", format!("{sign} {words}")),

@@ -88,6 +88,14 @@ fn words(event: &AuditEvent) -> &'static str {
         Opcode::GetToken => ("token issued", REFUSED),
         Opcode::ApproveToken => ("token approved", "approval refused"),
         Opcode::DeleteToken => ("token deleted", REFUSED),
+        Opcode::GenerateKey | Opcode::GenerateKeyPair | Opcode::CreateObject | Opcode::UnwrapKey => {
+            ("key created", REFUSED)
+        }
+        Opcode::ModifyObject | Opcode::ShareObject => ("key changed", REFUSED),
+        Opcode::DestroyObject => ("key deleted", REFUSED),
+        Opcode::WrapKey => ("key wrapped", REFUSED),
+        Opcode::ExtractUser if event.keys.is_some() => ("key sent", REFUSED),
+        Opcode::InsertUser if event.keys.is_some() => ("key received", REFUSED),
         Opcode::ExtractUser => ("user sent", REFUSED),
         Opcode::InsertUser => ("user received", REFUSED),
         Opcode::RestoreBegin | Opcode::RestoreEnd => ("restored", REFUSED),

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     course::{Exercise, Lesson},
-    host::{AWS_CODE, Flavour, TOOL_CODE, account, extension},
+    host::{Flavour, LATE_CODE, TOOL_CODE, account, extension},
     lab::{Lab, TerminalId},
 };
 
@@ -151,6 +151,6 @@ pub fn register_deferred() {
     register_windows();
     register_tools();
     account::register();
-    extension::register_code(AWS_CODE);
+    extension::register_code(LATE_CODE);
     register(OTHER_CODE, Loaded { rest: Some(&REST), ..LOADED.get() });
 }

@@ -52,11 +52,15 @@ pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns true for a page that cannot be shown without all parts: a drill, a lab that was worked in, or the worksheet.
+/// Returns true for a page that cannot be shown without all parts: a drill, a world with keys, a lab that was worked
+/// in, or the worksheet.
 pub fn needs_all(route: &Route) -> bool {
     match route {
         Route::Lab(address) => {
-            matches!(address, LabAddress::Lesson { exercise, .. } if exercise.is_drill()) || storage::was_used(*address)
+            let (LabAddress::Lesson { preset, .. } | LabAddress::Sandbox { preset, .. }) = address;
+            preset.is_furnished()
+                || matches!(address, LabAddress::Lesson { exercise, .. } if exercise.is_drill())
+                || storage::was_used(*address)
         }
         Route::Worksheet(_) => true,
         Route::Home | Route::Unknown(_) => false,

@@ -22,15 +22,17 @@ async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
     let page = TestPage::fresh("#/").await;
     let main = page.get("main");
     let of = |is_wanted: fn(&Entry) -> bool| {
-        let is_apart =
-            |entry: &Entry| drill::is_template(entry.id) || entry.is_road_drill() || entry.id == "shell-basics";
+        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.is_repair() || entry.id == "shell-basics";
         let wanted = course::catalogue().iter().filter(|entry| !is_apart(entry) && is_wanted(entry));
         wanted.map(|entry| format!("#/lesson/{}", entry.id)).collect::<Vec<_>>()
     };
-    let (new, old) = (of(|entry| ["sdk-5", "both"].contains(&entry.client)), of(|entry| entry.client == "sdk-3"));
+    let (new, old) = (
+        of(|entry| ["sdk-5", "both"].contains(&entry.client) && !entry.is_about_keys()),
+        of(|entry| entry.client == "sdk-3"),
+    );
     let road = of(|entry| entry.client == "none");
-    assert_eq!(links(&main, ".lesson-card a"), [&old[..], &new[..], &road[..]].concat());
-    assert_eq!(links(&main, ".road-drills a").len(), 12);
+    assert_eq!(links(&main, ".lesson-card a"), [&old[..], &new[..], &road[..], &of(Entry::is_about_keys)].concat());
+    assert_eq!(links(&main, ".road-drills a").len(), 17);
     assert_eq!(links(&main, ".lesson-group:first-of-type .lesson-card a"), old);
     let firsts: Vec<_> = [&old, &new, &road].map(|path| path[0].clone()).into();
     assert_eq!(links(&main, ".begin .primary"), firsts);

@@ -12,6 +12,7 @@ mod faults_tab;
 mod home;
 mod jobs;
 mod keys;
+mod keys_tab;
 mod lesson;
 mod lesson_fetching;
 mod notes;

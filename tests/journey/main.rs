@@ -35,6 +35,7 @@ mod driver;
 #[path = "../suite/effort.rs"]
 mod effort;
 mod keyboard;
+mod keys;
 mod layout;
 mod lesson;
 mod lighthouse;

@@ -40,6 +40,7 @@ const SCENES: &[Scene] = &[
     },
     Scene { name: "registered keys", route: "#/lesson/quorum-in-use", way: |page| page.await_prompt(LINUX.laptop) },
     Scene { name: "an account", route: "#/lesson/repair-closed-port", way: |page| page.await_text("Security group") },
+    Scene { name: "the keys", route: "#/sandbox?preset=keys", way: |page| page.click("Keys") },
     Scene { name: "the audit log", route: "#/sandbox?preset=single", way: |page| page.click("Audit log") },
     Scene { name: "the files", route: "#/sandbox?preset=single", way: |page| page.click("Files") },
     Scene { name: "the commands", route: "#/sandbox?preset=single", way: |page| page.click("Commands") },

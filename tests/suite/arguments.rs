@@ -12,14 +12,12 @@ use proptest::{
 
 use crate::effort;
 
+/// What stands for a help that follows a published page, and not clap.
+const PUBLISHED: &str = "as published";
+
 /// A tool with what the tables of the program do not have: options of its own, and one with several values.
 static SAMPLE: CommandSpec = CommandSpec {
-    commands: &[CommandSpec {
-        name: "add-cluster",
-        about: "Add a cluster",
-        accepts_any_words: true,
-        ..CommandSpec::PLAIN
-    }],
+    commands: &[CommandSpec { name: "add-cluster", about: "Add a cluster", ..CommandSpec::PLAIN }],
     ..SIMPLE
 };
 
@@ -56,11 +54,6 @@ fn tool(root: &'static CommandSpec, name: Name) -> clap::Command {
 }
 
 fn command(command: &'static CommandSpec) -> clap::Command {
-    if command.accepts_any_words {
-        let words = clap::Arg::new("words").num_args(0..).trailing_var_arg(true).allow_hyphen_values(true);
-        let open = clap::Command::new(command.name).about(command.about).arg(words);
-        return open.disable_help_flag(true).disable_version_flag(true);
-    }
     let needs_command = !command.commands.is_empty() && command.options.is_empty();
     let mut built = clap::Command::new(command.name)
         .subcommands(command.commands.iter().map(self::command))
@@ -73,19 +66,31 @@ fn command(command: &'static CommandSpec) -> clap::Command {
     if let Some(help) = command.help {
         built = built.override_help(help);
     }
-    let either: Vec<&str> = command.options.iter().filter(|option| option.either).map(|option| option.name).collect();
-    match either.is_empty() {
-        true => built,
-        false => built.group(clap::ArgGroup::new("either").args(either).required(true)),
+    // The tests of the reference compare these with what is published.
+    if command.page.is_some() {
+        built = built.override_help(PUBLISHED);
     }
+    let mut names: Vec<&str> = command.options.iter().filter_map(|option| option.either).collect();
+    names.dedup();
+    for name in names {
+        let either = command.options.iter().filter(|option| option.either == Some(name)).map(|option| option.name);
+        built = built.group(clap::ArgGroup::new(format!("either {name}").leak() as &str).args(either).required(true));
+    }
+    built
 }
 
 fn option(option: &'static Opt) -> clap::Arg {
     let mut arg = clap::Arg::new(option.name).required(option.required).help(option.help);
     arg = match option.name.len() {
         1 => arg.short(option.name.chars().next()),
-        _ => arg.long(option.name),
+        _ => arg.long(option.name).short(option.short),
     };
+    if let Some(check) = option.check {
+        arg = arg.value_parser(move |text: &str| check(text).map(|()| text.to_owned()));
+    }
+    if let Some(other) = option.needs {
+        arg = arg.requires(other);
+    }
     if !option.possible.is_empty() {
         arg = arg.value_parser(clap::builder::PossibleValuesParser::new(option.possible));
     }
@@ -93,6 +98,7 @@ fn option(option: &'static Opt) -> clap::Arg {
         Value::None => arg.action(clap::ArgAction::SetTrue),
         Value::One(name) => arg.value_name(name),
         Value::Several(name) => arg.value_name(name).num_args(1..),
+        Value::Any(name) => arg.value_name(name).num_args(0..).action(clap::ArgAction::Append),
     }
 }
 
@@ -120,8 +126,15 @@ fn expected(tool: &clap::Command, root: &'static CommandSpec, words: &[String]) 
     }
 }
 
+/// Returns true for the help of a command with a page. It alone lists `--help` without `--version`.
+fn is_paged(root: &'static CommandSpec, text: &str) -> bool {
+    let is_whole = commands(root, &[]).iter().any(|(_, command)| command.help == Some(text.trim_end()));
+    !is_whole && text.contains("  -h, --help") && !text.contains("  -V, --version")
+}
+
 fn found(root: &'static CommandSpec, name: Name, words: &[String]) -> String {
     match parse(root, words, name) {
+        Err(answer) if is_paged(root, &answer.text) => format!("0\n{PUBLISHED}\n"),
         Err(answer) => format!("{}\n{}", answer.status, answer.text),
         Ok(matches) => described(&matches, root),
     }
@@ -136,18 +149,10 @@ fn described(matches: &Matches, root: &'static CommandSpec) -> String {
     format!("{path:?} {values:?}")
 }
 
-/// The help of an open command is not known, while clap has one for all.
-fn is_comparable(root: &'static CommandSpec, words: &[String]) -> bool {
-    let open = |word: &&String| root.find(word).is_some_and(|command| command.accepts_any_words);
-    !(words.iter().any(|word| word == "help") && words.iter().any(|word| open(&word)))
-}
-
 fn compare(line: &str) {
     let words = line::words(line).unwrap();
     for (root, name) in TOOLS {
-        if is_comparable(root, &words) {
-            assert_eq!(found(root, name, &words), expected(&tool(root, name), root, &words), "{} {line}", root.name);
-        }
+        assert_eq!(found(root, name, &words), expected(&tool(root, name), root, &words), "{} {line}", root.name);
     }
 }
 
@@ -302,9 +307,7 @@ fn random_lines_are_answered_as_clap_answers_them() {
         let tool = tool(root, name);
         for (path, command) in commands(root, &[]) {
             let answers_as_clap = |words: Vec<String>| {
-                if is_comparable(root, &words) {
-                    prop_assert_eq!(found(root, name, &words), expected(&tool, root, &words));
-                }
+                prop_assert_eq!(found(root, name, &words), expected(&tool, root, &words));
                 Ok(())
             };
             // The same lines in every run: a slip of the parser is found when it is written, not by chance later.

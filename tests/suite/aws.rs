@@ -358,13 +358,16 @@ fn a_road_that_is_opened_again_after_each_line_ends_like_one_that_is_not() {
 #[test]
 fn each_drill_shows_the_message_that_its_lab_gives() {
     let drills = hsm_dojo::course::lessons().into_iter().filter(|lesson| lesson.id.starts_with("repair-"));
-    assert_eq!(drills.clone().count(), 12);
-    for drill in drills {
+    assert_eq!(drills.clone().count(), 17);
+    // One message needs two terminals. The near miss of that drill gets it.
+    for drill in drills.filter(|drill| drill.id != "repair-key-approval") {
         let text = support::course_file(&drill.id).unwrap();
         let listing = text.split_once("\n    $ ").unwrap().1.split("\n\n").next().unwrap();
-        let (command, shown) = listing.split_once('\n').unwrap();
         let mut shell = Shell(Terminal::before(&drill.id, "repair"));
-        let printed = shell.run(command);
+        let (before, last) = listing.split_once("\n    $ ").unwrap_or(("true", listing));
+        let (command, shown) = last.split_once('\n').unwrap();
+        shell.ok(before);
+        let printed = shell.run(command).replace('\t', "  ");
         for line in shown.lines() {
             assert!(printed.contains(shell.0.filled(line.trim()).as_str()), "{}: {line}\n{printed}", drill.id);
         }

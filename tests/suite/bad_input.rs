@@ -44,8 +44,9 @@ const TOKEN: &str = "/home/ec2-user/token";
 const SIGNATURE: &str = "/home/ec2-user/signature";
 const PUBLIC_KEY: &str = "/home/ec2-user/officer.pub";
 
-/// The commands that need a token of this session. `quorum` has them.
-const AFTER_OTHERS: [&str; 3] = ["getToken", "approveToken", "delToken"];
+/// The commands that need a token of this session, or a key. `quorum` and `keys` have them.
+const AFTER_OTHERS: [&str; 8] =
+    ["getToken", "approveToken", "delToken", "getKeyInfo", "getAttribute", "setAttribute", "shareKey", "syncKey"];
 
 /// Returns a correct word for a parameter of a command; `None` for an optional parameter.
 fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> {
@@ -53,7 +54,8 @@ fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> 
         (ParamKind::Literal(word), _) => word,
         (ParamKind::Number, "<m>") => "2",
         (ParamKind::Number, _) | (ParamKind::Certificate, _) => "4",
-        (ParamKind::Server, _) => "1",
+        (ParamKind::Server | ParamKind::Switch, _) => "1",
+        (ParamKind::Word, "<value>") => "1",
         (ParamKind::Password, _) => "Kiyomizu7",
         (ParamKind::UserType | ParamKind::User, _) if command.name == "registerQuorumPubKey" => {
             if kind == ParamKind::User { "admin" } else { "CO" }
@@ -67,7 +69,13 @@ fn right(command: &CmuCommand, kind: ParamKind, syntax: &str) -> Option<String> 
         (ParamKind::Word, "<public-key>") => PUBLIC_KEY,
         (ParamKind::Word, "<token file>" | "<approval file>") => "token",
         (ParamKind::Word, other) => panic!("what is right for {other}?"),
-        (ParamKind::OptionalCommandName | ParamKind::TwoFactor, _) => return None,
+        (
+            ParamKind::OptionalCommandName
+            | ParamKind::TwoFactor
+            | ParamKind::OptionalFile
+            | ParamKind::OptionalLiteral(_),
+            _,
+        ) => return None,
     };
     // A login needs the right password.
     let word = if command.name == "loginHSM" && kind == ParamKind::Password { "password1" } else { word };
@@ -88,6 +96,9 @@ fn wrong(kind: ParamKind, syntax: &str) -> Vec<String> {
             &["-2fa", "CUCUCUCUCUCUCUCUCUCUCUCUCUCUCUCU", "a-b", "é", "\u{202e}bob", "../..", "\u{7f}", "'", "{cmd}"]
         }
         ParamKind::OptionalCommandName => &["nonsense", "get", "-h", "loginHSM loginHSM"],
+        ParamKind::Switch => &["2", "-1", "true", "01", "１"],
+        ParamKind::OptionalFile => &["/no/such/folder", "one two"],
+        ParamKind::OptionalLiteral(_) => &["-x", "--k"],
         ParamKind::TwoFactor => &["-2fa", "-2fa authdata", "-2fa authdata more", "authdata"],
     };
     let long = "x".repeat(4_000);

@@ -15,9 +15,9 @@ use crate::effort;
 #[test]
 fn completion_offers_what_may_follow_in_the_commands_that_hsm_dojo_has() {
     for (line, offered) in [
-        ("", vec!["cluster", "login", "logout", "quorum", "user", "quit", "help"]),
+        ("", vec!["cluster", "login", "logout", "quorum", "user", "key", "crypto", "quit", "help"]),
         ("lo", vec!["login", "logout"]),
-        ("cluster ", vec!["activate", "hsm-info"]),
+        ("cluster ", vec!["activate", "hsm-info", "mtls"]),
         ("help user c", vec!["create", "change-password", "change-mfa", "change-quorum"]),
         ("help user create ", vec![]),
         ("user create --username bob --", vec!["--role", "--password", "--approval"]),
@@ -80,13 +80,21 @@ fn answer(line: &str) -> String {
 #[test]
 fn the_help_texts_are_those_of_the_reference_and_name_the_options_of_the_table() {
     let mut published = published("6. ", "7. ");
+    let about_keys = include_str!("../../docs/reference/cloudhsm-cli-keys.md");
     for (path, command) in commands(&table::ROOT, "") {
         let Some(help) = command.help else { continue };
-        let position = published.iter().position(|text| text == help);
-        published.remove(position.unwrap_or_else(|| panic!("the reference has no such text for{path}: {help}")));
+        match published.iter().position(|text| text == help) {
+            Some(position) => _ = published.remove(position),
+            None => assert!(about_keys.contains(help), "the reference has no such text for{path}: {help}"),
+        }
         assert!(help.starts_with(&format!("{}\n", command.about)), "{path}");
-        for option in command.options {
-            assert!(help.contains(&format!("{option}")), "{path}: {option}");
+        // The published help of these two is older than the services for keys and clusters.
+        let is_older = path.ends_with("token-sign generate") || path.ends_with("set-quorum-value");
+        for option in command.options.iter().filter(|option| !is_older || !["service", "filter"].contains(&option.name))
+        {
+            // One help writes its filter in a form of its own.
+            let written = if path.ends_with("ml-dsa") { format!("--{}", option.name) } else { option.to_string() };
+            assert!(help.contains(&written), "{path}: {option}");
             assert!(option.possible.iter().all(|value| help.contains(value)), "{path}: {option}");
         }
         // An option is at the start of its line.

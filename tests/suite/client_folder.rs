@@ -179,6 +179,6 @@ fn an_installation_from_before_client_folders_works_and_can_get_one() {
     let released = r#"{"program":"hsm-dojo","kind":"installation","format":1,"settings":{"state":"../w.json","seed":1,"strict":true}}"#;
     native.put("bin/hsm-dojo.json", released);
     native.ok("rm -r etc; configure-cli -a 10.0.2.9; cloudhsm-cli user list; test ! -e etc");
-    assert_eq!(native.bash("cloudhsm-cli key list").status, Some(69));
+    assert_eq!(native.bash("cloudhsm-cli quorum token-sign set-timeout --generated 5").status, Some(69));
     native.ok("hsm-dojo install bin --state w.json; grep 10.0.2.9 etc/cloudhsm-cli.cfg");
 }

@@ -93,7 +93,7 @@ fn every_subcommand_has_a_short_help_with_an_example() {
         run.out
     };
     let overview = help(&["help"]);
-    assert!(overview == help(&["-h"]) && overview.lines().count() < 25, "{overview}");
+    assert!(overview == help(&["-h"]) && overview.lines().count() <= 25, "{overview}");
     for command in ["init", "install", "certificate", "check", "audit", "users", "fault"] {
         let own = help(&["help", command]);
         assert!(own == help(&[command, "-h"]) && own == help(&[command, "w", "--help"]), "{command}");

@@ -177,6 +177,27 @@ fn a_modified_account_is_refused_or_works() {
 }
 
 #[test]
+fn modified_keys_are_refused_or_work() {
+    let saved = Shell::cli(Preset::Keys, "alice").0.lab.save();
+    let tree: Value = serde_json::from_str(&saved).unwrap();
+    let mut found = Vec::new();
+    pointers(&tree, "", &mut found);
+    let keys = found.iter().find(|pointer| pointer.ends_with("/keys")).unwrap();
+    assert_part_survives(&saved, keys, effort::stride(5, 1), |text| {
+        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else { return };
+        let mut terminal = Terminal::of(lab);
+        drop(hsm_dojo::view::keys(terminal.lab.world(), "", 99));
+        terminal.play(&[
+            "key list --verbose",
+            "key wrap aes-zero-pad --payload-filter attr.label=statements --wrapping-filter attr.label=transport",
+            "key generate-file --encoding reference-pem --path f --filter attr.label=statements",
+            "key generate-symmetric aes --key-length-bytes 16 --label new",
+            "crypto sign rsa-pkcs --key-filter attr.label=statements --hash-function sha256 --data YWJj",
+        ]);
+    });
+}
+
+#[test]
 fn a_truncated_text_is_refused() {
     let text = Terminal::lesson("activate-windows").lab.save();
     for length in (0..text.len()).step_by(effort::stride(97, 1)).filter(|length| text.is_char_boundary(*length)) {

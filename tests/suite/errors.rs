@@ -212,6 +212,7 @@ const PLANNED: &[(&str, &str, u16)] = &[
 fn every_error_of_the_reference_can_be_planned() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
     let own = HsmError::OWN.iter().filter(|error| error.code().is_some()).map(|error| (error.id(), None));
+    let own = own.filter(|(id, _)| PLANNED.iter().all(|(other, ..)| other != id));
     let planned = PLANNED.iter().map(|(id, text, code)| (*id, Some((*text, *code))));
     assert_eq!(
         own.clone().count() + planned.len(),

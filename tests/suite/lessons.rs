@@ -103,9 +103,10 @@ fn the_lessons_are_in_order_and_have_hints() {
     let newer = ["users-cloudhsm-cli", "from-cmu-to-cloudhsm-cli", "quorum-cloudhsm-cli"];
     let road = ["create-and-initialize", "create-and-initialize-windows", "verify-identity"];
     let client = ["install-and-configure", "install-and-configure-windows", "the-whole-road"];
+    let keys = ["first-key", "who-may-use-a-key", "key-on-one-hsm", "key-quorum", "key-store"];
     let last = ["shell-basics", "drill", "drill-coverage", "drill-quorum"];
     let (repairs, others): (Vec<_>, Vec<_>) = ids.iter().partition(|id| id.starts_with("repair-"));
-    assert_eq!(others, [&today[..], &one_hsm, &several, &quorum, &newer, &road, &client, &last].concat());
+    assert_eq!(others, [&today[..], &one_hsm, &several, &quorum, &newer, &road, &client, &keys, &last].concat());
     for lesson in lessons() {
         assert!(lesson.next.as_ref().is_none_or(|next| course::built_in(next).is_some()));
         let minutes = if repairs.contains(&&lesson.id) { 5..=5 } else { 10..=20 };

@@ -221,7 +221,7 @@ impl Device {
     fn new(password: &Secret) -> Self {
         let officer = (UserType::Co, OFFICERS[0], password.clone());
         // No officer is locked out here.
-        let policy = Policy { login_failures_max: u32::MAX };
+        let policy = Policy { login_failures_max: u32::MAX, ..Policy::default() };
         let mut hsm = Hsm::initialized("hsm-udw0tkfg1ab", policy, officer);
         for name in &OFFICERS[1..] {
             hsm = hsm.with_user(UserType::Co, name, password.clone());

@@ -253,8 +253,8 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
 fn what_is_not_simulated_ends_a_strict_run() {
     let native = Native::new();
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
-        let later = cli_with(&native, variables, "", &["key", "list"]);
+        let later = cli_with(&native, variables, "", &words("quorum token-sign set-timeout --generated 5"));
         assert_eq!((later.out.as_str(), later.status), ("", Some(status)));
-        assert!(later.words.starts_with("hsm-dojo: The real tool knows key"), "{}", later.words);
+        assert!(later.words.starts_with("hsm-dojo: The real tool knows quorum"), "{}", later.words);
     }
 }

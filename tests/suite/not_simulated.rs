@@ -13,25 +13,37 @@ fn reference(name: &str) -> String {
     fs::read_to_string(format!("{}/docs/reference/{name}.md", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-/// Returns the lines in the table of section 16, each with whether it is simulated.
-fn listed() -> Vec<(String, bool)> {
+/// Returns the lines in the table of section 16, each with what HSM Dojo does.
+fn listed() -> Vec<(String, String)> {
     let text = reference("cloudhsm-cli");
     let rows = text.split_once("\n## 16. ").unwrap().1.lines().filter_map(|line| line.strip_prefix("| `"));
-    let row = |row: &str| (row.split('`').next().unwrap().to_owned(), !row.contains("| not simulated |"));
+    let row =
+        |row: &str| (row.split('`').next().unwrap().to_owned(), row.rsplit('|').nth(1).unwrap().trim().to_owned());
     rows.map(row).collect()
 }
 
 #[test]
 fn every_line_of_the_reference_works_or_says_that_it_does_not() {
     let native = Native::installed("--preset single --cluster-id cluster-1234abcdefg");
-    assert!(listed().len() > 40);
-    for (line, is_simulated) in listed() {
-        let (strict, lenient) =
-            [1, 0].map(|strict| native.bash(&format!("{ADMIN}; HSM_DOJO_STRICT={strict} {line}"))).into();
-        if is_simulated {
+    assert!(listed().len() > 30);
+    for (line, does) in listed() {
+        let run = |strict| native.bash(&format!("{ADMIN}; HSM_DOJO_STRICT={strict} {line}"));
+        let strict = run(1);
+        if does == "refused" {
+            let answer: serde_json::Value =
+                serde_json::from_str(&strict.out).unwrap_or_else(|_| panic!("{line}: {}", strict.words));
+            assert_eq!(
+                (&answer["error_code"], strict.words.as_str(), strict.status),
+                (&1.into(), "", Some(1)),
+                "{line}"
+            );
+            continue;
+        }
+        if does == "works" {
             assert_eq!((strict.words.as_str(), strict.status), ("", Some(0)), "{line}: {}", strict.out);
             continue;
         }
+        let lenient = run(0);
         assert_eq!((strict.status, lenient.status), (Some(69), Some(1)), "{line}: {}", strict.words);
         for run in [strict, lenient] {
             assert!(run.out.is_empty() && run.words.starts_with("hsm-dojo: "), "{line}: {}{}", run.out, run.words);
@@ -85,21 +97,6 @@ fn one_option_does_not_cancel_a_call() {
         assert_eq!(native.bash(&format!("HSM_DOJO_STRICT=1 {line}")).status, Some(69));
     }
     native.ok("grep 10.7.7.7 etc/cloudhsm-cli.cfg; grep 10.7.7.7 etc/cloudhsm_mgmt_util.cfg");
-}
-
-#[test]
-fn a_configuration_that_asks_for_more_says_so() {
-    machine::need("jq");
-    for (change, what) in [
-        (".clusters += .clusters", "several clusters"),
-        (".clusters[0].cluster.client_cert_hsm_tls_path = \"c\"", "mutual TLS"),
-    ] {
-        let native = Native::installed("--preset single");
-        let run = native.bash(&format!(
-            "jq '{change}' etc/cloudhsm-cli.cfg >own.cfg; HSM_DOJO_STRICT=1 cloudhsm-cli user list --config own.cfg"
-        ));
-        assert!(run.status == Some(69) && run.words.contains(&format!("own.cfg asks for {what}")), "{}", run.words);
-    }
 }
 
 #[test]

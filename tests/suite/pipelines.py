@@ -78,7 +78,7 @@ class Pipelines(unittest.TestCase):
         one.sendline("quit")
         self.assert_ended(one, 0)
 
-    def test_a_hidden_entry_is_not_echoed_and_the_terminal_names_what_is_not_simulated(self):
+    def test_a_hidden_entry_is_not_echoed(self):
         self.install("single")
         child = self.utility()
         child.sendline("loginHSM CO admin -hpswd")
@@ -88,7 +88,6 @@ class Pipelines(unittest.TestCase):
         self.assertIn("loginHSM success", shown)
         self.assertNotIn("co12345", shown)
         self.assertNotIn("dojo", shown.lower())
-        self.assertIn("hsm-dojo: The real utility knows findAllKeys", self.ask(child, "findAllKeys"))
 
     def test_a_fault_that_is_set_while_a_script_waits_is_met_by_its_command(self):
         self.install("three-hsms")
@@ -104,11 +103,12 @@ class Pipelines(unittest.TestCase):
 
     def test_strict_mode_and_foreign_names_end_with_their_own_status(self):
         self.install("single")
-        self.run_dojo("--strict", "--state", "world", "cmu", CONFIG, input="findAllKeys 1 0\nquit\n", status=69)
-        self.run_dojo("--state", "world", "cmu", CONFIG, input="findAllKeys 1 0\nquit\n")
-        os.symlink(PROGRAM, os.path.join(self.folder, "bin/key_mgmt_util"))
-        child = self.spawn("bin/key_mgmt_util")
-        child.expect_exact("key_mgmt_util is a link to hsm-dojo.")
+        later = "quorum token-sign set-timeout --generated 5\nquit\n"
+        self.run_dojo("--strict", "--state", "world", "cli", "interactive", input=later, status=69)
+        self.run_dojo("--state", "world", "cli", "interactive", input=later)
+        os.symlink(PROGRAM, os.path.join(self.folder, "bin/pkpspeed"))
+        child = self.spawn("bin/pkpspeed")
+        child.expect_exact("pkpspeed is a link to hsm-dojo.")
         self.assert_ended(child, 69)
 
     def test_a_configuration_of_the_machine_decides_what_it_may(self):

@@ -128,7 +128,7 @@ fn a_record_within_the_limit_has_the_lab_and_any_other_has_the_steps() {
         }
     }
     // The others have keys or certificates, which nothing makes shorter.
-    assert_eq!((whole, course::lessons().len()), (20, 39), "labs that continue elsewhere also with SCORM 1.2");
+    assert_eq!((whole, course::lessons().len()), (27, 49), "labs that continue elsewhere also with SCORM 1.2");
 }
 
 #[test]

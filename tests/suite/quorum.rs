@@ -503,7 +503,7 @@ fn a_single_command_logs_in_once_also_where_it_writes_a_file() {
 }
 
 #[test]
-fn only_an_officer_gets_a_token() {
+fn a_crypto_user_gets_a_token_to_register_and_none_to_manage_users() {
     let mut terminal = Terminal::sandbox(Preset::ThreeHsms);
     terminal.play(&["^start-cli"]);
     let generate = "quorum token-sign generate --service registration --token t";
@@ -511,7 +511,9 @@ fn only_an_officer_gets_a_token() {
     terminal.play(&["login --username admin --role admin --password co12345"]);
     terminal.play(&["user create --username alice --role crypto-user --password Kiyomizu7", "logout"]);
     terminal.play(&["login --username alice --role crypto-user --password Kiyomizu7"]);
-    assert_eq!(answer(&mut terminal, &[generate]), refused("This operation is not permitted for this user"));
+    assert!(answer(&mut terminal, &[generate]).contains("\"error_code\": 0"));
+    let manage = generate.replace("registration", "user");
+    assert_eq!(answer(&mut terminal, &[&manage]), refused("This operation is not permitted for this user"));
 }
 
 #[test]

@@ -165,7 +165,7 @@ fn line() -> impl Strategy<Value = String> {
             1 => "\\PC{0,12}",
         ]
     };
-    let command = prop::sample::select(cmu::ALL_NAMES.to_vec());
+    let command = prop::sample::select(cmu::NAMES.to_vec());
     let answer = prop::sample::select(vec![
         "y",
         "n",

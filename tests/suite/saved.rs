@@ -21,6 +21,12 @@ const RECORDS: &str = include_str!("saved.txt");
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("shell-linux-laptop", &["ls"], "$ ls\ncloudhsm-client.pem\n"),
     ("step-ahead", &["^connect", "^start", "listUsers"], "Number of users found:2"),
+    ("keys-kmu", &["findKey -t 31"], "Total number of keys present 2"),
+    (
+        "keys-cli",
+        &["crypto sign ecdsa --key-filter attr.label=signer --hash-function sha256 --data YWJj"],
+        "\"signature\": \"",
+    ),
     ("step-tried", &["pwd"], "/home/learner\n"),
     ("cli-second-password", &["Kiyomizu7"], "\"data\": \"Cluster activation successful\"\n"),
     (

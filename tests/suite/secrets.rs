@@ -24,6 +24,7 @@ fn at(place: &str) -> Terminal {
         "host key" => &["ssh -i cloudhsm-client.pem ec2-user@10.0.0.10"],
         "tool" => &["/opt/cloudhsm/bin/cloudhsm-cli interactive", "login --username admin --role admin", "co12345"],
         "tool before the login" => &["/opt/cloudhsm/bin/cloudhsm-cli interactive"],
+        "key utility" => &["sudo service cloudhsm-client start", "/opt/cloudhsm/bin/key_mgmt_util"],
         "utility" => &["^start", "loginHSM CO admin co12345"],
         "before the login" => &["^start"],
         "confirm" => &["^start", "changePswd CO admin co12345"],

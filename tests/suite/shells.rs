@@ -144,7 +144,7 @@ fn missing_commands_and_syntax_are_reported_in_notices() {
     for line in [
         "openssl crl",
         "vi",
-        "/opt/cloudhsm/bin/key_mgmt_util",
+        "/opt/cloudhsm/bin/client_info",
         "sudo -l",
         "ls -s",
         "ls --help",

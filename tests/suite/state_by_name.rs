@@ -122,8 +122,9 @@ fn an_installation_has_its_own_preset_and_can_be_made_again() {
     for _ in 0..2 {
         assert_eq!(dojo(&native, &install).status, Some(0));
     }
-    let first = run(bare(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]), "listUsers\ngetKeyInfo 7\n");
-    assert!(first.out.contains("PCO") && first.status == NOT_SIMULATED, "{}", first.out);
+    let first = run(bare(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]), "listUsers\n");
+    assert!(first.out.contains("PCO"), "{}", first.out);
+    assert_eq!(run(bare(&native, "bin/configure", &["--ssl"]), "").status, NOT_SIMULATED);
     assert!(dojo(&native, &["init", "later"]).words.contains("the preset old-cluster (linux, seed 9)"));
     // The folder may move with its state file.
     let text = fs::read_to_string(native.path("bin/hsm-dojo.json")).unwrap();
@@ -175,16 +176,24 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
     assert!(!native.path("a").exists());
 }
 
+const CLI_PROMPT: &str = "aws-cloudhsm > ";
+/// A command that is not simulated, and what is said about it.
+const LATER: &str = "quorum token-sign set-timeout --generated 5";
+const KNOWN: &str = "The real tool knows quorum token-sign set-timeout";
+
 #[test]
 fn the_terminal_shows_the_output_of_the_utility_and_marked_notices() {
     let native = Rc::new(installed());
     fs::remove_file(native.path("world")).unwrap();
     let mut terminal = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &[CONFIG]);
     terminal.expect(&format!("{START}{MAIN}"));
-    let notice = "hsm-dojo: The real utility knows getKeyInfo; HSM Dojo does not yet. Nothing was sent.";
-    terminal.type_line("getKeyInfo 7", &format!("{notice}\r\n{MAIN}"));
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
+    let mut cli = Terminal::on(Rc::clone(&native), "bin/cloudhsm-cli", &["interactive"]);
+    cli.expect(CLI_PROMPT);
+    cli.type_line(LATER, &format!("hsm-dojo: {KNOWN}; HSM Dojo does not yet. Nothing was sent.\r\n{CLI_PROMPT}"));
+    cli.type_line("quit", "");
+    cli.ended(0);
     let mut ssl = Terminal::on(Rc::clone(&native), "bin/configure", &["--ssl", "--pkey", "a", "--cert", "b"]);
     ssl.expect("hsm-dojo: HSM Dojo does not have configure --ssl yet. Nothing was changed.\r\n");
     ssl.ended(1);
@@ -194,14 +203,13 @@ fn the_terminal_shows_the_output_of_the_utility_and_marked_notices() {
     marked.expect(" Save it as UTF-8 without a byte-order mark.\r\n");
     marked.ended(1);
     // Standard error that leads elsewhere has the notices.
-    let script = format!("exec bin/cloudhsm_mgmt_util {CONFIG} 2>notices");
-    let mut apart = Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", &script]);
-    apart.expect(&format!("{START}{MAIN}"));
-    apart.type_line("getKeyInfo 7", MAIN);
-    apart.type_line("quit", QUIT);
+    let mut apart = Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", "exec bin/cloudhsm-cli interactive 2>notices"]);
+    apart.expect(CLI_PROMPT);
+    apart.type_line(LATER, CLI_PROMPT);
+    apart.type_line("quit", "");
     apart.ended(0);
     let notices = fs::read_to_string(native.path("notices")).unwrap();
-    assert!(notices.starts_with("hsm-dojo: The real utility knows getKeyInfo"), "{notices}");
+    assert!(notices.starts_with(&format!("hsm-dojo: {KNOWN}")), "{notices}");
 }
 
 #[test]
@@ -234,13 +242,13 @@ fn utilities_on_terminals_share_the_world_of_their_installation() {
 #[test]
 fn a_link_of_another_name_says_what_it_is() {
     let native = installed();
-    symlink(PROGRAM, native.path("bin/key_mgmt_util")).unwrap();
-    let other = run(bare(&native, "bin/key_mgmt_util", &["singlecmd"]), "quit\n");
+    symlink(PROGRAM, native.path("bin/pkpspeed")).unwrap();
+    let other = run(bare(&native, "bin/pkpspeed", &["singlecmd"]), "quit\n");
     assert_eq!((other.out.as_str(), other.status), ("", NOT_SIMULATED));
     assert_eq!(
         other.words,
-        "hsm-dojo: key_mgmt_util is a link to hsm-dojo. HSM Dojo simulates only cloudhsm_mgmt_util, \
-         configure, cloudhsm-cli, configure-cli, aws. Nothing was run.\n"
+        "hsm-dojo: pkpspeed is a link to hsm-dojo. HSM Dojo simulates only cloudhsm_mgmt_util, \
+         configure, cloudhsm-cli, configure-cli, key_mgmt_util, aws. Nothing was run.\n"
     );
     let copy = native.copy_program("renamed");
     assert_eq!(run(native.command(copy, &["--version"]), "").status, Some(0), "a copy, not a link");
@@ -451,16 +459,17 @@ fn only_a_missing_configuration_is_called_missing() {
 #[test]
 fn a_strict_run_ends_at_what_is_not_simulated() {
     let native = installed();
-    let lines = "nonsense\nlistUsers extra\ngetKeyInfo 7\nlistUsers\n";
-    let cmu = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM CO admin co12345\n{lines}");
+    let lines = &format!("nonsense\nuser list extra\n{LATER}\nuser list\n")[..];
+    let tool = || native.dojo(&["cli", "--state", "world", "interactive"]);
+    let in_shell = format!("/opt/cloudhsm/bin/cloudhsm-cli interactive\n{lines}");
     let strict = |mut command: Command| {
         command.env("HSM_DOJO_STRICT", "1");
         command
     };
     for (command, input, words) in [
-        (native.dojo(&["cmu", "--state", "world", "--strict", CONFIG]), lines, "The real utility knows getKeyInfo"),
-        (strict(native.shared()), lines, "The real utility knows getKeyInfo"),
-        (native.dojo(&["--strict", "--state", "world"]), &cmu, "The real utility knows getKeyInfo"),
+        (native.dojo(&["cli", "--state", "world", "--strict", "interactive"]), lines, KNOWN),
+        (strict(tool()), lines, KNOWN),
+        (native.dojo(&["--strict", "--state", "world"]), &in_shell, KNOWN),
         (strict(native.dojo(&["--preset", "single"])), "nosuch\nopenssl crl\nls\n", "A real machine has openssl crl"),
         (strict(native.dojo(&[])), "x=(1 2)\nls\n", "A real bash has arrays"),
         (strict(native.dojo(&[])), "ls -s\nls\n", "A real machine has ls -s"),
@@ -472,10 +481,10 @@ fn a_strict_run_ends_at_what_is_not_simulated() {
         let ended = run(command, input);
         assert_eq!(ended.status, NOT_SIMULATED, "{words}: {} {}", ended.out, ended.words);
         let last = ended.words.lines().last().unwrap();
-        assert!(last.contains(words) && !ended.out.contains("Number of users"), "{words}: {}", ended.words);
+        assert!(last.contains(words) && !ended.out.contains("\"users\""), "{words}: {}", ended.words);
     }
     assert!(native.world().cluster.clients().is_empty(), "no session is left open");
-    let mut lenient = native.shared();
+    let mut lenient = tool();
     lenient.env("HSM_DOJO_STRICT", "0");
     assert_eq!(run(lenient, lines).status, Some(0));
     let known = run(strict(native.shared()), "nonsense\nloginHSM CO admin wrong-one\nlistUsers\nquit\n");
@@ -523,7 +532,7 @@ fn faults_users_and_lists_can_be_had_as_json() {
     assert!(locked.len() == 3 && locked.iter().all(|user| user["name"] == "admin" && user["login_failures"] == 6));
     let list = objects(&dojo(&native, &["--list", "--json"]).out);
     let ids = |kind: &str| list.iter().filter(|entry| entry["kind"] == kind).count();
-    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 10));
+    assert_eq!((ids("lesson"), ids("preset")), (course::catalogue().len(), 12));
     assert_eq!(dojo(&native, &["users", "world", "10.9.9.9"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "world", "10.0.2.9", "x"]).status, Some(2));
     assert_eq!(dojo(&native, &["users", "missing"]).status, Some(1));

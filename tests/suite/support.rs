@@ -415,7 +415,7 @@ impl Utility {
         Self::opened(session, world, console)
     }
 
-    fn opened(session: Session, world: &mut World, console: Console) -> Self {
+    pub fn opened(session: Session, world: &mut World, console: Console) -> Self {
         let mut utility = Self { session, printed: String::new(), events: Vec::new(), ended: None };
         utility.run_to_prompt(world, console);
         utility

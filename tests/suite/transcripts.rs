@@ -371,17 +371,10 @@ fn lines_that_are_not_a_command() {
 }
 
 #[test]
-fn a_command_that_is_not_implemented_prints_nothing_invented() {
-    let mut terminal = Terminal::cmu(Preset::Activation);
-    terminal.play(&["shareKey 6 3 1"]);
-    assert_eq!(terminal.screen, "aws-cloudhsm>shareKey 6 3 1\naws-cloudhsm>");
-    assert!(terminal.notices.iter().any(|words| words.contains("shareKey")), "{:?}", terminal.notices);
-}
-
-#[test]
-fn help_lists_and_describes_the_implemented_commands() {
+fn help_lists_and_describes_the_commands() {
     let names = "help\ninfo\nserver\nquit\nloginHSM\nlogoutHSM\nlistUsers\ncreateUser\ndeleteUser\nchangePswd\n\
-                 enable_e2e\ngetHSMInfo\nsyncUser\ngetCert\n\
+                 enable_e2e\ngetHSMInfo\nfindAllKeys\ngetKeyInfo\ngetAttribute\nlistAttributes\nsetAttribute\n\
+                 shareKey\nsyncKey\nsyncUser\ngetCert\n\
                  registerQuorumPubKey\ngetToken\napproveToken\nlistTokens\ndelToken\ngetMValue\nsetMValue\n";
     assert_eq!(cmu(Preset::Activation, &["help"]), format!("aws-cloudhsm>help\n{names}aws-cloudhsm>"));
     for name in names.lines() {

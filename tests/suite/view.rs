@@ -424,8 +424,8 @@ fn the_commands_of_cloudhsm_cli_are_listed_with_the_options_that_work() {
         "user change-quorum token-sign register",
         "user replicate",
     ];
-    assert_eq!(names(" USER "), [&["login"], &users[..]].concat());
-    assert_eq!(names("").len(), 20);
+    assert_eq!(names(" USER ")[..8], [&["login"], &users[..]].concat());
+    assert_eq!(names("key wrap rsa"), ["key wrap rsa-aes", "key wrap rsa-oaep", "key wrap rsa-pkcs"]);
     let create = &view::commands(cloudhsm_cli::PROGRAM, "user create")[0];
     assert_eq!(
         create.syntax,

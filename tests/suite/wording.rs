@@ -126,6 +126,8 @@ fn no_inferred_string_is_repeated_outside_its_table() {
     let others = code_without_table().replacen("self.tell(\"Connection refused.\"", "", 1);
     // The AWS CLI has these from Python, and they are attested there.
     let others = others.replacen("argument --{}: expected one argument", "", 1);
+    // And `key_mgmt_util` and the service have these, attested.
+    let others = others.replace("(-e) is missing or invalid", "").replace("'{id}' was not found.", "");
     for (name, text) in inferred::ALL {
         for piece in text.split(['{', '}', '\n']).filter(|piece| piece.len() >= 12) {
             assert!(!others.contains(piece), "{name}: {piece:?} is repeated in another file");
@@ -168,7 +170,10 @@ fn the_ledger_of_cloudhsm_cli_has_every_inferred_text_and_no_text_that_is_not_pr
         assert_eq!(is_inferred, *known == "`[INF]`", "{text}: {known}");
         assert!(is_inferred || code.contains(&format!("\"{text}")), "{text} is not printed");
     }
+    // `keys_reference` checks the ledger of the texts about keys.
+    let about_keys = source("docs/reference/cloudhsm-cli-keys.md");
     for (name, text) in inferred::ALL.iter().filter(|(name, _)| name.starts_with("CLI_")) {
-        assert!(ledger.iter().any(|(other, _)| other == text), "the ledger lacks {name}");
+        let is_listed = ledger.iter().any(|(other, _)| other == text) || about_keys.contains(&format!("| `{text}` |"));
+        assert!(is_listed, "the ledger lacks {name}");
     }
 }

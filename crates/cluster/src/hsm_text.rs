@@ -6,7 +6,7 @@
 use std::fmt;
 
 use crate::{
-    hsm::{AuditEvent, AuditResponse, HsmError, UserType},
+    hsm::{AuditEvent, AuditResponse, HsmError, Opcode, UserType},
     inferred,
 };
 
@@ -46,6 +46,8 @@ pub const fn error_text(error: HsmError) -> &'static str {
         HsmError::QuorumNotEnabled => inferred::QUORUM_NOT_ENABLED,
         HsmError::TooManyTokens => inferred::TOO_MANY_TOKENS,
         HsmError::NoSuchToken => inferred::NO_SUCH_TOKEN,
+        HsmError::TooManyKeys => inferred::TOO_MANY_KEYS,
+        HsmError::KeyUseDenied => inferred::KEY_USE_DENIED,
     }
 }
 
@@ -63,6 +65,46 @@ pub const fn user_type_word(user_type: UserType) -> &'static str {
 /// Parses the word for a type of users as typed. Case matters (`docs/reference/cmu.md` 5).
 pub fn parse_user_type(word: &str) -> Option<UserType> {
     UserType::ALL.iter().copied().find(|user_type| user_type_word(*user_type) == word)
+}
+
+/// Returns what CMU and KMU say of the hardware of a device (`docs/reference/cmu.md` 9.21).
+pub fn hardware_lines(serial: &str) -> String {
+    let mut block = String::new();
+    for (name, value) in [
+        ("Label", "cavium"),
+        ("Model", "NITROX-III CNN35XX-NFBE"),
+        ("", ""),
+        ("Serial Number", serial),
+        ("HSM Flags", "0"),
+        ("FIPS state", "2 [FIPS mode with single factor authentication]"),
+        ("", ""),
+        ("Manufacturer ID", ""),
+        ("Device ID", "10"),
+        ("Class Code", "100000"),
+        ("System vendor ID", "177D"),
+        ("SubSystem ID", "10"),
+        ("", ""),
+        ("", ""),
+        ("TotalPublicMemory", "560596"),
+        ("FreePublicMemory", "294568"),
+        ("TotalPrivateMemory", "0"),
+        ("FreePrivateMemory", "0"),
+        ("", ""),
+        ("Hardware Major", "5"),
+        ("Hardware Minor", "3"),
+        ("", ""),
+        ("Firmware Major", "2"),
+        ("Firmware Minor", "06"),
+        ("", ""),
+        ("Temperature", "56 C"),
+        ("", ""),
+        ("Build Number", "16"),
+        ("", ""),
+        ("Firmware ID", "CNN35XX-NFBE-FW-2.06-16"),
+    ] {
+        block += &if name.is_empty() { "\n".to_owned() } else { format!("        {name:<21}:{value}\n") };
+    }
+    block
 }
 
 /// Returns the text of a response: the one that its record was written with, or that of its code.
@@ -89,7 +131,13 @@ impl fmt::Display for RawRecord<'_> {
         writeln!(f, "Opcode\t\t\t: {}", event.opcode)?;
         writeln!(f, "Session Handle\t\t: {}", event.session)?;
         writeln!(f, "Response\t\t: {}:{}", event.response.code, response_text(&event.response))?;
+        if let Some((secret, public)) = event.keys {
+            writeln!(f, "Log type\t\t: MGMT_KEY_DETAILS_LOG (1)")?;
+            writeln!(f, "Priv/Secret Key Handle\t: {secret}")?;
+            return writeln!(f, "Public Key Handle\t: {public}");
+        }
         match &event.about {
+            None if event.opcode == Opcode::ShareObject => writeln!(f, "Log type\t\t: UNKNOWN_LOG_TYPE (5)"),
             None => writeln!(f, "Log type\t\t: MINIMAL_LOG_ENTRY (0)"),
             Some((name, user_type)) => {
                 writeln!(f, "Log type\t\t: MGMT_USER_DETAILS_LOG (2)")?;

@@ -72,6 +72,10 @@ texts! {
     TOO_MANY_TOKENS = "HSM Error: Maximum number of tokens reached";
     /// `docs/reference/errors.md` 4, token-missing.
     NO_SUCH_TOKEN = "HSM Error: Token does not exist";
+    /// `docs/reference/errors.md` 4, max-keys.
+    TOO_MANY_KEYS = "HSM Error: Maximum number of keys reached";
+    /// `docs/reference/errors.md` 4, key-use-denied.
+    KEY_USE_DENIED = "HSM Error: The attributes of the key do not permit this operation";
     /// `docs/reference/errors.md` 4, limited-mode.
     NOT_ENCRYPTED = "E2E is not enabled on server {i}({name})";
     /// `docs/reference/errors.md` 4, connection-lost: the session is gone. Printed instead of a device's reason.
@@ -219,6 +223,38 @@ texts! {
     HELP_GET_M_VALUE = "Shows the quorum minimum of a service.";
     /// `docs/reference/cmu.md` 9.1: description of `setMValue`.
     HELP_SET_M_VALUE = "Sets the quorum minimum of a service.";
+    /// `docs/reference/cmu.md` 9.1: argument line for a key.
+    HELP_ARG_KEY = "key handle: handle of the key, see findAllKeys";
+    /// `docs/reference/cmu.md` 9.1: argument line for an attribute.
+    HELP_ARG_ATTRIBUTE = "attribute id: number of the attribute, see listAttributes";
+    /// `docs/reference/cmu.md` 9.1: argument line for an output file.
+    HELP_ARG_OUTPUT = "file: file to write in place of the screen";
+    /// `docs/reference/cmu.md` 9.1: argument line for the key hash.
+    HELP_ARG_HASH = "key hash: 1 also shows the hash over all keys of each HSM";
+    /// `docs/reference/cmu.md` 9.1: argument line for the value of an attribute.
+    HELP_ARG_VALUE = "value: 0 or 1, or the text of a label";
+    /// `docs/reference/cmu.md` 9.1: argument line for a share.
+    HELP_ARG_SHARE = "share/unshare: 1 shares the key, 0 ends the share";
+    /// `docs/reference/cmu.md` 9.1: description of `findAllKeys`.
+    HELP_FIND_ALL_KEYS = "Lists the keys that a user owns or shares. The user id 0 lists all keys.";
+    /// `docs/reference/cmu.md` 9.1: description of `getKeyInfo`.
+    HELP_GET_KEY_INFO = "Shows the owner of a key, and with whom it is shared.";
+    /// `docs/reference/cmu.md` 9.1: description of `getAttribute`.
+    HELP_GET_ATTRIBUTE = "Shows an attribute of a key on every connected HSM.";
+    /// `docs/reference/cmu.md` 9.1: description of `listAttributes`.
+    HELP_LIST_ATTRIBUTES = "Lists the attributes of keys with their numbers.";
+    /// `docs/reference/cmu.md` 9.1: description of `setAttribute`.
+    HELP_SET_ATTRIBUTE = "Changes an attribute of a key on every connected HSM.";
+    /// `docs/reference/cmu.md` 9.1: description of `shareKey`.
+    HELP_SHARE_KEY = "Shares a key with a crypto user, or ends the share.";
+    /// `docs/reference/cmu.md` 9.1: description of `syncKey`.
+    HELP_SYNC_KEY = "Copies a key from this server to another one. In server mode only.";
+    /// `docs/reference/cmu.md` 9.16: what `getKeyInfo` calls a session key.
+    SESSION_KEY = "Session Key,";
+    /// `docs/reference/kmu.md` 4: the line of a flag in a help block.
+    KMU_FLAG = "       {flag}  specifies the {value}";
+    /// `docs/reference/kmu.md` 8, kmu-unknown-code.
+    KMU_UNKNOWN_CODE = "Unknown error";
     /// `docs/reference/cloudhsm-cli.md` 3.3: a quote that is not closed, or a backslash at the end.
     INVALID_QUOTING = "error: Invalid quoting";
     /// `docs/reference/cloudhsm-cli.md` 6.1: what the list of commands says of `cluster`.
@@ -239,6 +275,76 @@ texts! {
     ABOUT_INTERACTIVE = "Start the interactive mode";
     /// `docs/reference/cloudhsm-cli.md` 6.1: what it says of `quit`.
     ABOUT_QUIT = "Exit the CLI";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an id, `--aad` or `--iv` of another form.
+    CLI_NOT_HEXADECIMAL = "expected an even number of hexadecimal digits";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an attribute that does not exist.
+    CLI_NO_ATTRIBUTE = "unknown key attribute {name}";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an attribute without a value.
+    CLI_NO_SETTING = "expected KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a value of another form.
+    CLI_ATTRIBUTE_VALUE = "invalid value for the key attribute {name}";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a filter of another form.
+    CLI_NO_FILTER = "expected key-reference=KEY_REFERENCE or attr.KEY_ATTRIBUTE_NAME=KEY_ATTRIBUTE_VALUE";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `--data` or `--signature` of another form.
+    CLI_NOT_BASE64 = "Invalid Base64 data";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `--mgf` with another hash function.
+    CLI_OTHER_MGF = "The mask generation function must use the same hash function";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a label that is too long.
+    CLI_LONG_LABEL = "Key label must not exceed 127 bytes";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `--role admin` for a share.
+    CLI_SHARE_WITH_ADMIN = "Keys can only be shared with crypto users";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `key generate-file` for another kind of key.
+    CLI_OTHER_ENCODING = "The encoding does not support the selected key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: ECDSA with a weak hash function.
+    CLI_INVALID_MECHANISM = "Invalid mechanism";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `cluster mtls` on the older type.
+    CLI_OLDER_HSM = "This operation is not supported on hsm1.medium";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a file that is no trust anchor.
+    CLI_BAD_ANCHOR = "Invalid Certificate: Trust anchor could not be parsed or has an unsupported key.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an unknown `--cluster-id`.
+    CLI_NO_CLUSTER = "Cluster {id} is not in the configuration file";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a token for a key without `--filter`.
+    CLI_TOKEN_WITHOUT_KEY = "A key filter is required for this service";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `crypto`.
+    ABOUT_CRYPTO = "Commands for cryptographic operations";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `crypto sign`.
+    ABOUT_SIGN = "Sign data with a private key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `crypto verify`.
+    ABOUT_VERIFY = "Verify a signature with a public key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `crypto verify ml-dsa`.
+    ABOUT_VERIFY_ML_DSA = "Verifies data with a ML-DSA public key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `cluster mtls`.
+    ABOUT_MTLS = "Commands to manage mutual TLS";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `key generate-symmetric`.
+    ABOUT_GENERATE_SYMMETRIC = "Generate a symmetric key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `key generate-asymmetric-pair`.
+    ABOUT_GENERATE_PAIR = "Generate an asymmetric key pair";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `key import`.
+    ABOUT_IMPORT = "Import a public key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `key wrap`.
+    ABOUT_WRAP = "Wrap a key with another key";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `key unwrap`.
+    ABOUT_UNWRAP = "Unwrap a key into the HSM cluster";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an unknown key store.
+    KMS_NO_STORE = "The custom key store {id} was not found.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a key store in another state.
+    KMS_STATE = "The connection state of the custom key store {id} does not permit this operation.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a password of another length, or none.
+    KMS_PASSWORD = "The key store password must have 7 to 32 characters.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a name that is taken.
+    KMS_NAME = "A custom key store with the name {id} exists already.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: an unknown cluster.
+    KMS_NO_CLUSTER = "The CloudHSM cluster {id} was not found.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a second key store for a cluster.
+    KMS_CLUSTER_IN_USE = "The CloudHSM cluster {id} is associated with a custom key store already.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: a key store with keys is deleted.
+    KMS_HAS_KEYS = "The custom key store {id} contains KMS keys.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: `create-key` with another origin.
+    KMS_ORIGIN = "A key in a CloudHSM key store must have the origin AWS_CLOUDHSM.";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `add-cluster`.
+    ABOUT_ADD_CLUSTER = "Add a cluster to the configuration";
+    /// `docs/reference/cloudhsm-cli-keys.md` 15: the line for `remove-cluster`.
+    ABOUT_REMOVE_CLUSTER = "Remove a cluster from the configuration";
     /// `docs/reference/lifecycle.md` 10.3: `configure-cli --cluster-id` finds no address.
     CONFIGURE_NO_ACTIVE_HSM = "No active HSM was found for the cluster {id}";
     /// `docs/reference/lifecycle.md` 10.3: a cluster is in another state.
@@ -354,6 +460,18 @@ pub const QUORUM_NOT_ENABLED_CODE: u16 = 0xe3;
 pub const TOO_MANY_TOKENS_CODE: u16 = 0xe4;
 /// Audit response code of [`NO_SUCH_TOKEN`].
 pub const NO_SUCH_TOKEN_CODE: u16 = 0xe5;
+
+/// Audit response code of [`TOO_MANY_KEYS`].
+pub const TOO_MANY_KEYS_CODE: u16 = 0xe6;
+
+/// Audit response code of [`KEY_USE_DENIED`].
+pub const KEY_USE_DENIED_CODE: u16 = 0xe7;
+
+/// The first of the codes that KMU has for situations without a known one (`docs/reference/kmu.md` 8).
+pub const KMU_CODES: u32 = 0xf0;
+
+/// The code of KMU for a daemon that has stopped (`docs/reference/kmu.md` 3).
+pub const KMU_NO_DAEMON_CODE: u32 = 0x4000_0041;
 
 /// Fills each `{key}` of a text with its value. Values are not searched for further keys.
 pub fn fill(text: &str, values: &[(&str, &str)]) -> String {

@@ -22,7 +22,7 @@ use rsa::{
 };
 
 /// Bytes that a private key may have. One of RSA with 8,192 bits has less, and a larger one could take minutes.
-const KEY_MAX: usize = 5_000;
+pub(super) const KEY_MAX: usize = 5_000;
 
 /// Rounds in which the key of a cipher may be derived from a passphrase. OpenSSL writes 2,048.
 const ROUNDS_MAX: u32 = 100_000;
@@ -224,7 +224,7 @@ fn blocks(file: &[u8]) -> Vec<Pem> {
     pem::parse_many(file).unwrap_or_default()
 }
 
-fn in_pem(pem: bool, tag: &str, der: Vec<u8>) -> Vec<u8> {
+pub(super) fn in_pem(pem: bool, tag: &str, der: Vec<u8>) -> Vec<u8> {
     if pem { encoded(&Pem::new(tag, der)) } else { der }
 }
 

@@ -2,6 +2,7 @@
 
 mod certificates;
 mod chain;
+mod hsm;
 mod keys;
 mod search;
 
@@ -25,6 +26,10 @@ pub fn run(job: &Job) -> JobOutput {
         Job::Search(search) => return search::run(search),
         Job::X509(task) => {
             return JobOutput::X509(saved::write(&saved::read(task).map_or(Answer::Read(Vec::new()), x509)));
+        }
+        Job::Key(task) => {
+            let answer = saved::read(task).map_or(dojo_base::crypto::keys::Answer::Refused, hsm::run);
+            return JobOutput::Key(saved::write(&answer));
         }
         Job::NewEcKey(seed) => PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false })),
         Job::Read { key, passphrase, is_public } => {

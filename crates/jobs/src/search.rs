@@ -71,7 +71,7 @@ fn found(search: &Search, prime: BoxedUint, bits: NonZeroU32, tested: u32) -> Jo
     // OpenSSL writes the larger one first.
     primes.sort_by(|one, other| other.cmp(one));
     let [p, q] = primes;
-    let key = rsa::PrivateKey::from_p_q(p, q, BoxedUint::from(EXPONENT));
+    let key = rsa::PrivateKey::from_p_q(p, q, BoxedUint::from(search.exponent.unwrap_or(EXPONENT)));
     match key.ok().and_then(|key| key.to_pkcs8_der().ok()) {
         Some(key) => JobOutput::Found { tested, key: Bytes(key.as_bytes().to_vec()) },
         // The public exponent has no inverse for one of the primes, so the search begins with the first one.

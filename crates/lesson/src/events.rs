@@ -37,6 +37,9 @@ pub struct EventKind {
 
 const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
+/// The fields of an event about a key. Its class is `secret`, `public` or `private`.
+const KEY_FIELDS: &[&str] = &["label", "class"];
+
 /// The fields of a record of the audit log. Its name is that of its operation, such as `CN_LOGIN`.
 const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 
@@ -111,6 +114,21 @@ pub static EVENTS: &[EventKind] = &[
     change("token-issued", &["service"]),
     change("token-approved", &["approvals"]),
     change("token-deleted", &[]),
+    // `verbose` is also true for the hash of CMU.
+    event("keys-listed", &["program", "verbose"]),
+    // Each is about one key: of a new pair the private one, and of a wrapping the payload. `key-saved` is a file.
+    change("key-generated", KEY_FIELDS),
+    change("key-imported", KEY_FIELDS),
+    change("key-unwrapped", KEY_FIELDS),
+    change("key-deleted", KEY_FIELDS),
+    change("key-shared", KEY_FIELDS),
+    change("key-unshared", KEY_FIELDS),
+    change("key-changed", KEY_FIELDS),
+    change("key-synced", KEY_FIELDS),
+    change("key-signed", KEY_FIELDS),
+    change("key-verified", KEY_FIELDS),
+    change("key-wrapped", KEY_FIELDS),
+    change("key-saved", KEY_FIELDS),
 ];
 
 /// Checks that there is an event of this name, with these fields.

@@ -165,6 +165,14 @@ pub enum Fact {
         /// On which servers.
         on: Quantifier,
     },
+    /// There is a key that fits these words: attributes as CloudHSM CLI writes them, such as `label=x sign=true`, and
+    /// `owner=NAME`, `shared=NAME` and `quorum=2`. `count=2` asks for two such keys.
+    KeyWith {
+        /// The words.
+        words: String,
+        /// On which servers.
+        on: Quantifier,
+    },
     /// A quorum service needs this number of approvals.
     MValue {
         /// Number of the service.
@@ -238,6 +246,10 @@ pub const ROAD: &[(&str, &str)] = &[
     ("anchor-in-place", "`customerCA.crt` in your home folder is not the trust anchor of the cluster."),
     ("client-installed", "CloudHSM CLI is not installed."),
     ("ports-open", "The security group of the cluster does not let the client instance in."),
+    ("availability-checked", "CloudHSM CLI is configured to use a key that is on one HSM only."),
+    ("key-store", "The account has no key store."),
+    ("key-store-connected", "The key store is not `CONNECTED`."),
+    ("key-store-failed", "The key store is not `FAILED`."),
 ];
 
 /// The names of what a terminal may wait for.
@@ -295,6 +307,7 @@ pub static FACTS: &[FactKind] = &[
             on: given.on()?,
         })
     }),
+    kind("key", &["with", "on"], |given| Ok(Fact::KeyWith { words: given.text("with")?, on: given.on()? })),
     kind("m-value", &["service", "is", "on"], |given| {
         Ok(Fact::MValue { service: given.number("service")?, value: given.number("is")?.into(), on: given.on()? })
     }),

@@ -93,6 +93,10 @@ pub enum WorldChange {
     WasTyped(Vec<String>),
     /// These parts of the road from an empty account are done, in this order: names of [`STAGES`].
     Road(Vec<String>),
+    /// The HSMs have a key: `NUMBERS LABEL OWNER`, followed by attributes as CloudHSM CLI writes them, `shared=NAME`
+    /// and `quorum=2`. The numbers are `aes-1` to `aes-3`, `secret-1`, `rsa-1`, `ec-1` or `ec-2`. A pair also has a
+    /// public key, `LABEL-public`.
+    HasKey(String),
 }
 
 /// The parts of the road that a lesson can begin with.
@@ -115,6 +119,11 @@ pub const STAGES: &[&str] = &[
     "configured",
     // The client instance has the security group of the cluster.
     "ports",
+    // In an active cluster: only the first HSM is left.
+    "one-hsm",
+    // A key store of the KMS with the password `password1`, and an attempt to connect it.
+    "key-store",
+    "key-store-connected",
 ];
 
 /// The state of a user on an HSM.
@@ -244,9 +253,10 @@ impl Lesson {
         self.changes.iter().any(|change| matches!(change.what, WorldChange::WasTyped(_)))
     }
 
-    /// Returns true if somebody else has gone a part of the road from an empty account. That needs the service.
+    /// Returns true if somebody else has gone a part of the road from an empty account, or has made keys. That needs
+    /// the code that comes last.
     pub fn begins_on_the_road(&self) -> bool {
-        self.changes.iter().any(|change| matches!(change.what, WorldChange::Road(_)))
+        self.changes.iter().any(|change| matches!(change.what, WorldChange::Road(_) | WorldChange::HasKey(_)))
     }
 
     /// Returns the situation of a terminal while this step is current.

@@ -121,6 +121,9 @@ impl dojo_lesson::Scene for Scene<'_> {
                 };
                 key.is_some_and(|key| file.as_ref().is_none_or(|file| is_in(file, key)))
             }),
+            Fact::KeyWith { words, on } => {
+                self.device(on, &|hsm| account::code().is_some_and(|code| (code.has_key)(hsm, words)))
+            }
             Fact::MValue { service, value, on } => {
                 let service = Service::find(u32::from(*service));
                 self.device(on, &|hsm| service.is_some_and(|service| hsm.m_value(service) == *value))

@@ -1,17 +1,27 @@
 //! How far the road has come with the cluster at hand. `dojo_lesson::ROAD` says what each name means.
 
+use dojo_base::saved::{self, Value};
 use dojo_cluster::{
     client::SDK_PORT,
     cloud::ClusterState,
     hsm::first_certificate,
-    service::{Phase, Record, identity::Identity},
+    service::{KeyStore, Phase, Record, identity::Identity},
 };
 use dojo_machine::files::Entry;
 
-use crate::host::World;
+use crate::host::{ClientPaths, World, keys};
 
 fn record(world: &World) -> Option<&Record> {
     world.account.as_ref()?.record_at_hand()
+}
+
+fn store(world: &World) -> Option<&KeyStore> {
+    world.account.as_ref()?.key_stores.last()
+}
+
+/// Returns the configuration of CloudHSM CLI on the client instance.
+pub(super) fn cli_config(world: &World) -> Option<Value> {
+    saved::parse(str::from_utf8(world.instance.bytes(world.instance.flavour.cli_config())?).ok()?).ok()
 }
 
 pub(super) fn holds(world: &World, name: &str) -> bool {
@@ -56,6 +66,11 @@ pub(super) fn holds(world: &World, name: &str) -> bool {
             .is_some_and(|der| cluster.own_trust_anchor().and_then(first_certificate) == Some(der)),
         "client-installed" => world.instance.files.has_program("cloudhsm-cli"),
         "ports-open" => record(world).is_some() && cluster.admits(SDK_PORT),
+        "availability-checked" => cli_config(world)
+            .is_none_or(|file| file["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true),
+        "key-store" => store(world).is_some(),
+        "key-store-connected" => store(world).is_some_and(KeyStore::is_connected),
+        "key-store-failed" => store(world).is_some_and(KeyStore::has_failed),
         _ => false,
     }
 }
@@ -103,10 +118,15 @@ fn is_for(file: &Entry, identity: Identity) -> bool {
 /// Returns the identifier of the `cluster`, of its security `group`, or the `address` of its first HSM. Where there is
 /// none, it is the placeholder of a manual.
 pub(super) fn fill(world: &World, name: &str) -> Option<String> {
+    if let Some(words) = name.strip_prefix("spare:") {
+        let spare = world.cluster.nodes().iter().find_map(|node| keys::spare(node.hsm(), words));
+        return Some(spare.unwrap_or_else(|| "<check value>".to_owned()));
+    }
     let slots = record(world).into_iter().flat_map(|record| &record.slots).map(|slot| &slot.address);
     let (value, placeholder) = match name {
         "cluster" => (record(world).map(|_| world.cluster.id()), "<cluster ID>"),
         "group" => (record(world).map(|record| record.group.as_str()), "<group ID>"),
+        "store" => (store(world).map(|store| store.id.as_str()), "<key store ID>"),
         "address" => {
             (world.cluster.nodes().iter().map(|node| &node.eni_ip).chain(slots).next().map(String::as_str), "<address>")
         }

@@ -16,9 +16,9 @@ use dojo_cluster::{
 };
 
 pub use self::facts::is_signed;
-use super::World;
+use super::{Preset, World, keys};
 
-/// The code for accounts.
+/// The code for accounts, and for the keys of presets and lessons.
 pub struct AccountCode {
     /// Completes the changes that are due.
     pub settle: fn(&mut World),
@@ -32,11 +32,29 @@ pub struct AccountCode {
     pub root: fn(&str) -> Option<&'static str>,
     /// Ends the sessions of lost clients on the clusters that are not at hand.
     pub drop_lost_clients: fn(&mut World, &dyn Fn(Client) -> bool),
+    /// Completes the world of a preset that [needs it](Preset::is_furnished).
+    pub furnish: fn(&mut World, Preset),
+    /// Returns true if a device has a key that fits some words.
+    pub has_key: fn(&Hsm, &str) -> bool,
+    /// Gives all HSMs, or the one at an address, a key. Returns false where that is not possible.
+    pub stage_key: fn(&mut World, &str, Option<&str>) -> bool,
+    /// Returns a few words on the keys of each HSM.
+    pub key_summaries: fn(&Cluster) -> Vec<String>,
 }
 
 /// That code.
-pub static ACCOUNT_CODE: AccountCode =
-    AccountCode { settle, holds: facts::holds, fill: facts::fill, stage: staging::stage, root, drop_lost_clients };
+pub static ACCOUNT_CODE: AccountCode = AccountCode {
+    settle,
+    holds: facts::holds,
+    fill: facts::fill,
+    stage: staging::stage,
+    root,
+    drop_lost_clients,
+    furnish: keys::furnish,
+    has_key: keys::has_key,
+    stage_key: keys::stage,
+    key_summaries: keys::summaries,
+};
 
 /// Returns the code for accounts, once it is there.
 #[cfg(not(in_parts))]
@@ -135,6 +153,7 @@ impl World {
     }
 }
 
-fn others_mut(account: &mut Option<Rc<Account>>) -> impl Iterator<Item = &mut Cluster> {
+/// Returns the clusters of an account that are not at hand.
+pub(super) fn others_mut(account: &mut Option<Rc<Account>>) -> impl Iterator<Item = &mut Cluster> {
     account.iter_mut().flat_map(|account| &mut Rc::make_mut(account).clusters).map(|record| &mut record.cluster)
 }

@@ -65,6 +65,24 @@ fn part(world: &mut World, name: &str) -> Option<()> {
             "modify-instance-attribute",
             &json!({ "instance-id": INSTANCE, "groups": [DEFAULT_GROUP, group?] }),
         ),
+        "one-hsm" => {
+            let address = world.cluster.nodes().get(1)?.eni_ip.clone();
+            call(world, "delete-hsm", &json!({ "cluster-id": id, "eni-ip": address }))?;
+            part(world, "configured")
+        }
+        "key-store" => {
+            let request = json!({
+                "custom-key-store-name": "payments",
+                "cloud-hsm-cluster-id": id,
+                "trust-anchor-certificate": world.cluster.trust_anchor(),
+                "key-store-password": "password1",
+            });
+            call(world, "create-custom-key-store", &request)
+        }
+        "key-store-connected" => {
+            let store = world.account.as_ref()?.key_stores.first()?.id.clone();
+            call(world, "connect-custom-key-store", &json!({ "custom-key-store-id": store }))
+        }
         _ => None,
     }
 }

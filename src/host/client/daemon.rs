@@ -1,8 +1,12 @@
 //! The client daemon, a service of the client instance (`docs/reference/host.md` 10 and 14.3).
 
 use dojo_base::saved;
-use dojo_cluster::{client::SDK_PORT, cloud::Cluster, hsm::Verdict};
-use dojo_machine::{Daemon, Flavour, MachineId, Service, files::Contents};
+use dojo_cluster::{
+    client::{SDK_PORT, Server},
+    cloud::Cluster,
+    kmu::Daemon as State,
+};
+use dojo_machine::{Daemon, Flavour, Machine, MachineId, Service, files::Contents};
 
 use super::{ClientFiles, ClientPaths, install::ACCOUNT};
 use crate::host::World;
@@ -38,15 +42,33 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     reached(world, id).map(|_| "libevmulti_init: Ready !")
 }
 
-/// Returns the cluster whose HSM the client daemon of a machine is configured for, if it reaches that.
-fn reached(world: &World, id: MachineId) -> Option<&Cluster> {
-    let machine = world.machine(id);
+/// Takes the cluster of the daemon in hand, and returns the state of the daemon. `servers` are those of a utility that
+/// has begun.
+pub fn turn_to(world: &mut World, runs_anyway: bool, servers: &[Server]) -> State {
+    let machine = &world.instance;
+    let mut own = SERVICES.iter().filter(|(flavour, _)| *flavour == machine.flavour);
+    let runs = runs_anyway || own.any(|(_, service)| machine.runs_since(service).is_some());
+    let hosts: Vec<_> = servers.iter().map(|server| server.hostname.clone()).chain([host(machine)]).collect();
+    world.turn_to_hosts(&hosts);
+    match reached(world, MachineId::Instance) {
+        _ if !runs => State::Stopped,
+        Some(_) => State::Connected,
+        None => State::Lost,
+    }
+}
+
+/// Returns the address in the configuration of the daemon.
+fn host(machine: &Machine) -> String {
     let config = machine.bytes(machine.client_config()).and_then(|bytes| std::str::from_utf8(bytes).ok());
     let config = config.and_then(|text| saved::read::<saved::Value>(text).ok()).unwrap_or_default();
-    let host = config["server"]["hostname"].as_str().unwrap_or_default();
+    config["server"]["hostname"].as_str().unwrap_or_default().to_owned()
+}
+
+/// Returns the cluster whose HSM the client daemon of a machine is configured for, if it reaches that.
+fn reached(world: &World, id: MachineId) -> Option<&Cluster> {
+    let host = &host(world.machine(id));
     let (cluster, anchor) = (world.cluster_at(host), world.instance.bytes(world.instance.flavour.customer_ca())?);
-    let is_trusted = cluster.nodes().iter().all(|node| node.hsm().verify_trust_anchor(anchor) == Verdict::Right);
-    (cluster.is_reached(host, SDK_PORT) && is_trusted).then_some(cluster)
+    (cluster.is_reached(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut, tells_version, turn_to_servers};
-use crate::host::ClientPaths;
+use crate::host::{ClientPaths, account::others_mut};
 
 /// The tool.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -30,12 +30,17 @@ impl Run for Cli {
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
         turn_to_servers(world, self.cli.servers(), &event, cli::configured_hosts);
+        let era = world.era();
+        let has_several = world.account.as_ref().is_some_and(|account| account.clusters.len() > 1);
+        let others = if has_several { others_mut(&mut world.account).collect() } else { Vec::new() };
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let environment = &super::environment(&context.derived);
-        let mut tool_context = cli::Context { network, salt: &world.salt, config, environment, console: &mut console };
+        let mut tool_context =
+            cli::Context { network, others, era, salt: &world.salt, config, environment, console: &mut console };
         let outcome = self.cli.handle(event, &mut tool_context);
-        if context.machine().era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown")
-        {
+        // The command may have named another cluster.
+        turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
+        if era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown") {
             console.notice("These are the figures of an hsm1.medium. HSM Dojo does not have those of an hsm2m.medium.");
         }
         context.pass_on(console);

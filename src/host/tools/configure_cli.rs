@@ -7,7 +7,7 @@ use dojo_base::{
     text::encoding_flaw,
 };
 use dojo_cluster::{
-    cloudhsm_cli::{Config, other_cluster},
+    cloudhsm_cli::{CLIENT_FILES, Config, NO_ADDRESS, SEVERAL_CLUSTERS, other_cluster},
     inferred,
     inferred::fill,
     service::{Phase, network::REGION},
@@ -51,9 +51,31 @@ const fn switch(name: &'static str) -> Opt {
     Opt { name, ..Opt::PLAIN }
 }
 
-const fn later(name: &'static str, about: &'static str) -> CommandSpec {
-    CommandSpec { name, about, accepts_any_words: true, ..CommandSpec::PLAIN }
-}
+const CLUSTER_ID: Opt = option("cluster-id", "Cluster ID");
+const CLIENT_CERTIFICATE: Opt = option("client-cert-hsm-tls-file", "CLIENT CERTIFICATE HSM TLS FILE");
+const CLIENT_KEY: Opt = option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE");
+
+/// `docs/reference/cloudhsm-cli-keys.md` 8.2.
+const ADD_CLUSTER: CommandSpec = CommandSpec {
+    name: "add-cluster",
+    about: inferred::ABOUT_ADD_CLUSTER,
+    options: &[
+        Opt { required: true, ..CLUSTER_ID },
+        option("region", "Region"),
+        option("endpoint", "Endpoint"),
+        option("hsm-ca-cert", "CustomerCA/certificate/file"),
+        CLIENT_CERTIFICATE,
+        CLIENT_KEY,
+    ],
+    ..CommandSpec::PLAIN
+};
+
+const REMOVE_CLUSTER: CommandSpec = CommandSpec {
+    name: "remove-cluster",
+    about: inferred::ABOUT_REMOVE_CLUSTER,
+    options: &[Opt { required: true, ..CLUSTER_ID }],
+    ..CommandSpec::PLAIN
+};
 
 /// Its options (`docs/reference/cloudhsm-cli.md` 2.3). Those of later versions (16) follow the published ones.
 pub static TABLE: CommandSpec = CommandSpec {
@@ -61,7 +83,7 @@ pub static TABLE: CommandSpec = CommandSpec {
     options: &[
         Opt { name: "a", value: Value::Several("ENI IP address"), ..Opt::PLAIN },
         option("hsm-ca-cert", "CustomerCA/certificate/file"),
-        option("cluster-id", "Cluster ID"),
+        CLUSTER_ID,
         option("endpoint", "Endpoint"),
         option("region", "Region"),
         option("server-client-cert-file", "Client/certificate/file"),
@@ -75,12 +97,11 @@ pub static TABLE: CommandSpec = CommandSpec {
         switch("enable-validate-key-at-init"),
         Opt { possible: &["term", "file"], ..option("log-type", "LOG TYPE") },
         Opt { possible: &["off", "standard"], ..option("default-retry-mode", "RETRY MODE") },
-        option("client-cert-hsm-tls-file", "CLIENT CERTIFICATE HSM TLS FILE"),
-        option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE"),
+        CLIENT_CERTIFICATE,
+        CLIENT_KEY,
         switch("enable-ecdsa-with-weak-hash-function"),
     ],
-    // A word that is no option is taken for a subcommand. Later versions have these.
-    commands: &[later("add-cluster", "Add a cluster"), later("remove-cluster", "Remove a cluster")],
+    commands: &[ADD_CLUSTER, REMOVE_CLUSTER],
     version: "5.8.0",
     help: Some(SYNTAX),
     ..CommandSpec::PLAIN
@@ -107,10 +128,6 @@ impl SimpleProgram for ConfigureCli {
                 return status;
             }
         };
-        if let [later] = matches.path[..] {
-            let name = later.name;
-            return not_yet(format!("HSM Dojo does not have configure-cli {name} yet. Nothing was changed."), context);
-        }
         let addresses = match addresses(&matches, context) {
             Ok(addresses) => addresses,
             Err(status) => return status,
@@ -142,16 +159,13 @@ impl SimpleProgram for ConfigureCli {
 }
 
 /// The options that change nothing here, though they would on a real machine.
-const NOT_SIMULATED: [&str; 9] = [
+const NOT_SIMULATED: [&str; 6] = [
     "endpoint",
     "server-client-cert-file",
     "server-client-key-file",
     "disable-validate-key-at-init",
     "enable-validate-key-at-init",
     "default-retry-mode",
-    "client-cert-hsm-tls-file",
-    "client-key-hsm-tls-file",
-    "enable-ecdsa-with-weak-hash-function",
 ];
 
 fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
@@ -165,7 +179,8 @@ fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
 /// # Errors
 /// The exit status, after the program has said what is wrong.
 fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-    let Some(id) = matches.get("cluster-id") else { return Ok(matches.all("a").to_vec()) };
+    let id = matches.get("cluster-id").filter(|_| matches.command() != REMOVE_CLUSTER.name);
+    let Some(id) = id else { return Ok(matches.all("a").to_vec()) };
     if !has_role(context) {
         context.error_line(NO_CREDENTIALS);
         context.refuse(TABLE.name, "no-credentials");
@@ -216,8 +231,10 @@ fn configure(matches: &Matches, addresses: &[String], context: &mut ProgramConte
     let text = context.read(path).map(|bytes| String::from_utf8_lossy(bytes).into_owned());
     let usable = text.ok().filter(|text| Config::read(text).is_ok()).and_then(|text| saved::parse(&text).ok());
     let mut file = usable.unwrap_or_else(|| saved::write_tree(&config::cli(flavour, &[])));
-    for entry in file["clusters"].as_array_mut().into_iter().flatten() {
-        change_cluster(&mut entry["cluster"], matches, addresses);
+    let new = saved::write_tree(&config::cli(flavour, &[]))["clusters"][0].take();
+    if let Some(entries) = file["clusters"].as_array_mut() {
+        change_clusters(entries, new, matches, addresses)
+            .inspect_err(|_| context.refuse(TABLE.name, "several-clusters"))?;
     }
     for (option, member) in [
         ("log-type", "log_type"),
@@ -237,22 +254,68 @@ fn configure(matches: &Matches, addresses: &[String], context: &mut ProgramConte
     })
 }
 
+/// Changes the list of the clusters. `new` is an entry without an address.
+fn change_clusters(
+    entries: &mut Vec<saved::Value>,
+    new: saved::Value,
+    matches: &Matches,
+    addresses: &[String],
+) -> Result<(), String> {
+    let id = matches.get("cluster-id").unwrap_or_default();
+    let hosts = |entry: &saved::Value| {
+        let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
+        servers.filter_map(|server| server["hostname"].as_str().map(str::to_owned)).collect::<Vec<_>>()
+    };
+    let is_named = |entry: &saved::Value| entry["cluster"]["cluster_id"] == id;
+    if matches.command() == REMOVE_CLUSTER.name {
+        let index = entries.iter().position(is_named).ok_or_else(|| fill(inferred::CLI_NO_CLUSTER, &[("id", id)]))?;
+        entries.remove(index);
+        return Ok(());
+    }
+    let index = if matches.command() == ADD_CLUSTER.name {
+        // An entry that names no HSM yet, or those of this cluster, becomes that of this cluster.
+        let is_its =
+            |entry: &saved::Value| hosts(entry).iter().all(|host| host == NO_ADDRESS || addresses.contains(host));
+        entries.iter().position(is_named).or_else(|| entries.iter().position(is_its)).unwrap_or(entries.len())
+    } else if entries.len() > 1 {
+        return Err(SEVERAL_CLUSTERS.to_owned());
+    } else {
+        0
+    };
+    if index == entries.len() {
+        entries.push(new);
+    }
+    change_cluster(&mut entries[index]["cluster"], matches, addresses);
+    Ok(())
+}
+
 /// Changes the member `cluster` of a file that [`Config::read`] has accepted.
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
+        // The id of an earlier call may be that of another cluster.
+        cluster.as_object_mut().filter(|_| matches.has("a")).map(|members| members.shift_remove("cluster_id"));
         cluster["servers"] = Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
     }
-    for (option, member) in [("hsm-ca-cert", "hsm_ca_file"), ("cluster-id", "cluster_id")] {
+    for (option, member) in [
+        ("hsm-ca-cert", "hsm_ca_file"),
+        ("cluster-id", "cluster_id"),
+        (CLIENT_CERTIFICATE.name, CLIENT_FILES[0]),
+        (CLIENT_KEY.name, CLIENT_FILES[1]),
+    ] {
         if let Some(given) = matches.get(option) {
             cluster[member] = given.into();
         }
     }
-    for (option, disables) in [("disable-key-availability-check", true), ("enable-key-availability-check", false)] {
+    for (option, member, is_on) in [
+        ("disable-key-availability-check", "disable_key_availability_check", true),
+        ("enable-key-availability-check", "disable_key_availability_check", false),
+        ("enable-ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true),
+    ] {
         if matches.has(option) {
             if !cluster["options"].is_object() {
                 cluster["options"] = saved::Value::Null;
             }
-            cluster["options"]["disable_key_availability_check"] = disables.into();
+            cluster["options"][member] = is_on.into();
         }
     }
 }

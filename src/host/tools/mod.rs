@@ -5,6 +5,7 @@ mod cloudhsm_cli;
 mod cloudhsm_mgmt_util;
 mod configure;
 mod configure_cli;
+mod key_mgmt_util;
 
 use std::any::Any;
 
@@ -17,22 +18,23 @@ use dojo_cluster::{
     aws_cli,
     client::Server,
     cloudhsm_cli::{self as cli, Environment},
-    cmu,
+    cmu, kmu,
 };
 use dojo_machine::{Code, Installed, ProgramContext};
 
-pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil};
+pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil};
 use super::World;
 
 const CMU: Installed = Installed::file("cmu", cmu::PROGRAM);
 const CONFIGURE: Installed = Installed::file("configure", "configure");
 const CLI: Installed = Installed::file("cli", cli::PROGRAM);
 const CONFIGURE_CLI: Installed = Installed::file("configure-cli", "configure-cli");
+const KMU: Installed = Installed::file("kmu", kmu::PROGRAM);
 const AWS: Installed = Installed::linux("aws", &[aws_cli::PROGRAM]);
 const AWS_ON_WINDOWS: Installed = Installed::windows("windows-aws", &[aws_cli::PROGRAM]);
 
 /// How a shell finds the tools.
-pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, AWS, AWS_ON_WINDOWS];
+pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
 
 /// The code of the tools.
 pub static TOOL_CODE: &[Code] = &[
@@ -42,8 +44,9 @@ pub static TOOL_CODE: &[Code] = &[
     Code::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
 
-/// The code of the AWS CLI and of the service behind it.
-pub static AWS_CODE: &[Code] = &[Code::of::<aws::Aws>(AWS.id), Code::of::<aws::Aws>(AWS_ON_WINDOWS.id)];
+/// The code of the tools that come last: KMU, and the AWS CLI with the service behind it.
+pub static LATE_CODE: &[Code] =
+    &[Code::of::<KeyMgmtUtil>(KMU.id), Code::of::<aws::Aws>(AWS.id), Code::of::<aws::Aws>(AWS_ON_WINDOWS.id)];
 
 /// The programs that run without a shell, as scripts start them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,6 +59,8 @@ pub enum Tool {
     Cli,
     /// `configure-cli`.
     ConfigureCli,
+    /// `key_mgmt_util`.
+    Kmu,
     /// `aws`.
     Aws,
 }
@@ -67,6 +72,7 @@ impl Tool {
             Self::Configure => &CONFIGURE,
             Self::Cli => &CLI,
             Self::ConfigureCli => &CONFIGURE_CLI,
+            Self::Kmu => &KMU,
             Self::Aws => &AWS,
         }
     }

@@ -1,11 +1,11 @@
-//! The file of a world with long audit logs or many users. A save appends what has changed, and the whole file is
-//! written anew only when most of it is out of date.
+//! The file of a world with long audit logs, many users or many keys. A save appends what has changed, and the whole
+//! file is written anew only when most of it is out of date.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}     what this is
 //! {"key":"...","chunk":{...}}                          a chunk of an audit log, as a browser stores it
-//! [{"id":1,...},...]                                   a page of users; HSMs share equal pages
-//! {"program":"hsm-dojo","kind":"world","format":1,...} the world without these chunks and users
+//! [{"id":1,...},...]                                   a page of users or of keys; HSMs share equal pages
+//! {"program":"hsm-dojo","kind":"world","format":1,...} the world without these chunks and pages
 //! {"sealed":[["...",1]],"pages":...}                   the end of a save: what belongs to it
 //! ```
 //!
@@ -13,6 +13,7 @@
 //! a save that was cut off. It is ignored, and removed by the next save.
 
 pub(super) mod format_2;
+mod pages;
 #[cfg(test)]
 mod tests;
 
@@ -25,7 +26,8 @@ use std::{
 };
 
 use dojo_base::saved;
-use dojo_cluster::hsm::User;
+use dojo_cluster::hsm::{Key, User, key_pages};
+use pages::Pages;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::{
@@ -44,7 +46,8 @@ pub(super) const BYTES_MAX: u64 = 1 << 30;
 const CHUNKS_MAX: usize = 512;
 /// Chunks of an audit log that have ever been: more than any log reaches.
 const COUNT_MAX: usize = 1 << 20;
-/// Users whose ids, divided by this, are equal belong to one page. A device with no more users has no pages.
+/// Users whose ids, divided by this, are equal belong to one page. A device with no more users, or no more
+/// keys, has no pages of them.
 const PAGE_USERS: u32 = 64;
 /// Bytes out of date that a file may have in any case, before it is written anew.
 const STALE_BYTES_MIN: u64 = 1 << 20;
@@ -64,6 +67,11 @@ struct End {
     pages: Vec<Span>,
     /// For each device, the numbers of its pages; none where its users are in the world.
     users: Vec<Vec<usize>>,
+    /// The same two for keys.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    key_pages: Vec<Span>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    keys: Vec<Vec<usize>>,
     /// Bytes of all lines that are chunks.
     kept: u64,
     /// Bytes of the line before this one.
@@ -76,8 +84,8 @@ pub(super) struct Journal {
     chunks: ChunkWriter,
     /// Chunks that the file has, each with those before it.
     stored: BTreeSet<ChunkKey>,
-    /// The users of the pages of the last save.
-    pages: Vec<Vec<Rc<User>>>,
+    /// The pages of the last save.
+    pages: (Pages<User>, Pages<Key>),
     last: Option<Last>,
 }
 
@@ -95,8 +103,9 @@ struct Last {
 /// A world, divided as a save has it.
 struct Divided {
     sealed: Vec<(Option<ChunkKey>, usize)>,
-    pages: Vec<Vec<Rc<User>>>,
+    pages: (Pages<User>, Pages<Key>),
     users: Vec<Vec<usize>>,
+    keys: Vec<Vec<usize>>,
     /// The line of the rest.
     state: Vec<u8>,
 }
@@ -146,36 +155,39 @@ impl Journal {
             }
         }
         self.stored.extend(end.sealed.iter().filter_map(|(last, _)| last.clone()));
-        if end.pages.iter().fold(0, |sum: u64, (_, length)| sum.saturating_add(*length)) > at {
-            return Err(Error::Damaged);
-        }
-        let known: BTreeMap<_, _> = self.last.iter().flat_map(|last| &last.end.pages).zip(&self.pages).collect();
-        let page = |span| known.get(span).map_or_else(|| read_line(&read_span(file, *span)?), |page| Ok(page.to_vec()));
-        self.pages = end.pages.iter().map(page).collect::<Result<_, _>>()?;
+        let (users, keys) = self.spans();
+        self.pages =
+            (self.pages.0.read(users, file, &end.pages, at)?, self.pages.1.read(keys, file, &end.key_pages, at)?);
         let text = String::from_utf8(lines[..(size - line) as usize].to_vec()).map_err(|_| Error::Damaged);
         self.last = Some(Last { inode: file.metadata()?.ino(), at, lines, end });
         text
     }
 
-    /// Puts the chunks and the users into the world that was read.
+    /// Puts the chunks, the users and the keys into the world that was read.
     pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
-        let End { sealed, users, .. } = &self.last.as_ref().ok_or(Error::Damaged)?.end;
+        let End { sealed, users, keys, .. } = &self.last.as_ref().ok_or(Error::Damaged)?.end;
         let devices: Vec<_> = world.devices_mut().collect();
-        if devices.len() != sealed.len() || devices.len() != users.len() {
+        if devices.len() != sealed.len() || devices.len() != users.len() || ![0, devices.len()].contains(&keys.len()) {
             return Err(Error::Damaged);
         }
-        for ((hsm, (last, count)), numbers) in devices.into_iter().zip(sealed).zip(users) {
-            if *count > COUNT_MAX || numbers.len() > self.pages.len() {
+        for (index, (hsm, (last, count))) in devices.into_iter().zip(sealed).enumerate() {
+            if *count > COUNT_MAX {
                 return Err(Error::Damaged);
             }
             hsm.attach_sealed(self.chunks.log(last.as_ref(), *count));
-            let pages: Option<Vec<_>> =
-                numbers.iter().map(|number| self.pages.get(*number).map(Vec::as_slice)).collect();
-            if !numbers.is_empty() {
-                hsm.attach_users(Rc::new(pages.ok_or(Error::Damaged)?.concat()));
-            }
+            self.pages.0.joined(&users[index])?.into_iter().for_each(|users| hsm.attach_users(users));
+            self.pages
+                .1
+                .joined(keys.get(index).map_or(&[], Vec::as_slice))?
+                .into_iter()
+                .for_each(|keys| hsm.attach_keys(keys));
         }
         Ok(())
+    }
+
+    /// Returns the places of the pages of the last save: those of users, and those of keys.
+    fn spans(&self) -> (&[Span], &[Span]) {
+        self.last.as_ref().map_or((&[], &[]), |last| (&last.end.pages, &last.end.key_pages))
     }
 
     /// Returns what is to be written so that the file holds a world. `old` is the file, if it has this form, and `text`
@@ -188,11 +200,11 @@ impl Journal {
     ) -> Result<Option<Save>, Error> {
         let Some(divided) = self.divide(world.clone(), text) else { return Ok(None) };
         if let Some(last) = self.last.as_ref().filter(|_| old.is_some()) {
-            let (from, known) = (last.at, last.end.pages.iter().zip(&self.pages).collect::<Vec<_>>());
+            let from = last.at;
             let (keys, mut bytes) = self.chunks_of(&divided, &self.stored, &BTreeMap::new());
             let kept = last.end.kept.saturating_add(bytes.len() as u64);
-            let next = finish(&divided, from, kept, &known, &mut bytes);
-            let pages: u64 = next.end.pages.iter().map(|(_, length)| length).sum();
+            let next = finish(&divided, from, kept, Some(self), &mut bytes);
+            let pages: u64 = next.end.pages.iter().chain(&next.end.key_pages).map(|(_, length)| length).sum();
             let needed = kept.saturating_add(pages + next.lines.len() as u64);
             if next.at.saturating_sub(needed) <= needed.max(STALE_BYTES_MIN) {
                 self.stored.extend(keys);
@@ -204,7 +216,7 @@ impl Journal {
         let before = chunk_lines(before.as_deref().unwrap_or_default()).collect();
         let (keys, chunks) = self.chunks_of(&divided, &BTreeSet::new(), &before);
         let mut bytes = [HEADER.as_bytes(), &chunks].concat();
-        self.last = Some(finish(&divided, 0, chunks.len() as u64, &[], &mut bytes));
+        self.last = Some(finish(&divided, 0, chunks.len() as u64, None, &mut bytes));
         (self.stored, self.pages) = (keys, divided.pages);
         Ok(Some(Save::Whole(bytes)))
     }
@@ -217,22 +229,21 @@ impl Journal {
     }
 
     fn divide(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Option<Divided> {
-        let (mut sealed, mut pages, mut users) = (Vec::new(), Vec::<Vec<_>>::new(), Vec::new());
+        let (mut sealed, mut users, mut keys) = (Vec::new(), Vec::new(), Vec::new());
+        let mut pages = (Pages::default(), Pages::default());
         for hsm in world.devices_mut() {
             let log = hsm.detach_sealed();
             sealed.push((self.chunks.seal_end(&log), log.len()));
             let many = if hsm.users().len() > PAGE_USERS as usize { hsm.detach_users() } else { Rc::default() };
-            let number = |page: &[Rc<User>]| {
-                pages.iter().position(|other| other == page).unwrap_or_else(|| {
-                    pages.push(page.to_vec());
-                    pages.len() - 1
-                })
-            };
-            users
-                .push(many.chunk_by(|one, next| one.id() / PAGE_USERS == next.id() / PAGE_USERS).map(number).collect());
+            users.push(pages.0.add(many.chunk_by(|one, next| one.id() / PAGE_USERS == next.id() / PAGE_USERS)));
+            let many = if hsm.keys().len() > PAGE_USERS as usize { hsm.detach_keys() } else { Rc::default() };
+            keys.push(pages.1.add(key_pages(&many)));
         }
-        let is_needed = !pages.is_empty() || sealed.iter().any(|(_, count)| *count > 0);
-        is_needed.then(|| Divided { sealed, pages, users, state: (text(&world) + "\n").into_bytes() })
+        if pages.1.is_empty() {
+            keys.clear();
+        }
+        let is_needed = !pages.0.is_empty() || !pages.1.is_empty() || sealed.iter().any(|(_, count)| *count > 0);
+        is_needed.then(|| Divided { sealed, pages, users, keys, state: (text(&world) + "\n").into_bytes() })
     }
 
     /// Returns the keys and the lines of the newest chunks of all logs, back to those that are `stored`. `before` has
@@ -261,17 +272,18 @@ impl Journal {
 }
 
 /// Adds the pages that are not `known`, the world and the end to bytes that will be written at the offset `from`.
-fn finish(divided: &Divided, from: u64, kept: u64, known: &[(&Span, &Vec<Rc<User>>)], bytes: &mut Vec<u8>) -> Last {
-    let span = |page: &Vec<Rc<User>>| {
-        known.iter().find(|(_, users)| *users == page).map(|(span, _)| **span).unwrap_or_else(|| {
-            let (at, line) = (from + bytes.len() as u64, line(page));
-            bytes.extend(&line);
-            (at, line.len() as u64)
-        })
+fn finish(divided: &Divided, from: u64, kept: u64, known: Option<&Journal>, bytes: &mut Vec<u8>) -> Last {
+    let none = Journal::default();
+    let (Divided { sealed, pages, users, keys, state }, known) = (divided, known.unwrap_or(&none));
+    let end = End {
+        sealed: sealed.clone(),
+        pages: pages.0.write((known.spans().0, &known.pages.0), from, bytes),
+        users: users.clone(),
+        key_pages: pages.1.write((known.spans().1, &known.pages.1), from, bytes),
+        keys: keys.clone(),
+        kept,
+        state: state.len() as u64,
     };
-    let Divided { sealed, pages, users, state } = divided;
-    let pages = pages.iter().map(span).collect();
-    let end = End { sealed: sealed.clone(), pages, users: users.clone(), kept, state: state.len() as u64 };
     let lines = [&state[..], &line(&end)].concat();
     bytes.extend(&lines);
     Last { inode: 0, at: from + bytes.len() as u64, lines, end }

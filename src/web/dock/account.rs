@@ -28,6 +28,10 @@ struct Props {
 pub fn account(handle: &LabHandle) -> Html {
     let world = handle.model().lab().world();
     let Some(view) = view::account(world) else { return Html::default() };
+    // A lab about keys begins after the road, and needs the room for its HSMs.
+    if handle.model().lab().start().preset.is_furnished() && view.pending.is_none() {
+        return Html::default();
+    }
     let due = view.pending.as_ref().map(|(_, due)| *due);
     let millis = due.map(|due| due.micros().saturating_sub(world.clock.micros()) / waiting_speed(handle) / 1_000);
     let handle = handle.clone();

@@ -1,5 +1,6 @@
 //! The tab of the commands of the tools for HSMs, from their own tables.
 
+use dojo_cluster::kmu;
 use yew::prelude::*;
 
 use super::controls::{copy, on_click, search, search_text};
@@ -15,8 +16,11 @@ use crate::{
 /// Returns what is in the tab.
 pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let lab = handle.model().lab();
-    let tools = view::installed_tools(lab.world());
+    let mut tools = view::installed_tools(lab.world());
     let running = lab.session(handle.terminal_id()).map_or("", |session| session.program());
+    if running == kmu::PROGRAM && !tools.contains(&running) {
+        tools.push(running);
+    }
     let shown = shown(handle, &tools, running);
     let mut parts = Vec::new();
     if tools.len() > 1 {

@@ -8,6 +8,7 @@ mod commands;
 mod controls;
 mod faults;
 mod files;
+mod keys;
 mod pane;
 mod picture;
 mod tabs;

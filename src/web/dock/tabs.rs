@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::{
     audit, commands,
     controls::{concealed, on_click},
-    faults, files, users,
+    faults, files, keys, users,
 };
 use crate::web::{
     browser, deferred,
@@ -29,6 +29,7 @@ struct Tab {
 pub fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
     match tab {
         DockTab::Users => users::panel(handle),
+        DockTab::Keys => keys::panel(handle),
         DockTab::Audit => audit::panel(handle),
         DockTab::Files => files::panel(handle),
         DockTab::Commands => commands::panel(handle),
@@ -39,6 +40,7 @@ pub fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
 const fn tab(tab: DockTab) -> Tab {
     match tab {
         DockTab::Users => Tab { id: "users", title: "Users" },
+        DockTab::Keys => Tab { id: "keys", title: "Keys" },
         DockTab::Audit => Tab { id: "audit", title: "Audit log" },
         DockTab::Files => Tab { id: "files", title: "Files" },
         DockTab::Commands => Tab { id: "commands", title: "Commands" },
@@ -46,10 +48,15 @@ const fn tab(tab: DockTab) -> Tab {
     }
 }
 
-/// Returns the tabs of a lab. Only the sandbox has the tab of the faults.
+/// Returns the tabs of a lab. Only the sandbox has the tab of the faults. That of the keys comes with the first key.
 fn tabs(handle: &LabHandle) -> Vec<DockTab> {
-    let in_sandbox = handle.model().lab().lesson().is_none();
-    DockTab::ALL.into_iter().filter(|tab| *tab != DockTab::Faults || in_sandbox).collect()
+    let (lab, current) = (handle.model().lab(), handle.model().dock().tab);
+    let is_there = |tab: &DockTab| match tab {
+        DockTab::Faults => lab.lesson().is_none(),
+        DockTab::Keys => *tab == current || lab.start().preset.is_furnished() || lab.world().cluster.has_keys(),
+        _ => true,
+    };
+    DockTab::ALL.into_iter().filter(is_there).collect()
 }
 
 /// Returns the list of tabs.

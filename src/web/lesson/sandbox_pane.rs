@@ -1,6 +1,6 @@
 //! The sandbox beside its terminal: no goal, and a choice of worlds.
 
-use dojo_cluster::cmu;
+use dojo_cluster::{cmu, kmu};
 use yew::prelude::*;
 
 use super::{prose::prose, time_controls::time_controls};
@@ -23,8 +23,8 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
     let second = vec![
         text_node(&format!(
-            "Installed: {}. A real machine has one or the other. Start one, and enter ",
-            names.join(" and ")
+            "Installed: {}. A real machine has one generation of tools. Start one, and enter ",
+            names.join(", ")
         )),
         text_element("code", "", "help"),
         text_node(" for its commands:"),
@@ -45,13 +45,13 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
 
 /// Returns the line that starts a tool on the machine of this sandbox.
 fn start(tool: &str, here: LabAddress) -> &'static str {
-    match (tool == cmu::PROGRAM, here) {
-        (true, LabAddress::Sandbox { flavour: Flavour::Windows, .. }) => {
-            r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg"
-        }
-        (true, _) => "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
-        (false, LabAddress::Sandbox { flavour: Flavour::Windows, .. }) => r"bin\cloudhsm-cli.exe interactive",
-        (false, _) => "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+    match (tool, matches!(here, LabAddress::Sandbox { flavour: Flavour::Windows, .. })) {
+        (cmu::PROGRAM, true) => r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
+        (cmu::PROGRAM, false) => "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+        (kmu::PROGRAM, true) => "net start AWSCloudHSMClient & key_mgmt_util.exe",
+        (kmu::PROGRAM, false) => "sudo service cloudhsm-client start; /opt/cloudhsm/bin/key_mgmt_util",
+        (_, true) => r"bin\cloudhsm-cli.exe interactive",
+        (_, false) => "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     }
 }
 

@@ -54,7 +54,7 @@ pub fn Home() -> Html {
     ];
     parts.extend([
         paths::lists(book),
-        paths::road_drills(book),
+        paths::repairs(book),
         drills(book, *seed, &number),
         group("div", "besides", besides),
         group("footer", "small-print", small_print),

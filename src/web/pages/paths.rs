@@ -1,5 +1,5 @@
-//! The paths through the lessons, one for each tool and one from an empty account: where each begins, what comes next,
-//! and its lessons in order.
+//! The paths through the lessons, one for each tool, one from an empty account and one for keys: where each begins,
+//! what comes next, and its lessons in order.
 
 use yew::prelude::*;
 
@@ -23,21 +23,21 @@ struct Path {
     title: &'static str,
     /// What the tool is.
     about: &'static str,
-    /// The words of the button that begins it.
+    /// The words of the button that begins it; empty for a path that follows the others.
     begin: &'static str,
-    /// The software that its lessons may have.
-    clients: &'static [&'static str],
+    /// Whether a lesson belongs to it.
+    has: fn(&Entry) -> bool,
 }
 
 /// `docs/reference/cloudhsm-cli.md` 14 has the dates.
-const PATHS: [Path; 3] = [
+const PATHS: [Path; 4] = [
     Path {
         tool: "CMU",
         for_whom: "For old clusters, existing runbooks and other clouds.",
         title: "An old cluster or another cloud: CMU",
         about: "The CloudHSM Management Utility belongs to Client SDK 3. Its releases up to 3.4.4 are at their end of support, and their HSM type ended on 31 March 2026.",
         begin: "Activate with CMU",
-        clients: &["sdk-3"],
+        has: |lesson| lesson.client == "sdk-3",
     },
     Path {
         tool: "CloudHSM CLI",
@@ -45,7 +45,7 @@ const PATHS: [Path; 3] = [
         title: "A new cluster, Client SDK 5",
         about: "You activate and manage it with CloudHSM CLI.",
         begin: "Activate with CloudHSM CLI",
-        clients: &["sdk-5", "both"],
+        has: |lesson| ["sdk-5", "both"].contains(&lesson.client) && !lesson.is_about_keys(),
     },
     Path {
         tool: "the AWS CLI",
@@ -53,7 +53,15 @@ const PATHS: [Path; 3] = [
         title: "From an empty account to ACTIVE",
         about: "You create the cluster, prove that it is yours, and set up its client.",
         begin: "Create a cluster",
-        clients: &["none"],
+        has: |lesson| lesson.client == "none",
+    },
+    Path {
+        tool: "keys",
+        for_whom: "",
+        title: "Keys",
+        about: "What a cluster is for, with CloudHSM CLI.",
+        begin: "",
+        has: Entry::is_about_keys,
     },
 ];
 
@@ -64,9 +72,8 @@ fn is_variant(lesson: &Entry) -> bool {
 
 impl Path {
     fn lessons(&self) -> Vec<&'static Entry> {
-        let is_apart =
-            |entry: &Entry| drill::is_template(entry.id) || entry.is_road_drill() || entry.id == SHELL_BASICS;
-        let is_its = |entry: &&Entry| !is_apart(entry) && self.clients.contains(&entry.client);
+        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.is_repair() || entry.id == SHELL_BASICS;
+        let is_its = |entry: &&Entry| !is_apart(entry) && (self.has)(entry);
         course::catalogue().iter().filter(is_its).collect()
     }
 
@@ -94,7 +101,7 @@ pub fn beginnings() -> Html {
         let start = link("button primary", &lesson_hash(path.lessons()[0].id), path.begin);
         group("div", "", vec![start, text_element("p", "", path.for_whom)])
     };
-    group("div", "begin", PATHS.iter().map(choice).collect())
+    group("div", "begin", PATHS.iter().filter(|path| !path.begin.is_empty()).map(choice).collect())
 }
 
 /// Returns what comes next with each tool that the learner has begun with; nothing at the first visit.
@@ -123,19 +130,20 @@ pub fn lists(book: &ProgressBook) -> Html {
     PATHS.iter().map(section).collect()
 }
 
-/// Returns the drills on the road from an empty account.
-pub fn road_drills(book: &ProgressBook) -> Html {
+/// Returns the drills that are one mistake each.
+pub fn repairs(book: &ProgressBook) -> Html {
     let item = |drill: &Entry| {
         let said =
             text_element("span", "progress-word", if book.lesson(drill.id).complete { " Completed" } else { "" });
         group("li", "", vec![link("", &lesson_hash(drill.id), drill.title), said])
     };
-    let drills = group(
-        "ul",
-        "road-drills",
-        course::catalogue().iter().filter(|entry| entry.is_road_drill()).map(item).collect(),
-    );
-    group("details", "mistakes", vec![text_element("summary", "", "Mistakes on the way to ACTIVE"), drills])
+    let drills =
+        group("ul", "road-drills", course::catalogue().iter().filter(|entry| entry.is_repair()).map(item).collect());
+    group(
+        "details",
+        "mistakes",
+        vec![text_element("summary", "", "Mistakes on the way to ACTIVE, and with keys"), drills],
+    )
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {

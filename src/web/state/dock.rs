@@ -8,6 +8,8 @@ pub enum DockTab {
     /// The users on the HSMs.
     #[default]
     Users,
+    /// The keys on the HSMs.
+    Keys,
     /// The audit logs.
     Audit,
     /// The files of the machines.
@@ -20,7 +22,7 @@ pub enum DockTab {
 
 impl DockTab {
     /// The tabs in their order.
-    pub const ALL: [Self; 5] = [Self::Users, Self::Audit, Self::Files, Self::Commands, Self::Faults];
+    pub const ALL: [Self; 6] = [Self::Users, Self::Keys, Self::Audit, Self::Files, Self::Commands, Self::Faults];
 }
 
 /// What the pane remembers.
@@ -34,23 +36,17 @@ pub struct DockState {
     pub more: usize,
     /// The last message of the pane.
     pub said: String,
-    /// Search text of the tab of the users.
-    users_search: String,
-    /// Search text of the tab of the commands.
-    commands_search: String,
+    /// The search text of each tab.
+    searches: [String; DockTab::ALL.len()],
     /// The tool whose commands are shown, and the program that ran in the terminal when the learner chose it. With
     /// another program, the choice no longer counts.
     pub commands_tool: Option<(&'static str, &'static str)>,
-    /// Search text of the tab of the audit logs.
-    audit_search: String,
     /// Index of the HSM whose audit log is shown; `None` for all HSMs.
     pub audit_hsm: Option<usize>,
     /// The tab of the audit logs shows refused operations only.
     pub audit_failed_only: bool,
     /// The tab of the audit logs does not scroll to its end when a log grows.
     pub audit_follow_off: bool,
-    /// Search text of the tab of the files.
-    files_search: String,
     /// The machine whose files are shown; `None` until the learner chooses.
     pub files_machine: Option<MachineId>,
     /// Path of the open file; empty if none is open.
@@ -91,23 +87,7 @@ pub enum DockChange {
 impl DockState {
     /// Returns the search text of a tab; empty for a tab without a search field.
     pub fn search(&self, tab: DockTab) -> &str {
-        match tab {
-            DockTab::Users => &self.users_search,
-            DockTab::Audit => &self.audit_search,
-            DockTab::Files => &self.files_search,
-            DockTab::Commands => &self.commands_search,
-            DockTab::Faults => "",
-        }
-    }
-
-    fn set_search(&mut self, tab: DockTab, text: String) {
-        match tab {
-            DockTab::Users => self.users_search = text,
-            DockTab::Audit => self.audit_search = text,
-            DockTab::Files => self.files_search = text,
-            DockTab::Commands => self.commands_search = text,
-            DockTab::Faults => {}
-        }
+        &self.searches[tab as usize]
     }
 
     /// Applies a change.
@@ -117,7 +97,7 @@ impl DockState {
             DockChange::Tab(tab) => (self.tab, self.more) = (tab, 0),
             DockChange::Wide(wide) => self.wide = Some(wide),
             DockChange::Search(text) => {
-                self.set_search(self.tab, text);
+                self.searches[self.tab as usize] = text;
                 self.more = 0;
             }
             DockChange::More => self.more += 1,

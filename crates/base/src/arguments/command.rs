@@ -15,11 +15,27 @@ pub struct CommandSpec {
     pub options: &'static [Opt],
     /// A published help text, printed as it is in place of the derived one.
     pub help: Option<&'static str>,
+    /// How a published help differs from the derived one. With it the help does not list `--version`.
+    pub page: Option<Page>,
     /// The version of the tool, in the tool itself.
     pub version: &'static str,
-    /// It takes all words that follow and has no help, because its syntax is not known.
-    pub accepts_any_words: bool,
 }
+
+/// How a published help differs from the one that follows from the table.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Page {
+    /// Its usage line, without `Usage: `.
+    pub usage: Option<&'static str>,
+    /// The texts of its options are below their names, though they would fit beside them.
+    pub in_lines: bool,
+    /// It does not say what the command does.
+    pub is_bare: bool,
+    /// No empty line follows its usage.
+    pub is_tight: bool,
+}
+
+/// Says why a text is no value of an option.
+pub type Check = fn(&str) -> Result<(), String>;
 
 /// An option of a command.
 #[derive(Debug)]
@@ -32,9 +48,16 @@ pub struct Opt {
     pub possible: &'static [&'static str],
     /// The command needs it.
     pub required: bool,
-    /// The command needs exactly one of the two options that are marked so.
-    pub either: bool,
-    /// One sentence for the derived help; empty where the command has a published one.
+    /// The command needs exactly one of the two options that have this name here.
+    pub either: Option<&'static str>,
+    /// Another option, without which it cannot be given.
+    pub needs: Option<&'static str>,
+    /// A letter that stands for a long name.
+    pub short: Option<char>,
+    /// What judges its values.
+    pub check: Option<Check>,
+    /// One sentence for the derived help; empty where the command has a published one. Possible values may be
+    /// explained after an empty line.
     pub help: &'static str,
 }
 
@@ -47,6 +70,8 @@ pub enum Value {
     One(&'static str),
     /// One or more words.
     Several(&'static str),
+    /// Any number of words. The option may be repeated.
+    Any(&'static str),
 }
 
 /// The subcommand that clap adds to the others.
@@ -65,7 +90,7 @@ static BUILT_IN: [Opt; 2] = [
 impl CommandSpec {
     /// What most commands have in common.
     pub const PLAIN: Self =
-        Self { name: "", about: "", commands: &[], options: &[], help: None, version: "", accepts_any_words: false };
+        Self { name: "", about: "", commands: &[], options: &[], help: None, page: None, version: "" };
 
     /// Returns its subcommands, with `help`.
     pub fn all_commands(&self) -> Vec<&'static Self> {
@@ -84,10 +109,16 @@ impl CommandSpec {
         self.options.iter().chain(built_in).collect()
     }
 
-    /// Returns the two options of which it needs one, as a usage line has them: `<--token <TOKEN>|--deregister>`.
-    pub(super) fn either(&self) -> Option<String> {
-        let either: Vec<String> = self.options.iter().filter(|option| option.either).map(Opt::to_string).collect();
-        (!either.is_empty()).then(|| format!("<{}>", either.join("|")))
+    /// Returns each two options of which it needs one: their name, and their form in a usage line, such as
+    /// `<--token <TOKEN>|--deregister>`.
+    pub(super) fn either(&self) -> Vec<(&'static str, String)> {
+        let mut names: Vec<_> = self.options.iter().filter_map(|option| option.either).collect();
+        names.dedup();
+        let form = |name| {
+            let options = self.options.iter().filter(|option| option.either == Some(name));
+            (name, format!("<{}>", options.map(Opt::to_string).collect::<Vec<_>>().join("|")))
+        };
+        names.into_iter().map(form).collect()
     }
 
     /// Returns true for the subcommand `help`.
@@ -96,28 +127,37 @@ impl CommandSpec {
     }
 
     /// Returns true if it does nothing without a subcommand.
-    pub(super) fn is_group(&self) -> bool {
+    pub fn is_group(&self) -> bool {
         !self.commands.is_empty() && self.options.is_empty()
     }
 }
 
 impl Opt {
     /// What most options have in common.
-    pub const PLAIN: Self =
-        Self { name: "", value: Value::None, possible: &[], required: false, either: false, help: "" };
+    pub const PLAIN: Self = Self {
+        name: "",
+        value: Value::None,
+        possible: &[],
+        required: false,
+        either: None,
+        needs: None,
+        short: None,
+        check: None,
+        help: "",
+    };
 
     /// Returns the letter that stands for it after one hyphen.
     pub(super) fn letter(&self) -> Option<char> {
         match self.name {
             "help" => Some('h'),
             "version" => Some('V'),
-            name => name.chars().next().filter(|_| !self.is_long()),
+            name => name.chars().next().filter(|_| !self.is_long()).or(self.short),
         }
     }
 
     /// Returns true for an option that may be left out.
     pub(super) fn is_optional(&self) -> bool {
-        !self.required && !self.either
+        !self.required && self.either.is_none()
     }
 
     /// Returns true if its name has two hyphens.
@@ -134,6 +174,7 @@ impl fmt::Display for Opt {
             Value::None => Ok(()),
             Value::One(name) => write!(f, " <{name}>"),
             Value::Several(name) => write!(f, " <{name}>..."),
+            Value::Any(name) => write!(f, " [<{name}>...]"),
         }
     }
 }

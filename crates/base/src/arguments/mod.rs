@@ -9,6 +9,6 @@ mod errors;
 mod parse;
 mod usage;
 
-pub use command::{CommandSpec, Opt, Value};
+pub use command::{Check, CommandSpec, Opt, Page, Value};
 pub use parse::{Matches, parse};
 pub use usage::{EarlyExit, Name};

@@ -96,7 +96,8 @@ impl Reader {
 
     /// Returns true if the next word is a value, also where it is the name of a command.
     fn awaits_value(&self) -> bool {
-        let awaits = |(option, values): &Given| values.is_empty() || matches!(option.value, Value::Several(_));
+        let awaits =
+            |(option, values): &Given| values.is_empty() || matches!(option.value, Value::Several(_) | Value::Any(_));
         self.last.as_ref().is_some_and(awaits)
     }
 
@@ -107,12 +108,9 @@ impl Reader {
         matches: &mut Matches,
     ) -> Result<(), EarlyExit> {
         if command.is_help() {
-            return help(self.place.clone(), words, matches);
+            return Err(help(self.place.clone(), words));
         }
         matches.path.push(command);
-        if command.accepts_any_words {
-            return Ok(());
-        }
         Reader::new(self.place.below(command)).read(words, matches)
     }
 
@@ -141,6 +139,11 @@ impl Reader {
             return Err(self.place.unexpected_argument(&format!("-{}", letter.unwrap_or_default()), ""));
         };
         let value = Some(&letters[1..]).filter(|value| !value.is_empty());
+        // More letters may follow one that takes no value.
+        if let (Some(more), Some(_), Value::None) = (value, option.short, option.value) {
+            self.option(option, None)?;
+            return self.short_option(more);
+        }
         self.option(option, value.map(|value| value.strip_prefix('=').unwrap_or(value)))
     }
 
@@ -164,38 +167,55 @@ impl Reader {
 
     /// Takes an option with its values, or says what is wrong with them.
     fn judge(&mut self, option: &'static Opt, values: Vec<String>) -> Result<(), EarlyExit> {
-        if values.is_empty() && option.value != Value::None {
+        let repeats = matches!(option.value, Value::Any(_));
+        if values.is_empty() && option.value != Value::None && !repeats {
             return Err(self.place.bad_value(option, ""));
         }
-        if let Some(index) = self.given.iter().position(|(other, _)| other.name == option.name) {
+        let earlier = self.given.iter().position(|(other, _)| other.name == option.name);
+        if let Some(index) = earlier.filter(|_| !repeats) {
             self.given.remove(index);
             let message = format!("the argument '{option}' cannot be used multiple times");
             return Err(self.place.error(&[&message, &self.place.usage(&[])]));
         }
-        let is_bad = |value: &&String| !option.possible.is_empty() && !option.possible.contains(&value.as_str());
-        let refused = values.iter().find(is_bad).map(|value| self.place.bad_value(option, value));
-        self.given.push((option, values));
+        let refused = values.iter().find_map(|value| self.refusal(option, value));
+        match earlier {
+            Some(index) => self.given[index].1.extend(values),
+            None => self.given.push((option, values)),
+        }
         refused.map_or(Ok(()), Err)
+    }
+
+    fn refusal(&self, option: &Opt, value: &str) -> Option<EarlyExit> {
+        if !option.possible.is_empty() && !option.possible.contains(&value) {
+            return Some(self.place.bad_value(option, value));
+        }
+        let why = option.check?(value).err()?;
+        Some(self.place.error(&[&format!("invalid value '{value}' for '{option}': {why}")]))
     }
 
     /// Checks the options of the command as a whole, and hands them over.
     fn finish(mut self, matches: &mut Matches) -> Result<(), EarlyExit> {
         self.judge_last()?;
         let (place, given) = (&self.place, self.given_options());
-        let either: Vec<&&Opt> = given.iter().filter(|option| option.either).collect();
-        if let [first, second] = either.as_slice() {
-            let message = format!("the argument '{first}' cannot be used with '{second}'");
-            return Err(place.error(&[&message, &place.usage(&given)]));
+        let given_of = |name| given.iter().filter(|option| option.either == Some(name)).collect::<Vec<_>>();
+        for name in given.iter().filter_map(|option| option.either) {
+            if let [first, second] = given_of(name)[..] {
+                let message = format!("the argument '{first}' cannot be used with '{second}'");
+                return Err(place.error(&[&message, &place.usage(&given)]));
+            }
         }
+        let is_needed = |option: &Opt| option.required || given.iter().any(|other| other.needs == Some(option.name));
         let is_missing = |option: &&Opt| match option.either {
-            true => either.is_empty(),
-            false => option.required && !given.iter().any(|other| other.name == option.name),
+            Some(name) => given_of(name).is_empty(),
+            None => is_needed(option) && !given.iter().any(|other| other.name == option.name),
         };
-        let missing: Vec<&Opt> = place.command().options.iter().filter(is_missing).collect();
+        let mut missing: Vec<&Opt> = place.command().options.iter().filter(is_missing).collect();
+        missing.sort_by_key(|option| !option.required);
         if !missing.is_empty() {
             let mut list: Vec<String> =
-                missing.iter().filter(|option| !option.either).map(ToString::to_string).collect();
-            list.extend(place.command().either().filter(|_| either.is_empty()));
+                missing.iter().filter(|option| option.either.is_none()).map(ToString::to_string).collect();
+            let either = place.command().either().into_iter();
+            list.extend(either.filter(|(name, _)| given_of(name).is_empty()).map(|(_, form)| form));
             let message = format!("the following required arguments were not provided:\n  {}", list.join("\n  "));
             return Err(place.error(&[&message, &place.usage(&[given, missing].concat())]));
         }
@@ -208,15 +228,11 @@ impl Reader {
     }
 }
 
-/// Returns the help of the command that the words name; nothing for one whose help is not known.
-fn help(mut place: CommandPath, words: &[String], matches: &mut Matches) -> Result<(), EarlyExit> {
+/// Returns the help of the command that the words name.
+fn help(mut place: CommandPath, words: &[String]) -> EarlyExit {
     for word in words {
-        let command = place.command().find(word).ok_or_else(|| place.unknown_command(word, ""))?;
-        matches.path.push(command);
-        if command.accepts_any_words {
-            return Ok(());
-        }
+        let Some(command) = place.command().find(word) else { return place.unknown_command(word, "") };
         place = place.below(command);
     }
-    Err(EarlyExit { text: place.help(), status: 0 })
+    EarlyExit { text: place.help(), status: 0 }
 }

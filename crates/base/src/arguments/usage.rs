@@ -87,21 +87,28 @@ impl CommandPath {
             return format!("{text}\n");
         }
         let mut sections = Vec::new();
-        if !command.about.is_empty() {
+        let page = command.page.unwrap_or_default();
+        if !command.about.is_empty() && !page.is_bare {
             sections.push(command.about.to_owned());
         }
-        sections.push(self.usage(&[]));
+        sections.push(page.usage.map_or_else(|| self.usage(&[]), |usage| format!("Usage: {usage}")));
         let mut list = |title: &str, rows: Vec<(String, String)>| {
             if !rows.is_empty() {
-                sections.push(format!("{title}:{}", aligned(&rows)));
+                sections.push(format!("{title}:{}", aligned(&rows, page.in_lines)));
             }
         };
         list("Commands", command.all_commands().iter().map(|sub| (sub.name.into(), sub.about.into())).collect());
         if command.is_help() {
             list("Arguments", vec![("[COMMAND]...".into(), "Print help for the subcommand(s)".into())]);
         }
-        list("Options", command.all_options().into_iter().map(row).collect());
-        sections.join("\n\n") + "\n"
+        let is_listed = |option: &&Opt| command.page.is_none() || option.name != "version";
+        let mut rows: Vec<_> = command.all_options().into_iter().filter(is_listed).map(row).collect();
+        if let (true, Some((_, help))) = (is_long(&rows), rows.last_mut()) {
+            *help += " (see a summary with '-h')";
+        }
+        list("Options", rows);
+        let help = sections.join("\n\n") + "\n";
+        if page.is_tight { help.replace("\n\nOptions:", "\nOptions:") } else { help }
     }
 
     /// Returns the text for `--version`.
@@ -117,7 +124,7 @@ fn push_needed(usage: &mut String, command: &CommandSpec, given: &[&'static Opt]
     for option in needed.chain(given.iter().copied().filter(|option| option.is_optional())) {
         *usage += &format!(" {option}");
     }
-    if let Some(either) = command.either() {
+    for (_, either) in command.either() {
         *usage += &format!(" {either}");
     }
 }
@@ -130,16 +137,29 @@ fn row(option: &Opt) -> (String, String) {
         None => format!("    {option}"),
     };
     match option.possible {
-        [] => (name, option.help.to_owned()),
-        possible => (name, format!("{} [possible values: {}]", option.help, possible.join(", "))),
+        possible if possible.is_empty() || option.help.contains("\n\n") => (name, option.help.to_owned()),
+        possible => {
+            (name, format!("{} [possible values: {}]", option.help, possible.join(", ")).trim_start().to_owned())
+        }
     }
 }
 
+/// Returns true for rows in which values are explained. Empty lines divide such rows.
+fn is_long(rows: &[(String, String)]) -> bool {
+    rows.iter().any(|(_, text)| text.contains("\n\n"))
+}
+
 /// Returns rows of two columns. Where the first one is wide and a text would pass column 100, the texts are below.
-fn aligned(rows: &[(String, String)]) -> String {
+fn aligned(rows: &[(String, String)], in_lines: bool) -> String {
+    if is_long(rows) {
+        let indented = |line: &str| if line.is_empty() { "\n".to_owned() } else { format!("\n          {line}") };
+        let row =
+            |(name, text): &(String, String)| format!("\n  {name}{}", text.lines().map(indented).collect::<String>());
+        return rows.iter().map(row).collect::<Vec<_>>().join("\n");
+    }
     let width = rows.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     let start = width + 4;
-    let is_below = start > 40 && rows.iter().any(|(_, text)| start + text.len() > 100);
+    let is_below = in_lines || start > 40 && rows.iter().any(|(_, text)| start + text.len() > 100);
     let row = |(name, text): &(String, String)| match is_below {
         true => format!("\n  {name}\n          {text}"),
         false => format!("\n  {name:width$}  {text}"),

@@ -64,6 +64,8 @@ pub enum Job {
     },
     /// A [`Task`](super::x509::Task) in JSON.
     X509(String),
+    /// A [`Task`](super::keys::Task) of an HSM in JSON.
+    Key(String),
 }
 
 /// What a job has given.
@@ -104,8 +106,17 @@ pub enum JobOutput {
     },
     /// An [`Answer`](super::x509::Answer) in JSON.
     X509(String),
+    /// An [`Answer`](super::keys::Answer) of an HSM in JSON.
+    Key(String),
     /// It cannot be done.
     Refused(Refusal),
+}
+
+impl JobOutput {
+    /// Returns the job with which a search goes on.
+    pub fn next_job(&self) -> Option<Job> {
+        if let Self::Searched { next, .. } = self { Some(Job::Search(next.clone())) } else { None }
+    }
 }
 
 /// What a key is for, and how large it is.

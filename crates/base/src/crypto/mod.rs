@@ -1,9 +1,11 @@
-//! Cryptographic jobs: make a key, write it in another form, sign, verify; certificates are in [`x509`].
+//! Cryptographic jobs: make a key, write it in another form, sign, verify; certificates are in [`x509`], and the
+//! keys of an HSM in [`keys`].
 //!
 //! A [`Job`] is a plain value, and its [`JobOutput`] depends on nothing else: chance comes with it as a seed. A program
 //! waits for a job as it waits for a file. The crate `dojo-jobs` runs it, so the page has only these types.
 
 mod job;
+pub mod keys;
 mod search;
 pub mod x509;
 

@@ -15,6 +15,9 @@ pub struct Search {
     pub first: Option<Bytes>,
     /// The candidate that is tested next; none before the search for a prime begins.
     pub next: Option<Bytes>,
+    /// The public exponent, where that is not 65,537.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exponent: Option<u32>,
 }
 
 impl Search {
@@ -28,7 +31,7 @@ impl Search {
 
     /// Begins the search for a key whose modulus has this many bits. The size must be one that is offered.
     pub fn new(bits: u32, seed: [u8; 32]) -> Self {
-        Self { bits, seed: Bytes(seed.to_vec()), first: None, next: None }
+        Self { bits, seed: Bytes(seed.to_vec()), first: None, next: None, exponent: None }
     }
 
     /// Returns true once the first prime is found.

@@ -58,10 +58,10 @@ const OTHERS: [&str; 9] = [
 ];
 
 /// The services that are simulated, and the classic one, whose name is easily typed by mistake.
-const SERVICES: [&str; 5] = ["cloudhsmv2", "cloudhsm", "ec2", "sts", "configure"];
+const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
 
 /// What the simulator names when it is asked for another service.
-const ALL: &str = "aws cloudhsmv2, aws ec2, aws sts and aws configure";
+const ALL: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 
 impl Line {
     /// Returns the last value of a global option.

@@ -5,11 +5,13 @@
 //! It prints nothing: every tool has its own words.
 
 mod connections;
+mod keys;
 mod origin;
 mod server;
 
 pub use connections::{Connections, Encryption, OpenError};
 use dojo_base::clock::LabTime;
+pub use keys::{Answered, FoundKey, KeyOrder, event_about, key_event, number_keys};
 pub use origin::EventOrigin;
 pub use server::{PORT, SDK_PORT, Server, is_host};
 

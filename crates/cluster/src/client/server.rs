@@ -67,8 +67,11 @@ impl Server {
         self.device(cluster).is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
     }
 
-    /// Returns the device and the session on it, as long as that is open. The server is not asked.
-    pub(super) fn device<'c>(&self, cluster: &'c Cluster) -> Result<(&'c Hsm, SessionHandle), HsmError> {
+    /// Returns the device and the session on it. The server is not asked.
+    ///
+    /// # Errors
+    /// [`HsmError::SessionLost`] where the session is not open.
+    pub fn device<'c>(&self, cluster: &'c Cluster) -> Result<(&'c Hsm, SessionHandle), HsmError> {
         let hsm = cluster.at(&self.hostname).ok_or(HsmError::SessionLost)?;
         let session = self.session.filter(|handle| hsm.has_session(*handle)).ok_or(HsmError::SessionLost)?;
         Ok((hsm, session))

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::hsm::{HsmError, Operation};
+use crate::hsm::{HsmError, KeyOperation, Operation};
 
 /// One fault, or the end of all faults. Its words are the same everywhere: typed, in a lesson, and in saved records.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,8 +44,9 @@ pub struct Trigger {
     user: Option<String>,
 }
 
-/// The commands of the utility that ask something of a device. A planned fault names an operation by them. A roll-back
-/// creates a user; `syncUser` reads from one device and writes to the other.
+/// The commands of CMU and of KMU that ask something of a device. A planned fault names an operation by them. A
+/// roll-back creates a user; `syncUser` and `syncKey` read from one device and write to the other. `genSymKey` stands
+/// for every new key, and `sign` for every use of one.
 pub const COMMANDS: &[&str] = &[
     "loginHSM",
     "logoutHSM",
@@ -63,12 +64,23 @@ pub const COMMANDS: &[&str] = &[
     "delToken",
     "getMValue",
     "setMValue",
+    "findAllKeys",
+    "getKeyInfo",
+    "getAttribute",
+    "setAttribute",
+    "shareKey",
+    "syncKey",
+    "findKey",
+    "genSymKey",
+    "deleteKey",
+    "wrapKey",
+    "sign",
 ];
 
 /// Those of them that are about a user.
 const ABOUT_USER: &[&str] = &["loginHSM", "logoutHSM", "createUser", "deleteUser", "changePswd", "syncUser"];
 
-/// Returns the command for an operation; empty for one on the session itself.
+/// Returns the command for an operation; empty for one that has none.
 pub(super) fn command_of(operation: &Operation) -> &'static str {
     match operation {
         Operation::Login { .. } => "loginHSM",
@@ -78,11 +90,22 @@ pub(super) fn command_of(operation: &Operation) -> &'static str {
         Operation::ChangePassword { .. } => "changePswd",
         Operation::ExtractUser { .. } | Operation::InsertUser(_) => "syncUser",
         Operation::RegisterQuorumKey { .. } => "registerQuorumPubKey",
-        Operation::GetToken { .. } => "getToken",
+        Operation::GetToken { .. } | Operation::Key(KeyOperation::GetToken(..)) => "getToken",
         Operation::ApproveToken { .. } => "approveToken",
         Operation::DeleteTokens(_) => "delToken",
         Operation::SetMValue { .. } => "setMValue",
-        Operation::Challenge | Operation::Encrypt | Operation::Close(_) => "",
+        Operation::Key(KeyOperation::Create(..)) => "genSymKey",
+        Operation::Key(KeyOperation::Extract(_) | KeyOperation::Insert(_)) => "syncKey",
+        Operation::Key(KeyOperation::Delete(_) | KeyOperation::Discard(_)) => "deleteKey",
+        Operation::Key(KeyOperation::Share { .. }) => "shareKey",
+        Operation::Key(KeyOperation::Change(..)) => "setAttribute",
+        Operation::Key(KeyOperation::Use(..)) => "sign",
+        Operation::Key(KeyOperation::Wrap { .. }) => "wrapKey",
+        Operation::Key(KeyOperation::SpendToken(..))
+        | Operation::Mtls(_)
+        | Operation::Challenge
+        | Operation::Encrypt
+        | Operation::Close(_) => "",
     }
 }
 

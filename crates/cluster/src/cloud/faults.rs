@@ -165,7 +165,7 @@ impl Node {
         }
         match (operation, self.faults.answers()) {
             (Operation::Close(_), false) => return self.lose(at, handle),
-            (Operation::Challenge | Operation::Encrypt, false) => return Err(HsmError::SessionLost),
+            (_, false) if operation.is_about_session() => return Err(HsmError::SessionLost),
             // Nothing would change, so the device stays shared with its snapshots.
             (Operation::Encrypt, _) if self.hsm().is_encrypted(handle) => return Ok(Reply::Done),
             _ if operation.is_about_session() => return self.device_mut().perform(at, handle, operation),
@@ -175,7 +175,8 @@ impl Node {
             true => Delivery::Answered,
             false => {
                 let (hsm, command) = (self.hsm(), command_of(operation));
-                let (user, permitted) = (hsm.user_named(handle, operation), hsm.permits(at, handle, operation));
+                let (user, permitted) =
+                    (hsm.user_named(handle, operation), hsm.authorise(at, handle, operation).is_ok());
                 self.faults.deliver(&Asked { command, user, permitted })
             }
         };

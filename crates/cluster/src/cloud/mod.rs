@@ -5,17 +5,22 @@
 
 mod fault;
 mod faults;
+mod keys;
 
 use std::{fmt, rc::Rc};
 
 use dojo_base::clock::LabTime;
 pub use fault::{COMMANDS, Fault, Trigger};
 pub use faults::Faults;
+pub use keys::{SYNCHRONIZATION_MINUTES, merged};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     assets,
-    hsm::{Card, Client, Hsm, HsmError, Operation, Reply, SessionHandle, UserType, first_certificate},
+    hsm::{
+        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, UserType, Verdict,
+        first_certificate,
+    },
 };
 
 /// State of a cluster, as far as labs have it (`docs/reference/lifecycle.md` 3).
@@ -136,6 +141,9 @@ pub struct Cluster {
     /// The ports that its security group closes to the client instance.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     closed_ports: Vec<u16>,
+    /// The handles of the keys that were deleted on some HSMs only.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    deleted_keys: Vec<u32>,
 }
 
 impl Cluster {
@@ -158,6 +166,7 @@ impl Cluster {
             trust_anchor: None,
             certificate: None,
             closed_ports: Vec::new(),
+            deleted_keys: Vec::new(),
         }
     }
 
@@ -225,6 +234,11 @@ impl Cluster {
         let Some(certificate) = first_certificate(pem) else { return };
         self.devices_mut().for_each(|hsm| hsm.trust(&certificate));
         self.trust_anchor = Some(pem.to_owned());
+    }
+
+    /// Returns true if a file has the trust anchor of every HSM.
+    pub fn is_owned_by(&self, file: &[u8]) -> bool {
+        self.nodes.iter().all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right)
     }
 
     /// Returns the state.
@@ -307,7 +321,17 @@ impl Cluster {
         handle: SessionHandle,
         operation: &Operation,
     ) -> Result<Reply, HsmError> {
+        let deleted = match operation {
+            Operation::Key(KeyOperation::Delete(key) | KeyOperation::Discard(key)) => {
+                self.at(eni_ip).and_then(|hsm| hsm.key(*key)).map(|_| *key)
+            }
+            _ => None,
+        };
         let outcome = self.node_mut(eni_ip).ok_or(HsmError::SessionLost)?.perform(at, handle, operation);
+        // The answer does not tell: a connection may be lost after the work.
+        if let Some(key) = deleted.filter(|key| self.at(eni_ip).is_some_and(|hsm| hsm.key(*key).is_none())) {
+            self.note_deleted(key);
+        }
         self.update_state();
         outcome
     }

@@ -12,3 +12,9 @@ pub(super) fn succeeded(answers: &Answers) -> Result<(), HsmError> {
     }
     answers.iter().find_map(|answer| answer.as_ref().err()).map_or(Ok(()), |error| Err(*error))
 }
+
+/// Returns the outcome of an operation that some HSMs may have carried out before. They refuse it with `done`.
+pub(super) fn finished(answers: &Answers, done: HsmError) -> Result<(), HsmError> {
+    let news: Answers = answers.iter().filter(|answer| **answer != Err(done)).cloned().collect();
+    if news.is_empty() && !answers.is_empty() { Err(done) } else { succeeded(&news) }
+}

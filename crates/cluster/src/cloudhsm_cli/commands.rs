@@ -8,15 +8,16 @@ use dojo_base::event::ToolEvent;
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    answers::{Answers, succeeded},
+    answers::{Answers, finished, succeeded},
     given::{Replay, Stop},
     reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users, role_word, success},
     request::{Action, PASSWORD_LENGTH, Request, Role},
+    table::CLUSTER_IDS,
     token_sign::Factors,
 };
 use crate::{
-    client::EventOrigin,
-    hsm::{Hsm, HsmError, KeyChange, Operation, Reply, Service, User, UserType},
+    client::{EventOrigin, key_event},
+    hsm::{Hsm, HsmError, KeyChange, Operation, Reply, User, UserType},
     inferred,
     secret::Secret,
 };
@@ -46,7 +47,24 @@ impl CloudhsmCli {
             Action::Activate => return Ok(self.activate(password()?, context)?),
             Action::HsmInfo => return Ok(self.hsm_info(context)?),
             Action::ListUsers => return Ok(self.list_users(context)?),
-            Action::ReplicateUser => return Ok(self.replicate_user(user_type, name, context)?),
+            Action::ReplicateUser => return Ok(self.replicate_user(request, user_type, context)?),
+            Action::ListKeys => return self.list_keys(request, context),
+            Action::GenerateSecret | Action::GeneratePair => return self.generate(request, replay, context),
+            Action::ImportKey => return self.import(request, replay, context),
+            Action::DeleteKey => return self.delete_key(request, replay, context),
+            Action::ShareKey | Action::UnshareKey => return self.share_key(request, replay, context),
+            Action::SetAttribute => return self.set_attribute(request, replay, context),
+            Action::GenerateFile => return self.generate_file(request, replay, context),
+            Action::Wrap => return self.wrap(request, replay, context),
+            Action::Unwrap => return self.unwrap(request, replay, context),
+            Action::ReplicateKey => return self.replicate_key(request, replay, context),
+            Action::Sign => return self.sign(request, replay, context),
+            Action::Verify => return self.verify(request, replay, context),
+            Action::RegisterAnchor
+            | Action::DeregisterAnchor
+            | Action::ListAnchors
+            | Action::GetEnforcement
+            | Action::SetEnforcement => return self.mtls(request, replay, context),
             Action::GenerateToken => return self.generate_token(request, replay, context),
             Action::ListTokens => return self.list_tokens(context),
             Action::ListQuorumValues => return self.list_quorum_values(context),
@@ -106,12 +124,16 @@ impl CloudhsmCli {
         answers
     }
 
-    /// Returns the event of an operation that succeeds; `None` for one that has none.
-    fn event(&self, index: usize, operation: &Operation, context: &Context) -> Option<ToolEvent> {
+    /// Returns who is logged in on a server, and its address, for events.
+    pub(super) fn origin(&self, index: usize, context: &Context) -> EventOrigin {
         let server = &self.connections.servers()[index];
         let by = server.logged_in(context.network.cluster).map_or("", User::name).to_owned();
-        let address = server.hostname.clone();
-        let origin = EventOrigin { program: PROGRAM, by, address, alone: false, single: self.single };
+        EventOrigin { program: PROGRAM, by, address: server.hostname.clone(), alone: false, single: self.single }
+    }
+
+    /// Returns the event of an operation that succeeds; `None` for one that has none.
+    fn event(&self, index: usize, operation: &Operation, context: &Context) -> Option<ToolEvent> {
+        let origin = self.origin(index, context);
         let word = |user_type: UserType| role_word(user_type).to_owned();
         Some(match *operation {
             Operation::CreateUser { user_type, name, password, .. } => ToolEvent::new("user-created")
@@ -146,6 +168,7 @@ impl CloudhsmCli {
                 ToolEvent::new("token-approved").with("approvals", approvals.len()).with_all(origin.fields())
             }
             Operation::DeleteTokens(_) => ToolEvent::new("token-deleted").with_all(origin.fields()),
+            Operation::Key(operation) => return key_event(operation, self.hsm(index, context)?, &origin),
             _ => return None,
         })
     }
@@ -178,7 +201,7 @@ impl CloudhsmCli {
 
     /// Logs a user in on all HSMs. One HSM checks the password first, each time the next one, so that a wrong password
     /// counts on one HSM only (`docs/reference/cloudhsm-cli.md` 6.4).
-    fn log_in(
+    pub(super) fn log_in(
         &mut self,
         role: Role,
         name: &str,
@@ -276,19 +299,37 @@ impl CloudhsmCli {
         Err(Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster"))
     }
 
-    /// Copies a user to the HSMs that lack it, from the first one that has it (`docs/reference/cloudhsm-cli.md` 16).
-    fn replicate_user(&mut self, user_type: UserType, name: &str, context: &mut Context) -> Result<String, Refusal> {
-        let servers = self.connections.connected();
+    /// Copies a user from the first HSM of the source that has it to the HSMs of the destination that lack it
+    /// (`docs/reference/cloudhsm-cli-keys.md` 7.1).
+    fn replicate_user(
+        &mut self,
+        request: &Request,
+        user_type: UserType,
+        context: &mut Context,
+    ) -> Result<String, Refusal> {
+        let (name, servers) = (&*request.username, self.connections.connected());
         for index in &servers {
             self.connections.require_login(*index, true, &mut context.network)?;
         }
-        let id_on = |index: &usize| Some(self.hsm(*index, context)?.user(user_type, name)?.id());
-        let (source, id) =
-            servers.iter().find_map(|index| Some((*index, id_on(index)?))).ok_or(HsmError::NoSuchUser)?;
-        let lacking: Vec<_> = servers.iter().copied().filter(|index| id_on(index).is_none()).collect();
+        // Within one cluster it repairs just that.
+        if request.option(CLUSTER_IDS[0]) != request.option(CLUSTER_IDS[1]) {
+            self.check_coverage(user_type, name, context)?;
+        }
+        let id_on = |index: usize| Some((index, self.hsm(index, context)?.user(user_type, name)?.id()));
+        let (source, id) = servers.into_iter().find_map(id_on).ok_or(HsmError::NoSuchUser)?;
         let extracted = self.perform_on(&[source], &Operation::ExtractUser { id }, context).remove(0)?;
         let Reply::MaskedUser(user) = extracted else { return Err(HsmError::NoSuchUser.into()) };
-        let answers = self.perform_on(&lacking, &Operation::InsertUser(&user), context);
+        let is_clone = self.turn_to_destination(request, context)?;
+        self.require_officer(context)?;
+        let servers = self.connections.connected();
+        let lacks = |index: &usize| {
+            !is_clone || self.hsm(*index, context).is_none_or(|hsm| hsm.user(user_type, name).is_none())
+        };
+        let lacking: Vec<_> = servers.iter().copied().filter(lacks).collect();
+        let answers = match is_clone {
+            true => self.perform_on(&lacking, &Operation::InsertUser(&user), context),
+            false => vec![Err(HsmError::ForeignMaskedObject); lacking.len()],
+        };
         let (failed, all) = (answers.iter().filter(|answer| answer.is_err()).count(), servers.len());
         if failed > 0 {
             return Err(Refusal::new(
@@ -322,7 +363,7 @@ impl CloudhsmCli {
             let users = hsm.users().iter();
             found.extend(users.map(|user| (key(user), role_word(user.user_type()), hsm.is_locked(user), keys(user))));
             has_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
-            has_quorum |= Service::ALL.into_iter().any(|service| hsm.m_value(service) > 1);
+            has_quorum |= hsm.services().iter().any(|service| hsm.m_value(*service) > 1);
         }
         found.sort_by(|(one, ..), (other, ..)| one.cmp(other));
         let users = found.chunk_by(|(one, ..), (other, ..)| one == other).map(|same| {
@@ -390,10 +431,4 @@ fn rank(user_type: UserType) -> u8 {
 /// Refuses a new password of another length.
 fn checked(password: &Secret) -> Result<&Secret, HsmError> {
     if PASSWORD_LENGTH.contains(&password.length()) { Ok(password) } else { Err(HsmError::PasswordLength) }
-}
-
-/// Returns the outcome of an operation that some HSMs may have carried out before. They refuse it with `done`.
-fn finished(answers: &Answers, done: HsmError) -> Result<(), HsmError> {
-    let news: Answers = answers.iter().filter(|answer| **answer != Err(done)).cloned().collect();
-    if news.is_empty() && !answers.is_empty() { Err(done) } else { succeeded(&news) }
 }

@@ -34,8 +34,6 @@ struct Entry {
 struct Cluster {
     hsm_ca_file: String,
     servers: Vec<Host>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    client_cert_hsm_tls_path: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,8 +55,7 @@ struct Logging {
 impl Config {
     /// Returns the file as `configure-cli` writes it for HSMs at these addresses.
     pub fn new(trust_anchor: &str, log_file: &str, addresses: &[&str]) -> Self {
-        let cluster =
-            Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses), client_cert_hsm_tls_path: None };
+        let cluster = Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses) };
         Self {
             clusters: vec![Entry { r#type: HSM_TYPES[0].to_owned(), cluster }],
             logging: Logging {
@@ -88,41 +85,39 @@ impl Config {
         saved::write_tree(&hosts(addresses))
     }
 
-    /// Returns what the file asks for that is not simulated.
-    pub(super) fn unsupported(&self) -> Option<&'static str> {
-        match &self.clusters[..] {
-            [_, _, ..] => Some("several clusters"),
-            [Entry { cluster, .. }] if cluster.client_cert_hsm_tls_path.is_some() => Some("mutual TLS"),
-            _ => None,
-        }
-    }
-
-    /// Returns the HSMs that the tool asks for the cluster, and the path of the trust anchor.
+    /// Returns the HSMs that the tool asks for the first cluster, and the path of its trust anchor.
     ///
     /// # Errors
     /// What the tool says of a file that it cannot use.
     pub fn servers(self) -> Result<(Vec<Server>, String), String> {
-        let invalid = |key: &str, value: &str| fill(INVALID_VALUE, &[("key", key), ("value", value)]);
-        let mut clusters = self.clusters.into_iter();
-        let (entry, more) = (clusters.next(), clusters.next());
-        let Entry { r#type, cluster } = entry.ok_or_else(|| invalid("clusters", "[]"))?;
-        if more.is_some() {
-            return Err(SEVERAL_CLUSTERS.to_owned());
+        self.clusters.into_iter().next().ok_or_else(|| invalid("clusters", "[]"))?.servers()
+    }
+
+    /// Returns the HSMs for each cluster.
+    pub(super) fn all_servers(self) -> Result<Vec<Vec<Server>>, String> {
+        if self.clusters.is_empty() {
+            return Err(invalid("clusters", "[]"));
         }
-        let Cluster { hsm_ca_file: trust_anchor, mut servers, .. } = cluster;
+        self.clusters.into_iter().map(|entry| Ok(entry.servers()?.0)).collect()
+    }
+}
+
+impl Entry {
+    fn servers(self) -> Result<(Vec<Server>, String), String> {
+        let Cluster { hsm_ca_file: trust_anchor, mut servers } = self.cluster;
         if let Some(wrong) = servers.iter().find(|host| !is_host(&host.hostname)) {
             return Err(invalid("hostname", &wrong.hostname));
         }
-        servers.retain(|host| host.enable && HSM_TYPES.contains(&r#type.as_str()));
+        servers.retain(|host| host.enable && HSM_TYPES.contains(&self.r#type.as_str()));
         let server = |host: Host| Server::new(host.hostname.clone(), host.hostname, host.port, trust_anchor.clone());
         Ok((servers.into_iter().map(server).collect(), trust_anchor))
     }
 }
 
-/// A value that the tool cannot use (`docs/reference/cloudhsm-cli.md` 9).
-const INVALID_VALUE: &str = "Config key {key} has invalid value {value}";
-/// More than one cluster in the file (`docs/reference/cloudhsm-cli.md` 14).
-const SEVERAL_CLUSTERS: &str = "multiple clusters provided in configuration file. Please specify `cluster-id`";
+/// Returns what the tool says of a value that it cannot use (`docs/reference/cloudhsm-cli.md` 9).
+fn invalid(key: &str, value: &str) -> String {
+    fill("Config key {key} has invalid value {value}", &[("key", key), ("value", value)])
+}
 
 fn hosts(addresses: &[&str]) -> Vec<Host> {
     let host = |address: &&str| Host { hostname: (*address).to_owned(), port: SDK_PORT, enable: true };

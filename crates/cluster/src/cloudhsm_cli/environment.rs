@@ -17,6 +17,10 @@ pub struct Environment {
     role: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pin: Option<Pin>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    destination_role: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    destination_pin: Option<Pin>,
 }
 
 /// `<name>:<password>`.
@@ -32,6 +36,9 @@ pub const ROLE: &str = "CLOUDHSM_ROLE";
 /// The variable with name and password.
 pub const PIN: &str = "CLOUDHSM_PIN";
 
+/// What is in front of both names for the destination of a replication (`docs/reference/cloudhsm-cli-keys.md` 4.14).
+const DESTINATION: &str = "DESTINATION_";
+
 /// Who logs in before a single command.
 pub(super) struct Credentials<'a> {
     pub role: Role,
@@ -42,16 +49,25 @@ pub(super) struct Credentials<'a> {
 impl Environment {
     /// Sets a variable, or removes it with an empty value. Returns false for a variable that the tool does not read.
     pub fn set(&mut self, name: &str, value: &str, salt: &Salt) -> bool {
+        let (name, role, kept) = match name.strip_prefix(DESTINATION) {
+            Some(name) => (name, &mut self.destination_role, &mut self.destination_pin),
+            None => (name, &mut self.role, &mut self.pin),
+        };
         match name {
-            ROLE => self.role = Some(value.to_owned()).filter(|_| !value.is_empty()),
+            ROLE => *role = Some(value.to_owned()).filter(|_| !value.is_empty()),
             PIN => {
                 let (name, password) = value.split_once(':').unwrap_or(("", value));
                 let pin = Pin { name: name.to_owned(), password: Secret::new(salt, password) };
-                self.pin = Some(pin).filter(|_| !value.is_empty());
+                *kept = Some(pin).filter(|_| !value.is_empty());
             }
             _ => return false,
         }
         true
+    }
+
+    /// Returns true for a variable that the tool reads.
+    pub fn reads(name: &str) -> bool {
+        [ROLE, PIN].contains(&name.strip_prefix(DESTINATION).unwrap_or(name))
     }
 
     /// Returns true if no variable is set.
@@ -64,12 +80,23 @@ impl Environment {
     /// # Errors
     /// The first variable that is missing or has another form.
     pub(super) fn credentials(&self) -> Result<Option<Credentials<'_>>, Refusal> {
-        if self.is_empty() {
-            return Ok(None);
-        }
-        let invalid = |name| Refusal::new("environment", fill(inferred::CLI_ENVIRONMENT, &[("name", name)]));
-        let role = self.role.as_deref().and_then(Role::find).ok_or_else(|| invalid(ROLE))?;
-        let pin = self.pin.as_ref().filter(|pin| !pin.name.is_empty()).ok_or_else(|| invalid(PIN))?;
-        Ok(Some(Credentials { role, username: &pin.name, password: &pin.password }))
+        let is_set = self.role.is_some() || self.pin.is_some();
+        is_set.then(|| credentials("", self.role.as_deref(), self.pin.as_ref())).transpose()
     }
+
+    /// Returns who logs in on the destination of a replication.
+    ///
+    /// # Errors
+    /// As [`Environment::credentials`], also where neither variable is set.
+    pub(super) fn destination(&self) -> Result<Credentials<'_>, Refusal> {
+        credentials(DESTINATION, self.destination_role.as_deref(), self.destination_pin.as_ref())
+    }
+}
+
+fn credentials<'a>(prefix: &str, role: Option<&str>, pin: Option<&'a Pin>) -> Result<Credentials<'a>, Refusal> {
+    let invalid =
+        |name| Refusal::new("environment", fill(inferred::CLI_ENVIRONMENT, &[("name", &format!("{prefix}{name}"))]));
+    let role = role.and_then(Role::find).ok_or_else(|| invalid(ROLE))?;
+    let pin = pin.filter(|pin| !pin.name.is_empty()).ok_or_else(|| invalid(PIN))?;
+    Ok(Credentials { role, username: &pin.name, password: &pin.password })
 }

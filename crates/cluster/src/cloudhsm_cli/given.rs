@@ -27,6 +27,8 @@ pub(super) enum Given {
     Job(JobOutput),
     /// What the command has kept: bytes of each server, by its index.
     Kept(Vec<(usize, Bytes)>),
+    /// A text that the command has kept.
+    Noted(String),
 }
 
 impl Recorded for Given {
@@ -64,9 +66,9 @@ pub(super) fn read<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], 
 }
 
 /// Writes a file, or refuses the command.
-pub(super) fn write(replay: &mut Replay, path: &str, text: String) -> Result<(), Stop> {
+pub(super) fn write(replay: &mut Replay, path: &str, bytes: impl Into<Vec<u8>>) -> Result<(), Stop> {
     replay
-        .write(path, text.into_bytes())?
+        .write(path, bytes.into())?
         .then_some(())
         .ok_or_else(|| failed("file-write", inferred::CLI_FILE_NOT_WRITTEN, path))
 }
@@ -81,6 +83,16 @@ pub(super) fn keep(
     }
     let made = ask()?;
     replay.keep(Given::Kept(made.iter().map(|(server, bytes)| (*server, Bytes(bytes.clone()))).collect()));
+    Ok(made)
+}
+
+/// Does something once, and keeps the text that it gives.
+pub(super) fn once(replay: &mut Replay, act: impl FnOnce() -> Result<String, Refusal>) -> Result<String, Stop> {
+    if let Some(kept) = replay.take(|given| if let Given::Noted(kept) = given { Some(kept) } else { None }) {
+        return Ok(kept.clone());
+    }
+    let made = act()?;
+    replay.keep(Given::Noted(made.clone()));
     Ok(made)
 }
 

@@ -281,3 +281,58 @@ Options:
           Possible values:
           - user: Deletes all token(s) of currently logged in user
           - all:  Deletes all token(s) on the HSM";
+
+/// `docs/reference/cloudhsm-cli-keys.md` 5.1. It follows no rule of the others.
+pub(super) const CRYPTO_SIGN_ML_DSA: &str = "\
+Signs data with a ML-DSA private key
+
+Usage: crypto sign ml-dsa [OPTIONS] --key-filter <KEY_FILTER> --data-type <DATA_TYPE> --hash-function <HASH_FUNCTION>
+
+Options:
+      --key-filter <KEY_FILTER>
+          The key reference or a list of key attributes to filter for a key to sign with
+
+      --hash-function <HASH_FUNCTION>
+          The hash function to use with ML-DSA. [possible values: shake256]
+
+      --data <DATA>
+          Data to be signed
+
+      --data-path <DATA_PATH>
+          Path to file containing data to be signed
+
+      --data-type <DATA_TYPE>
+          Specifies if the data is raw or has been processed using external mu. [possible values: raw, external-mu]
+
+      --approval <APPROVAL>
+          File path of signed quorum token file to approve operation. Necessary for keys with quorum enabled
+
+  -h, --help
+          Print help";
+
+/// `docs/reference/cloudhsm-cli-keys.md` 6.2.
+pub(super) const MTLS_DEREGISTER: &str = "\
+Deregister a trust anchor for mtls
+
+Usage: cluster mtls deregister-trust-anchor [OPTIONS] --certificate-reference [<CERTIFICATE_REFERENCE>...]
+
+Options:
+      --certificate-reference <CERTIFICATE_REFERENCE>  A hexadecimal or decimal certificate reference
+      --cluster-id <CLUSTER_ID>                        Unique Id to choose which of the clusters in the config file to run the operation against. If not provided, will fall back to the value provided when interactive mode was started, or error
+      --approval <APPROVAL>                            Filepath of signed quorum token file to approve operation
+  -h, --help                                           Print help";
+
+/// The last service in [`QUORUM_GENERATE`], and what the tool of 2026 has in its place
+/// (`docs/reference/cloudhsm-cli-keys.md` 7.2).
+pub(super) const LATER_SERVICES: (&str, &str) = (
+    "- registration:
+            Registration service is used for registering a public key for quorum authentication",
+    "- cluster:
+            Cluster management service is used for executing quorum for cluster wide configuration managements like mtls enforcement, mtls registration and mtls deregistration
+          - registration:
+            Registration service is used for registering a public key for quorum authentication
+          - key-usage:
+            Key usage service is used for executing quorum authenticated key usage operations
+          - key-management:
+            Key management service is used for executing quorum authenticated key management operations",
+);

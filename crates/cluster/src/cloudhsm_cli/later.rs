@@ -14,12 +14,6 @@ pub(super) static GLOBAL: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The first words of commands that are not simulated.
-const COMMANDS: [&str; 2] = ["crypto", "cluster mtls"];
-
-/// The services of a quorum that are not simulated.
-const SERVICES: [&str; 3] = ["cluster", "key-management", "key-usage"];
-
 /// Takes the global options out of a line. Returns them, and the other words.
 ///
 /// # Errors
@@ -38,25 +32,22 @@ pub(super) fn take_global(words: &[String]) -> Result<(Matches, Vec<String>), Ea
     Ok((arguments::parse(&GLOBAL, &global, Name::Hidden)?, others))
 }
 
-/// Returns the path of the configuration that the arguments of the tool name.
-pub fn named_config(arguments: &[String]) -> Option<String> {
-    take_global(arguments).ok()?.0.get("config").map(str::to_owned)
+/// Returns the value of a global option among the arguments of the tool.
+pub(super) fn named(arguments: &[String], option: &str) -> Option<String> {
+    take_global(arguments).ok()?.0.get(option).map(str::to_owned)
 }
 
-/// Returns the command or the service in a line that only later versions have.
-pub(super) fn unsupported(words: &[String]) -> Option<String> {
-    let line = words.join(" ").replace("--service=", "--service ") + " ";
-    let command = line.strip_prefix("help ").unwrap_or(&line);
-    let has_service =
-        |service: &&str| command.starts_with("quorum ") && line.contains(&format!(" --service {service} "));
-    let service = SERVICES.into_iter().find(has_service).map(|service| format!("--service {service}"));
-    COMMANDS.into_iter().find(|name| command.starts_with(&format!("{name} "))).map(str::to_owned).or(service)
+/// Returns the path of the configuration that the arguments of the tool name.
+pub fn named_config(arguments: &[String]) -> Option<String> {
+    named(arguments, "config")
 }
 
 /// Returns the notice for an id that is not that of the cluster.
 pub fn other_cluster(id: &str, cluster: &Cluster) -> Option<String> {
     let own = cluster.id();
     (id != own).then(|| {
-        format!("This lab has one cluster, {own}, and HSM Dojo does not have a second one yet. {id} was not asked.")
+        format!(
+            "This lab has one cluster, {own}. A second one needs aws cloudhsmv2 create-cluster. {id} was not asked."
+        )
     })
 }

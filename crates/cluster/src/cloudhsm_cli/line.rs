@@ -16,6 +16,9 @@ use crate::inferred;
 /// The options whose values are passwords.
 const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
 
+/// Bytes of a command in several lines at most.
+const CONTINUED_MAX: usize = 1 << 16;
+
 /// A word of a line, without its quotes, and where it is.
 struct Word {
     text: String,
@@ -33,6 +36,14 @@ pub fn words(line: &str) -> Result<Vec<String>, String> {
         (_, Some(rest)) if !rest.text.starts_with('#') => Err(inferred::INVALID_QUOTING.to_owned()),
         (words, _) => Ok(words.into_iter().map(|word| word.text).collect()),
     }
+}
+
+/// Returns a line without the backslash at its end, where the command goes on in the next one
+/// (`docs/reference/cloudhsm-cli-keys.md` 2). What is saved in between has no password, so only commands for keys do.
+pub(super) fn continued(line: &str) -> Option<&str> {
+    let start = line.trim_end_matches('\r').strip_suffix('\\').filter(|_| words(line).is_err())?;
+    let is_about_keys = ["key", "crypto"].contains(&start.split_whitespace().next()?);
+    (is_about_keys && start.len() < CONTINUED_MAX && passwords(start).is_empty()).then_some(start)
 }
 
 /// Returns the words of a line, and the rest of it as it was typed: a comment, or a word whose quote is not closed.

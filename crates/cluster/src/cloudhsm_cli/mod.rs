@@ -2,7 +2,8 @@
 //!
 //! `table` has all commands, and `arguments` parses their lines. `start` finds the cluster, `commands` carries a
 //! command out on all HSMs at once, and `reply` words the answer as JSON. Every prompt, file and wait is a position
-//! that can be saved. The tool knows no lesson and no colour. Source: `docs/reference/cloudhsm-cli.md`.
+//! that can be saved. The tool knows no lesson and no colour. Sources: `docs/reference/cloudhsm-cli.md`, and
+//! `docs/reference/cloudhsm-cli-keys.md` for `keys`, `mtls` and `links`.
 
 mod answers;
 mod commands;
@@ -10,8 +11,11 @@ mod config;
 mod environment;
 mod given;
 mod help;
+mod keys;
 mod later;
 pub mod line;
+mod links;
+mod mtls;
 mod reply;
 mod request;
 mod start;
@@ -23,16 +27,20 @@ use dojo_base::{
     arguments,
     arguments::{CommandSpec, EarlyExit, Name},
     bytes::Bytes,
-    clock::LabTime,
+    clock::{Era, LabTime},
     console::{Console, Effect, Prompt, output_hiding},
     crypto,
     event::ToolEvent,
     program::{Event, FileRequest, Outcome, Waiting},
     replay::Need,
+    saved,
 };
 pub use environment::{Environment, PIN, ROLE};
 use given::{Given, Replay, Stop};
+pub use keys::attributes;
 pub use later::{named_config, other_cluster};
+pub use links::{CLIENT_FILES, SEVERAL_CLUSTERS};
+use links::{Link, Others};
 use reply::Refusal;
 pub use reply::role_word;
 use request::Request;
@@ -60,6 +68,10 @@ const INTERRUPTED: i32 = 130;
 pub struct Context<'a> {
     /// The cluster, the time, and the process that runs the tool.
     pub network: Network<'a>,
+    /// The other clusters of the account.
+    pub others: Vec<&'a mut Cluster>,
+    /// The time in which the tool was made.
+    pub era: Era,
     /// Salt of the lab, for secrets.
     pub salt: &'a Salt,
     /// Path of the configuration that is read if the arguments name none.
@@ -80,6 +92,17 @@ pub struct CloudhsmCli {
     single: bool,
     /// The number of logins that were tried. It decides which HSM checks the next password first.
     logins: usize,
+    /// The cluster of `connections`.
+    #[serde(default, skip_serializing_if = "Link::is_default")]
+    link: Link,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    others: Others,
+    /// The id of the cluster that was named at the start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    named: Option<String>,
+    /// With several clusters, the prompt names the user and the cluster after a login.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    prompt: Option<String>,
 }
 
 /// What the tool is doing.
@@ -95,8 +118,12 @@ enum State {
     Connecting { trust_anchor: String, due: LabTime, then: Option<Request> },
     /// Wants the trust anchor, to encrypt its sessions.
     Encrypting { trust_anchor: String, then: Option<Request> },
+    /// Wants the other files of its configuration, or a job about them.
+    Starting { then: Option<Request>, given: Vec<Given>, wants: Need },
     /// At the prompt of interactive mode.
     Ready,
+    /// Wants the rest of a command whose last line has ended with a backslash.
+    Continuing(String),
     /// Asks for the password of a command.
     Asking { request: Request, entries: Vec<Secret> },
     /// Waits for the slowest HSM.
@@ -108,6 +135,7 @@ enum State {
 impl CloudhsmCli {
     /// Handles one event. An event that the tool does not wait for changes nothing. Time comes only when it is due.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
+        context.turn_to(self.connections.servers());
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
             Event::Line(line) => self.line(&line, context),
@@ -128,9 +156,10 @@ impl CloudhsmCli {
             State::Configuring { path, .. } => read(path),
             State::Encrypting { trust_anchor, .. } => read(trust_anchor),
             State::Connecting { due, .. } | State::Working { due, .. } => Waiting::Time(*due),
-            State::Ready => Waiting::Line(Prompt::command(PROMPT)),
+            State::Ready => Waiting::Line(Prompt::command(self.prompt.as_deref().unwrap_or(PROMPT))),
+            State::Continuing(_) => Waiting::Line(Prompt::answer("")),
             State::Asking { request, entries } => Waiting::Line(Prompt::hidden(request.prompt(entries.len()))),
-            State::Replaying { wants, .. } => wants.clone().into(),
+            State::Starting { wants, .. } | State::Replaying { wants, .. } => wants.clone().into(),
         }
     }
 
@@ -138,6 +167,7 @@ impl CloudhsmCli {
     pub fn prompt_kind(&self) -> &'static str {
         match self.state {
             State::Ready => "command",
+            State::Continuing(_) => "rest",
             State::Asking { .. } => "hidden",
             State::Replaying { wants: Need::Line(_), .. } => "answer",
             _ => "",
@@ -158,6 +188,7 @@ impl CloudhsmCli {
     fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.command(line, context),
+            State::Continuing(start) => self.command(&(start + line), context),
             State::Asking { request, mut entries } => {
                 // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
                 context.console.print("\n");
@@ -173,6 +204,9 @@ impl CloudhsmCli {
 
     /// Takes a line of interactive mode.
     fn command(&mut self, line: &str, context: &mut Context) -> Outcome {
+        if let Some(start) = line::continued(line) {
+            return self.stay(State::Continuing(start.to_owned()));
+        }
         let words = match line::words(line) {
             Ok(words) if words.is_empty() => return Outcome::Running,
             Ok(words) => words,
@@ -184,8 +218,16 @@ impl CloudhsmCli {
         };
         match parse(&ROOT, &words, Name::Hidden, &line::password_texts(line), context) {
             Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
-            Ok(Some(request)) => self.ask(request, Vec::new(), context),
+            Ok(Some(request)) => self.begin(request, context),
             Ok(None) | Err(_) => Outcome::Running,
+        }
+    }
+
+    /// Turns to the cluster of a command, and goes on with it.
+    fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
+        match self.choose(request.cluster_id(), context) {
+            Ok(()) => self.ask(request, Vec::new(), context),
+            Err(refusal) => self.finish(&request, Err(refusal), context),
         }
     }
 
@@ -230,6 +272,12 @@ impl CloudhsmCli {
             reply::failure(&refusal)
         });
         context.console.line(&answer);
+        if !self.others.is_empty() {
+            // It stays with the cluster of this command where none was named at the start.
+            _ = self.choose(None, context);
+            self.prompt =
+                self.user_here(context).map(|user| format!("{}@{} > ", user.name().to_ascii_lowercase(), self.link.id));
+        }
         if self.single { self.quit(status, context) } else { Outcome::Running }
     }
 
@@ -237,7 +285,7 @@ impl CloudhsmCli {
     fn end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),
-            State::Asking { .. } | State::Replaying { wants: Need::Line(_), .. } => {
+            State::Continuing(_) | State::Asking { .. } | State::Replaying { wants: Need::Line(_), .. } => {
                 context.console.print("\n");
                 if self.single { self.quit(1, context) } else { Outcome::Running }
             }
@@ -257,7 +305,14 @@ impl CloudhsmCli {
     fn file(&mut self, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Configuring { path, then } => self.configured(&path, file, then, context),
-            State::Encrypting { trust_anchor, then } => self.encrypted(&trust_anchor, file, then, context),
+            State::Encrypting { trust_anchor, then } => {
+                self.link.trust_anchor = trust_anchor;
+                self.go_on_starting(then, vec![Given::File(file.map(Bytes))], context)
+            }
+            State::Starting { then, mut given, wants: Need::Read(_) } => {
+                given.push(Given::File(file.map(Bytes)));
+                self.go_on_starting(then, given, context)
+            }
             State::Replaying { request, given, wants: Need::Read(_) | Need::Write { .. } } => {
                 self.carry_on(request, given, Given::File(file.map(Bytes)), context)
             }
@@ -267,8 +322,13 @@ impl CloudhsmCli {
 
     fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Replaying { request, given, wants: Need::Job(_) } => {
-                self.carry_on(request, given, Given::Job(answer), context)
+            State::Replaying { request, given, wants: Need::Job(_) } => match answer.next_job() {
+                Some(job) => self.stay(State::Replaying { request, given, wants: Need::Job(job) }),
+                None => self.carry_on(request, given, Given::Job(answer), context),
+            },
+            State::Starting { then, mut given, wants: Need::Job(_) } => {
+                given.push(Given::Job(answer));
+                self.go_on_starting(then, given, context)
             }
             other => self.stay(other),
         }
@@ -281,11 +341,22 @@ impl CloudhsmCli {
 
     fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
         // What has not started has not ended.
-        if matches!(self.state, State::Ready | State::Asking { .. } | State::Working { .. } | State::Replaying { .. }) {
+        if matches!(
+            self.state,
+            State::Ready
+                | State::Continuing(_)
+                | State::Asking { .. }
+                | State::Working { .. }
+                | State::Replaying { .. }
+        ) {
             context.console.report(ToolEvent::new("program-ended").with("program", PROGRAM).with("status", status));
         }
-        self.connections.close(closing, &mut context.network);
+        self.close(closing, context);
         Outcome::Ended(status)
+    }
+
+    fn close(&mut self, closing: Closing, context: &mut Context) {
+        self.with_each(context, |cli, context| cli.connections.close(closing, &mut context.network));
     }
 
     fn stay(&mut self, state: State) -> Outcome {
@@ -305,7 +376,8 @@ fn parse(
 ) -> Result<Option<Request>, i32> {
     let early_exit = |EarlyExit { text, status }, context: &mut Context| {
         if status == 0 {
-            context.console.print(&text);
+            let (older, newer) = help::LATER_SERVICES;
+            context.console.print(&if context.era == Era::Y2026 { text.replace(older, newer) } else { text });
         } else {
             context.console.ask(Effect::PrintError(output_hiding(&text, passwords.iter().map(String::as_str))));
             // No command of this tool has capitals. Most commands of CMU have.
@@ -317,32 +389,16 @@ fn parse(
     };
     let (global, words) = later::take_global(words).map_err(|exit| early_exit(exit, context))?;
     let at_prompt = matches!(name, Name::Hidden);
-    let config = (at_prompt && global.has("config")).then(|| format!("{} --config", command_of(root, &words)));
-    if let Some(later) = later::unsupported(&words).or(config) {
-        return Err(not_yet(&later, context));
+    if at_prompt && global.has("config") {
+        return Err(not_yet(&format!("{} --config", command_of(root, &words)), context));
     }
     let matches = arguments::parse(root, &words, name).map_err(|exit| early_exit(exit, context))?;
-    let mut ids: Vec<_> = global.get("cluster-id").into_iter().map(Some).collect();
-    if matches.command() == Action::ReplicateUser.command() {
-        ids.extend(table::CLUSTER_IDS.map(|option| matches.get(option)));
-    }
-    let cluster = &*context.network.cluster;
-    let wrong = |id: Option<&str>| match id {
-        Some(id) => later::other_cluster(id, cluster),
-        None => Some(format!(
-            "The real tool needs --source-cluster-id and --destination-cluster-id. This lab has one cluster, {}.",
-            cluster.id()
-        )),
-    };
-    if let Some(notice) = ids.into_iter().find_map(wrong) {
-        context.console.not_simulated(notice + " Nothing was sent.");
-        context.console.report(ToolEvent::refused(PROGRAM, &matches.command(), "not-yet"));
-        return Err(1);
-    }
     if matches.command() == "interactive" {
         return Ok(None);
     }
-    Request::new(&matches, context.salt).map(Some).map_err(|name| not_yet(&name, context))
+    let mut request = Request::new(&matches, context.salt).map_err(|name| not_yet(&name, context))?;
+    request.options.extend(global.get("cluster-id").map(|id| ("cluster-id".to_owned(), id.to_owned())));
+    Ok(Some(request))
 }
 
 /// Says that a command or an option is not simulated, and returns the exit status.

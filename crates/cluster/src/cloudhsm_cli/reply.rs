@@ -108,7 +108,7 @@ impl Strategy {
 
 #[derive(Serialize)]
 pub(super) struct TokenRows {
-    pub tokens: Vec<TokenRow>,
+    pub tokens: Vec<saved::Value>,
 }
 
 /// A quorum token as `quorum token-sign list` shows it (`docs/reference/cloudhsm-cli.md` 8.3).
@@ -201,6 +201,16 @@ struct Reply<'a, T: ?Sized> {
 /// Returns what the tool prints after a success, without the line break at its end.
 pub(super) fn success<T: Serialize + ?Sized>(data: &T) -> String {
     saved::write_indented(&Reply { error_code: 0, data })
+}
+
+/// Returns the same for an answer that is one sentence.
+pub(super) fn message(words: &str) -> String {
+    success(&serde_json::json!({ "message": words }))
+}
+
+/// Returns the word for something that is on all HSMs, or not.
+pub(super) const fn coverage(is_full: bool) -> &'static str {
+    if is_full { "full" } else { INCONSISTENT }
 }
 
 /// Returns what the tool prints after a refusal, without the line break at its end.

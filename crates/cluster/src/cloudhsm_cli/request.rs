@@ -2,10 +2,13 @@
 
 use std::{collections::BTreeMap, ops::RangeInclusive};
 
-use dojo_base::{arguments::Matches, event::ToolEvent};
+use dojo_base::{
+    arguments::{Matches, Value},
+    event::ToolEvent,
+};
 use serde::{Deserialize, Serialize};
 
-use super::reply::Refusal;
+use super::{keys::attributes::TEMPLATES, reply::Refusal, table::CLUSTER_IDS};
 use crate::{
     cloud::{Cluster, Node},
     hsm::UserType,
@@ -61,13 +64,52 @@ pub enum Action {
     ListTimeouts,
     /// `quorum token-sign delete`.
     DeleteTokens,
+    /// `key list`.
+    ListKeys,
+    /// `key generate-symmetric`.
+    GenerateSecret,
+    /// `key generate-asymmetric-pair`.
+    GeneratePair,
+    /// `key delete`.
+    DeleteKey,
+    /// `key share`.
+    ShareKey,
+    /// `key unshare`.
+    UnshareKey,
+    /// `key set-attribute`.
+    SetAttribute,
+    /// `key generate-file`.
+    GenerateFile,
+    /// `key import`.
+    ImportKey,
+    /// `key wrap`.
+    Wrap,
+    /// `key unwrap`.
+    Unwrap,
+    /// `key replicate`.
+    ReplicateKey,
+    /// `crypto sign`.
+    Sign,
+    /// `crypto verify`.
+    Verify,
+    /// `cluster mtls register-trust-anchor`.
+    RegisterAnchor,
+    /// `cluster mtls deregister-trust-anchor`.
+    DeregisterAnchor,
+    /// `cluster mtls list-trust-anchors`.
+    ListAnchors,
+    /// `cluster mtls get-enforcement`.
+    GetEnforcement,
+    /// `cluster mtls set-enforcement`.
+    SetEnforcement,
     /// `quit`.
     Quit,
 }
 
 impl Action {
-    /// Every action with its command. The other commands of the table are not simulated.
-    pub const ALL: [(Self, &'static str); 19] = [
+    /// Every action with its command. The other commands of the table are not simulated. An algorithm or a mechanism
+    /// may follow a command as one more word.
+    pub const ALL: [(Self, &'static str); 38] = [
         (Self::Activate, "cluster activate"),
         (Self::HsmInfo, "cluster hsm-info"),
         (Self::Login, "login"),
@@ -86,12 +128,38 @@ impl Action {
         (Self::SetQuorumValue, "quorum token-sign set-quorum-value"),
         (Self::ListTimeouts, "quorum token-sign list-timeouts"),
         (Self::DeleteTokens, "quorum token-sign delete"),
+        (Self::ListKeys, "key list"),
+        (Self::GenerateSecret, "key generate-symmetric"),
+        (Self::GeneratePair, "key generate-asymmetric-pair"),
+        (Self::DeleteKey, "key delete"),
+        (Self::ShareKey, "key share"),
+        (Self::UnshareKey, "key unshare"),
+        (Self::SetAttribute, "key set-attribute"),
+        (Self::GenerateFile, "key generate-file"),
+        (Self::ImportKey, "key import"),
+        (Self::Wrap, "key wrap"),
+        (Self::Unwrap, "key unwrap"),
+        (Self::ReplicateKey, "key replicate"),
+        (Self::Sign, "crypto sign"),
+        (Self::Verify, "crypto verify"),
+        (Self::RegisterAnchor, "cluster mtls register-trust-anchor"),
+        (Self::DeregisterAnchor, "cluster mtls deregister-trust-anchor"),
+        (Self::ListAnchors, "cluster mtls list-trust-anchors"),
+        (Self::GetEnforcement, "cluster mtls get-enforcement"),
+        (Self::SetEnforcement, "cluster mtls set-enforcement"),
         (Self::Quit, "quit"),
     ];
 
-    /// Returns the action of a command.
-    pub fn find(command: &str) -> Option<Self> {
-        Self::ALL.iter().find(|(_, name)| *name == command).map(|(action, _)| *action)
+    /// Returns the action of a command, and the word that follows it.
+    pub fn find(command: &str) -> Option<(Self, &str)> {
+        let named = |words| Self::ALL.iter().find(|(_, name)| *name == words).map(|(action, _)| *action);
+        let with_kind = || command.rsplit_once(' ').and_then(|(words, kind)| Some((named(words)?, kind)));
+        named(command).map(|action| (action, "")).or_else(with_kind)
+    }
+
+    /// Returns true for a command on a key that admins have, too.
+    pub(super) fn is_for_admins_too(self) -> bool {
+        matches!(self, Self::SetAttribute | Self::ReplicateKey)
     }
 
     /// Returns the words of the command.
@@ -120,6 +188,7 @@ impl Action {
                 | Self::ListUsers
                 | Self::ListQuorumValues
                 | Self::ListTimeouts
+                | Self::ListAnchors
                 | Self::Quit
         )
     }
@@ -169,6 +238,12 @@ pub(super) struct Request {
     /// The other options with their values, which are empty for a flag.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
+    /// The options that may have several values.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub lists: BTreeMap<String, Vec<String>>,
+    /// The algorithm or the mechanism: the last word of a command that has one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub kind: String,
 }
 
 impl Request {
@@ -178,23 +253,48 @@ impl Request {
     /// The words of a command that is not simulated.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
-        let action = Action::find(&command).ok_or(command)?;
+        let Some((action, kind)) = Action::find(&command) else { return Err(command) };
+        if let Some(template) = matches.get("name").filter(|name| TEMPLATES.contains(name)) {
+            return Err(format!("the attribute {template}"));
+        }
         let username = matches.get("username").unwrap_or_default();
         let password = matches.get("password").or_else(|| matches.get("change-password"));
-        let others = matches.given().filter(|name| !FIELDS.contains(name));
+        let is_list = |name: &&str| {
+            let mut options = matches.path.iter().flat_map(|command| command.options);
+            options.any(|option| option.name == *name && matches!(option.value, Value::Several(_) | Value::Any(_)))
+        };
+        let (lists, others): (Vec<_>, Vec<_>) =
+            matches.given().filter(|name| !FIELDS.contains(name)).partition(is_list);
         let option = |name: &str| (name.to_owned(), matches.get(name).unwrap_or_default().to_owned());
         Ok(Self {
             action,
             username: username.to_owned(),
             role: matches.get("role").and_then(Role::find),
             password: password.map(|text| Secret::new(salt, text)),
-            options: others.map(option).collect(),
+            options: others.into_iter().map(option).collect(),
+            lists: lists.into_iter().map(|name| (name.to_owned(), matches.all(name).to_vec())).collect(),
+            kind: kind.to_owned(),
         })
     }
 
     /// Returns the value of an option; empty for a flag, and `None` where it was not given.
     pub fn option(&self, name: &str) -> Option<&str> {
         self.options.get(name).map(String::as_str)
+    }
+
+    /// Returns the values of an option that may have several.
+    pub fn list(&self, name: &str) -> &[String] {
+        self.lists.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the value of an option that is a number.
+    pub fn number(&self, name: &str) -> Option<usize> {
+        self.option(name)?.parse().ok()
+    }
+
+    /// Returns the id of the cluster that it is for, if it names one.
+    pub fn cluster_id(&self) -> Option<&str> {
+        self.option(CLUSTER_IDS[0]).or(self.option("cluster-id"))
     }
 
     /// Returns the prompt of an entry of the password (`docs/reference/cloudhsm-cli.md` 5).

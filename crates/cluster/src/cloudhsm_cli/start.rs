@@ -4,12 +4,21 @@
 //! The configuration may list one HSM: the tool finds the others through it. An HSM that does not answer is left out,
 //! as long as another one does.
 
-use dojo_base::{arguments::Name, event::ToolEvent, program::Outcome};
+use dojo_base::{arguments::Name, event::ToolEvent, program::Outcome, saved};
 
-use super::{CloudhsmCli, Config, Context, PROGRAM, State, config, later, request::Request, table};
+use super::{
+    CloudhsmCli, Config, Context, PROGRAM, State, config,
+    given::{Given, Replay, Stop},
+    later,
+    links::{CLIENT_FILES, Link},
+    mtls,
+    reply::Refusal,
+    request::Request,
+    table,
+};
 use crate::{
     client::{Connections, Encryption, SDK_PORT, Server, explain_encoding},
-    hsm::Closing,
+    hsm::{Closing, MtlsOperation, Operation},
     inferred::fill,
 };
 
@@ -20,6 +29,16 @@ const UNREACHABLE: &str = "Failed to initialize hsm1 context";
 const NO_FILE: &str =
     "Could not read configuration-referenced file {key} at location {path}: No such file or directory";
 
+/// An HSM admits only clients with a certificate (`docs/reference/cloudhsm-cli-keys.md` 6.6).
+const NOT_ADMITTED: &str = "Error: \"HSM is disconnected\"";
+
+/// What the tool has for a cluster before it connects.
+struct Credentials<'a> {
+    trust_anchor: &'a [u8],
+    /// The trust anchors of the HSMs that have issued the certificate of the client.
+    issuers: Vec<String>,
+}
+
 impl CloudhsmCli {
     /// Reads the arguments, and asks for the configuration file.
     pub(super) fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
@@ -27,10 +46,9 @@ impl CloudhsmCli {
             Err(status) => Outcome::Ended(status),
             Ok(then) => {
                 self.single = then.is_some();
-                self.stay(State::Configuring {
-                    path: later::named_config(arguments).unwrap_or_else(|| context.config.to_owned()),
-                    then,
-                })
+                self.named = later::named(arguments, "cluster-id");
+                let path = later::named(arguments, "config").unwrap_or_else(|| context.config.to_owned());
+                self.stay(State::Configuring { path, then })
             }
         }
     }
@@ -43,56 +61,118 @@ impl CloudhsmCli {
         then: Option<Request>,
         context: &mut Context,
     ) -> Outcome {
-        let config = file.as_ref().and_then(|file| Config::read(&String::from_utf8_lossy(file)).ok());
+        let tree = file.as_ref().and_then(|file| saved::parse(&String::from_utf8_lossy(file)).ok()).unwrap_or_default();
         explain_encoding(path, file.as_deref(), context.console);
-        if let Some(what) = config.as_ref().and_then(Config::unsupported) {
-            context.console.not_simulated(format!("{path} asks for {what}, which HSM Dojo does not have yet."));
-        }
-        let servers = config.ok_or_else(|| config::unreadable(path)).and_then(Config::servers);
-        let (servers, trust_anchor) = match servers {
-            Ok(servers) => servers,
+        let servers = saved::read_tree(&tree).map_err(|_| config::unreadable(path)).and_then(Config::all_servers);
+        let link = |(index, servers)| (Link::new(&tree["clusters"][index]["cluster"]), Connections::new(servers));
+        self.others = match servers {
+            Ok(servers) => servers.into_iter().enumerate().map(link).collect(),
             Err(text) => return fail("config-file", &text, context),
         };
-        self.connections = Connections::new(servers);
-        let cluster = cluster(context);
-        let asked = (0..self.connections.len()).map(|index| self.connections.opening_ends_at(index, &context.network));
-        let found = (0..cluster.len()).map(|index| cluster.opening_ends_at(index, &context.network));
-        let due = asked.chain(found).max().unwrap_or(*context.network.clock);
-        self.stay(State::Connecting { trust_anchor, due, then })
+        (self.link, self.connections) = self.others.remove(0);
+        context.turn_to(self.connections.servers());
+        let due = self.with_each(context, |cli, context| {
+            let (cluster, network) = (cluster(context), &context.network);
+            let is_there = cli.servers().iter().any(|server| network.cluster.at(&server.hostname).is_some());
+            if cli.link.id.is_empty() && is_there {
+                network.cluster.id().clone_into(&mut cli.link.id);
+            }
+            let asked = (0..cli.connections.len()).map(|index| cli.connections.opening_ends_at(index, network));
+            asked.chain((0..cluster.len()).map(|index| cluster.opening_ends_at(index, network))).max()
+        });
+        let due = due.into_iter().flatten().max().unwrap_or(*context.network.clock);
+        self.stay(State::Connecting { trust_anchor: self.link.trust_anchor.clone(), due, then })
     }
 
-    /// Opens and encrypts a session on each HSM, and goes to the prompt, or to its single command.
-    pub(super) fn encrypted(
+    /// Reads what it needs for each cluster, connects, and goes to the prompt, or to its single command.
+    pub(super) fn go_on_starting(
         &mut self,
-        path: &str,
-        file: Option<Vec<u8>>,
         then: Option<Request>,
+        mut given: Vec<Given>,
         context: &mut Context,
     ) -> Outcome {
-        let Some(file) = file else {
-            let text = fill(NO_FILE, &[("key", "hsm_ca_file"), ("path", path)]);
-            return fail("no-certificate-file", &text, context);
+        let mut replay = Replay::new(&given);
+        let outcome = self.connect(then.as_ref(), &mut replay, context);
+        let kept = replay.into_kept();
+        given.extend(kept);
+        match outcome {
+            Err(Stop::Waits(wants)) => self.stay(State::Starting { then, given, wants }),
+            Err(Stop::Ended(refusal)) => {
+                self.close(Closing::Quit, context);
+                fail(refusal.id, &refusal.text, context)
+            }
+            Ok(()) => {
+                context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
+                then.map_or(Outcome::Running, |request| self.begin(request, context))
+            }
+        }
+    }
+
+    /// Connects to all clusters. Only a failure of the one that is meant ends the tool.
+    fn connect(&mut self, then: Option<&Request>, replay: &mut Replay, context: &mut Context) -> Result<(), Stop> {
+        let mut waits = None;
+        let read = self.with_each(context, |cli, context| {
+            match waits.is_none().then(|| cli.credentials(replay, context))? {
+                Ok(credentials) => Some(Ok(credentials)),
+                Err(Stop::Ended(refusal)) => Some(Err(refusal)),
+                Err(Stop::Waits(need)) => {
+                    waits = Some(need);
+                    None
+                }
+            }
+        });
+        waits.map_or(Ok(()), Err)?;
+        let mut read = read.into_iter().flatten();
+        let opened = self.with_each(context, |cli, context| {
+            let outcome = read.next().map(|credentials| cli.open(&credentials?, context));
+            outcome.and_then(Result::err).map(|refusal| (cli.link.id.clone(), refusal))
+        });
+        let is_chosen = match self.choose(then.and_then(Request::cluster_id), context) {
+            Err(refusal) if then.is_none() && self.named.is_some() => return Err(refusal.into()),
+            chosen => chosen.is_ok() || self.others.is_empty(),
         };
+        let failed = opened.into_iter().flatten().find(|(id, _)| is_chosen && *id == self.link.id);
+        failed.map_or(Ok(()), |(_, refusal)| Err(refusal.into()))
+    }
+
+    fn credentials<'a>(&self, replay: &mut Replay<'a>, context: &Context) -> Result<Credentials<'a>, Stop> {
+        let mut read = |key: &str, path: &str| {
+            let missing = || Refusal::new("no-certificate-file", fill(NO_FILE, &[("key", key), ("path", path)]));
+            replay.read(path)?.ok_or_else(|| Stop::from(missing()))
+        };
+        let trust_anchor = read("hsm_ca_file", &self.link.trust_anchor)?;
+        let Some([certificate, key]) = &self.link.client else {
+            return Ok(Credentials { trust_anchor, issuers: Vec::new() });
+        };
+        let (certificate, key) = (read(CLIENT_FILES[0], certificate)?, read(CLIENT_FILES[1], key)?);
+        Ok(Credentials { trust_anchor, issuers: mtls::issuers(certificate, key, replay, context)? })
+    }
+
+    /// Opens and encrypts a session on each HSM of the present cluster.
+    fn open(&mut self, credentials: &Credentials, context: &mut Context) -> Result<(), Refusal> {
         let network = &mut context.network;
         let is_found = (0..self.connections.len()).any(|index| self.connections.open(index, SDK_PORT, network).is_ok());
         self.connections.close(Closing::Quit, network);
         self.connections = if is_found { cluster(context) } else { Connections::default() };
-        let network = &mut context.network;
-        let mut is_right = true;
+        let (network, mut failure) = (&mut context.network, None);
         for index in 0..self.connections.len() {
-            if self.connections.open(index, SDK_PORT, network).is_ok() {
-                is_right &= self.connections.encrypt(index, Some(&file), network) == Ok(Encryption::Done);
+            if self.connections.open(index, SDK_PORT, network).is_err() {
+                continue;
+            }
+            for issuer in &credentials.issuers {
+                // An HSM that lacks this anchor takes the client for one without a certificate.
+                _ = self.connections.perform(index, &Operation::Mtls(MtlsOperation::Present(issuer)), network);
+            }
+            match self.connections.encrypt(index, Some(credentials.trust_anchor), network) {
+                Ok(Encryption::Done) => {}
+                Ok(_) => failure = Some(Refusal::new("wrong-certificate", UNREACHABLE)),
+                Err(_) => failure = Some(Refusal::new("not-mutual", NOT_ADMITTED)),
             }
         }
-        if !is_right || self.connections.connected().is_empty() {
-            self.connections.close(Closing::Quit, network);
-            return fail(if is_right { "no-hsm" } else { "wrong-certificate" }, UNREACHABLE, context);
-        }
-        context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
-        match then {
-            Some(request) => self.ask(request, Vec::new(), context),
-            None => Outcome::Running,
-        }
+        let nobody = self.connections.connected().is_empty().then(|| Refusal::new("no-hsm", UNREACHABLE));
+        let Some(failure) = failure.or(nobody) else { return Ok(()) };
+        self.connections.close(Closing::Quit, network);
+        Err(failure)
     }
 }
 

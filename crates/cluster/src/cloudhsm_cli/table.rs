@@ -1,33 +1,36 @@
 //! The commands of the tool and their options (`docs/reference/cloudhsm-cli.md` 6).
 
-use dojo_base::arguments::{CommandSpec, Opt, Value};
+use dojo_base::arguments::{CommandSpec, Opt, Page, Value};
 
-use super::{help, request::Action};
+use super::{
+    help,
+    keys::{
+        attributes,
+        table::{CRYPTO, KEY, TOKEN_FILTER},
+    },
+    request::Action,
+};
 use crate::inferred;
 
 /// The commands at the prompt of interactive mode.
-pub static ROOT: CommandSpec = CommandSpec { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, QUIT], ..TOOL };
+pub static ROOT: CommandSpec =
+    CommandSpec { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT], ..TOOL };
 
 /// The commands in a shell.
 pub static PROGRAM: CommandSpec =
-    CommandSpec { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY], ..TOOL };
-
-/// The commands that HSM Dojo has. The others are only in the table.
-fn simulated() -> impl Iterator<Item = &'static str> {
-    Action::ALL.iter().map(|(_, command)| *command).chain(["help", "interactive"])
-}
+    CommandSpec { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO], ..TOOL };
 
 /// Returns true if HSM Dojo has the command that these words lead to.
 pub fn is_simulated(path: &[&CommandSpec]) -> bool {
-    simulated().any(|command| command == words(path))
+    let words = words(path);
+    let Some(last) = path.last().filter(|last| !last.is_group()) else { return false };
+    ["help", "interactive"].contains(&&*words) || !last.is_help() && Action::find(&words).is_some()
 }
 
 /// Returns true if these words lead to a command that HSM Dojo has, or on the way to one.
 pub(super) fn leads_to_simulated(path: &[&CommandSpec]) -> bool {
-    let words = words(path);
-    let is_start =
-        |command: &&str| command.strip_prefix(&words).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
-    simulated().any(|command| is_start(&command))
+    let mut below = path.last().into_iter().flat_map(|last| last.commands);
+    is_simulated(path) || below.any(|sub| leads_to_simulated(&[path, &[sub]].concat()))
 }
 
 fn words(path: &[&CommandSpec]) -> String {
@@ -42,8 +45,52 @@ const CLUSTER: CommandSpec = CommandSpec {
     commands: &[
         CommandSpec { options: &[PASSWORD], ..published("activate", help::CLUSTER_ACTIVATE) },
         plain("hsm-info", "List info about each HSM in the cluster"),
+        MTLS,
     ],
     ..plain("cluster", inferred::ABOUT_CLUSTER)
+};
+
+/// `docs/reference/cloudhsm-cli-keys.md` 6.
+const MTLS: CommandSpec = CommandSpec {
+    commands: &[
+        with_usage(
+            "cluster mtls register-trust-anchor [OPTIONS] --path [<PATH>...]",
+            paged(
+                "register-trust-anchor",
+                "Register a trust anchor for mtls",
+                &[CLUSTER_ID, told(required("path", "PATH"), "Filepath of the trust anchor to register"), APPROVAL],
+            ),
+        ),
+        CommandSpec {
+            options: &[
+                Opt {
+                    check: Some(|text| attributes::number(text).map(drop)),
+                    ..required("certificate-reference", "CERTIFICATE_REFERENCE")
+                },
+                CLUSTER_ID,
+                APPROVAL,
+            ],
+            ..published("deregister-trust-anchor", help::MTLS_DEREGISTER)
+        },
+        paged("list-trust-anchors", "List all trust anchors for mtls", &[CLUSTER_ID]),
+        paged("get-enforcement", "Get the status of mtls enforcement in the cluster", &[CLUSTER_ID]),
+        with_usage(
+            "cluster mtls set-enforcement [OPTIONS] --level [<LEVEL>...]",
+            paged(
+                "set-enforcement",
+                "Set mtls enforcement policy in the cluster",
+                &[
+                    CLUSTER_ID,
+                    Opt {
+                        possible: &["none", "cluster"],
+                        ..told(required("level", "LEVEL"), "Level to be set for mtls in the cluster")
+                    },
+                    APPROVAL,
+                ],
+            ),
+        ),
+    ],
+    ..plain("mtls", inferred::ABOUT_MTLS)
 };
 
 const LOGIN: CommandSpec = CommandSpec {
@@ -79,8 +126,8 @@ const USER: CommandSpec = CommandSpec {
             options: &[
                 USERNAME,
                 ROLE,
-                option(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
-                option(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
+                required(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
+                required(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
             ],
             ..published("replicate", help::USER_REPLICATE)
         },
@@ -94,9 +141,9 @@ const CHANGE_MFA: CommandSpec = CommandSpec {
             USERNAME,
             ROLE,
             option("change-password", "CHANGE_PASSWORD"),
-            Opt { either: true, ..option("token", "TOKEN") },
+            Opt { either: Some("one"), ..option("token", "TOKEN") },
             APPROVAL,
-            Opt { either: true, ..flag("deregister") },
+            Opt { either: Some("one"), ..flag("deregister") },
             flag("change-quorum"),
         ],
         ..published("token-sign", help::USER_CHANGE_MFA_TOKEN_SIGN)
@@ -120,8 +167,12 @@ const QUORUM: CommandSpec = CommandSpec {
         commands: &[
             CommandSpec {
                 options: &[
-                    Opt { possible: &["user", "quorum", "registration"], ..required("service", "SERVICE") },
+                    Opt {
+                        possible: &["user", "quorum", "cluster", "registration", "key-usage", "key-management"],
+                        ..required("service", "SERVICE")
+                    },
                     required("token", "TOKEN"),
+                    TOKEN_FILTER,
                 ],
                 ..published("generate", help::QUORUM_GENERATE)
             },
@@ -129,7 +180,7 @@ const QUORUM: CommandSpec = CommandSpec {
             published("list-quorum-values", help::QUORUM_LIST_VALUES),
             CommandSpec {
                 options: &[
-                    Opt { possible: &["user", "quorum"], ..required("service", "SERVICE") },
+                    Opt { possible: &["user", "quorum", "cluster"], ..required("service", "SERVICE") },
                     required("value", "VALUE"),
                     APPROVAL,
                 ],
@@ -138,8 +189,8 @@ const QUORUM: CommandSpec = CommandSpec {
             published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
             CommandSpec {
                 options: &[
-                    Opt { either: true, ..option("generated", "GENERATED") },
-                    Opt { either: true, ..option("approved", "APPROVED") },
+                    Opt { either: Some("one"), ..option("generated", "GENERATED") },
+                    Opt { either: Some("one"), ..option("approved", "APPROVED") },
                 ],
                 ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
             },
@@ -153,26 +204,58 @@ const QUORUM: CommandSpec = CommandSpec {
     ..plain("quorum", inferred::ABOUT_QUORUM)
 };
 
-/// The reference has the names of some of its subcommands, but not their options.
-const KEY: CommandSpec = CommandSpec { accepts_any_words: true, ..plain("key", inferred::ABOUT_KEY) };
-
 const QUIT: CommandSpec = plain("quit", inferred::ABOUT_QUIT);
 
-/// The options of `user replicate` that name clusters. The real tool needs both. Here a notice says so, which also
-/// names the one cluster of the lab.
+/// The options that name the clusters of a replication.
 pub(super) const CLUSTER_IDS: [&str; 2] = ["source-cluster-id", "destination-cluster-id"];
 
 const USERNAME: Opt = required("username", "USERNAME");
-const ROLE: Opt = Opt { possible: &["crypto-user", "admin"], ..required("role", "ROLE") };
+pub(super) const ROLE: Opt = Opt {
+    possible: &["crypto-user", "admin"],
+    ..told(
+        required("role", "ROLE"),
+        "Role the user has in the cluster\n\nPossible values:\n\
+         - crypto-user: A CryptoUser has the ability to manage and use keys\n\
+         - admin:       An Admin has the ability to manage user accounts",
+    )
+};
 const PASSWORD: Opt = option("password", "PASSWORD");
-const APPROVAL: Opt = option("approval", "APPROVAL");
+pub(super) const APPROVAL: Opt =
+    told(option("approval", "APPROVAL"), "Filepath of signed quorum token file to approve operation");
 
-const fn plain(name: &'static str, about: &'static str) -> CommandSpec {
+/// The global option, as a help lists it.
+pub(super) const CLUSTER_ID: Opt = told(
+    option("cluster-id", "CLUSTER_ID"),
+    "Unique Id to choose which of the clusters in the config file to run the operation against. If not provided, will \
+     fall back to the value provided when interactive mode was started, or error",
+);
+
+pub(super) const PAGE: Page = Page { usage: None, in_lines: false, is_bare: false, is_tight: false };
+
+/// Returns a command whose published help follows from its options.
+pub(super) const fn paged(name: &'static str, about: &'static str, options: &'static [Opt]) -> CommandSpec {
+    CommandSpec { options, page: Some(PAGE), ..plain(name, about) }
+}
+
+/// Returns such a command with another usage line in its help.
+pub(super) const fn with_usage(usage: &'static str, command: CommandSpec) -> CommandSpec {
+    CommandSpec { page: Some(Page { usage: Some(usage), ..PAGE }), ..command }
+}
+
+pub(super) const fn told(option: Opt, help: &'static str) -> Opt {
+    Opt { help, ..option }
+}
+
+pub(super) const fn number(option: Opt) -> Opt {
+    Opt { check: Some(|text| text.parse::<u32>().map(drop).map_err(|why| why.to_string())), ..option }
+}
+
+pub(super) const fn plain(name: &'static str, about: &'static str) -> CommandSpec {
     CommandSpec { name, about, ..CommandSpec::PLAIN }
 }
 
 /// Returns a command whose help is published. Its first line says what the command does.
-const fn published(name: &'static str, help: &'static str) -> CommandSpec {
+pub(super) const fn published(name: &'static str, help: &'static str) -> CommandSpec {
     let mut end = 0;
     while help.as_bytes()[end] != b'\n' {
         end += 1;
@@ -180,15 +263,15 @@ const fn published(name: &'static str, help: &'static str) -> CommandSpec {
     CommandSpec { help: Some(help), ..plain(name, help.split_at(end).0) }
 }
 
-const fn flag(name: &'static str) -> Opt {
+pub(super) const fn flag(name: &'static str) -> Opt {
     Opt { name, ..Opt::PLAIN }
 }
 
-const fn option(name: &'static str, value: &'static str) -> Opt {
+pub(super) const fn option(name: &'static str, value: &'static str) -> Opt {
     Opt { value: Value::One(value), ..flag(name) }
 }
 
-const fn required(name: &'static str, value: &'static str) -> Opt {
+pub(super) const fn required(name: &'static str, value: &'static str) -> Opt {
     Opt { required: true, ..option(name, value) }
 }
 
@@ -204,16 +287,18 @@ mod tests {
         for (index, name) in names.iter().enumerate() {
             assert!(!names[..index].contains(name), "--{name} has two meanings in one line");
         }
-        let either = command.options.iter().filter(|option| option.either).count();
-        assert!([0, 2].contains(&either), "{}: errors name two options", command.name);
+        for either in command.options.iter().filter(|option| option.either.is_some()) {
+            let both = command.options.iter().filter(|option| option.either == either.either).count();
+            assert_eq!(both, 2, "{}: errors name two options", command.name);
+        }
         let below = command.commands.iter().map(|sub| check(&[path, &[sub]].concat(), &names));
         usize::from(is_simulated(&path[1..])) + below.sum::<usize>()
     }
 
     #[test]
     fn the_commands_that_hsm_dojo_has_are_in_the_tables() {
-        // `help` is in no table, and each of the two has a command of its own.
-        assert_eq!(check(&[&ROOT], &[]), simulated().count() - 2);
-        assert_eq!(check(&[&PROGRAM], &[]), simulated().count() - 2);
+        // Seven actions have 34 algorithms and mechanisms. A shell has `interactive` in the place of `quit`.
+        assert_eq!(check(&[&ROOT], &[]), Action::ALL.len() - 7 + 34);
+        assert_eq!(check(&[&PROGRAM], &[]), Action::ALL.len() - 7 + 34);
     }
 }

@@ -5,17 +5,22 @@ use std::collections::BTreeMap;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{event::ToolEvent, saved};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
     answers::succeeded,
     given::{self, Replay, Stop},
+    keys::attributes::reference,
     reply::{INCONSISTENT, Refusal, Timeouts, TokenRow, TokenRows, success},
     request::Request,
 };
 use crate::{
-    hsm::{Approval, HsmError, Operation, Proof, PublicKey, RECORD_LENGTH, Reply, Service, TokenScope, User, UserType},
+    hsm::{
+        Approval, Hsm, HsmError, KeyOperation, Operation, Proof, PublicKey, RECORD_LENGTH, Reply, Service, Token,
+        TokenScope, User, UserType,
+    },
     inferred,
 };
 
@@ -48,6 +53,11 @@ struct UnsignedToken {
 #[derive(Serialize, Deserialize)]
 struct QuorumFile {
     version: String,
+    /// Only a token for a key has this and the next (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    service: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    key_reference: Option<String>,
     approval_data: String,
     token: String,
     signatures: Vec<Signature>,
@@ -58,6 +68,16 @@ struct Signature {
     username: String,
     signature: String,
 }
+
+/// The approvals of one file, with their signatures compared for each server.
+pub(super) struct Approvals {
+    records: Vec<u8>,
+    by_server: Vec<(usize, Vec<Approval>)>,
+    approvers: UserType,
+}
+
+/// Somebody has signed who may not, or something else, or for a token that has served.
+const BAD_PAIR: &str = "Invalid username-signature pair for quorum authorization";
 
 /// The signatures of a second factor, by the index of the server.
 pub(super) type Factors = BTreeMap<usize, Proof>;
@@ -77,27 +97,38 @@ fn read_file<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Refusal>
 
 /// Returns the service that an option names.
 fn service(request: &Request) -> Service {
-    if request.option("service") == Some("quorum") { Service::Quorum } else { Service::Users }
+    let others = [Service::Quorum, Service::Cluster, Service::KeyUsage, Service::KeyManagement];
+    others
+        .into_iter()
+        .find(|service| request.option("service") == Some(service_word(*service)))
+        .unwrap_or(Service::Users)
 }
 
 const fn service_word(service: Service) -> &'static str {
     match service {
         Service::Users => "user",
         Service::Quorum => "quorum",
+        Service::Cluster => "cluster",
+        Service::KeyUsage => "key-usage",
+        Service::KeyManagement => "key-management",
     }
 }
 
 impl CloudhsmCli {
-    /// Performs an operation on each connected server, and returns the records that they reply.
-    fn records(&mut self, operation: &Operation, context: &mut Context) -> Result<Vec<(usize, Vec<u8>)>, HsmError> {
-        let servers = self.connections.connected();
+    /// Performs an operation on these servers, and returns the records that they reply.
+    fn records(
+        &mut self,
+        servers: Vec<usize>,
+        operation: &Operation,
+        context: &mut Context,
+    ) -> Result<Vec<(usize, Vec<u8>)>, HsmError> {
         let answers = self.perform_on(&servers, operation, context);
         let mut records = Vec::new();
         for (server, answer) in servers.into_iter().zip(answers) {
             match answer? {
                 Reply::Token(token) => records.push((server, token.record().to_vec())),
                 Reply::Challenge(record) => records.push((server, record)),
-                Reply::Done | Reply::MaskedUser(_) => {}
+                Reply::Done | Reply::MaskedUser(_) | Reply::MaskedKey(_) => {}
             }
         }
         Ok(records)
@@ -113,7 +144,8 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<Factors, Stop> {
         let Some(path) = request.option("token") else { return Ok(Factors::new()) };
-        let records = given::keep(replay, || self.records(&Operation::Challenge, context))?;
+        let records =
+            given::keep(replay, || self.records(self.connections.connected(), &Operation::Challenge, context))?;
         let unsigned = |(_, record): &(usize, Vec<u8>)| UnsignedToken {
             approval_data: String::new(),
             unsigned: BASE64_STANDARD.encode(digest(record)),
@@ -158,38 +190,58 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<(), Stop> {
         let Some(path) = request.option("approval") else { return Ok(()) };
+        let approvals = self.read_approvals(path, UserType::Co, replay, context)?;
+        Ok(self.hand_in(&approvals, context)?)
+    }
+
+    /// Reads a file of approvals by users of this type, and has their signatures compared.
+    pub(super) fn read_approvals(
+        &self,
+        path: &str,
+        approvers: UserType,
+        replay: &mut Replay,
+        context: &Context,
+    ) -> Result<Approvals, Stop> {
         let file: QuorumFile = read_file(given::read(replay, path)?)?;
         if file.signatures.is_empty() {
             return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
         }
         let records = Proof::decoded(&file.approval_data);
         let digest = digest(&records);
-        let mut handed_in = Vec::new();
+        let mut by_server = Vec::new();
         for server in self.connections.connected() {
             let mut approvals = Vec::new();
             for Signature { username, signature } in &file.signatures {
-                let user = self.hsm(server, context).and_then(|hsm| hsm.user(UserType::Co, username));
+                let user = self.hsm(server, context).and_then(|hsm| hsm.user(approvers, username));
                 let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default().to_owned();
                 let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(signature)))?;
                 let proof = Proof::new(&key, digest.clone(), answer);
-                approvals.push(Approval { user_type: UserType::Co, name: username.clone(), proof });
+                approvals.push(Approval { user_type: approvers, name: username.clone(), proof });
             }
-            handed_in.push((server, approvals));
+            by_server.push((server, approvals));
         }
-        // The command begins again after each job. So the HSMs are asked when no job is left.
-        let mut is_known = false;
-        for (server, approvals) in handed_in {
-            let operation = Operation::ApproveToken { records: &records, approvals: &approvals };
-            match succeeded(&self.perform_on(&[server], &operation, context)) {
+        Ok(Approvals { records, by_server, approvers })
+    }
+
+    /// Hands approvals in. A command begins again after each job, so it does this when no job is left.
+    pub(super) fn hand_in(&mut self, read: &Approvals, context: &mut Context) -> Result<(), Refusal> {
+        let (mut is_known, records) = (false, &read.records);
+        for (server, approvals) in &read.by_server {
+            let operation = Operation::ApproveToken { records, approvals };
+            match succeeded(&self.perform_on(&[*server], &operation, context)) {
                 Ok(()) => is_known = true,
                 // An HSM that has carried the command out before has used its token up.
                 Err(HsmError::NoSuchToken) => {}
                 Err(error) => {
-                    return Err(self.approval_refused(error, server, &records, approvals.len(), context).into());
+                    return Err(self.approval_refused(error, *server, records, approvals.len(), context));
                 }
             }
         }
-        if is_known { Ok(()) } else { Err(HsmError::NoSuchToken.into()) }
+        match read.approvers {
+            _ if is_known => Ok(()),
+            UserType::Cu => Err(Refusal::new(HsmError::NoSuchToken.id(), BAD_PAIR)),
+            _ => Err(HsmError::NoSuchToken.into()),
+        }
     }
 
     /// Returns the refusal of an approval in the words of this tool (`docs/reference/cloudhsm-cli.md` 10).
@@ -205,14 +257,14 @@ impl CloudhsmCli {
         match (error, self.hsm(server, context)) {
             (HsmError::QuorumMissing, Some(hsm)) => {
                 let token = hsm.tokens().iter().find(|token| is_meant(&token.record()));
-                let needed = token.map_or(0, |token| hsm.m_value(token.service()));
+                let needed = token.map_or(0, |token| hsm.approvals_for(token));
                 let words = format!(
                     "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
                 );
                 Refusal::new("approval-too-few", words)
             }
             (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
-                Refusal::new(error.id(), "Invalid username-signature pair for quorum authorization")
+                Refusal::new(error.id(), BAD_PAIR)
             }
             _ => error.into(),
         }
@@ -227,10 +279,20 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         let path = request.option("token").unwrap_or_default();
         let registers = request.option("service") == Some("registration");
-        self.require_officer(context)?;
-        let operation =
-            if registers { Operation::Challenge } else { Operation::GetToken { service: service(request) } };
-        let records = given::keep(replay, || self.records(&operation, context))?;
+        let (service, mut servers, mut key) = (service(request), self.connections.connected(), None);
+        let operation = match service {
+            _ if registers => self.require_user(true, context).map(|()| Operation::Challenge)?,
+            Service::KeyUsage | Service::KeyManagement => {
+                if request.list("filter").is_empty() {
+                    return Err(Refusal::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
+                }
+                let found = self.select(request, "filter", replay, context)?;
+                (servers, key) = (found.servers(), Some(reference(found.key().handle)));
+                Operation::Key(KeyOperation::GetToken(found.key().handle, service))
+            }
+            _ => self.require_officer(context).map(|()| Operation::GetToken { service })?,
+        };
+        let records = given::keep(replay, || self.records(servers, &operation, context))?;
         let records: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
         let (approval_data, token) = (BASE64_STANDARD.encode(&records), BASE64_STANDARD.encode(digest(&records)));
         let version = VERSION.to_owned();
@@ -239,10 +301,13 @@ impl CloudhsmCli {
                 let tokens = vec![UnsignedToken { approval_data, unsigned: token, signed: String::new() }];
                 text_of(&TokenFile { version, tokens })
             }
-            false => text_of(&QuorumFile { version, approval_data, token, signatures: Vec::new() }),
+            false => {
+                let (service, key_reference) = (key.as_ref().map(|_| service_word(service).to_owned()), key.clone());
+                text_of(&QuorumFile { version, service, key_reference, approval_data, token, signatures: Vec::new() })
+            }
         };
         given::write(replay, path, text)?;
-        Ok(success(&BTreeMap::from([("filepath", path)])))
+        Ok(success(&BTreeMap::from([(if key.is_some() { "path" } else { "filepath" }, path)])))
     }
 
     /// `user change-quorum token-sign register`.
@@ -267,13 +332,13 @@ impl CloudhsmCli {
     }
 
     /// Returns the user who is logged in on the first HSM.
-    fn user_here<'c>(&self, context: &'c Context) -> Option<&'c User> {
+    pub(super) fn user_here<'c>(&self, context: &'c Context) -> Option<&'c User> {
         let servers = self.connections.servers().iter();
         servers.filter_map(|server| server.logged_in(context.network.cluster)).next()
     }
 
     /// Refuses if no admin is logged in. The tool knows that by itself.
-    fn require_officer(&self, context: &Context) -> Result<(), HsmError> {
+    pub(super) fn require_officer(&self, context: &Context) -> Result<(), HsmError> {
         match self.user_here(context) {
             None => Err(HsmError::NotLoggedIn),
             Some(user) if !user.user_type().is_officer() => Err(HsmError::NotPermitted),
@@ -299,7 +364,8 @@ impl CloudhsmCli {
     pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
         let servers = self.reading("getMValue", context)?;
         let mut values = Vec::new();
-        for service in Service::ALL {
+        let services = servers.first().and_then(|index| self.hsm(*index, context)).map_or(&[][..], Hsm::services);
+        for service in services.iter().copied() {
             let of = |index: &usize| self.hsm(*index, context).map(|hsm| hsm.m_value(service));
             let found: Vec<u32> = servers.iter().filter_map(of).collect();
             let agree = found.windows(2).all(|pair| pair[0] == pair[1]);
@@ -328,7 +394,7 @@ impl CloudhsmCli {
         let mut rows: Vec<(usize, TokenRow)> = Vec::new();
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
             let mut passed: Vec<(u32, Service)> = Vec::new();
-            for token in hsm.tokens() {
+            for token in hsm.tokens().iter().filter(|token| token.key().is_none()) {
                 let same = |(user, service): &&(u32, Service)| (*user, *service) == (token.user(), token.service());
                 let place = passed.iter().filter(same).count();
                 passed.push((token.user(), token.service()));
@@ -346,6 +412,28 @@ impl CloudhsmCli {
             context.console.report(ToolEvent::new("tokens-listed").with("program", PROGRAM).with("address", address));
         }
         let covered = |(count, row): (usize, TokenRow)| if count == servers.len() { row } else { row.on_some() };
-        Ok(success(&TokenRows { tokens: rows.into_iter().map(covered).collect() }))
+        let rows = rows.into_iter().map(|row| saved::write_tree(&covered(row)));
+        Ok(success(&TokenRows { tokens: rows.chain(self.key_tokens(&servers, context)).collect() }))
+    }
+
+    /// Returns a row for the tokens that a user has for one key and service. It counts those that every HSM has
+    /// (`docs/reference/cloudhsm-cli-keys.md` 7.3).
+    fn key_tokens(&self, servers: &[usize], context: &Context) -> Vec<saved::Value> {
+        let of = |hsm: &Hsm| {
+            let about = |token: &Token| {
+                let name = hsm.user_by_id(token.user())?.name().to_ascii_lowercase();
+                Some((name, service_word(token.service()), token.key()?))
+            };
+            hsm.tokens().iter().filter_map(about).collect::<Vec<_>>()
+        };
+        let each: Vec<_> = servers.iter().filter_map(|index| self.hsm(*index, context)).map(of).collect();
+        let mut all = each.concat();
+        all.sort();
+        all.dedup();
+        let row = |about: &(String, &str, u32)| {
+            let count = each.iter().map(|tokens| tokens.iter().filter(|other| *other == about).count()).min();
+            json!({ "username": about.0, "service": about.1, "key-reference": reference(about.2), "minimum-token-count": count })
+        };
+        all.iter().map(row).collect()
     }
 }

@@ -64,7 +64,12 @@ impl Request {
 
     /// Returns the path of `-2fa`, which is the last word.
     pub fn authdata(&self) -> Option<&str> {
-        let param = self.command.params.iter().position(|param| param.kind == ParamKind::TwoFactor)?;
+        self.optional(ParamKind::TwoFactor)
+    }
+
+    /// Returns the word of the last parameter, if that is of this kind and was given.
+    pub fn optional(&self, kind: ParamKind) -> Option<&str> {
+        let param = self.command.params.iter().position(|param| param.kind == kind)?;
         let earlier = self.command.params[..param].iter().filter(|param| param.kind.is_word());
         self.words.get(earlier.count()).map(String::as_str)
     }
@@ -72,7 +77,8 @@ impl Request {
     /// Returns true if the words fit the parameters of the command, as they do in a parsed line.
     pub fn is_complete(&self) -> bool {
         let all = self.command.params.iter().filter(|param| param.kind.is_word()).count();
-        let optional = self.command.params.iter().filter(|param| param.kind.is_optional()).count();
+        let optional =
+            self.command.params.iter().filter(|param| param.kind.is_word() && param.kind.is_optional()).count();
         (all - optional..=all).contains(&self.words.len())
     }
 }
@@ -88,8 +94,6 @@ pub enum Parsed {
     Unknown { word: String },
     /// A first word that is the start of several names.
     Ambiguous { word: String, candidates: Vec<&'static str> },
-    /// A command of the real tool that this program does not have.
-    NotImplemented { name: &'static str },
     /// Too few or too many arguments.
     Usage { command: &'static CmuCommand },
 }
@@ -102,15 +106,12 @@ pub fn parse(line: &str, salt: &Salt, server_mode: bool) -> Parsed {
         return Parsed::Empty;
     };
     let mut candidates = table::candidates(first);
-    let exists = |name: &&str| table::find(name).is_none_or(|command| command.exists(server_mode));
-    candidates.retain(exists);
-    let name = match candidates.as_slice() {
-        [] => return Parsed::Unknown { word: (*first).to_owned() },
-        [name] => *name,
-        _ => return Parsed::Ambiguous { word: (*first).to_owned(), candidates },
-    };
-    let Some(command) = table::find(name) else {
-        return Parsed::NotImplemented { name };
+    candidates.retain(|name| table::find(name).is_some_and(|command| command.exists(server_mode)));
+    if candidates.len() > 1 {
+        return Parsed::Ambiguous { word: (*first).to_owned(), candidates };
+    }
+    let Some(command) = candidates.first().and_then(|name| table::find(name)) else {
+        return Parsed::Unknown { word: (*first).to_owned() };
     };
     match bind(command, arguments) {
         Some(bound) => Parsed::Request(request(command, arguments, &bound, salt)),
@@ -167,6 +168,8 @@ fn bind(command: &CmuCommand, arguments: &[&str]) -> Option<Vec<ParamKind>> {
                 return None;
             }
             (ParamKind::Literal(word), Some(argument)) if word != *argument => return None,
+            (ParamKind::OptionalLiteral(word), Some(argument)) if word != *argument => {}
+            (ParamKind::Switch, Some(argument)) if !["0", "1"].contains(argument) => return None,
             (ParamKind::Number, Some(argument)) if number(argument).is_none() => return None,
             (ParamKind::Certificate, Some(argument))
                 if number(argument).and_then(CertificateKind::from_number).is_none() =>
@@ -188,6 +191,7 @@ fn request(command: &'static CmuCommand, arguments: &[&str], bound: &[ParamKind]
         match kind {
             ParamKind::Password if *argument == "-hpswd" => request.hpswd = true,
             ParamKind::Password => request.secret = Some(Secret::new(salt, argument)),
+            ParamKind::OptionalLiteral(_) => {}
             // The option itself. Its path follows.
             ParamKind::TwoFactor if bound[index - 1] != ParamKind::TwoFactor => {}
             _ => request.words.push((*argument).to_owned()),
@@ -232,7 +236,9 @@ mod tests {
         assert!(matches!(parse("listUsers\t", &salt, false), Parsed::Unknown { word, .. } if word == "listUsers\t"));
         assert!(matches!(parse("foo bar", &salt, false), Parsed::Unknown { .. }));
         assert!(matches!(parse("list", &salt, false), Parsed::Ambiguous { .. }));
-        assert!(matches!(parse("shareK 6 3 1", &salt, false), Parsed::NotImplemented { name: "shareKey" }));
+        assert!(
+            matches!(parse("shareK 6 3 1", &salt, false), Parsed::Request(request) if request.command.name == "shareKey")
+        );
         for line in
             ["listUsers 1", "loginHSM", "loginHSM CO admin a b", "help a b", "changePswd CO a b -2fa", "quit now"]
         {

@@ -26,7 +26,7 @@ use dojo_base::{
 };
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};
-pub use table::{ALL_NAMES, COMMANDS, CmuCommand, Param, ParamKind, complete};
+pub use table::{COMMANDS, CmuCommand, NAMES, Param, ParamKind, complete};
 use task::{Bytes, Given, Task, WaitsFor};
 
 use crate::{

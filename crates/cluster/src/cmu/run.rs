@@ -22,7 +22,6 @@ impl Cmu {
             Parsed::Request(request) => return self.begin(request, context),
             Parsed::Unknown { word } => commands::unknown(&word, context),
             Parsed::Ambiguous { word, candidates } => commands::ambiguous(&word, &candidates, context),
-            Parsed::NotImplemented { name } => commands::not_implemented(name, context),
             Parsed::Usage { command } => commands::usage(command, context),
         }
         Outcome::Running

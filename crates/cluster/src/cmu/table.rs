@@ -1,11 +1,10 @@
 //! What the record of a command says, and the list of all commands. Parsing, help and completion are derived from it.
 //!
-//! To add a command, write its record and its functions in a file of `commands`, and list it in [`COMMANDS`]. Its name
-//! is in [`ALL_NAMES`] already.
+//! To add a command, write its record and its functions in a file of `commands`, and list it in [`COMMANDS`].
 
 use super::{
     Cmu, Context, Request,
-    commands::{self, certificates, encryption, help, listings, login, quorum, sync, users},
+    commands::{self, certificates, encryption, help, keys, listings, login, quorum, sync, users},
     task::{Next, Stop, Target, Task},
     wording,
 };
@@ -80,6 +79,8 @@ pub enum ParamKind {
     Literal(&'static str),
     /// A decimal number.
     Number,
+    /// 0 or 1.
+    Switch,
     /// The number of a server.
     Server,
     /// The number of a kind of certificate.
@@ -90,17 +91,21 @@ pub enum ParamKind {
     OptionalCommandName,
     /// `-2fa` and a path; may be left out.
     TwoFactor,
+    /// The name of a file; may be left out.
+    OptionalFile,
+    /// Exactly this word, which changes nothing; may be left out.
+    OptionalLiteral(&'static str),
 }
 
 impl ParamKind {
     /// Returns true if it may be left out.
     pub(super) fn is_optional(self) -> bool {
-        matches!(self, Self::OptionalCommandName | Self::TwoFactor)
+        matches!(self, Self::OptionalCommandName | Self::TwoFactor | Self::OptionalFile | Self::OptionalLiteral(_))
     }
 
     /// Returns true if a request keeps what was typed among its words.
     pub(super) fn is_word(self) -> bool {
-        self != Self::Password
+        !matches!(self, Self::Password | Self::OptionalLiteral(_))
     }
 }
 
@@ -185,7 +190,7 @@ impl CmuCommand {
     }
 }
 
-/// The commands that HSM Dojo has, in the order of `help` (`docs/reference/cmu.md` 9.1).
+/// The commands, in the order of `help` (`docs/reference/cmu.md` 9.1).
 pub static COMMANDS: &[&CmuCommand] = &[
     &help::HELP,
     &login::INFO,
@@ -200,6 +205,13 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &users::CHANGE_PASSWORD,
     &encryption::ENABLE_E2E,
     &listings::GET_HSM_INFO,
+    &keys::FIND_ALL_KEYS,
+    &keys::GET_KEY_INFO,
+    &keys::GET_ATTRIBUTE,
+    &keys::LIST_ATTRIBUTES,
+    &keys::SET_ATTRIBUTE,
+    &keys::SHARE_KEY,
+    &keys::SYNC_KEY,
     &sync::SYNC_USER,
     &certificates::GET_CERT,
     &quorum::REGISTER,
@@ -211,38 +223,19 @@ pub static COMMANDS: &[&CmuCommand] = &[
     &quorum::SET_M_VALUE,
 ];
 
-/// Every name of the reference, over which abbreviations are resolved (`docs/reference/cmu.md` 9).
-pub const ALL_NAMES: &[&str] = &[
-    "help",
-    "info",
-    "server",
-    "exit",
-    "quit",
-    "loginHSM",
-    "logoutHSM",
-    "listUsers",
-    "createUser",
-    "deleteUser",
-    "changePswd",
-    "enable_e2e",
-    "getHSMInfo",
-    "findAllKeys",
-    "getKeyInfo",
-    "getAttribute",
-    "listAttributes",
-    "setAttribute",
-    "shareKey",
-    "syncKey",
-    "syncUser",
-    "getCert",
-    "registerQuorumPubKey",
-    "getToken",
-    "approveToken",
-    "listTokens",
-    "delToken",
-    "getMValue",
-    "setMValue",
-];
+/// Their names. Code that needs only these does not bring the commands into its part of the page.
+pub static NAMES: [&str; COMMANDS.len()] = {
+    let (mut names, mut index) = ([""; COMMANDS.len()], 0);
+    while index < names.len() {
+        names[index] = COMMANDS[index].name;
+        index += 1;
+    }
+    names
+};
+
+fn names() -> impl Iterator<Item = &'static str> {
+    NAMES.into_iter()
+}
 
 /// Returns the record of a command by its full name.
 pub fn find(name: &str) -> Option<&'static CmuCommand> {
@@ -256,22 +249,22 @@ pub fn find(name: &str) -> Option<&'static CmuCommand> {
 /// Returns the names of the reference that a word may stand for: the one that it equals, or else all that start with
 /// it.
 pub fn candidates(word: &str) -> Vec<&'static str> {
-    match ALL_NAMES.iter().find(|name| **name == word) {
+    match names().find(|name| *name == word) {
         Some(name) => vec![name],
-        None => ALL_NAMES.iter().copied().filter(|name| name.starts_with(word)).collect(),
+        None => names().filter(|name| name.starts_with(word)).collect(),
     }
 }
 
 /// Returns the name of the reference that a word would be if capitals did not count.
 pub fn resembling(word: &str) -> Option<&'static str> {
-    ALL_NAMES.iter().copied().find(|name| name.eq_ignore_ascii_case(word))
+    names().find(|name| name.eq_ignore_ascii_case(word))
 }
 
 /// Returns the candidates of a word, or else the name that it would be with other capitals or without a slip, which the
 /// tool does not know.
 pub fn meant(word: &str) -> Vec<&'static str> {
     let exact = candidates(word);
-    let slip = || ALL_NAMES.iter().copied().find(|name| is_slip(word, name));
+    let slip = || names().find(|name| is_slip(word, name));
     if exact.is_empty() { resembling(word).or_else(slip).into_iter().collect() } else { exact }
 }
 
@@ -289,7 +282,7 @@ fn is_slip(word: &str, name: &str) -> bool {
 pub fn complete(line: &str) -> Vec<&'static str> {
     let line = line.trim_start();
     let word = line.strip_prefix("help ").unwrap_or(line);
-    COMMANDS.iter().map(|command| command.name).filter(|name| name.starts_with(word)).collect()
+    names().filter(|name| name.starts_with(word)).collect()
 }
 
 #[cfg(test)]
@@ -309,13 +302,11 @@ mod tests {
     }
 
     #[test]
-    fn names_are_unique_and_every_command_is_a_name_of_the_reference() {
-        for (position, name) in ALL_NAMES.iter().enumerate() {
-            assert!(!ALL_NAMES[..position].contains(name), "{name} twice");
+    fn names_are_unique() {
+        for (position, name) in names().enumerate() {
+            assert!(names().take(position).all(|other| other != name), "{name} twice");
             assert!(name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'), "{name}");
         }
-        let order = |command: &&CmuCommand| ALL_NAMES.iter().position(|name| *name == command.name).unwrap();
-        assert!(COMMANDS.iter().is_sorted_by_key(order), "help prints in the order of the reference");
     }
 
     #[test]
@@ -326,7 +317,9 @@ mod tests {
             assert!(passwords <= 1, "{}", command.name);
             assert!(command.description.ends_with('.'), "{}", command.name);
             let optional = |param: &&Param| param.kind.is_optional();
-            let first = command.params.iter().position(|param| optional(&param)).unwrap_or(command.params.len());
+            // A literal such as `-k` is known wherever it stands.
+            let is_placed = |param: &Param| optional(&param) && !matches!(param.kind, ParamKind::OptionalLiteral(_));
+            let first = command.params.iter().position(is_placed).unwrap_or(command.params.len());
             assert!(command.params[first..].iter().all(|param| optional(&param)), "{}: optional last", command.name);
             for param in command.params {
                 let bracketed = param.syntax.starts_with('[') && param.syntax.ends_with(']');
@@ -345,9 +338,9 @@ mod tests {
     }
 
     #[test]
-    fn completion_offers_the_commands_that_hsm_dojo_has() {
+    fn completion_offers_the_commands() {
         assert_eq!(complete("lo"), ["loginHSM", "logoutHSM"]);
         assert_eq!(complete("help ch"), ["changePswd"]);
-        assert!(complete("shareK").is_empty());
+        assert_eq!(complete("shareK"), ["shareKey"]);
     }
 }

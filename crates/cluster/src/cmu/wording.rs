@@ -6,7 +6,7 @@ use super::{table::FailurePrompt, task::Target};
 use crate::{
     client::Server,
     hsm::{Hsm, Service, Token, User},
-    hsm_text::user_type_word,
+    hsm_text::{hardware_lines, user_type_word},
     inferred,
 };
 
@@ -262,7 +262,7 @@ pub fn setting_m_value(m: &str, service: &str, nodes: usize) -> String {
 pub fn m_value(service: Service, index: usize, value: u32) -> String {
     let name = match service {
         Service::Users => "USER_MGMT",
-        Service::Quorum => "MISC_CO",
+        _ => "MISC_CO",
     };
     format!("MValue of service {}[{name}] on server {index} : [{value}]", service.number())
 }
@@ -271,10 +271,11 @@ pub fn m_value(service: Service, index: usize, value: u32) -> String {
 pub fn token(token: &Token, hsm: &Hsm) -> String {
     let user = hsm.user_by_id(token.user()).map_or("", User::name);
     format!(
-        "Token:\nId:{}\nService:{}\nNode:{}\nKey Handle:0\nUser:{user}\n",
+        "Token:\nId:{}\nService:{}\nNode:{}\nKey Handle:{}\nUser:{user}\n",
         token.id(),
         token.service().number(),
-        hsm.node_id()
+        hsm.node_id(),
+        token.key().unwrap_or(0)
     )
 }
 
@@ -309,46 +310,5 @@ pub fn getting_hsm_info(nodes: usize) -> String {
 pub fn hsm_info(target: &Target, serial: &str) -> String {
     let index = target.index;
     let between = if index > 0 && !target.server_mode { "\n" } else { "" };
-    let mut block = format!("{between}                *** Server {index} HSM Info ***\n\n");
-    for (name, value) in [
-        ("Label", "cavium"),
-        ("Model", "NITROX-III CNN35XX-NFBE"),
-        ("", ""),
-        ("Serial Number", serial),
-        ("HSM Flags", "0"),
-        ("FIPS state", "2 [FIPS mode with single factor authentication]"),
-        ("", ""),
-        ("Manufacturer ID", ""),
-        ("Device ID", "10"),
-        ("Class Code", "100000"),
-        ("System vendor ID", "177D"),
-        ("SubSystem ID", "10"),
-        ("", ""),
-        ("", ""),
-        ("TotalPublicMemory", "560596"),
-        ("FreePublicMemory", "294568"),
-        ("TotalPrivateMemory", "0"),
-        ("FreePrivateMemory", "0"),
-        ("", ""),
-        ("Hardware Major", "5"),
-        ("Hardware Minor", "3"),
-        ("", ""),
-        ("Firmware Major", "2"),
-        ("Firmware Minor", "06"),
-        ("", ""),
-        ("Temperature", "56 C"),
-        ("", ""),
-        ("Build Number", "16"),
-        ("", ""),
-        ("Firmware ID", "CNN35XX-NFBE-FW-2.06-16"),
-    ] {
-        if !name.is_empty() {
-            left(&mut block, "", 8);
-            left(&mut block, name, 21);
-            block.push(':');
-            block.push_str(value);
-        }
-        block.push('\n');
-    }
-    block
+    format!("{between}                *** Server {index} HSM Info ***\n\n{}", hardware_lines(serial))
 }

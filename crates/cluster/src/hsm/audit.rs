@@ -55,6 +55,22 @@ pub enum Opcode {
     CloseSession,
     /// Connection lost without logout.
     AppFinalize,
+    /// Symmetric key made.
+    GenerateKey,
+    /// Key pair made.
+    GenerateKeyPair,
+    /// Public key imported.
+    CreateObject,
+    /// Attribute set.
+    ModifyObject,
+    /// Key deleted.
+    DestroyObject,
+    /// Key shared, or no longer.
+    ShareObject,
+    /// Key wrapped.
+    WrapKey,
+    /// Key unwrapped.
+    UnwrapKey,
 }
 
 impl Opcode {
@@ -82,6 +98,14 @@ impl Opcode {
             Self::InsertUser => "CN_INSERT_MASKED_OBJECT_USER",
             Self::CloseSession => "CN_CLOSE_SESSION",
             Self::AppFinalize => "CN_APP_FINALIZE",
+            Self::GenerateKey => "CN_GENERATE_KEY",
+            Self::GenerateKeyPair => "CN_GENERATE_KEY_PAIR",
+            Self::CreateObject => "CN_CREATE_OBJECT",
+            Self::ModifyObject => "CN_MODIFY_OBJECT",
+            Self::DestroyObject => "CN_DESTROY_OBJECT",
+            Self::ShareObject => "CN_SHARE_OBJECT",
+            Self::WrapKey => "CN_WRAP_KEY",
+            Self::UnwrapKey => "CN_UNWRAP_KEY",
         }
     }
 
@@ -100,7 +124,15 @@ impl Opcode {
             Self::ChangePassword => Some(0x9),
             Self::ExtractUser => Some(0xf0),
             Self::InsertUser => Some(0xf1),
-            Self::RestoreBegin
+            Self::GenerateKey => Some(0x17),
+            Self::GenerateKeyPair => Some(0x19),
+            Self::DestroyObject => Some(0x11),
+            Self::ShareObject => Some(0x12),
+            Self::WrapKey => Some(0x1a),
+            Self::UnwrapKey => Some(0x1b),
+            Self::CreateObject
+            | Self::ModifyObject
+            | Self::RestoreBegin
             | Self::RestoreEnd
             | Self::EncryptSession
             | Self::SetMValue
@@ -169,6 +201,9 @@ pub struct AuditEvent {
     pub response: AuditResponse,
     /// The user the event is about: name and type.
     pub about: Option<(String, UserType)>,
+    /// The handles of the keys that it is about: the private or secret one, and the public one; 0 for none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys: Option<(u32, u32)>,
 }
 
 #[cfg(test)]

@@ -155,7 +155,16 @@ mod tests {
 
     fn event(sequence: u64) -> AuditEvent {
         let (at, session, response) = (LabTime::from_micros(sequence), SessionHandle(1), AuditResponse::success());
-        AuditEvent { at, sequence, reboot_counter: 1, opcode: Opcode::Login, session, response, about: None }
+        AuditEvent {
+            at,
+            sequence,
+            reboot_counter: 1,
+            opcode: Opcode::Login,
+            session,
+            response,
+            about: None,
+            keys: None,
+        }
     }
 
     fn log(count: u64) -> AuditLog {

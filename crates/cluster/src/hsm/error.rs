@@ -73,6 +73,10 @@ pub enum HsmError {
     TooManyTokens,
     /// The session has no such quorum token.
     NoSuchToken,
+    /// The device holds the largest number of keys.
+    TooManyKeys,
+    /// The attributes of a key do not allow it.
+    KeyUseDenied,
 }
 
 impl HsmError {
@@ -111,6 +115,8 @@ impl HsmError {
             Self::QuorumNotEnabled => Some(inferred::QUORUM_NOT_ENABLED_CODE),
             Self::TooManyTokens => Some(inferred::TOO_MANY_TOKENS_CODE),
             Self::NoSuchToken => Some(inferred::NO_SUCH_TOKEN_CODE),
+            Self::TooManyKeys => Some(inferred::TOO_MANY_KEYS_CODE),
+            Self::KeyUseDenied => Some(inferred::KEY_USE_DENIED_CODE),
         }
     }
 
@@ -152,6 +158,8 @@ impl HsmError {
             Self::QuorumNotEnabled => "token-not-needed",
             Self::TooManyTokens => "token-table-full",
             Self::NoSuchToken => "token-missing",
+            Self::TooManyKeys => "max-keys",
+            Self::KeyUseDenied => "key-use-denied",
         }
     }
 
@@ -178,23 +186,25 @@ impl HsmError {
         Self::QuorumNotEnabled,
         Self::TooManyTokens,
         Self::NoSuchToken,
-        Self::UserNotInitialized,
         Self::BadObjectHandle,
         Self::PolicyViolation,
         Self::KeyAccessDenied,
-        Self::UserTypeDenied,
-        Self::BadUserType,
         Self::UserOwnsKeys,
         Self::BadAttribute,
         Self::AttributeReadOnly,
         Self::ObjectExists,
-        Self::ForeignMaskedObject,
         Self::NoCertificate,
         Self::BadService,
+        Self::TooManyKeys,
+        Self::KeyUseDenied,
+        Self::UserNotInitialized,
+        Self::UserTypeDenied,
+        Self::BadUserType,
+        Self::ForeignMaskedObject,
     ];
 
     /// The refusals that a device of this simulator gives by itself.
-    pub const OWN: &[Self] = Self::ALL.split_at(20).0;
+    pub const OWN: &[Self] = Self::ALL.split_at(31).0;
 
     /// Returns the refusal of a device that a word names: by its id, by its code, by its name in the published texts
     /// (`RET_MXN_AUTH_FAILED`), or by the id of another situation with the same answer (`docs/reference/errors.md` 4).
@@ -247,6 +257,6 @@ mod tests {
 
     #[test]
     fn a_device_gives_the_first_refusals_by_itself() {
-        assert_eq!(HsmError::OWN.last(), Some(&HsmError::NoSuchToken));
+        assert_eq!(HsmError::OWN.last(), Some(&HsmError::KeyUseDenied));
     }
 }

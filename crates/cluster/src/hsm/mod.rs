@@ -1,4 +1,4 @@
-//! One hardware security module: its users, sessions, failure counters and audit log.
+//! One hardware security module: its users, keys, sessions, failure counters and audit log.
 //!
 //! A device knows no command line, no cluster and no lesson. The time comes with each operation. Every change that a
 //! client asks for goes through [`Hsm::perform`], which authorises, applies and records. Reading takes `&Hsm` and
@@ -9,6 +9,8 @@ mod audit;
 mod audit_log;
 mod certificate;
 mod error;
+mod keys;
+mod mtls;
 mod operation;
 mod perform;
 mod proof;
@@ -23,8 +25,13 @@ use std::{fmt, rc::Rc};
 pub use audit::{AuditEvent, AuditResponse, Opcode};
 pub use audit_log::{AuditChunk, AuditLog, CHUNK_EVENTS};
 pub use certificate::{Card, CertificateKind, Verdict, first_certificate};
-use dojo_base::{bytes::Bytes, clock::LabTime};
+use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
+pub use keys::{
+    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyOperation, KeyQuorum, LABEL_MAX, Lifetime,
+    MaskedKey, Source, key_pages,
+};
+pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{Closing, MaskedUser, Operation, Reply};
 use perform::Subject;
 pub use proof::{Proof, SignatureVerdict};
@@ -39,6 +46,11 @@ use crate::secret::Secret;
 /// Names one session on one device, as the audit log prints it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct SessionHandle(u32);
+
+impl SessionHandle {
+    /// Stands for the session of an operation, in a key that a device is asked to store.
+    pub const THIS: Self = Self(0);
+}
 
 impl fmt::Display for SessionHandle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -67,6 +79,9 @@ struct Session {
     /// The digest that a second factor has to sign.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     challenge: Option<Bytes>,
+    /// The client has shown a certificate of a trust anchor.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    mutual: bool,
 }
 
 /// Returns what a session is where the record does not say.
@@ -80,11 +95,34 @@ pub struct Policy {
     /// Failed logins before the one that locks a user (`docs/reference/cmu.md` 7.5): 5, or 20 in clusters of before
     /// February 2018.
     pub login_failures_max: u32,
+    /// Its type and its mode.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    pub kind: DeviceKind,
+}
+
+/// The type of a device, and its mode.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum DeviceKind {
+    /// `hsm1.medium`, which is always in FIPS mode.
+    #[default]
+    Hsm1,
+    /// `hsm2m.medium` in FIPS mode.
+    Hsm2m,
+    /// `hsm2m.medium` outside of it.
+    Hsm2mNonFips,
+}
+
+impl DeviceKind {
+    /// Returns the number of keys that it holds at most (`docs/reference/hsm-model.md` 11).
+    pub const fn keys_max(self) -> usize {
+        if matches!(self, Self::Hsm1) { 3_300 } else { 16_666 }
+    }
 }
 
 impl Default for Policy {
     fn default() -> Self {
-        Self { login_failures_max: 5 }
+        Self { login_failures_max: 5, kind: DeviceKind::Hsm1 }
     }
 }
 
@@ -119,6 +157,14 @@ pub struct Hsm {
     /// The highest number ever given to a token.
     #[serde(default)]
     last_token: u32,
+    /// In rising handle, and shared with snapshots and other devices as the users are.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    keys: Rc<Vec<Rc<Key>>>,
+    /// The highest handle that a key has ever had.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    last_key: u32,
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    mutual_tls: Rc<MutualTls>,
 }
 
 /// Users that a device holds at most (`docs/reference/hsm-model.md` 11).
@@ -151,6 +197,9 @@ impl Hsm {
             m_values: MValues::default(),
             tokens: Vec::new(),
             last_token: 0,
+            keys: Rc::default(),
+            last_key: 0,
+            mutual_tls: Rc::default(),
         };
         let (user_type, name, password) = officer;
         hsm.add(User::new(1, user_type, name, Some(password)));
@@ -162,7 +211,7 @@ impl Hsm {
             (Opcode::CreateApplianceUser, Some(("app_user".to_owned(), UserType::Au))),
             (Opcode::InitDone, None),
         ] {
-            hsm.record(start, SETUP_SESSION, Subject { opcode, about }, AuditResponse::success());
+            hsm.record(start, SETUP_SESSION, Subject { opcode, about, keys: None }, AuditResponse::success());
         }
         hsm
     }
@@ -171,6 +220,13 @@ impl Hsm {
     #[must_use]
     pub fn with_node_id(self, node_id: u32) -> Self {
         Self { node_id, ..self }
+    }
+
+    /// Returns the same device as one of this kind.
+    #[must_use]
+    pub fn of_kind(mut self, kind: DeviceKind) -> Self {
+        self.policy.kind = kind;
+        self
     }
 
     /// Returns the same device with one more user, who has the next id.
@@ -199,7 +255,8 @@ impl Hsm {
     /// Returns about how many bytes it has in memory that an earlier or later state of it does not share.
     pub fn bytes_apart(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) { 0 } else { self.users.len() };
-        size_of::<Self>() + users * size_of::<Rc<User>>() + size_of_val(self.log.tail())
+        let keys = if Rc::ptr_eq(&self.keys, &other.keys) { 0 } else { self.keys.len() };
+        size_of::<Self>() + (users + keys) * size_of::<Rc<User>>() + size_of_val(self.log.tail())
     }
 
     /// Returns the users in rising user id.

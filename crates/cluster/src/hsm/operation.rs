@@ -1,6 +1,6 @@
 //! What a client can ask of a device on a session, and what the device replies.
 
-use super::{Approval, KeyChange, Service, Token, TokenScope, User, UserType};
+use super::{Approval, KeyChange, KeyOperation, MaskedKey, MtlsOperation, Service, Token, TokenScope, User, UserType};
 use crate::{hsm::Proof, secret::Secret};
 
 /// Something a client asks a device to do on a session.
@@ -59,11 +59,11 @@ pub enum Operation<'a> {
     InsertUser(&'a MaskedUser),
     /// Ask for a challenge, whose digest a second factor signs (`docs/reference/hsm-model.md` 8).
     Challenge,
-    /// Register the public key of an officer for quorum (`docs/reference/cmu.md` 9.23).
+    /// Register the public key of a user for quorum (`docs/reference/cmu.md` 9.23).
     RegisterQuorumKey {
-        /// The officer's type.
+        /// The user's type.
         user_type: UserType,
-        /// The officer's name; the user who is logged in.
+        /// The name of the user who is logged in.
         name: &'a str,
         /// The signature with the key over the registration token.
         proof: &'a Proof,
@@ -89,6 +89,10 @@ pub enum Operation<'a> {
     },
     /// Delete quorum tokens.
     DeleteTokens(TokenScope),
+    /// Something about keys.
+    Key(KeyOperation<'a>),
+    /// Something about mutual TLS.
+    Mtls(MtlsOperation<'a>),
     /// Encrypt the session end to end.
     Encrypt,
     /// End the session.
@@ -96,9 +100,9 @@ pub enum Operation<'a> {
 }
 
 impl Operation<'_> {
-    /// Returns true for an operation on the session itself. A device never refuses one.
+    /// Returns true for an operation on the session itself. No planned fault takes one.
     pub fn is_about_session(&self) -> bool {
-        matches!(self, Self::Challenge | Self::Encrypt | Self::Close(_))
+        matches!(self, Self::Challenge | Self::Encrypt | Self::Close(_) | Self::Mtls(MtlsOperation::Present(_)))
     }
 }
 
@@ -119,6 +123,8 @@ pub enum Reply {
     Done,
     /// The user that was asked for. Only devices of the same cluster can unwrap it.
     MaskedUser(MaskedUser),
+    /// The key that was asked for, in the same form.
+    MaskedKey(MaskedKey),
     /// The new quorum token.
     Token(Token),
     /// The record of a challenge; a second factor signs its SHA-256 digest.

@@ -6,14 +6,15 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX, Opcode, Operation,
-    PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
+    AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, Lifetime, MaskedUser, NAME_MAX, Opcode,
+    Operation, PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
 };
 
-/// What the audit log says of an operation: its name there, and the user that it is about.
+/// What the audit log says of an operation: its name there, and the user or the keys that it is about.
 pub(super) struct Subject {
     pub opcode: Opcode,
     pub about: Option<(String, UserType)>,
+    pub keys: Option<(u32, u32)>,
 }
 
 impl Hsm {
@@ -21,7 +22,7 @@ impl Hsm {
     pub fn open_session(&mut self, client: Client) -> SessionHandle {
         let handle = SessionHandle(self.next_session);
         self.next_session = self.next_session.wrapping_add(1);
-        self.sessions.push(Session { handle, client, user: None, encrypted: false, challenge: None });
+        self.sessions.push(Session { handle, client, user: None, encrypted: false, challenge: None, mutual: false });
         handle
     }
 
@@ -59,14 +60,30 @@ impl Hsm {
     pub fn drop_client(&mut self, at: LabTime, client: Client) {
         let lost: Vec<_> = self.sessions.iter().filter(|s| s.client == client).map(|s| s.handle).collect();
         for handle in lost {
-            // The session is open, and its end is never refused.
-            let _ = self.perform(at, handle, &Operation::Close(Closing::Lost));
+            self.close(at, handle, Closing::Lost);
         }
     }
 
-    /// Returns true if the device would carry an operation out.
-    pub fn permits(&self, at: LabTime, handle: SessionHandle, operation: &Operation) -> bool {
-        self.authorise(at, handle, operation).is_ok()
+    // The next two are never refused, and write their own records. So the first parts of the page, which stage logins
+    // and end sessions, do without the code of all other operations.
+
+    /// Encrypts a session. It leaves one record, however often that is asked for.
+    pub(super) fn encrypt(&mut self, at: LabTime, handle: SessionHandle) {
+        if !self.is_encrypted(handle) {
+            self.change_session(handle, |session| session.encrypted = true);
+            let subject = Subject { opcode: Opcode::EncryptSession, about: None, keys: None };
+            self.record(at, handle, subject, AuditResponse::success());
+        }
+    }
+
+    /// Ends a session. One that ends after its logout leaves no record.
+    fn close(&mut self, at: LabTime, handle: SessionHandle, closing: Closing) {
+        let about = self.logged_in(handle).map(named);
+        self.end_login(handle);
+        self.sessions.retain(|session| session.handle != handle);
+        if about.is_some() {
+            self.record(at, handle, Subject { opcode: ending(closing), about, keys: None }, AuditResponse::success());
+        }
     }
 
     /// Returns the name of the user that the audit log would name for an operation.
@@ -95,15 +112,15 @@ impl Hsm {
             Operation::GetToken { .. } => (Opcode::GetToken, None),
             Operation::ApproveToken { .. } => (Opcode::ApproveToken, None),
             Operation::DeleteTokens(_) => (Opcode::DeleteToken, None),
-            // No record of these is published.
-            Operation::Challenge | Operation::RegisterQuorumKey { .. } => return None,
-            // A session leaves one such record, however often its encryption is asked for.
-            Operation::Encrypt if self.is_encrypted(handle) => return None,
-            Operation::Encrypt => (Opcode::EncryptSession, None),
-            // A session that ends after its logout leaves no record.
-            Operation::Close(closing) => (ending(*closing), Some(logged_in()?)),
+            Operation::Key(operation) => return self.key_subject(*operation),
+            // No record of the first three is published. The others write their own.
+            Operation::Mtls(_)
+            | Operation::Challenge
+            | Operation::RegisterQuorumKey { .. }
+            | Operation::Encrypt
+            | Operation::Close(_) => return None,
         };
-        Some(Subject { opcode, about })
+        Some(Subject { opcode, about, keys: None })
     }
 
     /// Changes the device as an authorised operation asks.
@@ -111,7 +128,7 @@ impl Hsm {
         match operation {
             Operation::Login { user_type, name, .. } => self.log_in(handle, *user_type, name),
             Operation::Logout => {
-                self.end_tokens(handle);
+                self.end_login(handle);
                 self.change_session(handle, |session| session.user = None);
             }
             Operation::ChangePassword { user_type, name, password, keys } => {
@@ -153,14 +170,17 @@ impl Hsm {
                 }
             }
             Operation::SetMValue { service, value } => self.set_m_value(handle, *service, *value),
-            Operation::GetToken { service } => return self.new_token(at, handle, *service).map(Reply::Token),
+            Operation::GetToken { service } => return self.new_token(at, handle, *service, None).map(Reply::Token),
             Operation::ApproveToken { records, approvals } => self.approve(handle, records, approvals),
             Operation::DeleteTokens(scope) => self.delete_tokens(handle, *scope),
-            Operation::Encrypt => self.change_session(handle, |session| session.encrypted = true),
-            Operation::Close(_) => {
-                self.end_tokens(handle);
-                self.sessions.retain(|session| session.handle != handle);
+            Operation::Key(operation) => return self.apply_key(at, handle, *operation),
+            Operation::Mtls(operation) => {
+                for cut in self.apply_mtls(handle, *operation) {
+                    self.close(at, cut, Closing::Lost);
+                }
             }
+            Operation::Encrypt => self.encrypt(at, handle),
+            Operation::Close(closing) => self.close(at, handle, *closing),
         }
         Ok(Reply::Done)
     }
@@ -170,7 +190,7 @@ impl Hsm {
         let Some(user) = self.find_mut(user_type, name) else { return };
         user.clear_failures();
         let id = user.id();
-        self.end_tokens(handle);
+        self.end_login(handle);
         self.change_session(handle, |session| session.user = Some(id));
     }
 
@@ -182,7 +202,13 @@ impl Hsm {
         }
     }
 
-    fn change_session(&mut self, handle: SessionHandle, change: impl FnOnce(&mut Session)) {
+    /// Forgets the quorum tokens and the session keys of a login: its session has ended, or has another user.
+    fn end_login(&mut self, handle: SessionHandle) {
+        self.tokens.retain(|token| token.session() != handle);
+        self.remove_keys(|key| key.lifetime == Lifetime::Session(handle));
+    }
+
+    pub(super) fn change_session(&mut self, handle: SessionHandle, change: impl FnOnce(&mut Session)) {
         if let Some(session) = self.sessions.iter_mut().find(|session| session.handle == handle) {
             change(session);
         }
@@ -202,9 +228,9 @@ impl Hsm {
 
     pub(super) fn record(&mut self, at: LabTime, session: SessionHandle, subject: Subject, response: AuditResponse) {
         let (sequence, reboot_counter) = (self.log.len() as u64, self.reboot_counter);
-        let Subject { opcode, about } = subject;
+        let Subject { opcode, about, keys } = subject;
         let about = about.map(|(name, user_type)| (name.chars().take(NAME_MAX).collect(), user_type));
-        self.log.push(AuditEvent { at, sequence, reboot_counter, opcode, session, response, about });
+        self.log.push(AuditEvent { at, sequence, reboot_counter, opcode, session, response, about, keys });
     }
 }
 

@@ -1,11 +1,11 @@
 //! Quorum authentication: how many officers must approve an operation, and the tokens that they approve
 //! (`docs/reference/hsm-model.md` 7), and the challenges of two-factor authentication (8).
 
-use dojo_base::{bytes::Bytes, clock::LabTime};
+use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{Hsm, HsmError, PublicKey, SessionHandle, User, UserType};
+use super::{DeviceKind, Hsm, HsmError, Key, PublicKey, SessionHandle, User, UserType};
 use crate::hsm::{Proof, proof::SignatureVerdict};
 
 /// Tokens that a device holds at most (`docs/reference/hsm-model.md` 11).
@@ -28,10 +28,16 @@ pub enum Service {
     Users,
     /// The m values.
     Quorum,
+    /// Mutual TLS, on `hsm2m.medium`.
+    Cluster,
+    /// Signatures with one key.
+    KeyUsage,
+    /// Wrapping, unwrapping, shares and attributes of one key.
+    KeyManagement,
 }
 
 impl Service {
-    /// Every service.
+    /// The services that have an m value on every device.
     pub const ALL: [Self; 2] = [Self::Users, Self::Quorum];
 
     /// Returns its number on the device.
@@ -39,10 +45,13 @@ impl Service {
         match self {
             Self::Users => 3,
             Self::Quorum => 4,
+            Self::KeyUsage => 5,
+            Self::KeyManagement => 6,
+            Self::Cluster => 7,
         }
     }
 
-    /// Finds a service by its number.
+    /// Finds one of [`Service::ALL`] by its number.
     pub fn find(number: u32) -> Option<Self> {
         Self::ALL.into_iter().find(|service| u32::from(service.number()) == number)
     }
@@ -53,11 +62,14 @@ impl Service {
 pub(super) struct MValues {
     users: u32,
     quorum: u32,
+    /// 0 until it is set.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    cluster: u32,
 }
 
 impl Default for MValues {
     fn default() -> Self {
-        Self { users: 1, quorum: 1 }
+        Self { users: 1, quorum: 1, cluster: 0 }
     }
 }
 
@@ -71,6 +83,8 @@ impl MValues {
         match service {
             Service::Users => self.users,
             Service::Quorum => self.quorum,
+            Service::Cluster => self.cluster.max(1),
+            Service::KeyUsage | Service::KeyManagement => 1,
         }
     }
 
@@ -78,6 +92,8 @@ impl MValues {
         match service {
             Service::Users => self.users = value,
             Service::Quorum => self.quorum = value,
+            Service::Cluster => self.cluster = value,
+            Service::KeyUsage | Service::KeyManagement => {}
         }
     }
 }
@@ -93,6 +109,8 @@ pub struct Token {
     issued: LabTime,
     record: Bytes,
     approvers: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    key: Option<u32>,
 }
 
 impl Token {
@@ -104,6 +122,11 @@ impl Token {
     /// Returns what it is for.
     pub fn service(&self) -> Service {
         self.service
+    }
+
+    /// Returns the handle of the key that it is for.
+    pub fn key(&self) -> Option<u32> {
+        self.key
     }
 
     /// Returns the id of the user who asked for it.
@@ -156,7 +179,50 @@ pub enum TokenScope {
     All,
 }
 
+impl Key {
+    /// Returns the number of approvals that it needs for a service.
+    pub fn approvals(&self, service: Service) -> u32 {
+        match service {
+            Service::KeyUsage => self.quorum.usage,
+            Service::KeyManagement => self.quorum.management,
+            Service::Users | Service::Quorum | Service::Cluster => 0,
+        }
+    }
+}
+
 impl Hsm {
+    /// Returns the services that have an m value.
+    pub fn services(&self) -> &'static [Service] {
+        match self.policy.kind {
+            DeviceKind::Hsm1 => &Service::ALL,
+            DeviceKind::Hsm2m | DeviceKind::Hsm2mNonFips => &[Service::Users, Service::Quorum, Service::Cluster],
+        }
+    }
+
+    /// Returns the number of approvals that a token needs.
+    pub fn approvals_for(&self, token: &Token) -> u32 {
+        token.key.and_then(|key| self.key(key)).map_or(self.m_value(token.service), |key| key.approvals(token.service))
+    }
+
+    /// Refuses an operation with a key that a quorum must approve and has not.
+    pub(super) fn check_key_quorum(&self, handle: SessionHandle, key: &Key, service: Service) -> Result<(), HsmError> {
+        let is_approved = key.approvals(service) < 2 || self.key_token(handle, key.handle, service).is_some();
+        if is_approved { Ok(()) } else { Err(HsmError::QuorumMissing) }
+    }
+
+    /// Uses up the token with which a quorum has approved an operation with a key.
+    pub(super) fn spend_key_token(&mut self, handle: SessionHandle, key: u32, service: Service) {
+        if let Some(index) = self.key_token(handle, key, service) {
+            self.tokens.remove(index);
+        }
+    }
+
+    /// Returns the place of an approved token of this session for a key.
+    fn key_token(&self, handle: SessionHandle, key: u32, service: Service) -> Option<usize> {
+        let is_meant = |token: &Token| (token.session, token.key, token.service) == (handle, Some(key), service);
+        self.tokens.iter().position(|token| is_meant(token) && !token.approvers.is_empty())
+    }
+
     /// Returns the number of approvals that a service needs; 1 where it needs none.
     pub fn m_value(&self, service: Service) -> u32 {
         self.m_values.get(service)
@@ -199,6 +265,9 @@ impl Hsm {
         if !M_VALUES.contains(&value) || value as usize > officers {
             return Err(HsmError::InvalidInput);
         }
+        if !self.services().contains(&service) {
+            return Err(HsmError::BadService);
+        }
         match self.approvals_for_change(service) {
             0 => Ok(()),
             approvals if self.approved_token(handle, Service::Quorum, approvals).is_some() => Ok(()),
@@ -224,6 +293,10 @@ impl Hsm {
         if self.m_value(service) < 2 {
             return Err(HsmError::QuorumNotEnabled);
         }
+        self.check_room_for_token(at)
+    }
+
+    pub(super) fn check_room_for_token(&self, at: LabTime) -> Result<(), HsmError> {
         let is_expired = |token: &Token| token.seconds_left(at) == 0;
         if self.tokens.len() < TOKENS_MAX || self.tokens.iter().any(is_expired) {
             return Ok(());
@@ -237,6 +310,7 @@ impl Hsm {
         at: LabTime,
         handle: SessionHandle,
         service: Service,
+        key: Option<u32>,
     ) -> Result<Token, HsmError> {
         let user = self.logged_in(handle).ok_or(HsmError::NotLoggedIn)?;
         let (id, user, name) = (self.last_token.saturating_add(1), user.id(), user.name().to_owned());
@@ -245,8 +319,13 @@ impl Hsm {
         {
             self.tokens.remove(index);
         }
-        let record = Bytes(self.record_of(at, handle, service.number(), id, &name));
-        let token = Token { id, service, user, session: handle, issued: at, record, approvers: Vec::new() };
+        let mut record = Bytes(self.record_of(at, handle, service.number(), id, &name));
+        // `docs/reference/cloudhsm-cli-keys.md` 7.3.
+        if let Some(key) = key {
+            record.0[1] = 2;
+            record.0[12..16].copy_from_slice(&key.to_be_bytes());
+        }
+        let token = Token { id, service, user, session: handle, issued: at, record, approvers: Vec::new(), key };
         self.last_token = id;
         self.tokens.push(token.clone());
         Ok(token)
@@ -282,7 +361,11 @@ impl Hsm {
             if approvals[..index].iter().any(is_same) {
                 return Err(HsmError::InvalidInput);
             }
-            let key = approver.quorum_key().filter(|_| approver.user_type().is_officer());
+            let may_approve = match token.key {
+                Some(key) => self.key(key).is_some_and(|key| key.serves(approver)),
+                None => approver.user_type().is_officer(),
+            };
+            let key = approver.quorum_key().filter(|_| may_approve);
             if !is_key(key.ok_or(HsmError::NoSuchUser)?, proof) {
                 return Err(HsmError::BadSignature);
             }
@@ -290,7 +373,7 @@ impl Hsm {
                 return Err(HsmError::BadSignature);
             }
         }
-        if approvals.len() < self.m_value(token.service) as usize { Err(HsmError::QuorumMissing) } else { Ok(()) }
+        if approvals.len() < self.approvals_for(token) as usize { Err(HsmError::QuorumMissing) } else { Ok(()) }
     }
 
     pub(super) fn approve(&mut self, handle: SessionHandle, records: &[u8], approvals: &[Approval]) {
@@ -324,11 +407,6 @@ impl Hsm {
             TokenScope::Own => Some(token.user) != user,
             TokenScope::All => false,
         });
-    }
-
-    /// Forgets the tokens of a session: it has ended, or its user has changed.
-    pub(super) fn end_tokens(&mut self, handle: SessionHandle) {
-        self.tokens.retain(|token| token.session != handle);
     }
 
     /// Removes the tokens that are no longer valid, as a device does when it needs their place.

@@ -11,8 +11,11 @@ use crate::{
 };
 
 impl Hsm {
-    /// Decides whether the device carries an operation out.
-    pub(super) fn authorise(&self, at: LabTime, handle: SessionHandle, operation: &Operation) -> Result<(), HsmError> {
+    /// Decides whether the device carries an operation out. Nothing changes.
+    ///
+    /// # Errors
+    /// Why it would refuse.
+    pub fn authorise(&self, at: LabTime, handle: SessionHandle, operation: &Operation) -> Result<(), HsmError> {
         if !self.has_session(handle) {
             return Err(HsmError::SessionLost);
         }
@@ -20,7 +23,10 @@ impl Hsm {
             return Err(HsmError::NotEncrypted);
         }
         match operation {
+            Operation::Encrypt if !self.admits(handle) => Err(HsmError::SessionLost),
             Operation::Challenge | Operation::Encrypt | Operation::Close(_) => Ok(()),
+            Operation::Key(operation) => self.authorise_key(at, handle, *operation),
+            Operation::Mtls(operation) => self.authorise_mtls(handle, *operation),
             Operation::Login { user_type, name, password, second_factor } => {
                 let user = self.check_login(*user_type, name, password)?;
                 self.check_second_factor(handle, user, *second_factor)
@@ -99,7 +105,7 @@ impl Hsm {
         }
     }
 
-    /// Decides about the key that an officer registers for quorum (`docs/reference/hsm-model.md` 12).
+    /// Decides about the key that a user registers for quorum (`docs/reference/hsm-model.md` 12).
     fn check_registration(
         &self,
         handle: SessionHandle,
@@ -108,7 +114,7 @@ impl Hsm {
         proof: &Proof,
     ) -> Result<(), HsmError> {
         let actor = self.actor(handle)?;
-        if !actor.is(user_type, name) || !actor.user_type().is_officer() {
+        if !actor.is(user_type, name) || matches!(actor.user_type(), UserType::Preco | UserType::Au) {
             return Err(HsmError::NotPermitted);
         }
         match proof.verdict {
@@ -160,7 +166,11 @@ impl Hsm {
             return Err(HsmError::NotPermitted);
         }
         let target = self.user(user_type, name).ok_or(HsmError::NoSuchUser)?;
-        if self.is_busy(target) { Err(HsmError::UserBusy) } else { Ok(()) }
+        if self.is_busy(target) {
+            return Err(HsmError::UserBusy);
+        }
+        let owns_keys = user_type == UserType::Cu && self.keys.iter().any(|key| key.is_owned_by(name));
+        if owns_keys { Err(HsmError::UserOwnsKeys) } else { Ok(()) }
     }
 
     fn check_received(&self, handle: SessionHandle, user: &User) -> Result<(), HsmError> {
@@ -178,11 +188,11 @@ impl Hsm {
     }
 
     /// Refuses if no officer is logged in.
-    fn check_officer(&self, handle: SessionHandle) -> Result<(), HsmError> {
+    pub(super) fn check_officer(&self, handle: SessionHandle) -> Result<(), HsmError> {
         if self.actor(handle)?.user_type().is_officer() { Ok(()) } else { Err(HsmError::NotPermitted) }
     }
 
-    fn actor(&self, handle: SessionHandle) -> Result<&User, HsmError> {
+    pub(super) fn actor(&self, handle: SessionHandle) -> Result<&User, HsmError> {
         self.logged_in(handle).ok_or(HsmError::NotLoggedIn)
     }
 

@@ -43,8 +43,9 @@ impl Hsm {
         self.find_mut(user_type, name).map(|user| user.register_quorum_key(key)).is_some()
     }
 
-    /// Returns a new device with what a backup of this one holds: users with their ids and counters, the policy, and
-    /// the m values (`docs/reference/hsm-model.md` 2.4). Its audit log is its own, and begins with the restore.
+    /// Returns a new device with what a backup of this one holds: users with their ids and counters, token keys,
+    /// the policy and the m values (`docs/reference/hsm-model.md` 2.4). Its audit log is its own, and begins with the
+    /// restore.
     #[must_use]
     pub fn restored(&self, id: String, card: Card, at: LabTime) -> Self {
         let mut hsm = Self {
@@ -63,9 +64,13 @@ impl Hsm {
             m_values: self.m_values,
             tokens: Vec::new(),
             last_token: 0,
+            keys: self.keys.clone(),
+            last_key: self.last_key,
+            mutual_tls: self.mutual_tls.clone(),
         };
+        hsm.remove_keys(|key| !key.is_token());
         for opcode in [Opcode::RestoreBegin, Opcode::RestoreEnd] {
-            hsm.record(at, SETUP_SESSION, Subject { opcode, about: None }, AuditResponse::success());
+            hsm.record(at, SETUP_SESSION, Subject { opcode, about: None, keys: None }, AuditResponse::success());
         }
         hsm
     }
@@ -101,9 +106,12 @@ impl Hsm {
             Some(session) => session.handle,
             None => self.open_session(Client::ELSEWHERE),
         };
-        self.perform(at, handle, &Operation::Encrypt)?;
+        // Whoever is elsewhere has what it takes to connect.
+        let mutual = self.mutual_tls.is_enforced;
+        self.change_session(handle, |session| session.mutual = mutual);
+        self.encrypt(at, handle);
         self.log_in(handle, user_type, name);
-        self.record(at, handle, Subject { opcode: Opcode::Login, about }, AuditResponse::success());
+        self.record(at, handle, Subject { opcode: Opcode::Login, about, keys: None }, AuditResponse::success());
         Ok(())
     }
 
@@ -116,12 +124,21 @@ impl Hsm {
         for Session { handle, user, .. } in ended {
             if let Some(user) = user.and_then(|id| self.user_by_id(id)) {
                 // The session ends after its logout, so it leaves no record of its own.
-                let subject = Subject { opcode: Opcode::Logout, about: Some(named(user)) };
+                let subject = Subject { opcode: Opcode::Logout, about: Some(named(user)), keys: None };
                 self.record(at, handle, subject, AuditResponse::success());
                 changed = true;
             }
         }
         changed
+    }
+
+    /// Carries an operation out for the user who is logged in from elsewhere.
+    ///
+    /// # Errors
+    /// As [`Hsm::perform`].
+    pub fn perform_elsewhere(&mut self, at: LabTime, operation: &Operation) -> Result<(), HsmError> {
+        let session = self.sessions.iter().find(|session| session.client == Client::ELSEWHERE);
+        self.perform(at, session.ok_or(HsmError::NotLoggedIn)?.handle, operation).map(|_| ())
     }
 
     /// Returns the user who is logged in from elsewhere.

@@ -27,6 +27,9 @@ impl Hsm {
     /// Removes a user. The highest id stays known, so that it is not given again.
     pub(super) fn remove(&mut self, user_type: UserType, name: &str) {
         self.last_user = self.next_user_id() - 1;
+        if user_type == UserType::Cu {
+            self.end_shares(name);
+        }
         Rc::make_mut(&mut self.users).retain(|user| !user.is(user_type, name));
     }
 

@@ -7,6 +7,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
+    KeyStore,
     identity::Identity,
     network::{DEFAULT_GROUP, Group, HSM_PORTS, Rule, SUBNETS, Subnet},
 };
@@ -41,6 +42,9 @@ pub struct Account {
     pub at_hand: usize,
     /// The backups in all Regions, oldest first.
     pub backups: Vec<Backup>,
+    /// The key stores of the KMS.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub key_stores: Vec<KeyStore>,
     /// The number of identifiers that were given.
     pub(super) named: u32,
     /// The number of the identity that the next first HSM gets.
@@ -71,7 +75,7 @@ pub struct Record {
     /// The number of the identity of its first HSM.
     pub(super) identity: Option<usize>,
     /// The backup that follows the activation was made, or none is to be made.
-    pub(super) is_backed_up: bool,
+    pub is_backed_up: bool,
 }
 
 /// An HSM that no tool can use.
@@ -149,6 +153,7 @@ impl Account {
             clusters: Vec::new(),
             at_hand: 0,
             backups: Vec::new(),
+            key_stores: Vec::new(),
             named: 0,
             next_identity: 0,
         }

@@ -13,6 +13,7 @@ mod ec2;
 mod hsms;
 pub mod identity;
 mod initialize;
+mod kms;
 pub mod network;
 mod progress;
 pub mod table;
@@ -20,4 +21,5 @@ mod tags;
 
 pub use account::{Account, Backup, Phase, Record, Slot};
 pub use call::{ApiError, Call, Request, Stop};
+pub use kms::{KMS_USER, KeyStore};
 pub use progress::{Pending, QUERY_MICROS};

@@ -5,7 +5,7 @@ use dojo_base::clock::LabTime;
 use super::{Account, Phase, Record, Slot, identity, network::HSM_PORTS};
 use crate::{
     cloud::{Cluster, ClusterState, Node},
-    hsm::{Card, Hsm, Policy, UserType},
+    hsm::{Card, DeviceKind, Hsm, Key, Policy, UserType},
     secret::{Salt, Secret},
 };
 
@@ -50,6 +50,21 @@ impl Record {
         of_hsms.chain(self.due.map(|due| Pending { due, result })).min()
     }
 
+    /// Returns the kind of its devices.
+    fn kind(&self) -> DeviceKind {
+        match (&*self.hsm_type, &*self.mode) {
+            ("hsm1.medium", _) => DeviceKind::Hsm1,
+            (_, "FIPS") => DeviceKind::Hsm2m,
+            _ => DeviceKind::Hsm2mNonFips,
+        }
+    }
+
+    /// Returns true for a cluster that was saved when devices had no kind.
+    fn lacks_kind(&self, cluster: &Cluster) -> bool {
+        let is_oldest = |node: &Node| node.hsm().policy().kind == DeviceKind::Hsm1;
+        self.kind() != DeviceKind::Hsm1 && cluster.nodes().iter().any(is_oldest)
+    }
+
     /// Completes the change of its state.
     fn complete(&mut self, salt: &Salt) {
         self.due = None;
@@ -59,7 +74,11 @@ impl Record {
             ClusterState::InitializeInProgress => {
                 for Slot { id, zone, address, .. } in std::mem::take(&mut self.slots) {
                     let preco = (UserType::Preco, "admin", Secret::new(salt, "password"));
-                    self.cluster.add(Node::new(address, zone, Hsm::initialized(id, Policy::default(), preco)));
+                    self.cluster.add(Node::new(
+                        address,
+                        zone,
+                        Hsm::initialized(id, Policy::default(), preco).of_kind(self.kind()),
+                    ));
                 }
                 let anchor = self.cluster.trust_anchor().to_owned();
                 self.cluster.trust(&anchor);
@@ -80,7 +99,10 @@ impl Record {
                     let devices = || self.cluster.nodes().iter().map(Node::hsm);
                     let card = Card::next_free(&devices().map(Hsm::card).collect::<Vec<_>>());
                     let number = devices().map(|hsm| hsm.node_id().saturating_add(1)).max().unwrap_or(0);
-                    let device = source.restored(slot.id, card, due).with_node_id(number);
+                    let mut device = source.restored(slot.id, card, due).with_node_id(number).of_kind(self.kind());
+                    // A key that was deleted since the backup does not come back.
+                    let has = |hsm: &Hsm, key: &Key| hsm.key(key.handle).is_some();
+                    device.remove_keys(|key| devices().next().is_some() && !devices().any(|hsm| has(hsm, key)));
                     self.cluster.add(Node::new(slot.address, slot.zone, device));
                     continue;
                 }
@@ -108,6 +130,7 @@ impl Account {
         let is_new = self.record_at_hand().is_some_and(|record| !record.is_backed_up);
         self.pending(at_hand).is_some_and(|pending| pending.due <= now)
             || is_new && at_hand.state() == ClusterState::Active
+            || self.record_at_hand().is_some_and(|record| record.lacks_kind(at_hand))
     }
 
     /// Completes all changes that are due. Call it within [`Account::with`].
@@ -120,7 +143,15 @@ impl Account {
                 }
                 record.complete(salt);
             }
+            let (kind, before) = (record.kind(), record.cluster.nodes().len());
+            if record.lacks_kind(&record.cluster) {
+                record.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(kind));
+            }
             record.complete_hsms(now);
+            if record.cluster.nodes().len() > before {
+                self.log_in_key_store(index, now);
+            }
+            let record = &self.clusters[index];
             if record.identity.is_none() && record.slots.iter().any(|slot| slot.phase == Phase::Unclaimed) {
                 self.give_identity(index);
             }

@@ -6,7 +6,7 @@ use self::Shape::{List, Map, Structure, Structures, Switch, Text};
 use super::{
     Call, backups,
     call::{Answer, capitalized},
-    clusters, ec2, hsms, initialize, tags,
+    clusters, ec2, hsms, initialize, kms, tags,
 };
 
 /// An operation.
@@ -101,11 +101,17 @@ const fn ec2(name: &'static str, members: &'static [Member], run: fn(&mut Call) 
     Operation { service: "ec2", ..hsm(name, members, run) }
 }
 
+const fn kms(name: &'static str, members: &'static [Member], run: fn(&mut Call) -> Answer) -> Operation {
+    Operation { service: "kms", ..hsm(name, members, run) }
+}
+
 const fn paged(list: &'static str, operation: Operation) -> Operation {
     Operation { paged: Some(list), ..operation }
 }
 
 const CLUSTER: Member = required("cluster-id", Text);
+const STORE: Member = required("custom-key-store-id", Text);
+const STORE_PASSWORD: Member = optional("key-store-password", Text);
 const BACKUP: Member = required("backup-id", Text);
 const RESOURCE: Member = required("resource-id", Text);
 const ARN: Member = optional("resource-arn", Text);
@@ -186,5 +192,26 @@ pub static OPERATIONS: &[Operation] = &[
     paged("Vpcs", ec2("describe-vpcs", &[FILTERS, optional("vpc-ids", List)], ec2::describe_vpcs)),
     ec2("modify-instance-attribute", &[required("instance-id", Text), optional("groups", List)], ec2::modify_instance),
     ec2("revoke-security-group-ingress", RULE, ec2::revoke),
+    kms("connect-custom-key-store", &[STORE], kms::connect),
+    kms(
+        "create-custom-key-store",
+        &[
+            required("custom-key-store-name", Text),
+            optional("cloud-hsm-cluster-id", Text),
+            optional("trust-anchor-certificate", Text),
+            STORE_PASSWORD,
+        ],
+        kms::create,
+    ),
+    // Keys outside of a key store are not simulated, so it needs one here.
+    kms("create-key", &[optional("description", Text), optional("origin", Text), STORE], kms::create_key),
+    kms("delete-custom-key-store", &[STORE], kms::delete),
+    kms(
+        "describe-custom-key-stores",
+        &[Member { is_required: false, ..STORE }, optional("custom-key-store-name", Text)],
+        kms::describe,
+    ),
+    kms("disconnect-custom-key-store", &[STORE], kms::disconnect),
+    kms("update-custom-key-store", &[STORE, optional("new-custom-key-store-name", Text), STORE_PASSWORD], kms::update),
     Operation { service: "sts", ..hsm("get-caller-identity", &[], ec2::caller_identity) },
 ];

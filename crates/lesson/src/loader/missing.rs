@@ -33,6 +33,7 @@ fn opposite(fact: &Fact) -> Option<String> {
             Quantifier::At(address) => format!("`{address}` has no `{user_type}` called `{name}`."),
         },
         Fact::Road(name) => ROAD.iter().find(|(known, _)| known == name)?.1.to_owned(),
+        Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has another user.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` is not locked{}.", not_on(on)),
         Fact::Failures { name, least, on } => {

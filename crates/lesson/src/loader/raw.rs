@@ -88,7 +88,7 @@ pub(super) struct RawChoice {
     pub password: String,
 }
 
-/// A change as it is written: exactly one of the last eight keys is set.
+/// A change as it is written: exactly one of the last nine keys is set.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
@@ -104,6 +104,7 @@ pub(super) struct RawChange {
     pub tokens_expired: bool,
     pub typed: Option<Vec<String>>,
     pub road: Option<Vec<String>>,
+    pub key: Option<String>,
 }
 
 /// A file of a change: with a text, or with the private or the public key of this name.
@@ -234,7 +235,7 @@ impl fmt::Display for Scalar {
 impl RawChange {
     /// Returns the change itself.
     pub fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let Self { fault, user, lists, certificate, file, tokens_expired, typed, road, .. } = self;
+        let Self { fault, user, lists, certificate, file, tokens_expired, typed, road, key, .. } = self;
         let mut set = [
             fault.as_ref().map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
             user.as_ref().map(|user| user.what(keys)),
@@ -244,12 +245,13 @@ impl RawChange {
             tokens_expired.then_some(Ok(WorldChange::TokensExpired)),
             typed.as_ref().map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
             road.as_deref().map(road_change),
+            key.as_ref().map(|words| Ok(WorldChange::HasKey(words.clone()))),
         ]
         .into_iter()
         .flatten();
         match (set.next(), set.next()) {
             (Some(what), None) => what,
-            _ => Err("one of fault, user, lists, certificate, file, tokens_expired, typed and road".into()),
+            _ => Err("one of fault, user, lists, certificate, file, tokens_expired, typed, road and key".into()),
         }
     }
 }

@@ -79,7 +79,7 @@ impl Services {
 
 impl Machine {
     /// Returns since when a service runs; `None` if it does not.
-    pub(crate) fn runs_since(&self, service: &Service) -> Option<LabTime> {
+    pub fn runs_since(&self, service: &Service) -> Option<LabTime> {
         let from_start = service.is_of_system().then_some(self.began);
         self.services.changed.get(service.name).copied().unwrap_or(from_start)
     }

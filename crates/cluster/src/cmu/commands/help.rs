@@ -1,6 +1,6 @@
 //! `help` (`docs/reference/cmu.md` 9.1).
 
-use super::{ambiguous, not_implemented, unknown};
+use super::{ambiguous, unknown};
 use crate::{
     cmu::{
         COMMANDS, Cmu, CmuCommand, Context, Param, ParamKind, table,
@@ -37,9 +37,8 @@ fn help_on(word: &str, server_mode: bool, context: &mut Context) {
     match candidates.as_slice() {
         [] => unknown(word, context),
         [name] => match table::find(name) {
-            Some(command) if !command.exists(server_mode) => unknown(word, context),
-            Some(command) => describe(command, context),
-            None => not_implemented(name, context),
+            Some(command) if command.exists(server_mode) => describe(command, context),
+            _ => unknown(word, context),
         },
         _ => ambiguous(word, &candidates, context),
     }

@@ -5,6 +5,7 @@
 pub(super) mod certificates;
 pub(super) mod encryption;
 pub(super) mod help;
+pub(super) mod keys;
 pub(super) mod listings;
 pub(super) mod login;
 pub(super) mod quorum;
@@ -77,12 +78,6 @@ pub(super) fn ambiguous(word: &str, candidates: &[&str], context: &mut Context) 
     context.console.line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
     candidates.iter().for_each(|name| context.console.line(name));
     report_refusal("", "ambiguous-command", None, context);
-}
-
-/// Answers a command or option of the real tool that this program does not have. Nothing of it is invented.
-pub(super) fn not_implemented(name: &str, context: &mut Context) {
-    context.console.not_simulated(format!("The real utility knows {name}; HSM Dojo does not yet. Nothing was sent."));
-    report_refusal(name, "not-yet", None, context);
 }
 
 /// Answers a line with the wrong arguments.

@@ -111,6 +111,10 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
     let (key, digest) = (String::from_utf8_lossy(key), Sha256::digest(token).to_vec());
     let answer = task.replay().job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, answer);
+    // A device takes the key of a crypto user, too. This utility is documented for officers only.
+    if target.server().logged_in(context.network.cluster).is_some_and(|user| !user.user_type().is_officer()) {
+        return Err(HsmError::NotPermitted.into());
+    }
     target.perform(&Operation::RegisterQuorumKey { user_type, name, proof }, context)?;
     let (user, origin) = (name.to_owned(), target.origin(context));
     context.console.report(ToolEvent::new("quorum-key-registered").with("user", user).with_all(origin.fields()));

@@ -8,7 +8,7 @@ use dojo_base::event::ToolEvent;
 use super::{SERVER_PARAM, param};
 use crate::{
     cmu::{
-        Cmu, CmuCommand, Context, ParamKind, line,
+        Cmu, CmuCommand, Context, ParamKind, Request, line,
         table::{Availability, Run},
         task::{Next, Refusal, Stop, Task},
         wording,
@@ -29,14 +29,9 @@ pub static SYNC_USER: CmuCommand = CmuCommand {
 
 fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    let destination = cmu.server_number(request.word(1));
-    let (Some(from), Some(id), Some(to)) = (cmu.server_mode, line::number(request.word(0)), destination) else {
+    let (Some((from, to)), Some(id)) = (ends(cmu, request)?, line::number(request.word(0))) else {
         return Ok(Next::Stop);
     };
-    if from == to {
-        let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
-        return Err(Refusal { id: "bad-server-number", reason }.into());
-    }
     match copy_user(cmu, id, from, to, context) {
         Ok(user) => {
             context.console.line(&wording::success(request.command.name, &cmu.target(to)));
@@ -55,6 +50,17 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
             cmu.fail(request, None, &error.into(), index, context);
             Ok(Next::Stop)
         }
+    }
+}
+
+/// Returns the server of server mode, and the other one that a request names.
+pub(super) fn ends(cmu: &Cmu, request: &Request) -> Result<Option<(usize, usize)>, Refusal> {
+    match cmu.server_mode.zip(cmu.server_number(request.word(1))) {
+        Some((from, to)) if from == to => {
+            let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
+            Err(Refusal { id: "bad-server-number", reason })
+        }
+        ends => Ok(ends),
     }
 }
 
@@ -85,7 +91,7 @@ fn copy_user(
 }
 
 /// Performs an operation on a server, and lets its latency pass first.
-fn perform(
+pub(super) fn perform(
     cmu: &mut Cmu,
     index: usize,
     operation: &Operation,

@@ -1,0 +1,111 @@
+//! `key delete`, `share`, `unshare`, `set-attribute` and `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to
+//! 4.10).
+
+use dojo_base::crypto::keys::{Answer, KeyFile, Task};
+
+use super::{attributes::Setting, compute, refusal, unavailable};
+use crate::{
+    client::event_about,
+    cloudhsm_cli::{
+        Action, CloudhsmCli, Context, Role,
+        answers::succeeded,
+        given::{self, Replay, Stop},
+        reply::{Refusal, message},
+        request::Request,
+    },
+    hsm::{Change, Class, DeviceKind, Flag, HsmError, KeyOperation, Operation, Service},
+    inferred,
+};
+
+impl CloudhsmCli {
+    pub(in crate::cloudhsm_cli) fn delete_key(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let found = self.select(request, "filter", replay, context)?;
+        let operation = Operation::Key(KeyOperation::Delete(found.key().handle));
+        succeeded(&self.perform_on(&found.servers(), &operation, context)).map_err(refusal)?;
+        Ok(message("Key deleted successfully"))
+    }
+
+    /// Shares a key, or ends a share. Given again, it finishes what has reached only some HSMs.
+    pub(in crate::cloudhsm_cli) fn share_key(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let found = self.select(request, "filter", replay, context)?;
+        if request.role != Some(Role::CryptoUser) {
+            return Err(Refusal::new("share-with-admin", inferred::CLI_SHARE_WITH_ADMIN).into());
+        }
+        self.approve_keys(request, &[(found.key(), Service::KeyManagement, "approval")], replay, context)?;
+        let begins = request.action == Action::ShareKey;
+        let operation = KeyOperation::Share { key: found.key().handle, user: &request.username, begins };
+        // A change that has reached some HSMs already goes to the others.
+        let lacking = found.servers().into_iter().zip(found.copies());
+        let lacking = lacking.filter(|(_, copy)| copy.is_shared_with(&request.username) != begins);
+        let lacking: Vec<_> = lacking.map(|(server, _)| server).collect();
+        let (all, key) = (found.servers(), found.key().handle);
+        let answers =
+            self.perform_on(if lacking.is_empty() { &all } else { &lacking }, &Operation::Key(operation), context);
+        succeeded(&answers).map_err(refusal)?;
+        let others: Vec<_> = all.into_iter().filter(|server| !lacking.contains(server)).collect();
+        self.perform_on(&others, &Operation::Key(KeyOperation::SpendToken(key, Service::KeyManagement)), context);
+        Ok(message(if begins { "Key shared successfully" } else { "Key unshared successfully" }))
+    }
+
+    pub(in crate::cloudhsm_cli) fn set_attribute(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let setting = Setting::new(request.option("name").unwrap_or_default(), &request.list("value").join(" "));
+        let setting = setting.map_err(|why| Refusal::new(HsmError::BadAttribute.id(), why))?;
+        let found = self.select(request, "filter", replay, context)?;
+        let (key, mut change) = (found.key(), setting.change());
+        // CMU sets it on the older device, and this tool does not.
+        if matches!(change, Change::Flag(Flag::Derive, _)) && self.kind(context) == DeviceKind::Hsm1 {
+            change = Change::Impossible;
+        }
+        let persists = change == Change::Persist && !key.is_token();
+        if persists && !self.is_available(self.connections.connected().len()) {
+            return Err(unavailable().into());
+        }
+        self.approve_keys(request, &[(key, Service::KeyManagement, "approval")], replay, context)?;
+        let operation = Operation::Key(KeyOperation::Change(key.handle, &change));
+        succeeded(&self.perform_on(&found.servers(), &operation, context)).map_err(|error| match error {
+            HsmError::AttributeReadOnly => Refusal::new(error.id(), setting.refusal()),
+            other => refusal(other),
+        })?;
+        if persists {
+            self.connections.spread_key(key.handle, found.servers()[0], &mut context.network);
+        }
+        Ok(message("Attribute set successfully"))
+    }
+
+    pub(in crate::cloudhsm_cli) fn generate_file(
+        &mut self,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let found = self.select(request, "filter", replay, context)?;
+        let (key, unfit) = (found.key(), || Refusal::new("other-encoding", inferred::CLI_OTHER_ENCODING).into());
+        let form = match (request.option("encoding"), key.class) {
+            (Some("pem"), Class::Public) => KeyFile::Public,
+            (Some("reference-pem"), Class::Private) => KeyFile::Reference(key.handle),
+            (Some("cloudhsm-reference-pem"), Class::Private) => KeyFile::OwnReference(key.handle),
+            _ => return Err(unfit()),
+        };
+        let Answer::Made(file) = compute(&Task::Write(key.material.public_half(), form), replay)? else {
+            return Err(unfit());
+        };
+        given::write(replay, request.option("path").unwrap_or_default(), file.0)?;
+        context.console.report(event_about("key-saved", key, &self.origin(found.servers()[0], context)));
+        Ok(message("Successfully generated key file"))
+    }
+}

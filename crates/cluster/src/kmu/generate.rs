@@ -1,0 +1,205 @@
+//! `genSymKey`, `genRSAKeyPair` and `genECCKeyPair` (`docs/reference/kmu.md` 6.8 to 6.11).
+
+use dojo_base::{
+    bytes::Bytes,
+    crypto::keys::{Algorithm, Curve, Material},
+};
+
+use super::{
+    Answer, Context, Kmu, Replay,
+    table::{Request, decimal},
+    wording::{self, Failure},
+};
+use crate::{
+    client::{Answered, KeyOrder, key_event, number_keys},
+    hsm::{
+        Class, Flag, Hsm, HsmError, Key, KeyOperation, KeyQuorum, Lifetime, Operation, SessionHandle, Source, UserType,
+    },
+};
+
+const SECRET: &str = "GenerateSymmetricKey";
+const PAIR: &str = "GenerateKeyPair";
+
+/// The largest m value of a key.
+const M_MAX: u32 = 8;
+
+impl Kmu {
+    pub(super) fn generate_secret(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
+        self.check_flags(SECRET, request)?;
+        let algorithm = match request.number("-t") {
+            Some(31) => Algorithm::Aes,
+            Some(21) => Algorithm::Des3,
+            Some(16) => Algorithm::GenericSecret,
+            Some(18) => {
+                return Err(Failure { reason: HsmError::PolicyViolation.id(), text: wording::RC4.to_owned() }.into());
+            }
+            _ => return Err(self.refused_everywhere(SECRET, HsmError::InvalidInput, context).into()),
+        };
+        let size = request.number("-s").unwrap_or_default() as usize;
+        self.generate(SECRET, KeyOrder { algorithm, size, exponent: 0 }, request, replay, context)
+    }
+
+    pub(super) fn generate_rsa(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
+        self.check_flags(PAIR, request)?;
+        let exponent = request
+            .number("-e")
+            .ok_or_else(|| Failure::usage("Public exponant (-e) is missing or invalid input passed", request))?;
+        let Some(size) = request.number("-m").filter(|bits| (2_048..=4_096).contains(bits) && bits.is_multiple_of(256))
+        else {
+            return Err(Failure {
+                reason: "usage",
+                text: format!("\nIncorrect Modulus Length for FIPS mode\n{}", request.help()),
+            }
+            .into());
+        };
+        self.generate(
+            PAIR,
+            KeyOrder { algorithm: Algorithm::Rsa, size: size as usize, exponent },
+            request,
+            replay,
+            context,
+        )
+    }
+
+    pub(super) fn generate_ec(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
+        self.check_flags(PAIR, request)?;
+        let curve = match request.number("-i") {
+            Some(2) => Curve::P256,
+            Some(14) => Curve::P384,
+            Some(16) => Curve::K256,
+            // The line of the node says nothing about that HSM.
+            Some(1..=15) => {
+                return Err(
+                    Failure::of(PAIR, HsmError::PolicyViolation, Some(&[(0, Err(HsmError::SessionLost))])).into()
+                );
+            }
+            _ => return Err(Failure::usage("Invalid EC Curve ID.", request).into()),
+        };
+        self.generate(
+            PAIR,
+            KeyOrder { algorithm: Algorithm::Ec(curve), size: 0, exponent: 0 },
+            request,
+            replay,
+            context,
+        )
+    }
+
+    /// Refuses what the utility sees by itself in the flags that all generators have.
+    fn check_flags(&self, function: &str, request: &Request) -> Result<(), Failure> {
+        let is_wrong = |flag, most| request.has(flag) && request.number(flag).is_none_or(|number| number > most);
+        if is_wrong("-m_value", M_MAX) || is_wrong("-min_srv", u32::MAX) || is_wrong("-timeout", u32::MAX) {
+            return Err(Failure { reason: "usage", text: request.help() });
+        }
+        if request.has("-timeout") && !request.has("-min_srv") {
+            return Err(Failure::usage("Minimum servers (-min_srv) option is missing", request));
+        }
+        if request.has("-sess") && request.has("-u") {
+            return Err(Failure::usage("sharing session keys is not allowed", request));
+        }
+        self.require_login(function)
+    }
+
+    fn refused_everywhere(&self, function: &str, error: HsmError, context: &Context) -> Failure {
+        let answers = self.connections.connected().into_iter().map(|index| (index, Err(error))).collect();
+        Failure::of(function, self.status(Err(error)).err().unwrap_or(error), Some(&self.nodes(&answers, context)))
+    }
+
+    fn generate(
+        &mut self,
+        function: &str,
+        order: KeyOrder,
+        request: &Request,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Answer {
+        let cluster = &*context.network.cluster;
+        let mut servers = self.connections.makers(&self.connections.connected(), cluster);
+        servers.retain(|index| cluster.answers(&self.servers()[*index].hostname));
+        let maker = *servers.first().ok_or_else(|| Failure::without_daemon(function))?;
+        let checked =
+            self.device(maker, context).and_then(|(hsm, _)| order.check(hsm).and_then(|()| shares(request, hsm)));
+        let shared = checked.map_err(|error| self.refused_everywhere(function, error, context))?;
+        let seed = context.salt.chance(&format!(
+            "key {} {} {}",
+            cluster.id(),
+            cluster.next_key(),
+            context.network.clock.micros()
+        ));
+        let material = order
+            .make(seed, replay)?
+            .ok_or_else(|| self.refused_everywhere(function, HsmError::InvalidInput, context))?;
+        let classes: &[_] = if function == PAIR { &[Class::Public, Class::Private] } else { &[Class::Secret] };
+        let mut keys: Vec<_> = classes.iter().map(|class| new_key(*class, &material, &shared, request)).collect();
+        number_keys(&mut keys, cluster);
+        let operation = KeyOperation::Create(&keys, Source::Generated);
+        let event =
+            self.device(maker, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &self.origin(maker)));
+        if let Err(error) = self.connections.perform(maker, &Operation::Key(operation), &mut context.network) {
+            return Err(self.refused_everywhere(function, error, context).into());
+        }
+        let mut answers = vec![(maker, Ok(()))];
+        if !request.has("-sess") {
+            answers = self.spread(&keys.iter().map(|key| key.handle).collect::<Vec<_>>(), maker, context);
+        }
+        let text = wording::generated(function, &keys, request.has("-attest"), &self.nodes(&answers, context));
+        let (copies, all) = (answers.iter().filter(|(_, answer)| answer.is_ok()).count(), answers.len());
+        let wanted = request.number("-min_srv").unwrap_or(1) as usize;
+        if copies < wanted.min(all) {
+            keys.iter()
+                .for_each(|key| _ = self.perform_all(&Operation::Key(KeyOperation::Delete(key.handle)), context));
+            return Err(Failure { reason: "key-unavailable", text: text + &wording::rolled_back(wanted) }.into());
+        }
+        event.into_iter().for_each(|event| context.console.report(event));
+        Ok(if wanted > all { text + &wording::too_few_servers(all) } else { text })
+    }
+
+    /// Copies keys from one server to the others. Returns the first failure of each server.
+    pub(super) fn spread(&mut self, keys: &[u32], from: usize, context: &mut Context) -> Answered {
+        let connected = self.connections.connected();
+        let reached = |index| (index, if connected.contains(&index) { Ok(()) } else { Err(HsmError::SessionLost) });
+        let mut answers: Vec<_> = (0..self.connections.len()).map(reached).collect();
+        for key in keys {
+            for (index, answer) in self.connections.spread_key(*key, from, &mut context.network) {
+                answers[index].1 = answers[index].1.and(answer);
+            }
+        }
+        answers
+    }
+}
+
+/// Returns the names of the users of `-u`. Refuses them, an m value without them, and an id that is taken.
+fn shares(request: &Request, hsm: &Hsm) -> Result<Vec<String>, HsmError> {
+    let id = request.text("-id").as_bytes();
+    let is_taken = !id.is_empty() && hsm.keys().iter().any(|key| key.id.0 == id);
+    if is_taken || request.number("-m_value").is_some_and(|m| m > 0) && !request.has("-u") {
+        return Err(HsmError::InvalidInput);
+    }
+    let name =
+        |id| Some(hsm.user_by_id(decimal(id)?).filter(|user| user.user_type() == UserType::Cu)?.name().to_owned());
+    request.text("-u").split_terminator(',').map(|id| name(id).ok_or(HsmError::InvalidInput)).collect()
+}
+
+/// Returns a key with the uses that this utility gives it (`docs/reference/hsm-model.md` 6.5).
+fn new_key(class: Class, material: &Material, shared: &[String], request: &Request) -> Key {
+    let mut key = Key::new(class, material.clone(), request.text("-l"));
+    let uses: &[_] = match (material.algorithm, class) {
+        (Algorithm::Aes, _) => &[Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap],
+        (_, Class::Secret) => &[Flag::Encrypt, Flag::Decrypt],
+        (Algorithm::Rsa, Class::Public) => &[Flag::Encrypt, Flag::Wrap, Flag::Verify],
+        (Algorithm::Rsa, Class::Private) => &[Flag::Decrypt, Flag::Unwrap, Flag::Sign],
+        (_, Class::Public) => &[Flag::Verify],
+        (_, Class::Private) => &[Flag::Sign],
+    };
+    [Flag::Sign, Flag::Verify].into_iter().for_each(|flag| key.flags.set(flag, false));
+    uses.iter().for_each(|flag| key.flags.set(*flag, true));
+    key.id = Bytes(request.text("-id").into());
+    if request.has("-sess") {
+        key.lifetime = Lifetime::Session(SessionHandle::THIS);
+    }
+    if class != Class::Public {
+        let approvals = request.number("-m_value").unwrap_or(0);
+        (key.shared, key.quorum) = (shared.to_vec(), KeyQuorum { management: approvals, usage: approvals });
+        key.flags.set(Flag::Extractable, !request.has("-nex"));
+    }
+    key
+}

@@ -1,0 +1,57 @@
+//! What the presets `keys` and `active-cluster` have beside their HSMs and users.
+
+use std::rc::Rc;
+
+use dojo_base::clock::Era;
+use dojo_cluster::{assets::CUSTOMER_CA, hsm::DeviceKind, service::Account};
+use dojo_machine::files::Contents;
+
+use super::stage;
+use crate::host::{
+    ClientPaths, Preset, Software, World,
+    client::{config, install},
+};
+
+/// The keys of [`Preset::Keys`].
+const KEYS: [&str; 7] = [
+    "aes-1 card-data alice encrypt=true decrypt=true extractable=false",
+    "aes-2 transport alice wrap=true unwrap=true shared=bob",
+    "rsa-1 statements alice sign=true decrypt=true unwrap=true shared=bob shared=carol",
+    "ec-1 payments bob sign=true extractable=false shared=alice shared=carol quorum=2",
+    "secret-1 webhook bob",
+    "aes-3 backup-2022 carol encrypt=true decrypt=true wrap-with-trusted=true",
+    "ec-2 releases carol sign=true",
+];
+
+/// Completes the world of a preset.
+pub(in crate::host) fn furnish(world: &mut World, preset: Preset) {
+    match preset {
+        Preset::Keys => KEYS.iter().for_each(|words| _ = stage(world, words, None)),
+        Preset::ActiveCluster => bring_to_today(world),
+        _ => {}
+    }
+}
+
+/// Makes machines, HSMs and account those of 2026, with CloudHSM CLI installed and configured.
+fn bring_to_today(world: &mut World) {
+    let (flavour, era) = (world.instance.flavour, Era::Y2026);
+    world.laptop = install::laptop(flavour).of_era(era);
+    world.instance = install::new_instance(flavour, era, Software::Sdk5);
+    let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
+    let configuration = Contents::text(config::cli(flavour, &addresses).text());
+    for (path, contents) in
+        [(flavour.cli_config(), configuration), (flavour.customer_ca(), install::asset(CUSTOMER_CA))]
+    {
+        world.instance.files.put(path, contents, flavour.owner(), 0o644, world.clock);
+    }
+    world.begin_at(era.beginning());
+    world.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m));
+    let mut account = Account::around(&world.cluster, &world.instance.address, &world.salt);
+    (account.era, account.has_role) = (era, true);
+    let hsm_type = account.hsm_type();
+    for record in &mut account.clusters {
+        (record.hsm_type, record.is_backed_up) = (hsm_type.to_owned(), false);
+    }
+    world.account = Some(Rc::new(account));
+    world.settle();
+}

@@ -1,0 +1,65 @@
+//! The Key Management Utility as a program of a machine: it gives the utility the state of the client daemon.
+
+use std::ops::Range;
+
+use dojo_base::{
+    console::Console,
+    program::{Event, Outcome, Waiting},
+};
+use dojo_cluster::{
+    client::Network,
+    cmu,
+    hsm::Client,
+    kmu::{self, Kmu},
+};
+use dojo_machine::{Interactive, ProgramContext, Run, View};
+use serde::{Deserialize, Serialize};
+
+use super::{lab_world, lab_world_mut};
+use crate::host::client::daemon;
+
+/// The utility.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct KeyMgmtUtil {
+    pub kmu: Kmu,
+}
+
+impl Run for KeyMgmtUtil {
+    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+        let (mut console, has_no_shell) = (Console::default(), context.has_no_shell());
+        let world = lab_world_mut(context.world);
+        // The machine of a script is taken to run the daemon.
+        let daemon = daemon::turn_to(world, has_no_shell, self.kmu.servers());
+        let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
+        let outcome =
+            self.kmu.handle(event, &mut kmu::Context { network, daemon, salt: &world.salt, console: &mut console });
+        context.pass_on(console);
+        outcome
+    }
+}
+
+impl Interactive for KeyMgmtUtil {
+    fn waiting(&self, _view: View) -> Waiting {
+        self.kmu.waiting()
+    }
+
+    fn prompt_kind(&self) -> &'static str {
+        self.kmu.prompt_kind()
+    }
+
+    fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
+        let own = kmu::table::passwords(line);
+        // People type the logins of the other tools here, too.
+        match own.is_empty() {
+            true if line.contains("--") => dojo_cluster::cloudhsm_cli::line::passwords(line),
+            true if !line.contains(" -") => cmu::passwords(line, &lab_world(view.world).cluster),
+            _ => own,
+        }
+    }
+
+    fn complete(&self, line: &str, _view: View) -> Vec<String> {
+        let words = if self.kmu.prompt_kind() == "command" { kmu::table::complete(line) } else { Vec::new() };
+        words.into_iter().map(str::to_owned).collect()
+    }
+}
