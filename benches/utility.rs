@@ -168,15 +168,23 @@ fn saving(criterion: &mut Criterion) {
     println!("save after 2,000 commands, beside one after 20: {ratio:.2} times; at most 1.5 times: {kept}");
 }
 
+/// Enters a line, and skips the waits of its command.
+fn run(lab: &mut Lab, line: &str) {
+    let mut effects = lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line(line.to_owned()));
+    while let Some(Effect::WakeAt(at)) = effects.last() {
+        effects = lab.apply(*at, FIRST_TERMINAL, Input::Tick);
+    }
+    black_box(effects);
+}
+
 /// Returns CloudHSM CLI on two HSMs with this many keys, all of the user who is logged in.
 fn with_keys(count: usize) -> Lab {
     let mut lab = Lab::new(Start::sandbox(Preset::Keys, Flavour::Linux, 1), None);
-    lab.open_shell_of(FIRST_TERMINAL, Client(1));
-    enter(&mut lab, &["/opt/cloudhsm/bin/cloudhsm-cli interactive"]);
-    enter(&mut lab, &["login --username alice --role crypto-user --password password1"]);
+    run(&mut lab, "/opt/cloudhsm/bin/cloudhsm-cli interactive");
+    run(&mut lab, "login --username alice --role crypto-user --password password1");
     let held = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().keys().len();
     for number in held(&lab)..count {
-        enter(&mut lab, &[&format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}")]);
+        run(&mut lab, &format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}"));
     }
     assert_eq!(held(&lab), count);
     lab
@@ -192,7 +200,7 @@ fn keys(criterion: &mut Criterion) {
         ("filter", "key list --filter attr.label=key-3000"),
         ("whole list", "key list --max-items 3300"),
     ] {
-        group.bench_function(name, |bencher| bencher.iter(|| enter(&mut lab, &[line])));
+        group.bench_function(name, |bencher| bencher.iter(|| run(&mut lab, line)));
     }
     group.bench_function("picture", |bencher| bencher.iter(|| view::picture(&lab, true)));
     group.bench_function("tab", |bencher| bencher.iter(|| view::keys(lab.world(), "key-30", 50).1));
@@ -202,10 +210,7 @@ fn keys(criterion: &mut Criterion) {
         group.bench_function(format!("change one of {count} and save"), |bencher| {
             bencher.iter(|| {
                 value = !value;
-                enter(
-                    &mut lab,
-                    &[&format!("key set-attribute --filter key-reference=100 --name encrypt --value {value}")],
-                );
+                run(&mut lab, &format!("key set-attribute --filter key-reference=100 --name encrypt --value {value}"));
                 lab.save_parts(&mut chunk_writer).head.len()
             });
         });

@@ -339,7 +339,7 @@ async fn a_command_can_be_searched_and_put_into_the_terminal() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit(CMU).await;
     page.press("Commands").await;
-    assert_eq!(page.get(&panel("commands")).query_selector_all(".command").unwrap().length(), 22);
+    assert_eq!(page.get(&panel("commands")).query_selector_all(".command").unwrap().length(), 29);
     write(&page, "[aria-label='Find a command']", "LOGOUT");
     until_drawn().await;
     assert_eq!(page.text("#panel-commands h3"), "logoutHSM");

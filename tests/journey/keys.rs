@@ -20,6 +20,6 @@ fn a_key_that_is_made_in_the_page_signs_after_a_reload() {
     let sign = "crypto sign rsa-pkcs --key-filter attr.label=signer --hash-function sha256 --data-path order";
     run(&format!("{CLI} {sign} | jq -r .data.signature | base64 -d > sig"));
     run("openssl dgst -sha256 -verify pub.pem -signature sig order");
-    page.await_output("Verified OK");
+    assert!(page.output().contains("\nVerified OK"), "{}", page.output());
     page.assert_quiet();
 }
