@@ -1,5 +1,5 @@
-//! Compiles the lessons from TOML and Markdown, so that the app needs neither parser: a catalogue as Rust, and each
-//! lesson as JSON.
+//! Compiles the lessons from TOML and Markdown, so that a learner's page needs neither parser: a catalogue as Rust, and
+//! each lesson as JSON.
 //!
 //! A program includes the lessons. The page that ships fetches each when it is opened: a build with `--cfg in_parts`
 //! copies them into the folder `lessons` in the target directory, and `scripts/seal` copies them from there into the
@@ -69,8 +69,12 @@ const LESSONS: &[&str] = &[
 /// What several lessons share.
 const SHARED: &str = "static/courses/shared.toml";
 
+/// The sources of the simulation.
+const SIMULATION: [&str; 8] =
+    ["Cargo.lock", "crates", "src/course", "src/host", "src/lab", "src/results", "static/assets.pem", "static/courses"];
+
 fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=static/courses");
+    println!("cargo::rustc-env=HSM_DOJO_BUILD={}", build()?);
     let out = env::var("OUT_DIR")?;
     let out = Path::new(&out);
     let texts = out.join("lessons");
@@ -101,6 +105,35 @@ fn main() -> Result<(), Box<dyn Error>> {
         lay_out(&texts, out.ancestors().nth(3).ok_or("cargo's folders are not what they were")?)?;
         // `scripts/seal` splits the program of the page, and needs its relocations for that.
         println!("cargo::rustc-link-arg-bin=hsm-dojo=--emit-relocs");
+    }
+    Ok(())
+}
+
+/// Returns a digest of all that decides what inputs lead to. A result names it, because a replay needs the same.
+fn build() -> Result<String, Box<dyn Error>> {
+    let mut digest = Sha256::new();
+    for path in SIMULATION {
+        println!("cargo::rerun-if-changed={path}");
+        add_files(Path::new(path), &mut digest)?;
+    }
+    Ok(digest.finalize()[..4].iter().map(|byte| format!("{byte:02x}")).collect())
+}
+
+fn add_files(path: &Path, digest: &mut Sha256) -> Result<(), Box<dyn Error>> {
+    if path.is_dir() {
+        let mut paths =
+            fs::read_dir(path)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>, std::io::Error>>()?;
+        paths.sort();
+        return paths.iter().try_for_each(|path| add_files(path, digest));
+    }
+    // Neither the files of an editor nor the line ends of a checkout make another version.
+    let is_hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."));
+    if !is_hidden
+        && path
+            .extension()
+            .is_some_and(|end| ["rs", "toml", "json", "pem", "txt", "lock"].iter().any(|own| end == *own))
+    {
+        digest.update(fs::read_to_string(path)?.replace('\r', ""));
     }
     Ok(())
 }

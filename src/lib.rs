@@ -34,10 +34,13 @@
 //!
 //! What this example uses stays as it is in later versions. `ARCHITECTURE.md` has the map of the rest.
 
+pub mod authoring;
 pub mod course;
+pub mod handed;
 pub mod host;
 pub mod lab;
 pub mod platform;
+pub mod results;
 pub mod view;
 
 // The interface of a lab has types of these modules.

@@ -29,6 +29,7 @@ mod parts {
                 Part::Shell(Flavour::Windows) => windows().await,
                 Part::Tools => tools().await,
                 Part::Rest => rest().await,
+                Part::Teaching => teaching().await,
             };
             then();
         });
@@ -54,6 +55,12 @@ mod parts {
 
     #[wasm_split(rest, fallible)]
     fn rest() -> Result<(), SplitLoaderError> {
+        deferred::register_rest();
+        Ok(())
+    }
+
+    #[wasm_split(teaching, fallible)]
+    fn teaching() -> Result<(), SplitLoaderError> {
         deferred::register_deferred();
         Ok(())
     }

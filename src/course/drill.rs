@@ -593,7 +593,7 @@ pub(super) fn not(fact: Fact) -> Goal {
 }
 
 /// Returns a sentence. What is between backticks is code.
-pub(super) fn words(text: &str) -> Vec<Inline> {
+pub fn words(text: &str) -> Vec<Inline> {
     let inline = |(index, part): (usize, &str)| match index % 2 {
         0 => Inline::Words(part.to_owned()),
         _ => Inline::Code(part.to_owned()),

@@ -53,6 +53,11 @@ impl Tally {
         self.0.get(&what.name()).copied().unwrap_or_default()
     }
 
+    /// Returns true where nothing but time is counted.
+    pub fn is_blank(&self) -> bool {
+        self.0.keys().all(|name| *name == Counter::Millis.name())
+    }
+
     /// Adds to a count, unless the attempt has ended.
     pub fn add(&mut self, what: Counter, amount: usize) {
         if self.of(Counter::Closed) == 0 && amount > 0 {

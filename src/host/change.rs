@@ -6,11 +6,13 @@ use dojo_cluster::{
     hsm::{HsmError, UserType},
     hsm_text::user_type_word,
 };
+use serde::{Deserialize, Serialize};
 
 use super::world::World;
 
 /// A change of one HSM.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum NodeChange {
     /// It gets these faults one after the other, or is healthy again.
     Faults(Vec<Fault>),

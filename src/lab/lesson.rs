@@ -53,7 +53,7 @@ impl Lab {
 
     /// Returns the hints that hold now for the current step.
     pub fn hints(&self, terminal: TerminalId) -> Hints<'_> {
-        let current = self.lesson().zip(self.current_step());
+        let current = self.lesson().zip(self.current_step()).filter(|_| !self.is_exam());
         current.map_or_else(Hints::default, |(lesson, step)| Hints::new(lesson, step, &self.state.scene(terminal)))
     }
 
@@ -85,8 +85,16 @@ impl Lab {
     }
 
     /// Returns why the current step is not reached: a sentence for each part of its goal that is missing. Nothing
-    /// before the learner has tried the step, unless the learner `asks`.
+    /// before the learner has tried the step, unless the learner `asks`. An examination does not say what it is.
     pub fn missing(&self, terminal: TerminalId, asks: bool) -> Vec<Vec<Inline>> {
+        match self.missing_parts(terminal, asks) {
+            parts if !self.is_exam() || parts.is_empty() => parts,
+            _ => asks.then(|| vec![Inline::Words("The goal is not reached yet.".to_owned())]).into_iter().collect(),
+        }
+    }
+
+    /// Returns the same, also in an examination.
+    pub fn missing_parts(&self, terminal: TerminalId, asks: bool) -> Vec<Vec<Inline>> {
         let (Some(lesson), Some(progress)) = (self.lesson(), self.progress()) else { return Vec::new() };
         let scene = self.state.scene(terminal);
         let missing = progress.missing(lesson, &scene, asks);
@@ -198,7 +206,9 @@ impl Lab {
             }
             for note in notes {
                 self.count(Counter::Note(&note), usize::from(cause != Cause::Demonstration));
-                console.ask(Effect::Coach(note));
+                if !self.is_exam() {
+                    console.ask(Effect::Coach(note));
+                }
             }
             self.count(Counter::Closed, usize::from(self.is_complete()));
         }

@@ -7,7 +7,9 @@ mod chunks;
 mod edits;
 mod input;
 mod lesson;
+mod own;
 mod parts;
+mod recording;
 mod save;
 pub mod staging;
 mod state;
@@ -28,7 +30,9 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::Input;
+pub use own::{OWN_PREFIX, Own, Preparation};
 pub use parts::{SavedParts, is_in_parts, named_chunks};
+pub use recording::{Attempt, Done, Outcome, Recorded};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 pub use terminals::LINE_MAX;
@@ -57,9 +61,13 @@ const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 pub struct Lab {
     start: Start,
     lesson: Option<Rc<Lesson>>,
+    /// Where the lesson is not one of the catalogue. It is saved with the lab.
+    own: Option<Rc<Own>>,
     state: State,
     history: UndoHistory,
     tally: Tally,
+    /// The recorded attempts, the present one last; none unless the front end asks for them. It saves them apart.
+    attempts: Vec<Rc<Attempt>>,
     /// The texts of the devices' certificates. The front end sets them. They are not saved, and undo and reset keep
     /// them.
     certificates: Option<Rc<Certificates>>,
@@ -88,8 +96,12 @@ impl Lab {
     fn begin(start: Start, lesson: Option<Rc<Lesson>>, apply: Apply) -> Self {
         start.assert_own(lesson.as_deref());
         let state = start.state(lesson.as_deref(), apply);
-        let (history, tally) = (UndoHistory::default(), Tally::default());
-        Self { start, lesson, state, history, tally, certificates: None, run_job: RUN_JOB }
+        Self::in_state(start, lesson, state)
+    }
+
+    fn in_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
+        let (history, tally, attempts) = (UndoHistory::default(), Tally::default(), Vec::new());
+        Self { start, lesson, own: None, state, history, tally, attempts, certificates: None, run_job: RUN_JOB }
     }
 
     /// Hands the lab the texts of the devices' certificates. Without them `getCert` asks the learner to try again.
@@ -104,13 +116,15 @@ impl Lab {
 
     /// Handles an input for a terminal. `at` is the present lab time; a time before the lab's own counts as now.
     pub fn apply(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
+        let mut console = Console::default();
+        let input = self.permitted(input, &mut console);
+        self.record_input(at, terminal, &input);
         self.set_clock(at);
         let cause = input.cause();
-        let mut console = Console::default();
         match input {
-            Input::Undo => self.undo(&mut console),
-            Input::Redo => self.redo(&mut console),
-            Input::Reset => self.reset(&mut console),
+            Input::Undo => self.undo(terminal, &mut console),
+            Input::Redo => self.redo(terminal, &mut console),
+            Input::Reset => self.reset(terminal, &mut console),
             Input::Skip(step) => self.skip(&step, &mut console),
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
@@ -119,7 +133,24 @@ impl Lab {
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
             input => self.pass_to_program(terminal, input, &mut console),
         }
-        self.finish_input(terminal, console, cause)
+        let effects = self.finish_input(terminal, console, cause);
+        self.record_outcome();
+        effects
+    }
+
+    /// Returns the input, or an empty one in place of what an examination does not have.
+    fn permitted(&self, input: Input, console: &mut Console) -> Input {
+        let is_help = matches!(input, Input::Show(_) | Input::Hint | Input::Undo | Input::Redo | Input::Reset);
+        if !(is_help && self.is_exam()) {
+            return input;
+        }
+        console.notice("An examination has no hints and no undo.");
+        Input::WaitUntil(LabTime::default())
+    }
+
+    /// Returns true in an examination.
+    pub fn is_exam(&self) -> bool {
+        self.start.exam.is_some()
     }
 
     /// Moves the clock forward, and counts the time that has passed.
@@ -135,7 +166,7 @@ impl Lab {
     /// Returns the effects that show what a terminal waits for now. If the lesson is at a dead end, the coach says so
     /// again.
     pub fn resume(&self, terminal: TerminalId) -> Vec<Effect> {
-        let dead_end = self.dead_end(terminal).map(|note| Effect::Coach(note.id.clone()));
+        let dead_end = self.dead_end(terminal).filter(|_| !self.is_exam()).map(|note| Effect::Coach(note.id.clone()));
         dead_end.into_iter().chain(self.waiting(terminal)).collect()
     }
 

@@ -14,13 +14,13 @@ use serde::{
 };
 
 use super::{
-    Lab, Start,
+    Lab, Own, Start,
     chunks::{ChunkKey, ChunkReader, ChunkWriter},
-    save::{LoadError, PARTS_FORMAT, PROGRAM, SavedHead, SavedLab},
+    save::{LoadError, PARTS_FORMAT, SavedHead, SavedLab},
     state::State,
     undo::UndoHistory,
 };
-use crate::course::Tally;
+use crate::{course::Tally, handed::PROGRAM};
 
 /// The saved form of a head. `sealed` names, for each saved state and each of its devices, the last sealed chunk.
 #[derive(Serialize, Deserialize)]
@@ -35,6 +35,8 @@ struct Head<S, T> {
     /// For each state, the pages of the keys of each device; nothing where no state has a key.
     #[serde(default, skip_serializing_if = "has_no_page")]
     keys: Vec<KeyPages>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    own: Option<Rc<Own>>,
 }
 
 type KeyPages = Vec<Vec<ChunkKey>>;
@@ -77,11 +79,11 @@ impl SavedLab {
     /// # Errors
     /// [`LoadError`], also where a chunk is missing or damaged.
     pub fn read_parts(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
-        let Some(Head { start, mut state, tally, sealed, keys, .. }) = read_head::<State>(head)? else {
+        let Some(Head { start, mut state, tally, sealed, keys, own, .. }) = read_head::<State>(head)? else {
             return Self::read(head);
         };
         attach([&mut state], &sealed, &keys, chunks)?;
-        Self::checked(start, state, tally)
+        Self::checked(start, state, tally, own)
     }
 }
 
@@ -101,6 +103,7 @@ impl Lab {
             tally: self.tally.clone(),
             sealed: vec![last_chunks],
             keys: vec![keys],
+            own: self.own.clone(),
         };
         SavedParts { head: saved::write(&head), chunks }
     }
@@ -123,9 +126,10 @@ impl Lab {
             format: PARTS_FORMAT,
             start: &self.start,
             state: history,
-            tally: Tally::default(),
+            tally: self.tally.clone(),
             sealed,
             keys,
+            own: None,
         };
         SavedParts { head: saved::write(&head), chunks }
     }
@@ -136,11 +140,11 @@ impl Lab {
     /// # Errors
     /// [`LoadError`], also where it belongs to another lab, or a chunk is missing. Nothing changes then.
     pub fn load_undo_parts(&mut self, head: &str, chunks: &mut ChunkReader<'_>) -> Result<(), LoadError> {
-        let Some(Head { start, state: mut history, sealed, keys, .. }) = read_head::<UndoHistory>(head)? else {
+        let Some(Head { start, state: mut history, tally, sealed, keys, .. }) = read_head::<UndoHistory>(head)? else {
             return self.load_undo_history(head);
         };
         attach(history.snapshots_mut().map(|snapshot| Rc::make_mut(&mut snapshot.state)), &sealed, &keys, chunks)?;
-        self.replace_undo_history(&start, history)
+        self.replace_undo_history(&start, &tally, history)
     }
 }
 

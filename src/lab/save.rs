@@ -10,12 +10,13 @@ use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    Lab, RUN_JOB, Start,
+    Lab, Own, Start,
     state::State,
     undo::{Snapshot, UndoHistory},
 };
 use crate::{
     course::{Exercise, Lesson, Tally},
+    handed::PROGRAM,
     host::World,
 };
 
@@ -24,9 +25,6 @@ pub const SAVE_FORMAT: u32 = 1;
 
 /// Version of the saved form in parts, a head and chunks. It is the latest version.
 pub(super) const PARTS_FORMAT: u32 = 2;
-
-/// Value of the field `program` in every saved lab.
-pub(super) const PROGRAM: &str = "hsm-dojo";
 
 /// The saved form of a part of a lab.
 #[derive(Serialize, Deserialize)]
@@ -38,6 +36,9 @@ struct Saved<S, T> {
     /// The first records have no counts.
     #[serde(default)]
     tally: Tally,
+    /// The lesson, where it is not one of the catalogue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    own: Option<Rc<Own>>,
 }
 
 /// The fields that every version has.
@@ -111,28 +112,38 @@ pub struct SavedLab {
     start: Start,
     state: State,
     tally: Tally,
+    own: Option<Rc<Own>>,
 }
 
 impl SavedLab {
-    /// Reads a saved lab. The catalogue must have its lesson.
+    /// Reads a saved lab. It carries its lesson, or the catalogue has that.
     ///
     /// # Errors
     /// [`LoadError`]; the text is not changed, so it can be quarantined.
     pub fn read(text: &str) -> Result<Self, LoadError> {
-        let Saved { start, state, tally, .. } = read::<State>(text)?;
-        Self::checked(start, state, tally)
+        let Saved { start, state, tally, own, .. } = read::<State>(text)?;
+        Self::checked(start, state, tally, own)
     }
 
-    pub(super) fn checked(start: Start, mut state: State, tally: Tally) -> Result<Self, LoadError> {
-        if start.lesson.as_deref().is_some_and(|id| Exercise::find(id).is_none()) {
-            return Err(damaged("its lesson is not known"));
+    pub(super) fn checked(
+        start: Start,
+        mut state: State,
+        tally: Tally,
+        own: Option<Rc<Own>>,
+    ) -> Result<Self, LoadError> {
+        match &own {
+            Some(own) if !own.has_start(&start) => return Err(damaged("the lesson that it carries is another one")),
+            None if start.lesson.as_deref().is_some_and(|id| Exercise::find(id).is_none()) => {
+                return Err(damaged("its lesson is not known"));
+            }
+            _ => {}
         }
         if start.lesson.is_some() != state.progress.is_some() {
             return Err(damaged("lesson and progress do not belong together"));
         }
         state.serve_files();
         match state.is_sound() {
-            true => Ok(Self { start, state, tally }),
+            true => Ok(Self { start, state, tally, own }),
             false => Err(damaged("nothing runs in its terminal")),
         }
     }
@@ -147,6 +158,11 @@ impl SavedLab {
         &self.state.world
     }
 
+    /// Returns the lesson that it carries.
+    pub fn own(&self) -> Option<&Rc<Own>> {
+        self.own.as_ref()
+    }
+
     /// True if this client is one of the lab's own terminals.
     pub fn has_terminal_of(&self, client: Client) -> bool {
         self.state.sessions.values().any(|session| session.client() == client)
@@ -159,31 +175,31 @@ impl SavedLab {
 
     /// Returns the lab as text to be saved.
     pub fn save(&self) -> String {
-        write(&self.start, &self.state, &self.tally)
+        write(&self.start, &self.state, &self.tally, self.own.clone())
     }
 
-    /// Opens the lab with the lesson that its start names.
+    /// Opens the lab with the lesson that it carries, or else with the one that its start names.
     ///
     /// # Panics
     /// Where the lesson is missing or another one.
     pub fn open(self, lesson: Option<Rc<Lesson>>) -> Lab {
-        let Self { start, state, tally } = self;
+        let Self { start, state, tally, own } = self;
+        let lesson = own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
         start.assert_own(lesson.as_deref());
-        let history = UndoHistory::default();
-        Lab { start, lesson, state, history, tally, certificates: None, run_job: RUN_JOB }
+        Lab { tally, own, ..Lab::in_state(start, lesson, state) }
     }
 }
 
 impl Lab {
     /// Returns the lab as text to be saved, without its undo history ([`Lab::save_undo_history`]).
     pub fn save(&self) -> String {
-        write(&self.start, &self.state, &self.tally)
+        write(&self.start, &self.state, &self.tally, self.own.clone())
     }
 
     /// Returns the undo history as text to be saved beside the lab: the next `steps_max` snapshots for undo and for
     /// redo.
     pub fn save_undo_history(&self, steps_max: usize) -> String {
-        write(&self.start, &self.history.truncated(steps_max), &Tally::default())
+        write(&self.start, &self.history.truncated(steps_max), &self.tally, None)
     }
 
     /// Returns a notice that says where an earlier version may have saved a mask in place of a word. The
@@ -217,13 +233,22 @@ impl Lab {
     /// # Errors
     /// [`LoadError`], also if the history belongs to another lab. Nothing is changed then.
     pub fn load_undo_history(&mut self, text: &str) -> Result<(), LoadError> {
-        let Saved { start, state: history, .. } = read::<UndoHistory>(text)?;
-        self.replace_undo_history(&start, history)
+        let Saved { start, state: history, tally, .. } = read::<UndoHistory>(text)?;
+        self.replace_undo_history(&start, &tally, history)
     }
 
-    pub(super) fn replace_undo_history(&mut self, start: &Start, mut history: UndoHistory) -> Result<(), LoadError> {
+    pub(super) fn replace_undo_history(
+        &mut self,
+        start: &Start,
+        tally: &Tally,
+        mut history: UndoHistory,
+    ) -> Result<(), LoadError> {
         if *start != self.start {
             return Err(damaged("it belongs to another lab"));
+        }
+        // The lab has gone on since, so an undo would skip commands. The first records have no counts.
+        if *tally != self.tally && *tally != Tally::default() {
+            return Ok(());
         }
         for snapshot in history.snapshots_mut() {
             Rc::make_mut(&mut snapshot.state).serve_files();
@@ -240,8 +265,8 @@ impl Lab {
     }
 }
 
-fn write(start: &Start, state: &impl Serialize, tally: &Tally) -> String {
-    let saved = Saved { program: PROGRAM.to_owned(), format: SAVE_FORMAT, start, state, tally: tally.clone() };
+fn write(start: &Start, state: &impl Serialize, tally: &Tally, own: Option<Rc<Own>>) -> String {
+    let saved = Saved { program: PROGRAM.to_owned(), format: SAVE_FORMAT, start, state, tally: tally.clone(), own };
     saved::write(&saved)
 }
 

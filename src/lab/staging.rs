@@ -20,6 +20,9 @@ use crate::{
 /// Lab time between two lines that somebody types, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
 
+/// Turns after which a line that somebody types is interrupted. A lesson of one's own may have one that never ends.
+const TURNS_MAX: usize = 100;
+
 /// The name of the issuing certificate on today's pages (`docs/reference/cloudhsm-cli.md` 14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
@@ -125,14 +128,17 @@ fn change_hsm(what: &WorldChange, ip: &str, world: &mut World) -> bool {
 /// Types lines in a terminal of another person. Programs that still run at the end keep their device sessions. There
 /// are no certificates of devices, so the start of a lab does not depend on what a page has fetched.
 fn type_lines(lines: &[String], world: &mut World) {
-    let mut console = Console::default();
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
-        session.line(line, world, &mut console);
-        while let Some(due) = session.due(world) {
+        session.line(line, world, &mut Console::default());
+        for turn in 0..=TURNS_MAX {
+            let Some(due) = session.due(world) else { break };
             world.clock = due;
-            session.tick(world, &mut console);
+            match turn {
+                TURNS_MAX => session.interrupt(world, &mut Console::default()),
+                _ => session.tick(world, &mut Console::default()),
+            }
         }
     }
 }

@@ -37,6 +37,9 @@ pub struct Start {
     /// When it begins; `None` for the earliest time of its era.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub begins: Option<LabTime>,
+    /// The minutes of an examination, which has no help and no undo. The front end keeps the time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<u32>,
 }
 
 impl Start {
@@ -50,7 +53,7 @@ impl Start {
 
     /// Returns the start of the sandbox: on the client instance.
     pub fn sandbox(preset: Preset, flavour: Flavour, seed: u64) -> Self {
-        Self { lesson: None, preset, flavour, seed, fixed_clock: false, begins: None }
+        Self { lesson: None, preset, flavour, seed, fixed_clock: false, begins: None, exam: None }
     }
 
     /// Returns the same start at a real date, in Unix seconds. Only a lab of today with a running clock has one.

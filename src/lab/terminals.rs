@@ -9,7 +9,7 @@ use dojo_base::{
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
-use super::{FIRST_TERMINAL, Input, Lab, TerminalId, state::State, typing_mistakes::typing_mistakes};
+use super::{Done, FIRST_TERMINAL, Input, Lab, TerminalId, state::State, typing_mistakes::typing_mistakes};
 use crate::{
     course::Cause,
     host::{MachineId, Session, Tool, World},
@@ -89,6 +89,7 @@ impl Lab {
         let connected = self.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
         let machine = if connected || self.start.lesson.is_none() { MachineId::Instance } else { MachineId::Laptop };
         self.state.sessions.insert(id, Session::shell(Client(id), machine, &self.state.world));
+        self.record(id, Done::Open(machine));
         id
     }
 
@@ -124,6 +125,7 @@ impl Lab {
         }
         if let Some(closed) = self.state.sessions.remove(&terminal) {
             self.drop_lost_clients(|client| client != closed.client());
+            self.record(terminal, Done::Close);
         }
     }
 
@@ -222,7 +224,7 @@ fn has_token(session: &Session, world: &World) -> bool {
 }
 
 /// Cuts a line as a terminal driver does, and says so.
-fn cut(line: &str, console: &mut Console) -> String {
+pub(super) fn cut(line: &str, console: &mut Console) -> String {
     // A submitted line ends at its first line break, even if a front end passes on more.
     let line = line.split(['\n', '\0']).next().unwrap_or_default();
     let length = line.chars().count();

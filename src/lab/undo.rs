@@ -7,7 +7,7 @@ use std::rc::Rc;
 use dojo_base::console::{Console, Effect};
 use serde::{Deserialize, Serialize};
 
-use super::{Lab, staging, state::State};
+use super::{Lab, TerminalId, staging, state::State};
 use crate::course::{Counter, Tally};
 
 /// Number of commands that can be undone.
@@ -59,6 +59,11 @@ impl UndoHistory {
             bytes > BYTES_MAX
         });
         self.undo.drain(..too_old.map_or(0, |index| index + 1));
+    }
+
+    /// Returns whether the next undo or redo stays within the attempt; `None` where there is none.
+    pub fn stays_in_attempt(&self, is_undo: bool) -> Option<bool> {
+        (if is_undo { &self.undo } else { &self.redo }).last().map(|snapshot| snapshot.tally.is_none())
     }
 
     /// Returns all snapshots.
@@ -132,40 +137,49 @@ impl Lab {
 
     /// Takes a snapshot before a change.
     pub(super) fn push_undo(&mut self, label: String) {
-        self.history.push(label, &self.state, None);
+        if !self.is_exam() {
+            self.history.push(label, &self.state, None);
+        }
     }
 
-    pub(super) fn undo(&mut self, console: &mut Console) {
+    pub(super) fn undo(&mut self, terminal: TerminalId, console: &mut Console) {
         let Some(snapshot) = self.history.undo.pop() else { return console.notice("There is nothing to undo.") };
         console.notice(format!("Undone: {}", snapshot.label));
-        let left = self.restore(snapshot);
+        let left = self.restore(snapshot, terminal);
         let is_within_attempt = left.tally.is_none();
         self.history.redo.push(left);
         self.count(Counter::TakenBack, usize::from(is_within_attempt));
         console.ask(Effect::Progress);
     }
 
-    pub(super) fn redo(&mut self, console: &mut Console) {
+    pub(super) fn redo(&mut self, terminal: TerminalId, console: &mut Console) {
         let Some(snapshot) = self.history.redo.pop() else { return console.notice("There is nothing to redo.") };
         console.notice(format!("Redone: {}", snapshot.label));
-        let left = self.restore(snapshot);
+        let left = self.restore(snapshot, terminal);
         self.history.undo.push(left);
         console.ask(Effect::Progress);
     }
 
     /// Restores a snapshot. Returns the state before that, under the same label and number.
-    fn restore(&mut self, Snapshot { number, label, state, tally }: Snapshot) -> Snapshot {
+    fn restore(&mut self, Snapshot { number, label, state, tally }: Snapshot, terminal: TerminalId) -> Snapshot {
+        self.record_outcome();
         let left = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(state));
         self.state.reopen_terminals(&left);
         let tally = tally.map(|other| std::mem::replace(&mut self.tally, other));
+        if tally.is_some() {
+            self.record_change_of_attempt(terminal, false);
+        }
         Snapshot { number, label, state: Rc::new(left), tally }
     }
 
     /// Starts the lab over, with a new attempt at the lesson.
-    pub(super) fn reset(&mut self, console: &mut Console) {
+    pub(super) fn reset(&mut self, terminal: TerminalId, console: &mut Console) {
+        self.record_outcome();
         let tally = std::mem::take(&mut self.tally);
         self.history.push("Start over".to_owned(), &self.state, Some(tally));
-        self.state = self.start.state(self.lesson.as_deref(), staging::apply);
+        let prepared = self.own.as_ref().and_then(|own| own.state.clone());
+        self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref(), staging::apply));
+        self.record_change_of_attempt(terminal, true);
         console.notice("Started over. You can undo this.");
         console.ask(Effect::Clear);
         console.ask(Effect::Progress);

@@ -4,7 +4,7 @@ use dojo_base::{saved, saved::Value};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::{Report, report::duration};
+use super::{Interaction, Report, report::duration};
 
 /// Where a context has the session (9.6.3.1).
 const SESSION: &str = "https://w3id.org/xapi/cmi5/context/extensions/sessionid";
@@ -76,15 +76,21 @@ impl LaunchData {
         })
     }
 
+    /// Returns the share of the score that the platform asks for.
+    pub fn mastery(&self) -> Option<f64> {
+        self.mastery.as_f64()
+    }
+
     /// Returns what is said at the end of a lesson, as far as the platform does not know it; nothing before. No
-    /// judgement follows a good one.
+    /// judgement follows a good one, and a bad one is repeated only if the learner has come to the end again.
     pub fn verbs(&self, report: &Report) -> Vec<Verb> {
-        let judgement = match report.has_passed(self.mastery.as_f64()) {
+        let judgement = match report.has_passed(self.mastery()) {
             None => return Vec::new(),
             Some(true) => Verb::Passed,
             Some(false) => Verb::Failed,
         };
-        let was_told = |verb: Verb| report.told.contains(verb.name());
+        let was_told =
+            |verb: Verb| report.told.contains(if verb == Verb::Failed { report.failure.as_str() } else { verb.name() });
         let mut verbs = vec![Verb::Completed, judgement];
         verbs.retain(|verb| !(was_told(*verb) || *verb == Verb::Failed && was_told(Verb::Passed)));
         verbs
@@ -102,6 +108,8 @@ pub enum Verb {
     Passed,
     /// It is not.
     Failed,
+    /// The learner has made a mistake, or has ended a drill.
+    Answered,
     /// The lesson is closed.
     Terminated,
 }
@@ -114,11 +122,12 @@ impl Verb {
             Self::Completed => "completed",
             Self::Passed => "passed",
             Self::Failed => "failed",
+            Self::Answered => "answered",
             Self::Terminated => "terminated",
         }
     }
 
-    /// Returns true for what is said at most once in an enrolment. Anything else is said at most once in a launch.
+    /// Returns true for what is said at most once in an enrolment.
     pub const fn is_final(self) -> bool {
         matches!(self, Self::Completed | Self::Passed)
     }
@@ -146,22 +155,54 @@ impl Statement {
     ) -> Self {
         let once_in = if verb.is_final() { &launch.registration } else { &data.session };
         let id = uuid(&format!("{once_in} {} {}", launch.activity, verb.name()));
-        let mut statement = json!({
-            "id": id,
-            "actor": saved::parse(&launch.actor).unwrap_or_default(),
-            "verb": {
-                "id": format!("http://adlnet.gov/expapi/verbs/{}", verb.name()),
-                "display": { "en": verb.name() },
-            },
-            "object": { "objectType": "Activity", "id": launch.activity },
-            "context": context(verb, launch, data),
-            "timestamp": timestamp,
-        });
+        let mut statement = tree(verb, &id, (launch, data), timestamp);
         if verb != Verb::Initialized {
             statement["result"] = result(verb, score, seconds);
         }
         Self { verb, id, text: saved::write(&statement) }
     }
+
+    /// Makes the statement about an interaction. It is one that the specification allows and does not define (7.1.3),
+    /// so it has the context of the platform and no category.
+    pub fn answered(one: &Interaction, (launch, data): (&Launch, &LaunchData), timestamp: &str) -> Self {
+        let id = uuid(&format!("{} {} {}", launch.registration, launch.activity, one.name()));
+        let mut statement = tree(Verb::Answered, &id, (launch, data), timestamp);
+        statement["object"] = json!({
+            "objectType": "Activity",
+            "id": format!("urn:uuid:{}", uuid(&format!("hsm-dojo {}", one.id))),
+            "definition": {
+                "type": "http://adlnet.gov/expapi/activities/cmi.interaction",
+                "interactionType": "other",
+                "name": { "en": one.id },
+                "description": { "en": one.description },
+            },
+        });
+        statement["result"] = json!({ "success": one.is_right, "response": one.response });
+        Self { verb: Verb::Answered, id, text: saved::write(&statement) }
+    }
+}
+
+/// Bytes that a browser sends for a page that is being closed.
+const CLOSING_MAX: usize = 65_536;
+
+/// Returns the form of the record that fits beside the statements at the end of a session.
+pub fn last_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
+    let taken: usize = statements.iter().map(|statement| statement.text.len()).sum();
+    [&report.record, &report.brief].into_iter().map(String::as_str).find(|record| taken + record.len() <= CLOSING_MAX)
+}
+
+fn tree(verb: Verb, id: &str, (launch, data): (&Launch, &LaunchData), timestamp: &str) -> Value {
+    json!({
+        "id": id,
+        "actor": saved::parse(&launch.actor).unwrap_or_default(),
+        "verb": {
+            "id": format!("http://adlnet.gov/expapi/verbs/{}", verb.name()),
+            "display": { "en": verb.name() },
+        },
+        "object": { "objectType": "Activity", "id": launch.activity },
+        "context": context(verb, launch, data),
+        "timestamp": timestamp,
+    })
 }
 
 /// Returns the result of a statement (9.5).
@@ -175,7 +216,7 @@ fn result(verb: Verb, score: Option<u8>, seconds: u64) -> Value {
                 result["score"] = json!({ "scaled": f64::from(score) / 100.0, "raw": score, "min": 0, "max": 100 });
             }
         }
-        Verb::Initialized | Verb::Terminated => {}
+        Verb::Initialized | Verb::Answered | Verb::Terminated => {}
     }
     result
 }
@@ -185,6 +226,12 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     const CATEGORIES: &str = "https://w3id.org/xapi/cmi5/context/categories";
     let mut context = data.context.clone();
     context["registration"] = launch.registration.as_str().into();
+    if verb == Verb::Answered {
+        if context["contextActivities"]["parent"].is_null() {
+            context["contextActivities"]["parent"] = json!([{ "objectType": "Activity", "id": launch.activity }]);
+        }
+        return context;
+    }
     let mut categories = match context["contextActivities"]["category"].take() {
         Value::Array(list) => list,
         Value::Null => Vec::new(),

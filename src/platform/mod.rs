@@ -5,11 +5,14 @@
 //! how far the learner is. Nothing here talks to a platform: `web/platform` does.
 
 pub mod cmi5;
+mod interaction;
+pub mod packing;
 mod record;
 mod report;
 mod scorm;
 mod standard;
 
+pub use interaction::Interaction;
 pub use record::{Newer, Record, read, write};
 pub use report::Report;
 pub use scorm::Element;

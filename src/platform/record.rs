@@ -4,12 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use base64::{Engine, engine::general_purpose::STANDARD as BASE64};
 use dojo_base::saved;
-use miniz_oxide::{
-    deflate::core::{CompressorOxide, TDEFLFlush, compress_to_output, create_comp_flags_from_zip_params},
-    inflate::decompress_to_vec_with_limit,
-};
 use serde::{Deserialize, Serialize};
 
+use super::packing;
 use crate::{
     course::{Counter, StepState},
     lab::Lab,
@@ -17,12 +14,6 @@ use crate::{
 
 /// Version of the form of a record.
 const FORMAT: u32 = 1;
-
-/// The strongest compression of the deflate format.
-const LEVEL: i32 = 10;
-
-/// Asks for a text without a head and a checksum.
-const RAW: i32 = -15;
 
 /// What a learner has reached in a lesson, over all attempts. None of it is ever taken back.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +32,12 @@ pub struct Record {
     told: BTreeSet<String>,
     /// The platform has had this record.
     is_known: bool,
+    /// How often the learner has come to the end of the lesson.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    finishes: u32,
+    /// The lab is at that end.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    is_finished: bool,
 }
 
 impl Record {
@@ -61,6 +58,8 @@ impl Record {
             let is_own = lab.tally().of(Counter::Shown(&step.id)) == 0;
             *self.steps.entry(step.id.clone()).or_default() |= is_own;
         }
+        let was_finished = std::mem::replace(&mut self.is_finished, lab.is_complete());
+        self.finishes = self.finishes.saturating_add(u32::from(self.is_finished && !was_finished));
         if self.reached(lab, false) == 100 {
             self.score = self.score.max(Some(self.reached(lab, true)));
         }
@@ -84,6 +83,11 @@ impl Record {
     /// Returns the best score in percent; `None` while the lesson is not complete.
     pub fn score(&self) -> Option<u8> {
         self.score
+    }
+
+    /// Returns the name under which a failure is told. Each time that the learner comes to the end has its own.
+    pub fn failure(&self) -> String {
+        format!("failed-{}", self.finishes)
     }
 
     /// Returns what the platform has taken and must not be told twice.
@@ -124,6 +128,10 @@ impl Record {
         self.enrolment = platform.enrolment;
         self.revision = self.revision.max(platform.revision);
         self.score = self.score.max(platform.score);
+        self.finishes = self.finishes.max(platform.finishes);
+        if newer == Newer::Platform {
+            self.is_finished = platform.is_finished;
+        }
         self.is_known = true;
         (self, newer)
     }
@@ -140,33 +148,8 @@ pub enum Newer {
     Neither,
 }
 
-/// A lab at its start. A record holds only what differs from it, and has a fourth of the length. Without exactly these
-/// bytes it cannot be read.
-const SAMPLE: &[u8] = include_bytes!("sample.json");
-
-/// Compresses a text behind the sample, which is left out.
 fn pack(text: &str) -> String {
-    let mut packed = Vec::new();
-    let mut compressor = CompressorOxide::new(create_comp_flags_from_zip_params(LEVEL, RAW, 0));
-    compress_to_output(&mut compressor, SAMPLE, TDEFLFlush::Sync, |_| true);
-    compress_to_output(&mut compressor, text.as_bytes(), TDEFLFlush::Finish, |bytes| {
-        packed.extend(bytes);
-        true
-    });
-    BASE64.encode(packed)
-}
-
-/// Returns the text that was packed; `None` where it is damaged.
-fn unpack(text: &str) -> Option<String> {
-    // A block that is stored as it is: its length, the same inverted, and its bytes.
-    let length = u16::try_from(SAMPLE.len()).ok()?;
-    let mut whole = vec![0];
-    whole.extend(length.to_le_bytes());
-    whole.extend((!length).to_le_bytes());
-    whole.extend(SAMPLE);
-    whole.extend(BASE64.decode(text.trim()).ok()?);
-    let bytes = decompress_to_vec_with_limit(&whole, saved::BYTES_MAX).ok()?;
-    String::from_utf8(bytes.get(SAMPLE.len()..)?.to_vec()).ok()
+    BASE64.encode(packing::pack(text))
 }
 
 /// Writes a record with its lab, as it was saved. A lab for which there is no room is left out.
@@ -183,7 +166,7 @@ pub fn write(record: &Record, lab: &str, characters_max: usize) -> String {
 /// Why it cannot be read, in words for the learner.
 pub fn read(text: &str) -> Result<(Record, Option<String>), String> {
     let damaged = || "it is damaged".to_owned();
-    let text = unpack(text).ok_or_else(damaged)?;
+    let text = BASE64.decode(text.trim()).ok().and_then(|bytes| packing::unpack(&bytes)).ok_or_else(damaged)?;
     let (head, lab) = text.split_once('\n').map_or((text.as_str(), None), |(head, lab)| (head, Some(lab.to_owned())));
     let tree = saved::parse(head).map_err(|_| damaged())?;
     if tree["format"].as_u64().is_some_and(|format| format > FORMAT.into()) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Record, Standard, write};
+use super::{Interaction, Record, Standard, write};
 use crate::lab::Lab;
 
 /// What a platform is told.
@@ -16,6 +16,12 @@ pub struct Report {
     pub step: String,
     /// The record as the platform keeps it.
     pub record: String,
+    /// The same without the lab.
+    pub brief: String,
+    /// The name under which a failure is told.
+    pub failure: String,
+    /// The mistakes and drills that the platform does not know yet.
+    pub interactions: Vec<Interaction>,
     /// Time since the lesson was launched, in seconds.
     pub seconds: u64,
     /// What the platform has taken already and must not be told twice.
@@ -30,6 +36,9 @@ impl Report {
             score: record.score(),
             step: lab.current_step().map_or("end", |step| &step.id).to_owned(),
             record: write(record, &lab.save(), standard.record_max()),
+            brief: write(record, "", 0),
+            failure: record.failure(),
+            interactions: Interaction::of(lab).into_iter().filter(|one| !record.told().contains(&one.name())).collect(),
             seconds,
             told: record.told().clone(),
         }

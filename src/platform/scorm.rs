@@ -1,7 +1,7 @@
 //! SCORM: the names of what a platform is told, with their values.
 
 use super::{
-    Edition, Report,
+    Edition, Interaction, Report,
     report::{duration, fraction},
 };
 
@@ -16,6 +16,8 @@ pub enum Element {
     Mode,
     /// The score that is asked for.
     Mastery,
+    /// The number of interactions that it has.
+    Interactions,
 }
 
 impl Edition {
@@ -45,6 +47,7 @@ impl Edition {
             (Self::Scorm2004, Element::Learner) => "cmi.learner_id",
             (Self::Scorm2004, Element::Mode) => "cmi.mode",
             (Self::Scorm2004, Element::Mastery) => "cmi.scaled_passing_score",
+            (_, Element::Interactions) => "cmi.interactions._count",
             (_, Element::Record) => "cmi.suspend_data",
         }
     }
@@ -55,8 +58,8 @@ impl Edition {
         Some(if self == Self::Scorm12 { mastery / 100.0 } else { mastery })
     }
 
-    /// Returns what a platform is told, by the names of its elements. The learner always continues the same attempt, so
-    /// a platform keeps the best score.
+    /// Returns what a platform is told, by the names of its elements. The learner continues the same attempt, so a
+    /// platform keeps the best score. Only a failure ends it, so that the next launch is a new one.
     pub fn told(self, report: &Report, mastery: Option<f64>) -> Vec<(&'static str, String)> {
         let passed = report.has_passed(mastery);
         let score = report.score.map(|score| score.to_string());
@@ -66,12 +69,13 @@ impl Edition {
             Some(true) => "passed".to_owned(),
             Some(false) => "failed".to_owned(),
         };
+        let exit = |ended: &str| if passed == Some(false) { ended } else { "suspend" }.to_owned();
         let mut told = match self {
             Self::Scorm12 => vec![
                 ("cmi.core.lesson_status", word("incomplete")),
                 ("cmi.core.lesson_location", step),
                 ("cmi.core.session_time", timespan(report.seconds)),
-                ("cmi.core.exit", "suspend".to_owned()),
+                ("cmi.core.exit", exit("")),
             ],
             Self::Scorm2004 => vec![
                 ("cmi.completion_status", if passed.is_some() { "completed" } else { "incomplete" }.to_owned()),
@@ -79,7 +83,7 @@ impl Edition {
                 ("cmi.progress_measure", fraction(report.progress)),
                 ("cmi.location", step),
                 ("cmi.session_time", duration(report.seconds)),
-                ("cmi.exit", "suspend".to_owned()),
+                ("cmi.exit", exit("normal")),
             ],
         };
         told.push(("cmi.suspend_data", record));
@@ -94,6 +98,29 @@ impl Edition {
             told.push(("cmi.score.scaled", fraction(score)));
         }
         told
+    }
+
+    /// Returns the elements of an interaction, as the one with this index. Its id and its type must come first.
+    pub fn interaction(self, index: usize, one: &Interaction) -> Vec<(String, String)> {
+        let result = |wrong| if one.is_right { "correct" } else { wrong };
+        let fields = match self {
+            Self::Scorm12 => {
+                vec![
+                    ("id", &*one.id),
+                    ("type", "fill-in"),
+                    ("student_response", &one.response),
+                    ("result", result("wrong")),
+                ]
+            }
+            Self::Scorm2004 => vec![
+                ("id", &*one.id),
+                ("type", "other"),
+                ("description", &one.description),
+                ("learner_response", &one.response),
+                ("result", result("incorrect")),
+            ],
+        };
+        fields.into_iter().map(|(name, value)| (format!("cmi.interactions.{index}.{name}"), value.to_owned())).collect()
     }
 }
 

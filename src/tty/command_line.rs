@@ -134,7 +134,8 @@ fn subcommand(name: &str, matches: &ArgMatches, given: WorldOptions) -> Result<T
         trust_anchor: value(matches, "trust-anchor").map(Into::into),
         cluster_id: read(matches, "cluster-id", cluster_id)?,
     };
-    Ok(Task::Command(own, Request { given, words, json: has(matches, "json"), aws: has(matches, "aws"), init }))
+    let [json, csv, aws] = ["json", "csv", "aws"].map(|name| has(matches, name));
+    Ok(Task::Command(own, Request { given, words, json, csv, aws, init }))
 }
 
 /// Checks the id of a cluster (`docs/reference/hsm-model.md` 1).
@@ -178,7 +179,7 @@ fn shell(options: Options, json: bool) -> Result<Task, Failure> {
     let Options { lesson, drill, given } = &options;
     let has_lesson = lesson.is_some() || drill.is_some();
     let conflicts = [
-        (json, "--json is for --list, audit, fault and users."),
+        (json, "--json is for --list, audit, fault, users and verify."),
         (lesson.is_some() && drill.is_some(), "--lesson and --drill exclude each other; give one."),
         (has_lesson && given.preset.is_some(), "--lesson and --sandbox exclude each other; give one."),
         (has_lesson && given.flavour.is_some(), "--host is for the sandbox; a lesson brings its own machines."),
@@ -316,7 +317,7 @@ mod tests {
             (&["--state"], "--state"),
             (&["--nonsense"], "--nonsense"),
             (&["nonsense"], "nonsense"),
-            (&["--json"], "--list, audit, fault and users"),
+            (&["--json"], "--list, audit, fault, users and verify"),
             (&["init", "w", "--json"], "--json"),
             (&["audit", "w", "--force"], "--force"),
             (&["--lesson", "activate-linux", "audit", "w"], "before audit"),

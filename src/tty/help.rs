@@ -4,7 +4,7 @@ use dojo_base::saved;
 use serde::Serialize;
 
 use super::{
-    check, fault,
+    check, fault, lesson,
     options::{FLAGS, Flag, Subcommand, TOOLS, Topic, Value},
     shell, wrap,
 };
@@ -68,11 +68,11 @@ pub(super) fn help(topic: Topic) -> String {
 
 fn overview() -> String {
     let own = Subcommand::ALL.map(|command| (command.name(), command.what().to_owned()));
-    let tools = TOOLS.map(|(_, word, program)| (word, format!("be {program}")));
-    let rows: Vec<_> = own.iter().chain(&tools).map(|(word, what)| (word, what.as_str())).collect();
+    let rows: Vec<_> = own.iter().map(|(word, what)| (word, what.as_str())).collect();
+    let tools = TOOLS.map(|(_, word, _)| word).join(", ");
     let forms: String = FORMS.iter().map(|(form, _)| format!("  {form}\n")).collect();
     format!(
-        "HSM Dojo, {SUMMARY}.\n\nUsage:\n{forms}\nCommands:\n{}\n\
+        "HSM Dojo, {SUMMARY}.\n\nUsage:\n{forms}\nCommands:\n{}\nThe programs of the real machine:\n  {tools}\n\n\
          'hsm-dojo help COMMAND' explains one command, and 'hsm-dojo --help' everything.\n",
         columns(&rows)
     )
@@ -108,6 +108,8 @@ fn about(command: Subcommand) -> (String, &'static str) {
         Subcommand::Check => {
             (CHECK.to_owned() + &columns(check::FORMS), "hsm-dojo check world.json 'state ACTIVE' 'user admin on all'")
         }
+        Subcommand::Verify => (VERIFY.to_owned(), "hsm-dojo verify results/*.json --csv > class.csv"),
+        Subcommand::Lesson => (LESSON.to_owned() + &columns(lesson::FORMS), "hsm-dojo lesson check runbook.toml"),
         Subcommand::Audit => (AUDIT.to_owned(), "hsm-dojo audit world.json --json"),
         Subcommand::Users => (USERS.to_owned(), "hsm-dojo users world.json 10.0.1.12"),
         Subcommand::Fault => {
@@ -117,7 +119,7 @@ fn about(command: Subcommand) -> (String, &'static str) {
 }
 
 /// Returns the parts of the usage text, each with its title.
-pub(super) fn sections() -> [(&'static str, String); 11] {
+pub(super) fn sections() -> [(&'static str, String); 12] {
     let form = |form: &str, what: &str| format!("  {form}\n      {what}\n");
     let forms = FORMS.iter().map(|(line, what)| form(line, what));
     let commands = Subcommand::ALL.into_iter().map(|command| form(command.form(), command.what()));
@@ -132,6 +134,7 @@ pub(super) fn sections() -> [(&'static str, String); 11] {
         ("State files", [INIT, INSTALL, CERTIFICATE, AUDIT, USERS].join("\n")),
         ("Checks", about(Subcommand::Check).0),
         ("Faults", about(Subcommand::Fault).0),
+        ("Teaching", [about(Subcommand::Verify).0, about(Subcommand::Lesson).0].join("\n")),
         ("Tools", TOOLS_ALONE.to_owned()),
         ("Environment", ENVIRONMENT.to_owned() + &columns(VARIABLES)),
         ("Exit status", EXIT_STATUS.to_owned() + &columns(STATUSES) + OUTPUT),
@@ -181,8 +184,9 @@ const FORMS: &[(&str, &str)] = &[
 ];
 
 const OPTIONS: &str = "
---preset, --host, --seed, --state, --real-time and --strict go with every command; for 'cmu', 'configure', 'cli' and
-'configure-cli', put them before the arguments of those. In place of FILE, a command takes --state FILE.
+--preset, --host, --seed, --state, --real-time and --strict go with every command that has a world; for 'cmu',
+'configure', 'cli' and 'configure-cli', put them before the arguments of those. In place of a state file, a command
+takes --state FILE.
 ";
 
 const INIT: &str = "\
@@ -213,6 +217,15 @@ const USERS: &str = "\
 const CHECK: &str = "\
 'hsm-dojo check' prints the facts that do not hold, and then ends with status 1. Each fact is one argument. WHERE is all
 (usual), any or an address. 'not' before a fact denies it, and then it must hold on no HSM:
+";
+
+const VERIFY: &str = "\
+'hsm-dojo verify' replays the attempts in files that 'Save my result' has made, and says whether each result follows
+from its inputs. It names the place at which a file was edited. It cannot show who has typed, or with whose help.
+";
+
+const LESSON: &str = "\
+'hsm-dojo lesson' is for those who write lessons and examine. An error names file, line and field:
 ";
 
 const FILES: &[(&str, &str)] = &[
@@ -263,8 +276,12 @@ That of the tools and of the shell is that of the real ones. Besides:
 ";
 
 const STATUSES: &[(&str, &str)] = &[
-    ("1", "a state file or the terminal cannot be used; a fact of 'check' does not hold"),
+    (
+        "1",
+        "a state file or the terminal cannot be used; a fact of 'check' does not hold; a result or a lesson is wrong",
+    ),
     ("2", "wrong arguments or environment variables"),
+    ("3", "'verify' has found nothing wrong, but a result cannot be replayed by this version"),
     ("69", "not simulated: in strict mode, and for a link of any other name"),
     ("128+N", "ended by signal N; 141 when the reader of the output has gone"),
 ];

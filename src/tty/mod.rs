@@ -36,6 +36,9 @@
 //! check         hsm-dojo check
 //! certificate   hsm-dojo certificate, --trust-anchor
 //! fault         hsm-dojo fault, :fault
+//! handed_file   reads a result or a lesson
+//! verify        hsm-dojo verify
+//! lesson        hsm-dojo lesson
 //! configure     configure and configure-cli without a shell
 //! local_file    files of this machine, for a tool without a shell
 //! config_file   the configuration of a tool, on this machine or in the lab
@@ -64,6 +67,7 @@ mod exchange;
 mod failure;
 mod fault;
 mod file_editor;
+mod handed_file;
 mod help;
 mod init;
 mod installation;
@@ -71,6 +75,7 @@ mod journal;
 mod key;
 mod keyboard;
 mod lab_clock;
+mod lesson;
 mod line;
 mod local_file;
 mod lock_file;
@@ -87,6 +92,7 @@ mod state_file;
 mod target;
 mod tool;
 mod users;
+mod verify;
 mod wrap;
 
 use std::{
@@ -167,6 +173,8 @@ fn run_command(command: Subcommand, request: Request) -> Result<i32, Failure> {
         Subcommand::Install => init::install(request),
         Subcommand::Check => check::run(request),
         Subcommand::Certificate => certificate::run(request),
+        Subcommand::Verify => verify::run(request),
+        Subcommand::Lesson => lesson::run(request),
     }
 }
 

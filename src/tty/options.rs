@@ -97,7 +97,7 @@ pub(super) enum Value {
 
 /// The subcommands that take an option.
 enum Takers {
-    /// All of them, the tools too.
+    /// All that have a world, the tools too.
     Every,
     /// These; `None` is the program without a subcommand.
     Only(&'static [Option<Subcommand>]),
@@ -117,12 +117,20 @@ const NO_TOOL: Takers = Takers::Only(&[
     Some(Subcommand::Fault),
     Some(Subcommand::Check),
     Some(Subcommand::Certificate),
+    Some(Subcommand::Verify),
+    Some(Subcommand::Lesson),
 ]);
 const INIT: Takers = Takers::Only(&[Some(Subcommand::Init)]);
-const LISTS: Takers = Takers::Only(&[None, Some(Subcommand::Audit), Some(Subcommand::Users), Some(Subcommand::Fault)]);
+const LISTS: Takers = Takers::Only(&[
+    None,
+    Some(Subcommand::Audit),
+    Some(Subcommand::Users),
+    Some(Subcommand::Fault),
+    Some(Subcommand::Verify),
+]);
 
 /// Every option.
-pub(super) const FLAGS: [Flag; 19] = [
+pub(super) const FLAGS: [Flag; 20] = [
     flag("lesson", Value::Word("ID", lookup::lessons), SHELL, "take a lesson; it begins at your own computer"),
     flag(
         "drill",
@@ -166,6 +174,12 @@ pub(super) const FLAGS: [Flag; 19] = [
     flag("list", Value::None, SHELL, "list lessons and presets"),
     flag("json", Value::None, LISTS, "print one JSON object a line"),
     flag(
+        "csv",
+        Value::None,
+        Takers::Only(&[Some(Subcommand::Verify)]),
+        "let 'verify' print a row for each attempt, as CSV",
+    ),
+    flag(
         "generate",
         Value::Word("TEXT", texts),
         SHELL,
@@ -175,7 +189,7 @@ pub(super) const FLAGS: [Flag; 19] = [
     flag("version", Value::None, SHELL, "show the version"),
 ];
 
-/// A subcommand on a state file.
+/// A subcommand that is no tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Subcommand {
     /// Print audit logs.
@@ -192,6 +206,10 @@ pub(super) enum Subcommand {
     Check,
     /// Print the trust anchor.
     Certificate,
+    /// Replay results.
+    Verify,
+    /// Test a lesson of one's own.
+    Lesson,
 }
 
 /// The options that say which world a command is for.
@@ -218,6 +236,7 @@ pub(super) struct Request {
     /// The arguments that are not options.
     pub words: Vec<OsString>,
     pub json: bool,
+    pub csv: bool,
     /// `install` makes a link for `aws`.
     pub aws: bool,
     pub init: InitOptions,
@@ -257,7 +276,7 @@ impl Flag {
     /// Returns true if this subcommand takes it; `None` is the program without a subcommand.
     pub fn is_for(&self, command: Option<Subcommand>) -> bool {
         match self.takers {
-            Takers::Every => true,
+            Takers::Every => !matches!(command, Some(Subcommand::Verify | Subcommand::Lesson)),
             Takers::Only(commands) => commands.contains(&command),
         }
     }
@@ -270,8 +289,17 @@ impl Flag {
 
 impl Subcommand {
     /// Every subcommand.
-    pub const ALL: [Self; 7] =
-        [Self::Init, Self::Install, Self::Certificate, Self::Check, Self::Audit, Self::Users, Self::Fault];
+    pub const ALL: [Self; 9] = [
+        Self::Init,
+        Self::Install,
+        Self::Certificate,
+        Self::Check,
+        Self::Audit,
+        Self::Users,
+        Self::Fault,
+        Self::Verify,
+        Self::Lesson,
+    ];
 
     /// Finds a subcommand by its word.
     pub fn find(word: &str) -> Option<Self> {
@@ -288,6 +316,8 @@ impl Subcommand {
             Self::Install => "install",
             Self::Check => "check",
             Self::Certificate => "certificate",
+            Self::Verify => "verify",
+            Self::Lesson => "lesson",
         }
     }
 
@@ -302,6 +332,8 @@ impl Subcommand {
             }
             Self::Check => "hsm-dojo check FILE FACT...",
             Self::Certificate => "hsm-dojo certificate FILE",
+            Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
+            Self::Lesson => "hsm-dojo lesson check FILE... | template | schema | answers DRILL...",
             Self::Install => "hsm-dojo install DIR --state FILE [--preset PRESET] [--aws] [--strict] [OPTION]...",
         }
     }
@@ -316,6 +348,8 @@ impl Subcommand {
             Self::Install => "make links under the names of the real programs, and their client folder",
             Self::Check => "end with status 1 unless all facts hold",
             Self::Certificate => "print the certificate that the cluster trusts",
+            Self::Verify => "replay results that learners have handed in",
+            Self::Lesson => "test a lesson of your own; print a template, or the answers of a drill",
         }
     }
 

@@ -1,6 +1,9 @@
 //! Texts about a lesson that every front end shows.
 
-use crate::{course::StepState, lab::Lab};
+use crate::{
+    course::{Inline, StepState},
+    lab::Lab,
+};
 
 /// Title of the hint that explains where the learner is.
 pub const SITUATION: &str = "Where you are now";
@@ -22,4 +25,12 @@ pub fn step_position(lab: &Lab) -> Option<String> {
     let steps = lab.steps();
     let index = steps.iter().position(|(_, state)| *state == StepState::Current)?;
     Some(format!("Step {} of {}", index + 1, steps.len()))
+}
+
+/// Returns a sentence of a lesson without any marks.
+pub fn plain_sentence(said: &[Inline]) -> String {
+    let words = |inline: &Inline| match inline {
+        Inline::Words(text) | Inline::Code(text) | Inline::Strong(text) | Inline::Emphasis(text) => text.clone(),
+    };
+    said.iter().map(words).collect()
 }

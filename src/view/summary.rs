@@ -1,7 +1,7 @@
 //! Summary of an attempt at a lesson, shown when the lesson is complete.
 
 use crate::{
-    course::{Counter, StepState},
+    course::{Counter, Lesson, StepState, Tally},
     lab::Lab,
 };
 
@@ -47,17 +47,33 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         ("Shown to you", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
         ("Skipped", titles(&|_, state| state == StepState::Skipped)),
     ];
+    let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
+    Some(Summary { facts, mistakes: mistakes(lesson, tally) })
+}
+
+/// Returns what the mistakes of an attempt teach, each sentence with how often it applied.
+pub fn mistakes(lesson: &Lesson, tally: &Tally) -> Vec<(String, usize)> {
     let mut mistakes: Vec<(String, usize)> = Vec::new();
     for note in &lesson.coach {
         let times = tally.of(Counter::Note(&note.id));
         let Some(teaches) = note.teaches.as_ref().filter(|_| times > 0) else { continue };
         // Several notes may teach the same.
         match mistakes.iter_mut().find(|(said, _)| said == teaches) {
-            Some((_, all)) => *all += times,
+            Some((_, all)) => *all = all.saturating_add(times),
             None => mistakes.push((teaches.clone(), times)),
         }
     }
-    Some(Summary { facts: facts.into_iter().filter(|(_, value)| !value.is_empty()).collect(), mistakes })
+    mistakes
+}
+
+/// Returns a number with what it counts, such as `2 hints`.
+pub fn counted(count: usize, one: &str) -> String {
+    format!("{count} {one}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Returns a time as a stopwatch shows it, in minutes and seconds.
+pub fn clock_words(seconds: usize) -> String {
+    format!("{}:{:02}", seconds / 60, seconds % 60)
 }
 
 /// Returns a time in words.

@@ -98,15 +98,20 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                     // A lab takes the certificates as soon as it takes anything.
                     let certificates = certificates.clone().filter(|_| !matches!(missing, Some(Part::Shell(_))));
                     let instead = instead.unwrap_or_default();
-                    html! {
-                        <Workspace {key} {address} {lesson} {certificates} {missing} {instead} settings={*settings}
-                            {choose} in_lesson={in_lesson.setter()} />
+                    let workspace = html! {
+                        <Workspace {key} {address} lesson={lesson.clone()} {certificates} {missing} {instead}
+                            settings={*settings} {choose} in_lesson={in_lesson.setter()} />
+                    };
+                    match deferred::rest() {
+                        Some(rest) => (rest.around_lab)(address, lesson, workspace),
+                        None => workspace,
                     }
                 }
-                (Route::Worksheet(cluster), _) => {
-                    deferred::rest().map(|rest| (rest.worksheet)(&cluster)).unwrap_or_default()
-                }
                 (Route::Unknown(address), _) => not_found(&address),
+                (Route::Instructors(page), _) => {
+                    deferred::teaching().map(|part| (part.page)(&page, certificates.clone())).unwrap_or_default()
+                }
+                (route, Ok(lesson)) => deferred::rest().map(|rest| (rest.page)(&route, lesson)).unwrap_or_default(),
             } }
         </div>
     }

@@ -1,27 +1,29 @@
 //! The parts of the program that come after the first screen, and the tables through which the page calls them.
 //!
 //! `scripts/seal` follows the calls from each `register_` function, and makes files of what only these reach. So
-//! nothing else may name a function of these tables, or it is in the first file again. The last part includes the
-//! others, which keeps the number of shared files small.
+//! nothing else may name a function of these tables, or it is in the first file again. A part at the end includes
+//! those before it, which keeps the number of shared files small.
 
 use std::{cell::Cell, rc::Rc};
 
+use dojo_cluster::assets::Certificates;
 use dojo_machine::{Code, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
 use yew::prelude::*;
 
 use super::{
-    addresses::LabAddress,
+    addresses::{LabAddress, Route},
     dock, effects, lesson,
     network::{self, News},
     pages, platform,
     settings::{self, SettingsDialog},
     state::{LabHandle, Model, TimedAction, dock::DockTab},
     storage::{self, BrowserStorage, OpenedLab, OpenedRecord},
+    teaching, terminal,
 };
 use crate::{
     course::{Exercise, Lesson},
     host::{Flavour, LATE_CODE, TOOL_CODE, account, extension},
-    lab::{Lab, TerminalId},
+    lab::{Lab, Own, TerminalId},
 };
 
 /// A part of the program. They are fetched in this order.
@@ -33,6 +35,8 @@ pub enum Part {
     Tools,
     /// The other shell, all other programs, the account with its service, and [`RestPart`].
     Rest,
+    /// The pages for instructors with the loader of lessons, [`TeachingPart`]. It comes only when it is needed.
+    Teaching,
 }
 
 /// What it takes to work in a lab.
@@ -49,6 +53,7 @@ pub(super) struct ToolsPart {
     pub leave: fn() -> bool,
     pub store_left: fn(Option<LabAddress>),
     pub of_lesson: fn(&LabHandle) -> Option<Html>,
+    pub command_history: fn(&LabHandle) -> Html,
 }
 
 static TOOLS: ToolsPart = ToolsPart {
@@ -56,6 +61,7 @@ static TOOLS: ToolsPart = ToolsPart {
     leave: storage::leave,
     store_left: storage::store_left,
     of_lesson: lesson::result,
+    command_history: lesson::command_history,
 };
 
 /// The rest of the page. A saved lab may have any program in it, so what reads one is here.
@@ -67,7 +73,10 @@ pub(super) struct RestPart {
     pub account: fn(&LabHandle) -> Html,
     pub dock_panel: fn(&LabHandle, DockTab) -> Vec<Html>,
     pub settings: fn(&SettingsDialog<'_>) -> Vec<Html>,
-    pub worksheet: fn(&str) -> Html,
+    pub page: fn(&Route, Option<Rc<Lesson>>) -> Html,
+    pub around_lab: fn(LabAddress, Option<Rc<Lesson>>, Html) -> Html,
+    pub task_form: fn(&LabHandle) -> Html,
+    pub find: fn(&LabHandle, Callback<()>) -> Html,
     pub connect_platform: fn(&str, fn()),
     pub start_service_worker: fn(UseStateSetter<News>),
 }
@@ -80,10 +89,21 @@ static REST: RestPart = RestPart {
     account: dock::account,
     dock_panel: dock::contents,
     settings: settings::contents,
-    worksheet: pages::worksheet,
+    page: pages::later,
+    around_lab: pages::around_lab,
+    task_form: lesson::task_form,
+    find: terminal::find,
     connect_platform: platform::connect,
     start_service_worker: network::start_service_worker,
 };
+
+/// What only instructors and authors need.
+pub(super) struct TeachingPart {
+    pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
+    pub load_lesson: fn(&str, &str) -> Result<Rc<Own>, String>,
+}
+
+static TEACHING: TeachingPart = TeachingPart { page: teaching::page, load_lesson: teaching::load_lesson };
 
 /// What has come.
 #[derive(Clone, Copy, Default)]
@@ -93,6 +113,7 @@ struct Loaded {
     tools: Option<&'static ToolsPart>,
     shell: Option<&'static ShellPart>,
     rest: Option<&'static RestPart>,
+    teaching: Option<&'static TeachingPart>,
 }
 
 thread_local! {
@@ -107,6 +128,7 @@ pub fn has(part: Part) -> bool {
         Part::Shell(Flavour::Windows) => loaded.windows,
         Part::Tools => loaded.tools.is_some(),
         Part::Rest => loaded.rest.is_some(),
+        Part::Teaching => loaded.teaching.is_some(),
     }
 }
 
@@ -120,6 +142,10 @@ pub(super) fn tools() -> Option<&'static ToolsPart> {
 
 pub(super) fn rest() -> Option<&'static RestPart> {
     LOADED.get().rest
+}
+
+pub(super) fn teaching() -> Option<&'static TeachingPart> {
+    LOADED.get().teaching
 }
 
 fn register(code: &'static [Code], loaded: Loaded) {
@@ -144,6 +170,12 @@ pub fn register_tools() {
 
 /// Registers everything.
 pub fn register_deferred() {
+    register_rest();
+    LOADED.set(Loaded { teaching: Some(&TEACHING), ..LOADED.get() });
+}
+
+/// Registers all that a learner needs.
+pub fn register_rest() {
     if has(Part::Rest) {
         return;
     }

@@ -6,6 +6,8 @@ use std::rc::Rc;
 use dojo_base::text::undirected;
 use yew::{prelude::*, virtual_dom::VNode};
 
+use super::browser;
+
 /// Returns a text for an attribute or a node. Names from a file cannot change the direction of the text around them.
 pub fn safe_text(text: &str) -> AttrValue {
     undirected(text).into_owned().into()
@@ -88,4 +90,41 @@ pub fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html
 /// Returns a truth value as attributes spell it.
 pub const fn bool_attribute(value: bool) -> &'static str {
     if value { "true" } else { "false" }
+}
+
+/// Returns a page of text.
+pub fn page(class: &str, children: Vec<Html>) -> Html {
+    html! { <main id="main" tabindex="-1" class={classes!("page", class.to_owned())}>{ for children }</main> }
+}
+
+/// Returns what has become of something that was asked for. The element is always there, so that it is announced.
+pub fn status(text: &str) -> Html {
+    html! { <p role="status" class="outcome">{ text_node(text) }</p> }
+}
+
+/// Returns a field of one line with its label. It keeps its own text, and tells each change.
+pub fn field(label: &str, first: &str, on_change: Callback<String>) -> Html {
+    let oninput = move |event: InputEvent| on_change.emit(browser::event_value(&event));
+    let input = html! { <input type="text" ~defaultValue={first} autocomplete="off" spellcheck="false" {oninput} /> };
+    group("label", "field", vec![text_element("span", "", label), input])
+}
+
+/// Returns a button that chooses files with these endings.
+pub fn file_button(label: &str, accept: &'static str, multiple: bool, on_files: Callback<Vec<web_sys::File>>) -> Html {
+    let onchange = move |event: Event| on_files.emit(browser::chosen_files(&event));
+    let input = html! { <input type="file" class="visually-hidden" {accept} {multiple} {onchange} /> };
+    group("label", "button", vec![input, text_node(label)])
+}
+
+/// Returns a list of texts.
+pub fn points(items: impl IntoIterator<Item = String>) -> Html {
+    group("ul", "points", items.into_iter().map(|item| text_element("li", "", &item)).collect())
+}
+
+/// Returns names with their values. Empty values are left out.
+pub fn facts(facts: &[(&str, String)]) -> Html {
+    let fact = |(name, value): &(&str, String)| {
+        group("div", "", vec![text_element("dt", "", name), text_element("dd", "", value)])
+    };
+    group("dl", "result", facts.iter().filter(|(_, value)| !value.is_empty()).map(fact).collect())
 }

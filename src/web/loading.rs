@@ -52,25 +52,31 @@ pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns true for a page that cannot be shown without all parts: a drill, a world with keys, a lab that was worked
-/// in, or the worksheet.
+/// Returns true for a page that cannot be shown without all parts: a drill, a task, an examination, a world with keys,
+/// a lab that was worked in, or a page that is no lab.
 pub fn needs_all(route: &Route) -> bool {
     match route {
         Route::Lab(address) => {
-            let (LabAddress::Lesson { preset, .. } | LabAddress::Sandbox { preset, .. }) = address;
-            preset.is_furnished()
-                || matches!(address, LabAddress::Lesson { exercise, .. } if exercise.is_drill())
-                || storage::was_used(*address)
+            let is_plain = match address {
+                LabAddress::Lesson { exercise, exam, .. } => !exercise.is_drill() && exam.is_none(),
+                LabAddress::Own { .. } => false,
+                LabAddress::Sandbox { .. } => true,
+            };
+            !is_plain || address.start(0).preset.is_furnished() || storage::was_used(*address)
         }
-        Route::Worksheet(_) => true,
         Route::Home | Route::Unknown(_) => false,
+        _ => true,
     }
 }
 
 /// Returns the part that a page needs next; `None` when all are there.
 pub fn next_part(route: &Route, needs_all: bool) -> Option<Part> {
     let flavour = if let Route::Lab(address) = route { address.start(0).flavour } else { Flavour::default() };
-    let order: &[Part] = if needs_all { &[Part::Rest] } else { &[Part::Shell(flavour), Part::Tools, Part::Rest] };
+    let order: &[Part] = match route {
+        Route::Instructors(_) => &[Part::Teaching],
+        _ if needs_all => &[Part::Rest],
+        _ => &[Part::Shell(flavour), Part::Tools, Part::Rest],
+    };
     order.iter().copied().find(|part| !deferred::has(*part))
 }
 

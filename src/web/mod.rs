@@ -8,13 +8,15 @@
 //!
 //! ```text
 //! app
+//! teaching
 //! pages   settings   panic_page   platform
 //! loading
 //! lesson   dock   terminal   network
 //! effects   storage
 //! state
 //! addresses
-//! browser   elements
+//! elements
+//! browser
 //! ```
 
 pub mod addresses;
@@ -33,6 +35,7 @@ pub mod platform;
 pub mod settings;
 pub mod state;
 pub mod storage;
+pub mod teaching;
 pub mod terminal;
 
 /// Starts the app in the element that the page has for it.

@@ -6,7 +6,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Event;
 
-use crate::test_page::{Override, TestPage, full_for, record, storage, stored, until, until_drawn};
+use crate::test_page::{CMU, Override, TestPage, full_for, record, storage, stored, until, until_drawn};
 
 /// A platform that keeps what it is told. `fails` names the functions that fail.
 const PLATFORM: &str = "
@@ -97,6 +97,27 @@ async fn a_platform_is_told_each_step_and_the_end_of_the_session() {
     let (api, _) = (launched.api.clone(), launched.leave().await);
     let calls = js_sys::Array::from(&Reflect::get(&api, &"calls".into()).unwrap());
     assert_eq!(calls.pop(), "Finish ");
+}
+
+#[wasm_bindgen_test]
+async fn who_fails_is_told_how_to_pass_and_a_review_says_how_to_get_a_new_attempt() {
+    let data = fresh().await;
+    Reflect::set(&data, &"cmi.student_data.mastery_score".into(), &"90".into()).unwrap();
+    let launched = Launched::new("ann", data, "").await;
+    launched.page.press("Connect to the client instance").await;
+    launched
+        .page
+        .submit_all(&[CMU, "loginHSM PRECO admin password", "changePswd PRECO admin Kiyomizu7", "y", "listUsers"])
+        .await;
+    launched.page.press("Show me").await;
+    until("a failure", || launched.told("cmi.core.lesson_status") == "failed").await;
+    until("the advice", || launched.page.notes().contains("press “Try again” before you leave")).await;
+    assert_eq!(launched.told("cmi.core.exit"), "");
+    let data = launched.leave().await;
+    Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"review".into()).unwrap();
+    let launched = Launched::new("ann", data, "").await;
+    assert!(launched.page.notes().contains("start a new attempt there") && !launched.calls().contains("Set"));
+    launched.leave().await;
 }
 
 #[wasm_bindgen_test]

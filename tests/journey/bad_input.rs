@@ -72,7 +72,9 @@ fn assert_quarantined(spoil: impl Fn(&str) -> String) {
     page.leave();
     let now = page.records();
     for (key, text) in &spoilt {
-        let kept = now.iter().any(|(name, kept)| name != *key && kept == text);
+        // No other attempt needs the place of an attempt, so it stays where it is.
+        let stays = key.starts_with("hsm-dojo.1.attempt.");
+        let kept = now.iter().any(|(name, kept)| (name == *key) == stays && kept == text);
         assert!(kept, "the old text of {key} is gone: {now:#?}");
     }
     page.goto(LINUX.route);

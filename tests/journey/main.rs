@@ -53,6 +53,7 @@ mod walk_through;
 /// Tests that need the shipped build.
 mod shipped {
     mod activation;
+    mod class;
     mod every_browser;
     mod first_load;
     mod jobs;

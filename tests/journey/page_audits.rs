@@ -47,6 +47,13 @@ const SCENES: &[Scene] = &[
     Scene { name: "the faults", route: "#/sandbox?preset=three-hsms", way: |page| page.click("Faults") },
     Scene { name: "a search in a second terminal", route: "#/sandbox", way: search_in_second },
     Scene { name: "the worksheet", route: "#/worksheet", way: |page| page.await_text("Password worksheet") },
+    Scene { name: "the rules of an examination", route: EXAM, way: |page| page.await_text("You have 30 minutes") },
+    Scene { name: "an examination", route: EXAM, way: |page| _ = begin(page) },
+    Scene { name: "a result", route: EXAM, way: hand_in },
+    Scene { name: "a task that is made", route: "#/sandbox?preset=single", way: |page| page.click("Make a task") },
+    Scene { name: "the tasks", route: "#/tasks", way: |page| page.await_text("Your tasks") },
+    Scene { name: "for instructors", route: "#/instructors", way: |page| page.await_text("Copy the link") },
+    Scene { name: "the answer key", route: "#/instructors/answers", way: |page| page.await_text("Drill 8") },
     Scene { name: "the settings", route: "#/", way: |page| page.click("Settings") },
     Scene { name: "an unknown address", route: "#/nowhere", way: |page| page.await_text("nowhere") },
     Scene { name: "a failure of the app", route: LINUX.route, way: break_the_app },
@@ -149,6 +156,21 @@ fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static
         }
     }
     findings
+}
+
+const EXAM: &str = "#/lesson/activate-linux?exam=30";
+
+fn begin(page: &Page) -> &Page {
+    page.click("Begin");
+    page.await_prompt(LINUX.laptop);
+    page
+}
+
+fn hand_in(page: &Page) {
+    begin(page).run("pwd", LINUX.laptop);
+    page.execute("window.confirm = () => true", Vec::new());
+    page.click("Hand in");
+    page.await_text("Your name");
 }
 
 fn search_in_second(page: &Page) {

@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 
 use dojo_lesson::{
     Goal as Claim, loader,
-    loader::{Authored, LessonError, Route, StepTests},
+    loader::{Authored, LessonError, StepTests},
 };
 use hsm_dojo::{
+    assets::Certificates,
+    authoring::{self, Trial},
     cmu::PROMPTS,
     course::{self, Counter, Guide, Lesson, StepState},
     hsm::Hsm,
@@ -212,21 +214,22 @@ fn the_solutions_reach_every_goal_in_order() {
     }
 }
 
-#[test]
-fn alternatives_pass() {
+/// Plays a part of the tests that each lesson carries, as `hsm-dojo lesson check` does, and those of what it shares.
+fn assert_passed(part: fn(&mut Trial)) {
     let mut flaws = Flaws::default();
-    for authored in &authored() {
-        for (step, trial) in trials(authored) {
-            for alternative in &trial.alternatives {
-                let mut terminal = before(authored, step);
-                flaws.unless(!has_reached(&terminal, step), &terminal, || format!("{step} was reached before"));
-                terminal.attempt(alternative);
-                flaws
-                    .unless(has_reached(&terminal, step), &terminal, || format!("{step} is missed by {alternative:?}"));
-            }
-        }
+    for id in ids() {
+        let written = authoring::load(&id, &text(&id)).unwrap();
+        let mut trial = Trial::new(&written, Some(Certificates::built_in().into()), Some(support::run_job));
+        trial.with_shared = true;
+        part(&mut trial);
+        flaws.0.extend(trial.flaws.iter().map(|flaw| format!("{id}.toml:{flaw}")));
     }
     flaws.assert_none();
+}
+
+#[test]
+fn alternatives_pass() {
+    assert_passed(|trial| trial.alternatives());
 }
 
 fn has_reached(terminal: &Terminal, step: &str) -> bool {
@@ -235,80 +238,20 @@ fn has_reached(terminal: &Terminal, step: &str) -> bool {
 
 #[test]
 fn near_misses_fail() {
-    let mut flaws = Flaws::default();
     for authored in &authored() {
-        for (step, trial) in trials(authored) {
-            assert!(!trial.near_misses.is_empty(), "{step} has no near miss");
-            for near_miss in &trial.near_misses {
-                let mut terminal = before(authored, step);
-                terminal.attempt(near_miss);
-                flaws
-                    .unless(!has_reached(&terminal, step), &terminal, || format!("{step} is reached by {near_miss:?}"));
-            }
-        }
+        trials(authored).for_each(|(step, trial)| assert!(!trial.near_misses.is_empty(), "{step} has no near miss"));
     }
-    flaws.assert_none();
+    assert_passed(|trial| trial.near_misses());
 }
 
 #[test]
-fn the_coach_says_each_note_after_its_example_and_not_before() {
-    let mut flaws = Flaws::default();
-    for authored in &authored() {
-        for (note, example) in authored.lesson.coach.iter().zip(&authored.examples) {
-            let mut terminal = untouched(authored);
-            let (last, first) = example.split_last().unwrap();
-            terminal.play(&lines(first));
-            let said = |terminal: &Terminal| terminal.notes.contains(&note.id);
-            flaws.unless(!said(&terminal), &terminal, || format!("{} is said too early", note.id));
-            terminal.play(&[last]);
-            flaws.unless(said(&terminal), &terminal, || format!("{} is not said", note.id));
-        }
-    }
-    flaws.assert_none();
-}
-
-#[test]
-fn the_coach_keeps_silent_where_a_note_would_be_wrong() {
-    let mut flaws = Flaws::default();
-    for authored in &authored() {
-        for (note, scripts) in authored.lesson.coach.iter().zip(&authored.silences) {
-            for script in scripts {
-                let mut terminal = untouched(authored);
-                let (last, first) = script.split_last().unwrap();
-                terminal.play(&lines(first));
-                terminal.notes.clear();
-                terminal.play(&[last]);
-                let said = terminal.notes.contains(&note.id);
-                flaws.unless(!said, &terminal, || format!("{} is said after {script:?}", note.id));
-            }
-        }
-    }
-    flaws.assert_none();
+fn the_coach_says_each_note_after_its_example_and_not_where_it_would_be_wrong() {
+    assert_passed(|trial| trial.notes());
 }
 
 #[test]
 fn routes_reach_what_they_name_and_miss_what_they_name() {
-    let mut flaws = Flaws::default();
-    for authored in &authored() {
-        for Route { lines: route, reaches, misses, says } in &authored.routes {
-            let mut terminal = untouched(authored);
-            let (last, first) = route.split_last().unwrap();
-            terminal.play(first);
-            terminal.notes.clear();
-            terminal.attempt(&[last]);
-            let is_said = says.as_ref().is_none_or(|says| *says == terminal.notes);
-            flaws.unless(is_said, &terminal, || format!("{:?} is said after {route:?}", terminal.notes));
-            let known = |id: &&String| authored.lesson.steps.iter().any(|step| step.id == **id);
-            assert!(reaches.iter().chain(misses).all(|id| known(&id)), "{reaches:?} {misses:?}");
-            for id in reaches {
-                flaws.unless(has_reached(&terminal, id), &terminal, || format!("{id} is missed by {route:?}"));
-            }
-            for id in misses {
-                flaws.unless(!has_reached(&terminal, id), &terminal, || format!("{id} is reached by {route:?}"));
-            }
-        }
-    }
-    flaws.assert_none();
+    assert_passed(|trial| trial.routes());
 }
 
 #[test]
@@ -479,36 +422,7 @@ fn situation(terminal: &Terminal) -> Option<String> {
 
 #[test]
 fn each_situation_is_found_after_its_example_and_its_way_leads_out() {
-    let mut flaws = Flaws::default();
-    for authored in &authored() {
-        for (expected, example) in authored.lesson.situations.iter().zip(&authored.arrivals) {
-            let mut terminal = untouched(authored);
-            skip_to(&mut terminal, example, &expected.steps);
-            let current = terminal.lab.current_step().map(|step| step.id.clone());
-            let (found, here) = (situation(&terminal), Some(expected.id.clone()));
-            flaws.unless(found == here, &terminal, || format!("{current:?}: {found:?} instead of {here:?}"));
-            for line in expected.way.iter() {
-                terminal.play(&[&filled(line, current.as_deref().unwrap())]);
-            }
-            let stays = situation(&terminal) == here;
-            flaws.unless(stays == expected.way.is_empty(), &terminal, || {
-                format!("the way does not lead out of {here:?}")
-            });
-        }
-    }
-    flaws.assert_none();
-}
-
-/// Plays an example, and skips the optional steps before the steps of the situation.
-fn skip_to(terminal: &mut Terminal, example: &[String], steps: &[String]) {
-    terminal.play(&lines(example));
-    let is_left_out = |step: &&course::Step| step.optional && !steps.contains(&step.id);
-    while let Some(step) = terminal.lab.current_step().filter(is_left_out).cloned() {
-        if steps.is_empty() {
-            return;
-        }
-        terminal.apply(Input::Skip(step.id));
-    }
+    assert_passed(|trial| trial.situations());
 }
 
 #[test]

@@ -1,12 +1,16 @@
 //! The manual fits the product: its paths and links lead somewhere, and its tables are complete.
 
 use std::{
+    collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
 };
 
 use dojo_lesson::{EVENTS, FACTS};
-use hsm_dojo::course;
+use hsm_dojo::{
+    authoring::{self, TEMPLATE, Trial},
+    course,
+};
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -47,19 +51,28 @@ fn every_path_and_link_leads_somewhere() {
 
 #[test]
 fn every_fact_and_event_is_listed_with_its_fields() {
-    let text = read("ARCHITECTURE.md");
-    let rows =
-        text.lines().skip_while(|line| !line.starts_with("| about |")).skip(2).take_while(|line| !line.is_empty());
-    let written = |name: &str, fields: &[&str]| format!("`{name}` ({})", fields.join(" ")).replace(" ()", "");
-    let facts: Vec<_> = FACTS.iter().map(|fact| written(fact.name, fact.fields)).collect();
-    let events = EVENTS.iter().map(|event| written(event.name, event.fields)).collect();
-    for (column, mut known) in [(2, facts), (3, events)] {
-        let cells = rows.clone().map(|row| row.split('|').nth(column).unwrap().trim());
-        let mut listed: Vec<_> = cells.flat_map(|cell| cell.split_terminator(", ")).collect();
-        listed.sort_unstable();
-        known.sort();
-        assert_eq!(listed, known);
-    }
+    let text = read("docs/lesson-format.md").replace('*', "");
+    let listed = |head: &str, cells: usize| {
+        let rows = text.lines().skip_while(|line| !line.starts_with(head)).skip(2).take_while(|line| !line.is_empty());
+        let row = |row: &str| row.split('|').skip(1).take(cells).map(str::trim).collect::<Vec<_>>().join("|");
+        rows.map(row).collect::<BTreeSet<_>>()
+    };
+    let facts = FACTS.iter().map(|fact| format!("`{}`|{}", fact.name, fact.fields.join(" ")));
+    assert_eq!(listed("| fact |", 2), facts.collect());
+    let mark = |has_origin| if has_origin { "✓" } else { "" };
+    let events =
+        EVENTS.iter().map(|event| format!("`{}`|{}|{}", event.name, event.fields.join(" "), mark(event.has_origin)));
+    assert_eq!(listed("| event |", 3), events.collect());
+}
+
+#[test]
+fn a_lesson_can_take_all_that_the_page_of_the_format_offers_to_share() {
+    let text = read("docs/lesson-format.md");
+    let rows = text.lines().skip_while(|line| !line.starts_with("| for | ids |")).take_while(|line| !line.is_empty());
+    let ids: Vec<_> = rows.flat_map(|row| row.split('`').skip(1).step_by(2)).filter(|id| *id != "connect").collect();
+    let taken = TEMPLATE.lines().find(|line| line.starts_with("shared")).unwrap();
+    let written = authoring::load("x", &TEMPLATE.replace(taken, &format!("shared = {ids:?}"))).unwrap();
+    assert!(ids.len() > 30 && Trial::new(&written, None, None).all().flaws.is_empty());
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use hsm_dojo::course::catalogue;
+use hsm_dojo::course::{catalogue, drill::Level};
 use tempfile::TempDir;
 
 use crate::machine;
@@ -52,7 +52,15 @@ fn a_course_has_every_lesson_in_the_order_of_the_catalogue() {
         let manifest = text(&folder, name, manifest);
         let launched = manifest.split("?lesson=").skip(1).map(|rest| rest.split(['"', '<']).next().unwrap());
         assert_eq!(launched.collect::<Vec<_>>(), lessons, "{name}");
+        let drills = manifest.split("?drill=").skip(1).map(|rest| rest.split(['"', '<']).next().unwrap());
+        assert_eq!(drills.collect::<Vec<_>>(), Level::ALL.map(Level::word), "{name}");
     }
+}
+
+#[test]
+fn a_package_may_have_one_drill_with_its_number() {
+    let manifest = text(&package(PAGE, &["drill-hard-4711"]).0, PACKAGES[0], "imsmanifest.xml");
+    assert!(manifest.contains("?lesson=drill-hard-4711") && manifest.matches("<item").count() == 1, "{manifest}");
 }
 
 #[test]

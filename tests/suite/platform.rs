@@ -271,6 +271,74 @@ fn cmi5_is_told_the_end_once_and_a_failure_never_after_a_success() {
 }
 
 #[test]
+fn a_failure_is_told_again_only_after_the_learner_has_come_to_the_end_again() {
+    let (low, data) = (complete("log-in"), launch_data(r#","launchMode":"Normal","masteryScore":0.9"#).unwrap());
+    let mut record = observed(&low);
+    let verbs = |record: &Record| data.verbs(&report(Standard::Cmi5, record, &low));
+    record.note_told("completed");
+    assert_eq!(verbs(&record), [Verb::Failed]);
+    record.note_told(&record.failure());
+    // On another machine the learner looks at the lab, and begins again without coming to the end.
+    let kept = platform::read(&report(Standard::Cmi5, &record, &low).record).unwrap().0;
+    let mut record = Record::join(None, Some(kept), 9).0;
+    for lab in [&low.lab, &low.lab, &Terminal::lesson("activate-linux").lab] {
+        record.observe(lab);
+        assert_eq!(verbs(&record), []);
+    }
+    record.observe(&low.lab);
+    assert_eq!(verbs(&record), [Verb::Failed]);
+}
+
+#[test]
+fn a_failure_ends_the_attempt_in_scorm_so_that_the_next_launch_is_a_new_one() {
+    let low = complete("log-in");
+    for (edition, ended) in [(Edition::Scorm12, ""), (Edition::Scorm2004, "normal")] {
+        for (mastery, exit) in [(0.8, "suspend"), (0.9, ended)] {
+            let told = edition.told(&report(Standard::Scorm(edition), &observed(&low), &low), Some(mastery));
+            assert_eq!(told.iter().find(|(name, _)| name.ends_with(".exit")).unwrap().1, exit);
+        }
+    }
+}
+
+#[test]
+fn mistakes_and_drills_are_interactions_and_each_is_told_once() {
+    let mut terminal = Terminal::lesson("drill-easy-4711");
+    terminal.play(&["^before repair", "ls", "ls", "^repair"]);
+    let mut record = observed(&terminal);
+    let all = report(SCORM_2004, &record, &terminal).interactions;
+    let [mistake, drill] = &all[..] else { panic!("{all:?}") };
+    assert_eq!(
+        [(&*mistake.id, mistake.is_right), (&drill.id, drill.is_right)],
+        [("mistake-shell-in-tool", false), ("drill-easy-4711", true)]
+    );
+    let elements = |edition: Edition| {
+        edition.interaction(3, mistake).into_iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>()
+    };
+    assert_eq!(elements(Edition::Scorm12)[3], "cmi.interactions.3.result=wrong");
+    assert_eq!(elements(Edition::Scorm2004)[2], format!("cmi.interactions.3.description={}", mistake.description));
+    let statement = saved::parse(&Statement::answered(drill, (&launch(), &launch_data("").unwrap()), "").text).unwrap();
+    assert_eq!(statement["object"]["definition"]["description"]["en"], *drill.description);
+    assert!(
+        statement["context"]["contextActivities"]["category"].is_null()
+            && statement["context"]["extensions"][SESSION] == "s1"
+    );
+    record.note_told(&mistake.name());
+    assert_eq!(report(SCORM_2004, &record, &terminal).interactions, all[1..]);
+}
+
+#[test]
+fn the_last_record_fits_beside_the_last_statements() {
+    let terminal = complete("");
+    let report = report(Standard::Cmi5, &observed(&terminal), &terminal);
+    let with = |bytes| {
+        let statement = Statement { verb: Verb::Terminated, id: String::new(), text: "x".repeat(bytes) };
+        platform::cmi5::last_record(&report, &[statement]).map(|text| platform::read(text).unwrap().1.is_some())
+    };
+    let room = 65_536 - report.record.len();
+    assert_eq!([with(room), with(room + 1), with(65_536)], [Some(true), Some(false), None]);
+}
+
+#[test]
 fn the_same_statement_has_the_same_id_in_its_enrolment_or_session() {
     let first = launch_data("").unwrap();
     let second = LaunchData::read(&format!(

@@ -1,8 +1,9 @@
 //! Records of earlier versions open in this version, lose nothing, and can be continued.
 //!
 //! `saved.txt` has one record on each line, after a word for its kind: `lab` (at every prompt and wait), `trail` (the
-//! undo history of a lab), `screens`, `world` (of a state file), `settings` and `progress`. A line `name` names the
-//! record below it. When a form changes, records of the earlier form are added. No record is ever changed.
+//! undo history of a lab), `screens`, `world` (of a state file), `settings`, `progress`, `task` and its `link`,
+//! `result` and `attempt`. A line `name` names the record below it. When a form changes, records of the earlier form
+//! are added. No record is ever changed.
 
 use hsm_dojo::{
     host::{Flavour, Preset, World},
@@ -27,6 +28,7 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["crypto sign ecdsa --key-filter attr.label=signer --hash-function sha256 --data YWJj"],
         "\"signature\": \"",
     ),
+    ("task-examination", &["deleteUser CU intern"], "deleteUser success on server 2(10.0.1.12)"),
     ("step-tried", &["pwd"], "/home/learner\n"),
     ("cli-second-password", &["Kiyomizu7"], "\"data\": \"Cluster activation successful\"\n"),
     (

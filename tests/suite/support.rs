@@ -10,11 +10,12 @@ use std::{
 use dojo_lesson::{loader, loader::Authored};
 use hsm_dojo::{
     assets::Certificates,
+    authoring::script::{self, Stage},
     clock::LabTime,
     cloudhsm_cli::Environment,
     console::Console,
     course,
-    course::{Exercise, Fact, Lesson, Scene},
+    course::{Exercise, Lesson, Scene},
     crypto::{Job, JobOutput},
     event::ToolEvent,
     host::{ClientFiles, Flavour, Preset, Session, Tool, World},
@@ -81,20 +82,7 @@ pub fn run_job(job: &Job) -> JobOutput {
     })
 }
 
-/// The password that the learner of the scripts has chosen, where it is not that of the lesson.
-const OWN_PASSWORD: &str = "Own-Passw0rd";
-
-/// How CMU is started on Linux and on Windows (`docs/reference/cmu.md` 3.1).
-pub const START_COMMANDS: [&str; 2] = [
-    "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
-    r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
-];
-
-/// How CloudHSM CLI is started on Linux and on Windows (`docs/reference/cloudhsm-cli.md` 3.1).
-const CLI_START_COMMANDS: [&str; 2] = [
-    "/opt/cloudhsm/bin/cloudhsm-cli interactive",
-    r#""C:\Program Files\Amazon\CloudHSM\bin\cloudhsm-cli.exe" interactive"#,
-];
+pub const START_COMMANDS: [&str; 2] = script::START_CMU;
 
 /// A lab with its first terminal, and everything that its front end was given.
 #[derive(Clone)]
@@ -182,136 +170,30 @@ impl Terminal {
         self.screen = "aws-cloudhsm>".into();
     }
 
-    /// Types lines. `^C` and `^D` are those keys; `^connect` is the button; `^start` starts CMU, and `^start-cli`
-    /// configures and starts CloudHSM CLI; `^activate` activates the cluster; `^` with the id of a step solves that
-    /// step, as the lesson's own solutions do; `^before` and an id solves all steps up to that one. `^elsewhere` and a
-    /// line types it into the tool of the lesson in a second terminal. `$ ` and `> ` mark lines for a shell
-    /// (`Lab::place_line`). `^done` is the learner's word that a step is done. These work with the tool of any lesson:
-    /// `^tool` starts it, `^as-admin` logs `admin` in, `^wrong-password` fails to, and `^token-in-hand` solves steps
-    /// until the terminal has a quorum token.
+    /// Types lines as the tests of lessons write them (`docs/lesson-format.md`).
     pub fn play(&mut self, lines: &[impl AsRef<str>]) {
-        for line in lines {
-            match line.as_ref() {
-                "^C" => self.apply(Input::Interrupt),
-                "^D" => self.apply(Input::EndOfInput),
-                "^connect" => self.apply(Input::Connect),
-                "^start" => {
-                    let flavour = self.lab.start().flavour;
-                    self.play(&[START_COMMANDS[usize::from(flavour == Flavour::Windows)]]);
-                }
-                "^start-cli" => self.start_cli(),
-                "^done" => self.apply(Input::Check),
-                "^tool" => self.play(&[if self.has_cmu() { "^start" } else { "^start-cli" }]),
-                "^as-admin" => self.log_in("{password admin co12345}"),
-                "^wrong-password" => self.log_in("wrong-1"),
-                "^token-in-hand" => self.get_token(),
-                "^activate" => {
-                    self.play_solution("log-in");
-                    self.play_solution("change-password");
-                }
-                line => match (line.split_once(' '), line.strip_prefix('^')) {
-                    (Some(("^before", step)), _) => self.play_before(step),
-                    (Some(("^elsewhere", line)), _) => self.play_elsewhere(line),
-                    (_, Some(step)) => self.play_solution(step),
-                    (_, None) => {
-                        let line = self.filled(line);
-                        match self.lab.place_line(FIRST_TERMINAL, &line) {
-                            None => {}
-                            Some((FIRST_TERMINAL, line)) => self.apply(Input::Line(line.to_owned())),
-                            Some((other, line)) => self.type_into(other, line),
-                        }
-                    }
-                },
-            }
-        }
-    }
-
-    fn has_cmu(&self) -> bool {
-        self.lab.lesson().is_none_or(|lesson| lesson.client != "sdk-5")
-    }
-
-    /// Tries to log in as `admin`, in the tool that runs. A new cluster is activated first.
-    fn log_in(&mut self, password: &str) {
-        let is_cli = self.lab.session(FIRST_TERMINAL).is_some_and(|session| session.program() == "cloudhsm-cli");
-        match (self.state(), is_cli) {
-            ("ACTIVE", _) => {}
-            (_, true) => self.play(&["cluster activate", OWN_PASSWORD, OWN_PASSWORD]),
-            (_, false) => self.play(&["loginHSM PRECO admin password", "changePswd PRECO admin <YourPassword>", "y"]),
-        }
-        self.play(&[if is_cli { "login --username admin --role admin" } else { "loginHSM CO admin -hpswd" }, password]);
-    }
-
-    fn get_token(&mut self) {
-        for step in self.lab.lesson().unwrap().steps.clone() {
-            if !(Fact::HasToken { service: 3, approvals: 0 }).holds(&self.scene()) {
-                self.play(&step.solution);
-            }
-        }
+        script::play(self, lines).unwrap();
     }
 
     /// Types lines for a step, and says that it is done where the step waits for that.
     pub fn attempt(&mut self, lines: &[impl AsRef<str>]) {
-        self.play(lines);
-        if self.lab.waits_for_word(FIRST_TERMINAL) {
-            self.apply(Input::Check);
-        }
-    }
-
-    /// Starts CloudHSM CLI, and configures it first in a lesson that teaches this.
-    fn start_cli(&mut self) {
-        for step in ["certificate", "configure"] {
-            if self.lab.lesson().is_some_and(|lesson| lesson.step(step).is_some()) {
-                self.play_solution(step);
-            }
-        }
-        self.play(&[CLI_START_COMMANDS[usize::from(self.lab.start().flavour == Flavour::Windows)]]);
+        script::attempt(self, lines).unwrap();
     }
 
     /// Returns what the lesson sees of the lab.
     pub fn scene(&self) -> Scene<'_> {
-        Scene { world: self.lab.world(), session: self.lab.session(FIRST_TERMINAL) }
+        script::scene(&self.lab)
     }
 
     /// Returns a line of a lesson with everything filled in that it leaves open.
     pub fn filled(&self, line: &str) -> String {
-        course::filled(line, &self.scene()).replace(course::YOURS, OWN_PASSWORD)
-    }
-
-    fn play_before(&mut self, step: &str) {
-        let lesson = self.lab.lesson().unwrap();
-        let (id, steps) = (lesson.id.clone(), lesson.steps.clone());
-        assert!(steps.iter().any(|other| other.id == step), "there is no step {step}");
-        if self.is_like(&Self::before(&id, &steps[0].id)) {
-            *self = Self::before(&id, step);
-            return;
-        }
-        steps.iter().take_while(|earlier| earlier.id != step).for_each(|earlier| self.play(&earlier.solution));
+        script::filled(&self.lab, line)
     }
 
     /// Returns true if nothing was done in this terminal that was not done in the other one.
     fn is_like(&self, other: &Self) -> bool {
         let done = |terminal: &Self| (terminal.lab.last_snapshot(), terminal.lab.terminals().count());
         done(self) == done(other) && self.screen == other.screen && self.lab.world() == other.lab.world()
-    }
-
-    /// Types a line into the tool in a second terminal, and opens that terminal first.
-    fn play_elsewhere(&mut self, line: &str) {
-        let open = self.lab.terminals().find(|id| *id != FIRST_TERMINAL);
-        let other = open.unwrap_or_else(|| self.lab.open_shell());
-        let in_tool = |lab: &Lab| lab.session(other).is_some_and(|session| session.program() != "shell");
-        let command = if self.has_cmu() { START_COMMANDS[0] } else { CLI_START_COMMANDS[0] };
-        let start = (!in_tool(&self.lab)).then(|| command.to_owned());
-        for line in start.into_iter().chain([self.filled(line)]) {
-            self.type_into(other, &line);
-        }
-    }
-
-    /// Types a line into another terminal, and waits for its next prompt.
-    fn type_into(&mut self, other: TerminalId, line: &str) {
-        let mut effects = self.lab.apply(self.lab.world().clock, other, Input::Line(line.to_owned()));
-        while let Some(Effect::WakeAt(at)) = effects.pop() {
-            effects = self.lab.apply(at, other, Input::Tick);
-        }
     }
 
     pub fn play_solution(&mut self, step: &str) {
@@ -377,6 +259,32 @@ impl Terminal {
 
     pub fn state(&self) -> &'static str {
         self.lab.world().cluster.state().word()
+    }
+}
+
+impl Stage for Terminal {
+    fn lab(&mut self) -> &mut Lab {
+        &mut self.lab
+    }
+
+    fn enter(&mut self, terminal: TerminalId, input: Input) {
+        if terminal == FIRST_TERMINAL {
+            return self.apply(input);
+        }
+        let mut effects = self.lab.apply(self.lab.world().clock, terminal, input);
+        while let Some(Effect::WakeAt(at)) = effects.pop() {
+            effects = self.lab.apply(at, terminal, Input::Tick);
+        }
+    }
+
+    fn jump_before(&mut self, step: &str) -> bool {
+        let lesson = self.lab.lesson().unwrap();
+        let id = lesson.id.clone();
+        let is_at_start = self.lab.own().is_none() && self.is_like(&Self::before(&id, &lesson.steps[0].id));
+        if is_at_start {
+            *self = Self::before(&id, step);
+        }
+        is_at_start
     }
 }
 

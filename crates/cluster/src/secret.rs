@@ -4,15 +4,32 @@
 //! properties. A fast digest with a known salt does not protect a guessable password from somebody who has the saved
 //! state.
 
-use std::fmt;
+use std::{fmt, ops::Range};
 
-use dojo_base::bytes::{from_hex, to_hex};
+use dojo_base::{
+    bytes::{from_hex, to_hex},
+    text::MASK,
+};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 /// The salt of a lab, derived from its seed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Salt(Hex);
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Salt {
+    bytes: Hex,
+    /// The lab is replayed, so a [`stand_in`] counts as its password. Otherwise a digest from a saved lab would log in.
+    #[serde(skip)]
+    pub takes_stand_ins: bool,
+}
+
+impl PartialEq for Salt {
+    fn eq(&self, other: &Self) -> bool {
+        self.bytes == other.bytes
+    }
+}
+
+impl Eq for Salt {}
 
 impl Salt {
     /// Derives the salt of the lab that starts from `seed`.
@@ -20,14 +37,14 @@ impl Salt {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo salt 1");
         hasher.update(seed.to_be_bytes());
-        Self(Hex(hasher.finalize().into()))
+        Self { bytes: Hex(hasher.finalize().into()), takes_stand_ins: false }
     }
 
     /// Returns 32 bytes of chance for a program. They are the same for the same words.
     pub fn chance(&self, words: &str) -> [u8; 32] {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo chance 1");
-        hasher.update(self.0.0);
+        hasher.update(self.bytes.0);
         hasher.update(words);
         hasher.finalize().into()
     }
@@ -44,17 +61,34 @@ pub struct Secret {
 }
 
 impl Secret {
-    /// Computes the digest and the properties of a password. The text itself is not kept.
+    /// Computes the digest and the properties of a password. The text itself is not kept. In a replay a
+    /// [`stand_in`] gives the secret of the password that it stands for.
     pub fn new(salt: &Salt, text: &str) -> Self {
+        Self::of_stand_in(text).filter(|_| salt.takes_stand_ins).unwrap_or_else(|| Self::of_password(salt, text))
+    }
+
+    fn of_stand_in(text: &str) -> Option<Self> {
+        let fields = text.trim_start_matches(SIGNS).trim_end_matches('>').strip_prefix(STAND_IN)?;
+        let (digest, rest) = fields.split_once(':')?;
+        let (length, printable) = rest.split_once(':')?;
+        Some(Self {
+            digest: Hex(from_hex(digest)?.try_into().ok()?),
+            length: length.parse().ok()?,
+            printable: printable == "1",
+            placeholder: is_placeholder(text),
+        })
+    }
+
+    fn of_password(salt: &Salt, text: &str) -> Self {
         let mut hasher = Sha256::new();
-        hasher.update(salt.0.0);
+        hasher.update(salt.bytes.0);
         hasher.update(text.as_bytes());
         Self {
             digest: Hex(hasher.finalize().into()),
             length: text.chars().count(),
             printable: !text
                 .contains(|c: char| c.is_control() || c.is_whitespace() || c == char::REPLACEMENT_CHARACTER),
-            placeholder: text.starts_with('<') && text.ends_with('>'),
+            placeholder: is_placeholder(text),
         }
     }
 
@@ -72,6 +106,41 @@ impl Secret {
     pub fn is_placeholder(&self) -> bool {
         self.placeholder
     }
+}
+
+/// What a stand-in begins with.
+const STAND_IN: &str = "typed-digest:";
+
+/// Signs at the start of a word that give it a meaning for a tool: a placeholder, an option, a comment.
+const SIGNS: [char; 3] = ['<', '-', '#'];
+
+fn is_placeholder(text: &str) -> bool {
+    text.starts_with('<') && text.ends_with('>')
+}
+
+/// Returns one word that every tool takes as it takes this password. It has the digest, and of the password only the
+/// signs to which a tool reacts. So a line can be recorded and typed again without its password.
+pub fn stand_in(salt: &Salt, password: &str) -> String {
+    let Secret { digest, length, printable, .. } = Secret::new(salt, password);
+    let signs = &password[..password.len() - password.trim_start_matches(SIGNS).len()];
+    let (signs, end) = (&signs[..signs.len().min(2)], if password.ends_with('>') { ">" } else { "" });
+    format!("{signs}{STAND_IN}{}:{length}:{}{end}", to_hex(&digest.0), u8::from(printable))
+}
+
+/// Returns a line with stand-ins in these places, which are in order. A request for help is no password.
+pub fn with_stand_ins(salt: &Salt, line: &str, places: Vec<Range<usize>>) -> String {
+    let mut kept = line.to_owned();
+    for place in places.into_iter().rev().filter(|place| &line[place.clone()] != "-h") {
+        kept.replace_range(place.clone(), &stand_in(salt, &line[place]));
+    }
+    kept
+}
+
+/// Returns a recorded line for people to read: with a mask in place of each stand-in.
+pub fn masked(line: &str) -> String {
+    let mut parts = line.split(STAND_IN);
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |shown, part| shown + MASK + part.trim_start_matches(|c: char| c.is_ascii_hexdigit() || c == ':'))
 }
 
 impl PartialEq for Secret {
@@ -137,6 +206,21 @@ mod tests {
         for bad in ["tab\there", "bell\u{7}ring", "bytes\u{fffd}", "two words"] {
             assert!(!Secret::new(&salt, bad).is_printable(), "{bad:?}");
         }
+    }
+
+    #[test]
+    fn a_stand_in_is_the_same_secret_without_the_password() {
+        let (live, salt) = (Salt::from_seed(1), Salt { takes_stand_ins: true, ..Salt::from_seed(1) });
+        assert_ne!(Secret::new(&live, &stand_in(&live, "horse")), Secret::new(&live, "horse"), "only in a replay");
+        for password in ["correct-horse", "<horse>", "<horse", "---horse", "#horse", "two horses", "hörse>", ""] {
+            let word = stand_in(&salt, password);
+            assert!(!word.contains("rse") && !word.contains(' '), "{word}");
+            assert_eq!(saved::write(&Secret::new(&salt, &word)), saved::write(&Secret::new(&salt, password)), "{word}");
+        }
+        assert_eq!(
+            masked(&with_stand_ins(&salt, "a horse -h <horse>", vec![2..7, 8..10, 11..18])),
+            "a ******** -h <********>"
+        );
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::FACTS;
+
 /// The source of an event. These names, and those in [`EventPattern`], are part of the digest in saved progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -35,13 +37,13 @@ pub struct EventKind {
     pub has_origin: bool,
 }
 
-const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
+pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
 /// The fields of an event about a key. Its class is `secret`, `public` or `private`.
 const KEY_FIELDS: &[&str] = &["label", "class"];
 
 /// The fields of a record of the audit log. Its name is that of its operation, such as `CN_LOGIN`.
-const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
+pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 
 const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind {
     EventKind { name, fields, has_origin: false }
@@ -140,11 +142,45 @@ pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Ite
         (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
         (Stream::Keyboard, Some(kind)) if kind.has_origin => [kind.fields, ORIGIN_FIELDS].concat(),
         (Stream::Keyboard, Some(kind)) => kind.fields.to_vec(),
-        (Stream::Keyboard, None) => return Err(format!("there is no event {name}")),
+        (Stream::Keyboard, None) => return Err(format!("there is no event {name}{}", meant(name))),
     };
     fields
         .find(|field| !known.contains(field))
-        .map_or(Ok(()), |field| Err(format!("the event {name} has no field {field}")))
+        .map_or(Ok(()), |field| Err(format!("the event {name} has no field {field}{}", offered(&known))))
+}
+
+/// Returns the fact or the event that an unknown name is most like, for the end of an error.
+pub(crate) fn meant(name: &str) -> String {
+    let all = FACTS.iter().map(|kind| ("fact", kind.name)).chain(EVENTS.iter().map(|kind| ("event", kind.name)));
+    let near = all
+        .map(|(key, known)| (strsim::levenshtein(name, known), key, known))
+        .filter(|(distance, ..)| *distance <= 2)
+        .min();
+    near.map_or_else(String::new, |(_, key, known)| format!("; there is {key} = \"{known}\""))
+}
+
+/// Checks the value of a field of an event, where only a few are possible.
+pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
+    let possible: &[&str] = match field {
+        "type" => &["PRECO", "CO", "PCO", "CU", "AU"],
+        "user-type" => &["PRECO", "CO", "PCO", "CU", "AU", "unactivated-admin", "admin", "crypto-user"],
+        "class" => &["secret", "public", "private"],
+        "mode" => &["global", "server", "limited"],
+        "alone" | "single" | "placeholder" | "right-password" | "unchanged" | "new" | "failed" | "verbose" => {
+            &["true", "false"]
+        }
+        _ => return Ok(()),
+    };
+    if possible.contains(&value) {
+        Ok(())
+    } else {
+        Err(format!("{field}: one of {}, not {value}", possible.join(", ")))
+    }
+}
+
+/// Returns the fields that there are, for the end of an error.
+pub(crate) fn offered(fields: &[&str]) -> String {
+    if fields.is_empty() { String::new() } else { format!("; it has {}", fields.join(", ")) }
 }
 
 #[cfg(test)]
@@ -156,9 +192,19 @@ mod tests {
         for (stream, name, field, error) in [
             (Stream::Keyboard, "user-created", "by", None),
             (Stream::Keyboard, "user-made", "by", Some("there is no event user-made")),
-            (Stream::Keyboard, "users-listed", "by", Some("the event users-listed has no field by")),
+            (
+                Stream::Keyboard,
+                "users-listed",
+                "by",
+                Some("the event users-listed has no field by; it has program, address"),
+            ),
             (Stream::AuditLog, "CN_LOGIN", "type", None),
-            (Stream::AuditLog, "CN_LOGIN", "user-type", Some("the event CN_LOGIN has no field user-type")),
+            (
+                Stream::AuditLog,
+                "CN_LOGIN",
+                "user-type",
+                Some("the event CN_LOGIN has no field user-type; it has response, address, user, type"),
+            ),
         ] {
             assert_eq!(check_event(stream, name, [field].into_iter()).err().as_deref(), error);
         }

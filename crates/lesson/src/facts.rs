@@ -7,6 +7,8 @@ use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
+use crate::events::{meant, offered};
+
 /// What a lesson sees of a lab.
 pub trait Scene {
     /// Returns true if the fact holds now.
@@ -360,11 +362,14 @@ impl Fact {
     /// # Errors
     /// What is unknown, missing or wrong.
     pub fn read(name: &str, fields: &[(String, String)]) -> Result<Self, String> {
-        let kind = FACTS.iter().find(|kind| kind.name == name).ok_or_else(|| format!("there is no fact {name}"))?;
-        let fact = (kind.read)(&Fields { name, fields })?;
+        let kind = FACTS
+            .iter()
+            .find(|kind| kind.name == name)
+            .ok_or_else(|| format!("there is no fact {name}{}", meant(name)))?;
+        let fact = (kind.read)(&Fields { name, fields });
         match fields.iter().find(|(key, _)| !kind.fields.contains(&key.as_str())) {
-            Some((key, _)) => Err(format!("the fact {name} has no field {key}")),
-            None => Ok(fact),
+            Some((key, _)) => Err(format!("the fact {name} has no field {key}{}", offered(kind.fields))),
+            None => fact,
         }
     }
 

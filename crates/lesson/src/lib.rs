@@ -1,12 +1,11 @@
-//! The format of lessons. Authors write TOML with Markdown. The build reads that (`loader`) and writes each [`Lesson`]
-//! as JSON, so the app needs neither parser. A [`Goal`] is made of [`FACTS`] and [`EVENTS`].
+//! The format of lessons. Authors write TOML with Markdown. The build reads that ([`loader`]) and writes each
+//! [`Lesson`] as JSON, so a learner's page needs neither parser. A [`Goal`] is made of [`FACTS`] and [`EVENTS`].
 
 mod document;
 mod events;
 mod facts;
 mod goal;
 mod lesson;
-#[cfg(feature = "loader")]
 pub mod loader;
 
 pub use document::{Block, Document, Inline};

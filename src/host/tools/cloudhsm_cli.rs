@@ -64,6 +64,13 @@ impl Interactive for Cli {
         if own.is_empty() && !cli::line::is_command(line) { cmu::passwords(line, cluster) } else { own }
     }
 
+    fn recorded(&self, line: &str, view: View) -> Option<String> {
+        Some(match super::hides_entry(self, view) || cli::line::passwords(line).is_empty() {
+            true => super::with_stand_ins(self, line, view),
+            false => cli::line::with_stand_ins(&lab_world(view.world).salt, line),
+        })
+    }
+
     fn complete(&self, line: &str, view: View) -> Vec<String> {
         match self.waiting(view) {
             Waiting::Line(prompt) if prompt.kind == PromptKind::Command => cli::line::complete(line),

@@ -58,6 +58,10 @@ impl Interactive for CloudhsmMgmtUtil {
         }
     }
 
+    fn recorded(&self, line: &str, view: View) -> Option<String> {
+        Some(super::with_stand_ins(self, line, view))
+    }
+
     fn complete(&self, line: &str, view: View) -> Vec<String> {
         match self.waiting(view) {
             Waiting::Line(prompt) if prompt.kind == PromptKind::Command => {

@@ -58,6 +58,10 @@ impl Interactive for KeyMgmtUtil {
         }
     }
 
+    fn recorded(&self, line: &str, view: View) -> Option<String> {
+        Some(super::with_stand_ins(self, line, view))
+    }
+
     fn complete(&self, line: &str, _view: View) -> Vec<String> {
         let words = if self.kmu.prompt_kind() == "command" { kmu::table::complete(line) } else { Vec::new() };
         words.into_iter().map(str::to_owned).collect()

@@ -11,7 +11,7 @@ use std::any::Any;
 
 use dojo_base::{
     clock::Era,
-    program::Event,
+    program::{Event, Waiting},
     saved::{self, Value},
 };
 use dojo_cluster::{
@@ -19,8 +19,9 @@ use dojo_cluster::{
     client::Server,
     cloudhsm_cli::{self as cli, Environment},
     cmu, kmu,
+    secret::{self, Secret},
 };
-use dojo_machine::{Code, Installed, ProgramContext};
+use dojo_machine::{Code, Installed, Interactive, ProgramContext, View};
 
 pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil};
 use super::World;
@@ -88,6 +89,25 @@ fn lab_world(world: &dyn dojo_machine::World) -> &World {
 /// Returns the same, to be changed.
 fn lab_world_mut(world: &mut dyn dojo_machine::World) -> &mut World {
     <dyn Any>::downcast_mut(world).expect(OWN_WORLD)
+}
+
+/// Returns true while a tool asks for a password, and does not show it.
+fn hides_entry(tool: &dyn Interactive, view: View) -> bool {
+    matches!(tool.waiting(view), Waiting::Line(prompt) | Waiting::Keyboard(prompt) if !prompt.echoes())
+}
+
+/// Returns a line for a tool with a stand-in for each password.
+fn with_stand_ins(tool: &dyn Interactive, line: &str, view: View) -> String {
+    let World { salt, cluster, .. } = lab_world(view.world);
+    // People type a password alone where they expect a hidden prompt. With a digit it is no command.
+    let (word, mut users) = (line.trim(), cluster.nodes().iter().flat_map(|node| node.hsm().users()));
+    let is_no_command = word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
+    let typed = Secret::new(salt, word);
+    match hides_entry(tool, view) {
+        false if is_no_command && users.any(|user| user.has_password(&typed)) => secret::stand_in(salt, word),
+        true => secret::stand_in(salt, line),
+        false => secret::with_stand_ins(salt, line, tool.passwords(line, view)),
+    }
 }
 
 /// Takes the cluster in hand with which a tool works: that of its servers, or of the configuration that it reads.

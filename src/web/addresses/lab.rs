@@ -1,9 +1,10 @@
 //! The address of a lab, and the name under which the lab is stored.
 
 use crate::{
+    authoring::EXAM_MINUTES,
     course::Exercise,
     host::{Flavour, Preset},
-    lab::Start,
+    lab::{OWN_PREFIX, Start},
 };
 
 /// The address of a lab.
@@ -17,6 +18,15 @@ pub enum LabAddress {
         preset: Preset,
         /// Flavour of its machines.
         flavour: Flavour,
+        /// The minutes, if it is an examination.
+        exam: Option<u32>,
+    },
+    /// A task or a lesson that is not in the catalogue. The browser keeps it, and only that says what its world is.
+    Own {
+        /// The number in its id.
+        number: u64,
+        /// The minutes, if it is an examination.
+        exam: Option<u32>,
     },
     /// The sandbox with one of its worlds.
     Sandbox {
@@ -30,9 +40,43 @@ pub enum LabAddress {
 impl LabAddress {
     /// Returns the address of a lesson; `None` if there is no such lesson, or this program lacks its world.
     pub fn lesson(id: &str) -> Option<Self> {
+        if let Some(digits) = id.strip_prefix(OWN_PREFIX) {
+            let own = Self::Own { number: u64::from_str_radix(digits, 16).ok()?, exam: None };
+            return (own.id()? == id).then_some(own);
+        }
         let exercise = Exercise::find(id)?;
         let Start { preset, flavour, .. } = Start::lesson(exercise, 0)?;
-        Some(Self::Lesson { exercise, preset, flavour })
+        Some(Self::Lesson { exercise, preset, flavour, exam: None })
+    }
+
+    /// Returns the address of the same lesson as an examination of so many minutes, or as none.
+    #[must_use]
+    pub fn with_exam(mut self, minutes: Option<u32>) -> Self {
+        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = &mut self {
+            *exam = minutes;
+        }
+        self
+    }
+
+    /// Returns the address with what a query adds to it. A wrong examination must not become an exercise with help.
+    pub fn with_query(self, query: &str) -> Option<Self> {
+        let Some(minutes) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else { return Some(self) };
+        let minutes = minutes.strip_prefix('=')?.parse().ok().filter(|minutes| EXAM_MINUTES.contains(minutes))?;
+        self.id().map(|_| self.with_exam(Some(minutes)))
+    }
+
+    /// Returns the minutes of an examination.
+    pub fn exam(self) -> Option<u32> {
+        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = self { exam } else { None }
+    }
+
+    /// Returns the id of its lesson; `None` for the sandbox.
+    pub fn id(self) -> Option<String> {
+        match self {
+            Self::Lesson { exercise, .. } => Some(exercise.id().into_owned()),
+            Self::Own { number, .. } => Some(format!("{OWN_PREFIX}{number:012x}")),
+            Self::Sandbox { .. } => None,
+        }
     }
 
     /// Returns the address of the sandbox that a query asks for. What the query does not mention has a default; what it
@@ -52,7 +96,7 @@ impl LabAddress {
     /// Returns the address to which a lab with this start belongs.
     pub fn of(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
-            Some(id) => Self::lesson(id)?,
+            Some(id) => Self::lesson(id)?.with_exam(start.exam),
             None => Self::Sandbox { preset: start.preset, flavour: start.flavour },
         };
         address.owns(start).then_some(address)
@@ -60,19 +104,21 @@ impl LabAddress {
 
     /// Returns the name under which the lab is stored.
     pub fn name(self) -> String {
-        match self {
-            Self::Lesson { exercise, .. } => exercise.id().into_owned(),
-            Self::Sandbox { preset, flavour } => format!("sandbox.{}.{}", preset.id(), flavour.id()),
+        match (self, self.id().unwrap_or_default(), self.exam()) {
+            (Self::Sandbox { preset, flavour }, ..) => format!("sandbox.{}.{}", preset.id(), flavour.id()),
+            (_, id, Some(minutes)) => format!("exam-{minutes}.{id}"),
+            (_, id, None) => id,
         }
     }
 
     /// Returns the part of the page's address from its `#` on.
     pub fn hash(self) -> String {
-        match self {
-            Self::Lesson { exercise, .. } => lesson_hash(&exercise.id()),
-            Self::Sandbox { preset, flavour } => {
+        match (self, lesson_hash(&self.id().unwrap_or_default()), self.exam()) {
+            (Self::Sandbox { preset, flavour }, ..) => {
                 format!("#/sandbox?preset={}&host={}", preset.id(), flavour.id())
             }
+            (_, hash, Some(minutes)) => format!("{hash}?exam={minutes}"),
+            (_, hash, None) => hash,
         }
     }
 
@@ -80,18 +126,18 @@ impl LabAddress {
     pub fn title(self) -> String {
         match self {
             Self::Lesson { exercise, .. } => exercise.title().into_owned(),
+            Self::Own { .. } => "Task".to_owned(),
             Self::Sandbox { .. } => "Sandbox".to_owned(),
         }
     }
 
     /// Returns where its lab starts.
     pub fn start(self, seed: u64) -> Start {
-        match self {
-            Self::Lesson { exercise, preset, flavour } => {
-                Start { lesson: Some(exercise.id().into_owned()), ..Start::sandbox(preset, flavour, seed) }
-            }
-            Self::Sandbox { preset, flavour } => Start::sandbox(preset, flavour, seed),
-        }
+        let (preset, flavour) = match self {
+            Self::Lesson { preset, flavour, .. } | Self::Sandbox { preset, flavour } => (preset, flavour),
+            Self::Own { .. } => Default::default(),
+        };
+        Start { lesson: self.id(), exam: self.exam(), ..Start::sandbox(preset, flavour, seed) }
     }
 
     /// Returns true if its lab is stored. The largest cluster does not fit into a browser's storage.
@@ -101,11 +147,20 @@ impl LabAddress {
 
     /// Returns true if a lab with this start belongs here. Its clock does not matter.
     pub fn owns(self, start: &Start) -> bool {
-        Start { fixed_clock: start.fixed_clock, begins: start.begins, ..self.start(start.seed) } == *start
+        let own = Start { fixed_clock: start.fixed_clock, begins: start.begins, ..self.start(start.seed) };
+        match self {
+            Self::Own { .. } => Start { preset: start.preset, flavour: start.flavour, ..own } == *start,
+            _ => own == *start,
+        }
     }
 }
 
 /// Returns the address of a lesson by its id.
 pub fn lesson_hash(id: &str) -> String {
     "#/lesson/".to_owned() + id
+}
+
+/// Returns the address of the learner's result in a lesson, by its id.
+pub fn result_hash(id: &str) -> String {
+    "#/result/".to_owned() + id
 }

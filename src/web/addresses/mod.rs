@@ -3,5 +3,5 @@
 mod lab;
 mod route;
 
-pub use lab::{LabAddress, lesson_hash};
-pub use route::{HOME, Route, SANDBOX, WORKSHEET, use_route};
+pub use lab::{LabAddress, lesson_hash, result_hash};
+pub use route::{HOME, INSTRUCTORS, Route, SANDBOX, TASKS, WORKSHEET, use_route};

@@ -15,6 +15,12 @@ pub const SANDBOX: &str = "#/sandbox";
 /// The address of the password worksheet.
 pub const WORKSHEET: &str = "#/worksheet";
 
+/// The address of the tasks and lessons that the learner was given.
+pub const TASKS: &str = "#/tasks";
+
+/// The address of the first page for instructors.
+pub const INSTRUCTORS: &str = "#/instructors";
+
 /// A page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
@@ -24,6 +30,12 @@ pub enum Route {
     Lab(LabAddress),
     /// The password worksheet, for the cluster with this id; empty for none.
     Worksheet(String),
+    /// The learner's result in the lesson of this address.
+    Result(LabAddress),
+    /// The tasks that the learner was given, or the link to one: what follows `task/`.
+    Tasks(Option<String>),
+    /// A page for instructors: what follows `instructors/`, with its query.
+    Instructors(String),
     /// An unknown address, as it was written.
     Unknown(String),
 }
@@ -38,20 +50,31 @@ impl Route {
             None if path.is_empty() => return Self::Home,
             None if path == "sandbox" => LabAddress::sandbox(query),
             None if path == "worksheet" => return Self::Worksheet(query.to_owned()),
-            Some(("lesson", id)) => LabAddress::lesson(id),
+            None if path == "tasks" => return Self::Tasks(None),
+            None if path == "instructors" => return Self::Instructors(String::new()),
+            Some(("task", link)) => return Self::Tasks(Some(format!("{link}?{query}"))),
+            Some(("instructors", page)) => return Self::Instructors(format!("{page}?{query}")),
+            Some(("lesson" | "result", id)) => LabAddress::lesson(id),
             _ => None,
         };
-        lab.map_or_else(|| Self::Unknown(format!("#{address}")), Self::Lab)
+        let page = |lab: LabAddress| {
+            if path.starts_with("result") { Self::Result(lab.with_exam(None)) } else { Self::Lab(lab) }
+        };
+        lab.and_then(|lab| lab.with_query(query)).map_or_else(|| Self::Unknown(format!("#{address}")), page)
     }
 
     /// Returns the title of the window.
     pub fn title(&self) -> String {
-        match self {
-            Self::Home => "HSM Dojo".to_owned(),
-            Self::Lab(address) => format!("{} · HSM Dojo", address.title()),
-            Self::Worksheet(_) => "Password worksheet · HSM Dojo".to_owned(),
-            Self::Unknown(_) => "Address not known · HSM Dojo".to_owned(),
-        }
+        let page = match self {
+            Self::Home => return "HSM Dojo".to_owned(),
+            Self::Lab(address) => &address.title(),
+            Self::Worksheet(_) => "Password worksheet",
+            Self::Result(_) => "Your result",
+            Self::Tasks(_) => "Your tasks",
+            Self::Instructors(_) => "For instructors",
+            Self::Unknown(_) => "Address not known",
+        };
+        format!("{page} · HSM Dojo")
     }
 }
 

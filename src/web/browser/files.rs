@@ -1,21 +1,44 @@
 //! Files that the learner uploads or downloads.
 
 use gloo::file::{Blob, File, ObjectUrl};
+use js_sys::Uint8Array;
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
 use web_sys::{Event, HtmlElement, HtmlInputElement};
 
 use super::promise::when_settled;
+use crate::handed;
 
 /// The URL of a file that the page has made. The file is dropped with it.
 pub type FileUrl = ObjectUrl;
 
-/// Returns the file that was chosen in the input of an event, and empties the input, so that the same file can be
+/// Returns the files that were chosen in the input of an event, and empties the input, so that the same ones can be
 /// chosen again.
-pub fn chosen_file(event: &Event) -> Option<File> {
-    let input = event.target()?.dyn_into::<HtmlInputElement>().ok()?;
-    let file = input.files()?.get(0)?;
+pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
+    let Some(input) = event.target().and_then(|input| input.dyn_into::<HtmlInputElement>().ok()) else {
+        return Vec::new();
+    };
+    let files =
+        input.files().map_or_else(Vec::new, |files| (0..files.length()).filter_map(|index| files.get(index)).collect());
     input.set_value("");
-    Some(file.into())
+    files
+}
+
+/// Returns the first of them.
+pub fn chosen_file(event: &Event) -> Option<File> {
+    chosen_files(event).into_iter().next().map(File::from)
+}
+
+/// Reads a result, a task or a lesson as text.
+///
+/// # Errors
+/// Why it cannot be read, or is no text.
+pub async fn read_handed(file: &web_sys::File) -> Result<String, String> {
+    // A file that is too large is not read to its end.
+    let start = file.slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64);
+    let unread = |_| "the browser could not read it".to_owned();
+    let bytes = JsFuture::from(start.map_err(unread)?.array_buffer()).await.map_err(unread)?;
+    handed::text(&Uint8Array::new(&bytes).to_vec())
 }
 
 /// Reads a file as text; `None` where the browser cannot read it.

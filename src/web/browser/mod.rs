@@ -1,5 +1,6 @@
 //! Access to the browser. Every function also works in a browser that lacks the feature, and says so in its result.
 
+mod calendar;
 mod clipboard;
 mod dialogs;
 mod document;
@@ -9,6 +10,7 @@ mod promise;
 mod window;
 mod worker;
 
+pub use calendar::{local_time, now, now_millis};
 pub use clipboard::copy;
 pub use dialogs::{close_dialog, open_dialog, print};
 pub use document::{
@@ -16,8 +18,11 @@ pub use document::{
     focus_terminal_in_place, has_draft, has_selection, icon, in_dialog, input_value, is_writing, keeps_still,
     mark_root, root_mark, script, selected_text, set_root_style, set_title, show, terminal_input, typed, write,
 };
-pub use files::{FileUrl, chosen_file, download, file_url, read_text};
+pub use files::{FileUrl, chosen_file, chosen_files, download, file_url, read_handed, read_text};
 pub use network::fetch_text;
-pub use promise::when_settled;
-pub use window::{WIDE, follow_keyboard, go, hash, is_wide, micros, parameter, reload, restart_at_home, seed, width};
+pub use promise::{called_back, when_settled};
+pub use window::{
+    WIDE, follow_keyboard, go, hash, is_wide, micros, page_address, parameter, reload, replace, restart_at_home, seed,
+    width,
+};
 pub use worker::Worker;

@@ -44,6 +44,19 @@ pub fn go(hash: &str) {
     }
 }
 
+/// Goes to an address of the app in place of the present one, so that Back does not lead here again.
+pub fn replace(hash: &str) {
+    if let Some(window) = web_sys::window() {
+        _ = window.location().replace(hash);
+    }
+}
+
+/// Returns the address of the page for others: without the part from `#` on, and without a platform's parameters.
+pub fn page_address() -> String {
+    let whole = web_sys::window().and_then(|window| window.location().href().ok()).unwrap_or_default();
+    whole.split(['?', '#']).next().unwrap_or_default().to_owned()
+}
+
 /// Loads the page again.
 pub fn reload() {
     if let Some(window) = web_sys::window() {

@@ -48,11 +48,11 @@ const fn tab(tab: DockTab) -> Tab {
     }
 }
 
-/// Returns the tabs of a lab. Only the sandbox has the tab of the faults. That of the keys comes with the first key.
+/// Returns the tabs of a lab. Lessons do not have that of the faults. That of the keys comes with the first key.
 fn tabs(handle: &LabHandle) -> Vec<DockTab> {
     let (lab, current) = (handle.model().lab(), handle.model().dock().tab);
     let is_there = |tab: &DockTab| match tab {
-        DockTab::Faults => lab.lesson().is_none(),
+        DockTab::Faults => lab.offers_faults(),
         DockTab::Keys => *tab == current || lab.start().preset.is_furnished() || lab.world().cluster.has_keys(),
         _ => true,
     };

@@ -11,7 +11,7 @@ use crate::{
     web::{
         addresses, deferred,
         effects::then_focus,
-        elements::{group, link, quiet_button, text_element},
+        elements::{facts, group, link, quiet_button, text_element},
         state::LabHandle,
     },
 };
@@ -30,14 +30,18 @@ pub fn result(handle: &LabHandle) -> Option<Html> {
 
 fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
     let lab = handle.model().lab();
-    let fact = |(name, value): &(&str, String)| {
-        group("div", "", vec![text_element("dt", "", name), text_element("dd", "", value)])
-    };
+    if lab.is_exam() {
+        // What was wrong, and what the mistakes teach, would help those who are still at work.
+        return vec![
+            text_element("h2", "", "Lesson complete"),
+            text_element("p", "", "Press Hand in to see your result."),
+        ];
+    }
     let findings = lab.lesson().into_iter().flat_map(|lesson| &lesson.findings).map(|said| item(said));
     let lessons = summary.lessons().map(|lesson| text_element("li", "", &lesson));
     let mut parts = vec![text_element("h2", "", "Lesson complete"), group("p", "row", ways_on(handle))];
     parts.extend(points(view::FINDINGS, findings.collect()));
-    parts.push(group("dl", "result", summary.facts.iter().map(fact).collect()));
+    parts.push(facts(&summary.facts));
     parts.extend(points("What your mistakes teach", lessons.collect()));
     parts
 }
@@ -51,7 +55,9 @@ fn ways_on(handle: &LabHandle) -> Vec<Html> {
     let next = handle.model().lab().lesson().and_then(|lesson| Exercise::find(lesson.next.as_deref()?));
     let next = next
         .map(|next| link("button primary", &addresses::lesson_hash(&next.id()), &format!("Next: {}", next.title())));
+    let id = handle.address().id().unwrap_or_default();
     let others = vec![
+        link("button quiet", &addresses::result_hash(&id), "Save my result"),
         quiet_button("Try again", None, then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP)),
         link("button quiet", addresses::WORKSHEET, "Password worksheet"),
         link("button quiet", addresses::HOME, "All lessons"),

@@ -37,7 +37,9 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     if step.by_word {
         buttons.push(primary_button("I am done", check(handle)));
     }
-    buttons.push(button(words, handle.on_click(action)));
+    if !model.lab().is_exam() && !step.solution.is_empty() {
+        buttons.push(button(words, handle.on_click(action)));
+    }
     group("div", "hints", vec![list, group("p", "row", buttons)])
 }
 

@@ -12,7 +12,8 @@ use super::{
 use crate::{
     course::{Lesson, SHELL_BASICS},
     web::{
-        elements::{group, quiet_button, text_element, text_node},
+        addresses,
+        elements::{group, link, quiet_button, text_element, text_node},
         state::LabHandle,
     },
 };
@@ -26,6 +27,10 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
         let button = quiet_button("Connect to the client instance", None, on_connect.reform(|_| ()));
         group("p", "shortcut", vec![text_node("Shortcut, only in this simulator: "), button])
     });
+    // A complete lesson has this link in its result, and an examination is handed in first.
+    let is_exam = model.lab().is_exam();
+    let result = (!is_exam && !model.lab().is_complete() && (begun || !model.lab().tally().is_blank()))
+        .then(|| group("p", "help", vec![link("", &addresses::result_hash(&lesson.id), "Save my result")]));
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             <h1>{ text_node(&lesson.title) }</h1>
@@ -35,10 +40,13 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
             <details class="intro" open={!begun}>
                 <summary>{ "About this lesson" }</summary>
                 { lesson_prose(handle, &lesson.text) }
-                { text_element("p", "audience", &format!("For whom: {}", lesson.audience)) }
+                if !lesson.audience.is_empty() {
+                    { text_element("p", "audience", &format!("For whom: {}", lesson.audience)) }
+                }
             </details>
             { steps(handle) }
-            { time_controls(handle) }
+            { result.unwrap_or_default() }
+            { if is_exam { Html::default() } else { time_controls(handle) } }
         </section>
     }
 }

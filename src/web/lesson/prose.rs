@@ -24,7 +24,7 @@ pub fn prose(handle: &LabHandle, document: &Document) -> Html {
 
 fn block(handle: &LabHandle, block: &Block) -> Html {
     match block {
-        Block::Paragraph(said) => group("p", "", said.iter().map(inline).collect()),
+        Block::Paragraph(said) => paragraph(said),
         Block::Points(items) => group("ul", "", items.iter().map(|said| item(said)).collect()),
         Block::Listing(code) => listing(handle, code),
     }
@@ -75,6 +75,11 @@ fn broken(line: &str) -> Vec<Html> {
         parts.extend([group("span", "word", pieces), text_node(&word[text.len()..])]);
     }
     parts
+}
+
+/// Returns a paragraph.
+pub fn paragraph(said: &[Inline]) -> Html {
+    group("p", "", said.iter().map(inline).collect())
 }
 
 /// Returns a point of a list.

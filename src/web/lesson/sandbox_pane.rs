@@ -10,6 +10,7 @@ use crate::{
     view,
     web::{
         addresses::LabAddress,
+        deferred,
         elements::{group, list, text_element, text_node},
         state::LabHandle,
     },
@@ -37,6 +38,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
             <p>{ first }</p>
             <p>{ for second }</p>
             { prose(handle, &starts) }
+            { deferred::rest().map(|rest| (rest.task_form)(handle)).unwrap_or_default() }
             { list("ul", "worlds", "Worlds", worlds) }
             { time_controls(handle) }
         </section>

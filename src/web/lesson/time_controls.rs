@@ -5,6 +5,7 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
+        deferred,
         elements::{group, list, quiet_button, safe_text, text_element},
         state::{Action, LabHandle},
     },
@@ -24,7 +25,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
         text_element("p", "", "A real HSM cannot undo a command. The simulator can."),
     ];
     if lab.undo_labels().chain(lab.redo_labels()).next().is_some() {
-        parts.push(group("details", "", vec![text_element("summary", "", "Go back to …"), command_history(handle)]));
+        parts.push(deferred::tools().map(|tools| (tools.command_history)(handle)).unwrap_or_default());
     }
     // The last row of the pane stays in view while the pane is scrolled.
     let buttons = vec![
@@ -37,7 +38,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
 }
 
 /// Returns the commands in their order, with the undone ones after the present position.
-fn command_history(handle: &LabHandle) -> Html {
+pub fn command_history(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let stop = |(steps, label): (i32, &str)| {
         let side = if steps < 0 { "Before" } else { "After" };
@@ -48,7 +49,8 @@ fn command_history(handle: &LabHandle) -> Html {
     stops.reverse();
     stops.push(html! { <li aria-current="location">{ "You are here" }</li> });
     stops.extend((1..).zip(lab.redo_labels().take(LISTED_MAX)).map(stop));
-    list("ol", "journey", "Commands to go back to", stops)
+    let stops = list("ol", "journey", "Commands to go back to", stops);
+    group("details", "", vec![text_element("summary", "", "Go back to …"), stops])
 }
 
 /// Returns a button whose tooltip says what it would do. Without anything to do it is disabled.

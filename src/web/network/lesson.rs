@@ -14,7 +14,7 @@ use crate::{
         addresses,
         addresses::{LabAddress, Route},
         browser, deferred,
-        elements::{button, group, link, text_element, text_node},
+        elements::{button, group, link, page, text_element, text_node},
     },
 };
 
@@ -36,6 +36,15 @@ fn read(exercise: Exercise, text: &str) -> Option<Lesson> {
     match deferred::rest() {
         Some(rest) if exercise.is_drill() => (rest.read_drill)(exercise, text),
         _ => exercise.entry.read(text).ok(),
+    }
+}
+
+/// Returns the text of the file of a lesson; `None` where it has not arrived.
+pub async fn lesson_text(exercise: Exercise) -> Option<String> {
+    let file = exercise.entry.file;
+    match INCLUDED.get().and_then(|files| files.iter().find(|(name, _)| *name == file)) {
+        Some((_, text)) => Some((*text).to_owned()),
+        None => browser::called_back(|then| browser::fetch_text(file, move |answer| then(answer.ok()))).await,
     }
 }
 
@@ -102,7 +111,9 @@ impl Lessons {
 #[hook]
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let wanted = match route {
-        Route::Lab(LabAddress::Lesson { exercise, .. }) if !exercise.is_drill() || deferred::rest().is_some() => {
+        Route::Lab(LabAddress::Lesson { exercise, .. }) | Route::Result(LabAddress::Lesson { exercise, .. })
+            if !exercise.is_drill() || deferred::rest().is_some() =>
+        {
             Some(*exercise)
         }
         _ => None,
@@ -152,7 +163,7 @@ fn say_when_late(visit: u32, lessons: &Rc<RefCell<Lessons>>, setter: &UseStateSe
 }
 
 fn loading() -> Html {
-    page(vec![html! { <p class="loading late" role="status">{ "Loading the lesson …" }</p> }])
+    page("", vec![html! { <p class="loading late" role="status">{ "Loading the lesson …" }</p> }])
 }
 
 /// The page keeps its elements during another try, so that the button keeps the focus.
@@ -169,16 +180,15 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
         ),
     };
     let label = if failure.status.is_none() { "Try again" } else { "Load the page again" };
-    page(vec![
-        text_element("h1", "", "This lesson is not loaded yet"),
-        html! { <p role="alert">{ text_node(&why) }</p> },
-        text_element("p", "", NOTHING_LOST),
-        group("p", "row", vec![button(label, retry), link("button", addresses::HOME, "All lessons")]),
-    ])
+    page(
+        "",
+        vec![
+            text_element("h1", "", "This lesson is not loaded yet"),
+            html! { <p role="alert">{ text_node(&why) }</p> },
+            text_element("p", "", NOTHING_LOST),
+            group("p", "row", vec![button(label, retry), link("button", addresses::HOME, "All lessons")]),
+        ],
+    )
 }
 
 const NOTHING_LOST: &str = "Your work is not lost: what you did in this lesson is kept in this browser. After the message “Ready to work offline”, every lesson opens without a network.";
-
-fn page(children: Vec<Html>) -> Html {
-    html! { <main id="main" tabindex="-1" class="page">{ for children }</main> }
-}

@@ -11,7 +11,7 @@ use crate::{
     view,
     web::{
         addresses, browser,
-        elements::{group, link, quiet_button, text_element, text_node},
+        elements::{group, link, page, quiet_button, text_element, text_node},
         storage,
         storage::{Attempt, ProgressBook},
     },
@@ -48,7 +48,9 @@ pub fn Home() -> Html {
             "Password worksheet",
         ),
     ];
+    let others = vec![link("", addresses::TASKS, "Open a task"), link("", addresses::INSTRUCTORS, "For instructors")];
     let small_print = vec![
+        group("p", "row others", others),
         text_element("p", "", "Everything runs in your browser. Do not type real passwords here. Use invented ones."),
         text_element("p", "", "HSM Dojo is not affiliated with any vendor."),
     ];
@@ -59,7 +61,7 @@ pub fn Home() -> Html {
         group("div", "besides", besides),
         group("footer", "small-print", small_print),
     ]);
-    html! { <main id="main" tabindex="-1" class="page home">{ for parts }</main> }
+    page("home", parts)
 }
 
 /// Returns what HSM Dojo is.
@@ -138,12 +140,8 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
 }
 
 fn attempt_words(attempt: &Attempt) -> String {
-    let counted = |count: usize, one: &str| match count {
-        1 => format!("1 {one}"),
-        _ => format!("{count} {one}s"),
-    };
     let shown = if attempt.shown { ", with Show me" } else { "" };
-    let (commands, hints) = (counted(attempt.commands, "command"), counted(attempt.hints, "hint"));
+    let (commands, hints) = (view::counted(attempt.commands, "command"), view::counted(attempt.hints, "hint"));
     format!("{}, {commands}, {hints}{shown}", view::time_words(attempt.millis))
 }
 

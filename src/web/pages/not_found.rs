@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::web::{
     addresses,
-    elements::{group, link, text_element, text_node},
+    elements::{group, link, page, text_element, text_node},
 };
 
 /// Returns the page, with the unknown address and a link to the first page.
@@ -16,5 +16,5 @@ pub fn not_found(address: &str) -> Html {
     ];
     let ways = vec![link("button primary", addresses::HOME, "All lessons")];
     let parts = vec![text_element("h1", "", "There is nothing here"), group("p", "", why), group("p", "row", ways)];
-    html! { <main id="main" tabindex="-1" class="page">{ for parts }</main> }
+    page("", parts)
 }

@@ -41,8 +41,8 @@ impl Pane {
 
     const fn label(self, address: LabAddress) -> &'static str {
         match (self, address) {
-            (Self::Lesson, LabAddress::Lesson { .. }) => "Lesson",
             (Self::Lesson, LabAddress::Sandbox { .. }) => "Worlds",
+            (Self::Lesson, _) => "Lesson",
             (Self::Terminal, _) => "Terminal",
             (Self::Cluster, _) => "Cluster",
         }
@@ -55,7 +55,7 @@ impl Pane {
 #[hook]
 pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane> {
     let pane =
-        use_state_eq(|| if matches!(address, LabAddress::Lesson { .. }) { Pane::Lesson } else { Pane::Terminal });
+        use_state_eq(|| if matches!(address, LabAddress::Sandbox { .. }) { Pane::Terminal } else { Pane::Lesson });
     let first = use_mut_ref(|| true);
     let (terminal, demonstrates) = (handle.terminal_id(), handle.model().demonstration().is_some());
     use_effect_with(*pane, move |pane| {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::web::{
     browser,
-    elements::{button, group, safe_text, text_element},
+    elements::{button, group, page, safe_text, text_element},
 };
 
 /// The fields: id, label, and the usual text.
@@ -48,7 +48,7 @@ pub fn worksheet(cluster: &str) -> Html {
         button("Save as a text file", Callback::from(|_| browser::download("password-worksheet.txt", &as_text()))),
     ];
     let why = WHY.iter().map(|reason| text_element("li", "", reason)).collect();
-    let page = vec![
+    let parts = vec![
         text_element("h1", "", "Password worksheet"),
         text_element("p", "lead", HOW),
         form,
@@ -57,7 +57,7 @@ pub fn worksheet(cluster: &str) -> Html {
         text_element("h2", "", "Why it matters"),
         group("ul", "", why),
     ];
-    html! { <main id="main" tabindex="-1" class="page">{ for page }</main> }
+    page("", parts)
 }
 
 /// Returns a field with its first text. The page reads the field only to save it as a file.

@@ -34,7 +34,7 @@ use crate::{
 pub struct WorkspaceProps {
     /// The address of the lab.
     pub address: LabAddress,
-    /// Its lesson; `None` in the sandbox.
+    /// Its lesson, if the catalogue has that.
     pub lesson: Option<Rc<Lesson>>,
     /// The texts of the devices' certificates; `None` until they have been fetched.
     pub certificates: Option<Rc<Certificates>>,
@@ -70,14 +70,15 @@ pub fn Workspace(
         Callback::from(move |pane: Pane| setter.set(pane))
     };
     use_keys(&handle, *pane, &show);
+    let lesson = handle.model().lab().lesson();
     let kind = if lesson.is_some() { "in-lesson" } else { "in-sandbox" };
-    let shows = lesson.as_ref().and_then(|lesson| lesson.shows.as_deref());
+    let shows = lesson.and_then(|lesson| lesson.shows.as_deref());
     let shows = shows.filter(|part| !handle.model().lab().conceals(part));
     // A child that has not come keeps its place. Otherwise Yew would make the others anew when it comes.
     html! {
         <main id="main" tabindex="-1" class={classes!("workspace", kind, pane.class())}
             data-shows={shows.unwrap_or_default().to_owned()}>
-            { text_element("h1", "visually-hidden heading-elsewhere", &address.title()) }
+            { text_element("h1", "visually-hidden heading-elsewhere", lesson.map_or("Sandbox", |lesson| &lesson.title)) }
             { step_status(&handle) }
             { pane_buttons(address, *pane, &show) }
             { lesson_or_sandbox(&handle, &show) }

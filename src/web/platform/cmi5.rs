@@ -3,7 +3,7 @@
 use std::{cell::RefCell, rc::Rc};
 
 use dojo_base::saved;
-use js_sys::{Date, Object, Reflect, encode_uri_component};
+use js_sys::{Object, Reflect, encode_uri_component};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortSignal, RequestInit, Response};
@@ -12,7 +12,7 @@ use super::connection::{self, Connection, Launched, Receipt};
 use crate::{
     platform::{
         Report,
-        cmi5::{Launch, LaunchData, Statement, Verb},
+        cmi5::{Launch, LaunchData, Statement, Verb, last_record},
     },
     web::browser,
 };
@@ -33,7 +33,8 @@ struct Request {
     token: String,
     /// The text that is sent, after its type.
     body: Option<(&'static str, String)>,
-    /// It arrives even though the page is closed. All such requests that are under way share 64 KiB.
+    /// It arrives even though the page is closed. All such requests that are under way share 64 KiB, so only those
+    /// at the end do. They repeat what has had no answer.
     outlives_page: bool,
 }
 
@@ -100,14 +101,15 @@ async fn open(launch: Launch) -> Option<Launched> {
         // There may be one, over which nothing must be written.
         _ => return None,
     };
-    let (learner, counts, return_to) = (launch.learner(), data.counts, data.return_to.clone());
-    let session = Rc::new(Session { launch, data, token, said: RefCell::default() });
+    let (learner, counts, mastery, return_to) = (launch.learner(), data.counts, data.mastery(), data.return_to.clone());
+    let began = (browser::now(), browser::now_millis());
+    let session = Rc::new(Session { launch, data, token, began, said: RefCell::default() });
     if !counts {
         // No report follows that would say it.
         let session = Rc::clone(&session);
         yew::platform::spawn_local(async move { _ = session.say(session.due(None, false)).await });
     }
-    Some(Launched { connection: session, learner, record, counts, return_to })
+    Some(Launched { connection: session, learner, record, counts, mastery, return_to })
 }
 
 /// Returns the address of a document that the platform keeps for the learner's enrolment.
@@ -131,30 +133,38 @@ struct Session {
     launch: Launch,
     data: LaunchData,
     token: String,
+    /// The time of `initialized`: as it is written, and in milliseconds.
+    began: (String, u64),
     /// What was said in this session.
     said: RefCell<Vec<Verb>>,
 }
 
 impl Session {
-    /// Returns the statements that are due, in their order. Without a report, the lesson does not count.
-    fn due(&self, report: Option<&Report>, at_end: bool) -> Vec<Statement> {
+    /// Returns the statements that are due, in their order, and the names of those that must not be said twice.
+    /// Without a report, the lesson does not count.
+    fn due(&self, report: Option<&Report>, at_end: bool) -> Vec<(Statement, Option<String>)> {
         let said = self.said.borrow();
         let mut verbs = vec![Verb::Initialized];
         verbs.extend(report.into_iter().flat_map(|report| self.data.verbs(report)));
         // A session has one judgement, so a bad one waits for the end.
         verbs.retain(|verb| !said.contains(verb) && (at_end || *verb != Verb::Failed));
         verbs.extend(at_end.then_some(Verb::Terminated));
-        let (score, seconds) = report.map_or((None, 0), |report| (report.score, report.seconds));
-        verbs.into_iter().map(|verb| self.statement(verb, score, seconds)).collect()
-    }
-
-    fn statement(&self, verb: Verb, score: Option<u8>, seconds: u64) -> Statement {
-        let now = String::from(Date::new_0().to_iso_string());
-        Statement::new(verb, (&self.launch, &self.data), score, seconds, &now)
+        let (score, now) = (report.and_then(|report| report.score), browser::now());
+        let (seconds, launch) =
+            (browser::now_millis().saturating_sub(self.began.1) / 1_000, (&self.launch, &self.data));
+        let statement = |verb| {
+            let time = if verb == Verb::Initialized { &self.began.0 } else { &now };
+            (Statement::new(verb, launch, score, seconds, time), verb.is_final().then(|| verb.name().to_owned()))
+        };
+        let mut due: Vec<_> = verbs.into_iter().map(statement).collect();
+        // At the end there may be no room for them. They stay due for the next session.
+        let interactions = report.filter(|_| !at_end).into_iter().flat_map(|report| &report.interactions);
+        due.extend(interactions.map(|one| (Statement::answered(one, launch, &now), Some(one.name()))));
+        due
     }
 
     fn put(&self, address: String, kind: &'static str, text: String) -> Request {
-        Request { method: "PUT", address, token: self.token.clone(), body: Some((kind, text)), outlives_page: true }
+        Request { method: "PUT", address, token: self.token.clone(), body: Some((kind, text)), outlives_page: false }
     }
 
     fn put_statement(&self, Statement { id, text, .. }: &Statement) -> Request {
@@ -166,17 +176,18 @@ impl Session {
     }
 
     /// Says what is due. Returns whether the platform has taken all of it, and what must not be said twice.
-    async fn say(&self, due: Vec<Statement>) -> Receipt {
+    async fn say(&self, due: Vec<(Statement, Option<String>)>) -> Receipt {
         let mut told = Vec::new();
-        for statement in due {
+        for (statement, name) in due {
             // 409: the platform has it already, and only its answer was lost.
-            if !matches!(self.put_statement(&statement).send(&limit()).await, Some((200..=299 | 409, _))) {
-                return Receipt { is_taken: false, told };
+            match self.put_statement(&statement).send(&limit()).await {
+                Some((200..=299 | 409, _)) => {}
+                // A platform need not want interactions, and the record must not wait for them.
+                Some((400..=499, _)) if statement.verb == Verb::Answered => {}
+                _ => return Receipt { is_taken: false, told },
             }
             self.said.borrow_mut().push(statement.verb);
-            if statement.verb.is_final() {
-                told.push(statement.verb.name());
-            }
+            told.extend(name);
         }
         Receipt { is_taken: true, told }
     }
@@ -187,22 +198,22 @@ impl Connection for Session {
         let due = self.due(Some(&report), false);
         yew::platform::spawn_local(async move {
             let mut answer = self.say(due).await;
-            // Two records do not fit into the 64 KiB, and the one that is sent on leaving is the newer one.
-            let record = Request { outlives_page: false, ..self.put_record(report.record) };
+            let record = self.put_record(report.record);
             answer.is_taken = answer.is_taken && matches!(record.send(&limit()).await, Some((200..=299, _)));
             then(answer);
         });
     }
 
     fn leave(&self, report: Option<Report>) {
-        let mut requests: Vec<_> =
-            self.due(report.as_ref(), true).iter().map(|statement| self.put_statement(statement)).collect();
+        let statements: Vec<_> = self.due(report.as_ref(), true).into_iter().map(|(statement, _)| statement).collect();
+        let mut requests: Vec<_> = statements.iter().map(|statement| self.put_statement(statement)).collect();
+        let record = report.as_ref().and_then(|report| last_record(report, &statements));
         // The end of the session is the last request.
         let end = requests.len() - 1;
-        requests.splice(end..end, report.map(|report| self.put_record(report.record)));
+        requests.splice(end..end, record.map(|record| self.put_record(record.to_owned())));
         for request in requests {
             // Nobody is left to hear the answers.
-            _ = request.start(&limit());
+            _ = Request { outlives_page: true, ..request }.start(&limit());
         }
     }
 }

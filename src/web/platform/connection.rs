@@ -10,7 +10,7 @@ pub struct Receipt {
     /// The platform has taken all of it.
     pub is_taken: bool,
     /// What it has taken and must not be told twice.
-    pub told: Vec<&'static str>,
+    pub told: Vec<String>,
 }
 
 /// A connection with a platform.
@@ -35,6 +35,8 @@ pub struct Launched {
     pub record: Option<String>,
     /// What the learner does counts.
     pub counts: bool,
+    /// The share of the score that the platform asks for.
+    pub mastery: Option<f64>,
     /// Address to which the learner returns.
     pub return_to: Option<String>,
 }

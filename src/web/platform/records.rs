@@ -20,8 +20,7 @@ const BEGINS_ANEW: &str = "The learning platform begins this lesson anew with yo
 
 /// Puts the records of another learner into quarantine. Where there is no room for that, this page stores nothing.
 pub fn separate_learners(learner: &str) {
-    // Ids may be names, and others can read this storage.
-    let digest = to_hex(&Sha256::digest(learner)[..8]);
+    let digest = digest(learner);
     let Ok(storage) = BrowserStorage::open() else { return };
     let before = storage.read(LEARNER).ok().flatten();
     if before.is_some_and(|before| before != digest) && storage::clear_all(QuarantineReason::Platform).is_err() {
@@ -29,6 +28,17 @@ pub fn separate_learners(learner: &str) {
     }
     // Without room, the next learner is not recognised as another one, and neither is there anything to separate.
     _ = storage.write(LEARNER, &digest);
+}
+
+/// Ids may be names, and others can read this storage.
+fn digest(learner: &str) -> String {
+    to_hex(&Sha256::digest(learner)[..8])
+}
+
+/// Returns a number that stands for a learner; where the platform names none, for the last one in this browser.
+pub fn number_of(learner: Option<&str>) -> u64 {
+    let digest = learner.map(digest).or_else(|| BrowserStorage::open().ok()?.read(LEARNER).ok()?);
+    digest.and_then(|digits| u64::from_str_radix(&digits, 16).ok()).unwrap_or(0)
 }
 
 /// Returns the record of a lesson in this browser.

@@ -1,5 +1,5 @@
-//! Tells the platform about the open lab: at once when a step was reached, otherwise a moment after an input, and when
-//! the page is hidden or left. What it does not take is told again later.
+//! Tells the platform about the open lab: at once after a step or a mistake, otherwise a moment after an input, and
+//! when the page is hidden or left. What it does not take is told again later.
 //!
 //! Reports are collected because some platforms stop the page for as long as they store something.
 
@@ -13,7 +13,8 @@ use super::{
     records, scorm,
 };
 use crate::{
-    platform::{Record, Report, Standard},
+    course::drill::{DrillId, Level},
+    platform::{Interaction, Record, Report, Standard},
     web::{
         addresses::LabAddress,
         browser,
@@ -32,8 +33,9 @@ const NOT_TAKEN: &str = "The learning platform has not taken what you did last. 
 const OTHER_LESSON: &str =
     "The learning platform does not count this lesson here. To have it counted, open it from the platform.";
 
-const NOT_COUNTED: &str =
-    "The learning platform has opened this lesson for you to look around. It is not told what you do.";
+const NOT_COUNTED: &str = "The learning platform has opened this lesson for you to look around, as it does with an attempt that is finished. It is not told what you do. To have it counted, go back to the course and start a new attempt there. If the course offers none, ask whoever runs it.";
+
+const TOO_LOW: &str = "Your score is below what the learning platform asks for, because Show me has done too many steps. To pass, press “Try again” before you leave, and reach these steps yourself. If you leave now, this attempt counts as failed.";
 
 const READABLE: &str =
     "The learning platform gets this lab: whoever runs it can read your files and all that you type into a shell.";
@@ -49,6 +51,10 @@ struct Reporter {
     /// The platform can be told about it. Otherwise only this browser keeps it.
     may_tell: bool,
     record: Record,
+    /// The share of the score that the platform asks for, until the learner was told that it is missed.
+    mastery: Option<f64>,
+    /// The mistakes and drills of this visit, as they were seen last.
+    interactions: usize,
     /// Address to which the learner returns.
     return_to: Option<String>,
     /// What the learner is told in the next lab.
@@ -91,6 +97,12 @@ pub fn connect(standard: &str, then: fn()) {
     }
 }
 
+/// Returns the id of the drill whose level the address names. Each learner has another number, and always the same.
+fn drill_of(learner: Option<&str>) -> Option<String> {
+    let level = Level::find(&browser::parameter("drill")?)?;
+    Some(DrillId::random(level, records::number_of(learner)).to_string())
+}
+
 /// Does something with the reporter; `None` where the page has none.
 fn with<T>(act: impl FnOnce(&mut Reporter) -> Option<T>) -> Option<T> {
     REPORTER.with_borrow_mut(|reporter| act(reporter.as_mut()?))
@@ -129,9 +141,9 @@ fn settle(answer: Receipt) {
 
 /// Ends the session with the platform, because the page is being left.
 fn leave() {
-    let Some(reporter) = REPORTER.take() else { return };
-    if let Some(connection) = &reporter.connection {
-        connection.leave(reporter.report());
+    let Some(mut reporter) = REPORTER.take() else { return };
+    if let Some(connection) = reporter.connection.take() {
+        connection.leave(reporter.last_report());
     }
     if let Some(window) = web_sys::window() {
         // The browser may bring the page back as it was, but its session has ended.
@@ -150,7 +162,9 @@ fn listen() {
 
 impl Reporter {
     fn new(standard: Standard, launch: Launch) -> Self {
-        let address = browser::parameter("lesson").and_then(|id| LabAddress::lesson(&id));
+        let learner = launch.as_ref().map_or_else(Option::as_deref, |launched| Some(&launched.learner));
+        let id = browser::parameter("lesson").or_else(|| drill_of(learner));
+        let address = id.and_then(|id| LabAddress::lesson(&id));
         let mut reporter = Self {
             standard,
             connection: None,
@@ -158,6 +172,8 @@ impl Reporter {
             counts: true,
             may_tell: true,
             record: Record::new(browser::seed()),
+            mastery: None,
+            interactions: 0,
             return_to: None,
             warnings: Vec::new(),
             lab: None,
@@ -182,7 +198,7 @@ impl Reporter {
     fn begin(&mut self, launched: Launched) {
         records::separate_learners(&launched.learner);
         (self.connection, self.return_to) = (Some(launched.connection), launched.return_to);
-        self.counts = launched.counts;
+        (self.counts, self.mastery) = (launched.counts, launched.mastery);
         if !self.counts {
             return self.warnings.push(NOT_COUNTED.to_owned());
         }
@@ -215,7 +231,13 @@ impl Reporter {
         }
         self.is_due = true;
         self.start_timer();
-        is_new || is_first
+        let is_missed =
+            |mastery: &mut f64| self.record.score().is_some_and(|score| f64::from(score) / 100.0 < *mastery);
+        if lab.model().lab().is_complete() && self.mastery.take_if(is_missed).is_some() {
+            self.warnings.push(TOO_LOW.to_owned());
+        }
+        let interactions = Interaction::of(lab.model().lab()).len();
+        std::mem::replace(&mut self.interactions, interactions) < interactions || is_new || is_first
     }
 
     /// Returns what to tell the learner in a lab.
@@ -251,6 +273,18 @@ impl Reporter {
         Some(Report::new(self.standard, &self.record, lab.model().lab(), seconds))
     }
 
+    /// Returns the report at the end of the session. No answer comes to it, so its record says already that a failure
+    /// was told.
+    fn last_report(&mut self) -> Option<Report> {
+        let report = self.report()?;
+        if report.score.is_none() {
+            return Some(report);
+        }
+        self.record.note_told(&report.failure);
+        records::store(self.address?, &self.record);
+        Some(Report { told: report.told, ..self.report()? })
+    }
+
     /// Returns the next report, if there is something to tell.
     fn next(&mut self) -> Option<(Rc<dyn Connection>, Report)> {
         self.has_timer = false;
@@ -267,7 +301,7 @@ impl Reporter {
         self.is_busy = false;
         // What was told is part of the record that the platform keeps.
         self.is_due |= !answer.is_taken || !answer.told.is_empty();
-        answer.told.into_iter().for_each(|what| self.record.note_told(what));
+        answer.told.into_iter().for_each(|what| self.record.note_told(&what));
         if answer.is_taken {
             self.record.note_known();
         }

@@ -7,7 +7,7 @@ use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::connection::{Connection, Launch, Launched, Receipt};
-use crate::platform::{Edition, Element, Report};
+use crate::platform::{Edition, Element, Interaction, Report};
 
 /// How often the platform is looked for, and the milliseconds between. It may be there a moment after the page.
 const TRIES: u32 = 12;
@@ -85,7 +85,8 @@ impl Scorm {
         scorm.mastery = scorm.ask(Element::Mastery).ok().and_then(|text| edition.mastery(&text));
         let counts = !matches!(scorm.ask(Element::Mode).as_deref(), Ok("browse" | "review"));
         let record = Some(record).filter(|text| !text.is_empty());
-        Ok(Launched { connection: Rc::new(scorm), learner, record, counts, return_to: None })
+        let mastery = scorm.mastery;
+        Ok(Launched { connection: Rc::new(scorm), learner, record, counts, mastery, return_to: None })
     }
 
     /// Calls a function of the platform; `None` where there is no such function, or it fails.
@@ -112,6 +113,19 @@ impl Scorm {
         }
     }
 
+    /// Adds interactions, and returns the names of those that are dealt with. A platform need not know any of their
+    /// elements, so a refusal is no failure.
+    fn add(&self, interactions: &[Interaction]) -> Vec<String> {
+        let add = |one: &Interaction| {
+            let index = self.ask(Element::Interactions).ok()?.parse().ok()?;
+            for (element, value) in self.edition.interaction(index, one) {
+                self.call("SetValue", &[&element, &value])?;
+            }
+            Some(one.name())
+        };
+        interactions.iter().map_while(add).collect()
+    }
+
     /// Returns true if the platform has taken everything.
     fn set(&self, report: &Report) -> bool {
         let mut is_taken = true;
@@ -132,7 +146,8 @@ impl Scorm {
 
 impl Connection for Scorm {
     fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
-        then(Receipt { is_taken: self.set(&report), told: Vec::new() });
+        let told = self.add(&report.interactions);
+        then(Receipt { is_taken: self.set(&report), told });
     }
 
     fn leave(&self, report: Option<Report>) {

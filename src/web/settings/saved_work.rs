@@ -86,14 +86,15 @@ pub fn redraw(said: &UseStateHandle<String>) {
 fn save_lab() {
     if let Some(handle) = storage::save_now() {
         let text = storage::lab_file(&handle.model().lab().save(), Some(&screens(&handle)));
+        let text = storage::with_attempts(text, handle.model().lab());
         browser::download(&format!("hsm-dojo-{}.json", handle.address().name()), &text);
     }
 }
 
 /// Saves the stored records, and the open lab even where the browser does not store it.
 fn save_everything() {
-    let mut open = Vec::new();
-    if let Some(handle) = storage::save_now() {
+    let (handle, mut open) = (storage::save_now(), storage::in_memory());
+    if let Some(handle) = handle {
         open.push((storage::lab_key(handle.address()), handle.model().lab().save()));
         open.push((storage::screens_key(handle.address()), screens(&handle)));
     }

@@ -59,6 +59,8 @@ pub enum Action {
     StopDemonstration,
     /// Shows a notice of the simulator.
     Notify(&'static str),
+    /// Shows one whose text is not fixed.
+    Tell(String),
     /// Shows a warning about something outside the lab, until it is dismissed.
     Warn(String),
     /// Another tab has taken this lab over.
@@ -86,6 +88,7 @@ impl Action {
                 | Self::Check
                 | Self::EnterDemonstrated(_)
                 | Self::Notify(_)
+                | Self::Tell(_)
                 | Self::Warn(_)
                 | Self::Dismiss(_)
                 | Self::SetCertificates(_)

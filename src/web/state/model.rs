@@ -212,6 +212,7 @@ impl Model {
             }
             Action::Newer => self.with_terminal(id, |terminal| terminal.recall(History::newer)),
             Action::Notify(text) => self.notes.notify(text),
+            Action::Tell(text) => self.notes.notify(text),
             Action::Warn(text) => self.notes.add(NoteKind::Warning(text)),
             Action::OtherTabTookOver => self.notes.add(NoteKind::OtherTab),
             Action::TakeOver => {

@@ -17,13 +17,14 @@ const NOT_REACHED: &str = "Show me has not reached the goal. Read what the termi
 
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {
-        let Some(step) = self.current_step().cloned() else { return };
+        let Some(step) = self.current_step() else { return };
+        let (demonstration, title) = (Demonstration::new(id, step), step.title.clone());
         self.notes.remove_passing();
         if self.explain_no_way(id) {
             return;
         }
-        self.demonstration = Some(Demonstration::new(id, &step));
-        self.notes.add(NoteKind::Demonstrating(step.title));
+        self.demonstration = Some(demonstration);
+        self.notes.add(NoteKind::Demonstrating(title));
         self.terminal_requests += 1;
     }
 

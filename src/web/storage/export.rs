@@ -6,14 +6,14 @@
 use dojo_base::saved;
 use serde::{Serialize, Serializer};
 
-use super::BrowserStorage;
-use crate::lab::SAVE_FORMAT;
+use super::{BrowserStorage, attempts::attempts_in};
+use crate::{
+    handed::PROGRAM,
+    lab::{Lab, SAVE_FORMAT},
+};
 
 /// Said wherever a lab can be saved to a file.
 pub const READABLE: &str = "Whoever gets a saved lab can read the files in it and all that you typed into a shell, so use practice passwords only.";
-
-/// The program that writes these files.
-pub const PROGRAM: &str = "hsm-dojo";
 
 /// The file of several records.
 #[derive(Serialize)]
@@ -37,6 +37,18 @@ pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
         Some(saved::write(&file))
     };
     with_screens().unwrap_or_else(|| lab.to_owned())
+}
+
+/// Returns the file of a lab with its attempts as one more field, so that they go on where it is opened.
+pub fn with_attempts(file: String, lab: &Lab) -> String {
+    let attempts = attempts_in(lab);
+    match saved::parse(&file) {
+        Ok(mut tree) if !attempts.is_empty() => {
+            tree["attempts"] = saved::write_tree(&attempts);
+            saved::write(&tree)
+        }
+        _ => file,
+    }
 }
 
 /// Returns the file of everything that this browser stores. `more` replaces records with the same keys.

@@ -7,21 +7,27 @@ use dojo_base::{
 
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
-    export::{PROGRAM, records_file},
+    attempts::add_attempt,
+    export::records_file,
     format::check_format,
+    is_stored,
     keys::{
-        LAB, LEARNER, LOG, OUTPUT, PLATFORM, PROGRESS, SCREENS, is_of_app, is_part, lab_key, lab_name, screens_key,
-        undo_key,
+        ATTEMPT, DRAFT, LAB, LEARNER, LOG, OUTPUT, OWN, PLATFORM, PROGRESS, SCREENS, SITTING, is_of_app, is_part,
+        lab_key, lab_name, screens_key, undo_key,
     },
     lab_record::{LabRecords, replace_lab},
+    own::keep_handout,
     progress::{add_progress, parse_progress},
     quarantine::is_quarantined,
     screens::{screens_of, screens_text},
+    shelf,
     unsaved::{all_unsaved, set_unsaved, unsaved_lab},
 };
 use crate::{
-    course::Exercise,
+    authoring::Handout,
+    handed::PROGRAM,
     lab::{ChunkReader, LoadError, SAVE_FORMAT, SavedLab},
+    results::Dated,
     web::addresses::LabAddress,
 };
 
@@ -42,7 +48,13 @@ pub enum Contents {
         lab: String,
         /// Its screens in one text.
         screens: Option<String>,
+        /// The task or the lesson that it carries.
+        carried: Option<Handout>,
+        /// The attempts that were made in it.
+        attempts: Vec<Dated>,
     },
+    /// A task, or a lesson that is not in the catalogue.
+    Task(Handout),
     /// Records of a browser. Each is checked separately, so that a damaged record does not affect the others.
     Everything(Records),
 }
@@ -57,6 +69,10 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
         return Err("HSM Dojo did not save it".to_owned());
     }
     match &file["records"] {
+        _ if file["kind"] == "task" => Handout::read(text).map(Contents::Task),
+        _ if file["kind"] == "result" => {
+            Err("it is a result. The first page leads to “For instructors”, where results are opened".to_owned())
+        }
         Value::Null => read_lab(text, &file),
         records => {
             check_format(&file, SAVE_FORMAT)?;
@@ -74,12 +90,15 @@ fn read_lab(text: &str, file: &Value) -> Result<Contents, String> {
     if let Some(error) = file["format"].as_u64().and_then(LoadError::of_format) {
         return Err(error.to_string());
     }
-    if let Some(id) = file["start"]["lesson"].as_str().filter(|id| Exercise::find(id).is_none()) {
+    if let Some(id) = file["start"]["lesson"].as_str().filter(|id| LabAddress::lesson(id).is_none()) {
         return Err(format!("it is of the lesson {id:?}, which this version of HSM Dojo does not have"));
     }
     let lab = SavedLab::read(text).map_err(|error| error.to_string())?;
     let address =
         LabAddress::of(lab.start()).ok_or("its lab does not start like any that this version of HSM Dojo has")?;
+    if address.exam().is_some() && is_stored(address) {
+        return Err("it is an examination that this browser has already, and an examination has no undo".to_owned());
+    }
     let screens = match &file["screens"] {
         Value::Null => None,
         screens => {
@@ -87,7 +106,11 @@ fn read_lab(text: &str, file: &Value) -> Result<Contents, String> {
             Some(screens_text(&screens, left))
         }
     };
-    Ok(Contents::Lab { address, lab: lab.save(), screens })
+    let attempts: Option<Vec<Dated>> =
+        saved::read_tree(&file["attempts"]).map_err(|error| format!("it is damaged (attempts.{error})"))?;
+    let attempts = attempts.into_iter().flatten().filter(|dated| dated.attempt.start == *lab.start()).collect();
+    let carried = lab.own().cloned().map(|own| Handout { own, exam: address.exam() });
+    Ok(Contents::Lab { address, lab: lab.save(), screens, carried, attempts })
 }
 
 fn read_records(records: &Value) -> Option<Contents> {
@@ -113,13 +136,21 @@ fn not_json(text: &str, error: &Error) -> String {
 /// # Errors
 /// [`StorageError`] where there is no room. Then nothing has changed.
 pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
+    if let Contents::Task(handout) = contents {
+        return Ok(Some(keep_handout(handout)));
+    }
     let storage = BrowserStorage::open()?;
     let (before, unsaved) = (storage.all(), all_unsaved());
     let done = match contents {
-        Contents::Lab { address, lab, screens } => {
+        Contents::Lab { address, lab, screens, carried, attempts } => {
             let records = LabRecords { lab, screens: screens.as_deref(), undo: None, parts: &[] };
-            replace_lab(&storage, *address, &records).map(|()| Some(*address))
+            replace_lab(&storage, *address, &records).map(|()| {
+                carried.iter().for_each(|handout| _ = keep_handout(handout));
+                attempts.iter().cloned().for_each(add_attempt);
+                Some(*address)
+            })
         }
+        Contents::Task(_) => Ok(None),
         Contents::Everything(records) => restore(&storage, records).map(|()| None),
     };
     if done.is_err() {
@@ -176,6 +207,18 @@ fn restore_one(
             Ok(more) => add_progress(storage, more),
             Err(_) => storage.quarantine_text(key, text, QuarantineReason::Unreadable).map(drop),
         },
+        _ if key.starts_with(ATTEMPT) => match shelf::parse(text) {
+            Some(attempt) => {
+                add_attempt(attempt);
+                Ok(())
+            }
+            None => storage.quarantine_text(key, text, QuarantineReason::Unreadable).map(drop),
+        },
+        // An examination that is over stays over.
+        Some(_) if key.starts_with(SITTING) || key.starts_with(OWN) => Ok(()),
+        Some(present) if key.starts_with(DRAFT) => {
+            storage.quarantine_text(key, &present, QuarantineReason::Replaced).and_then(|_| storage.write(key, text))
+        }
         Some(_) if is_quarantined(key) => storage.quarantine_text(key, text, QuarantineReason::Replaced).map(drop),
         _ => storage.write(key, text),
     }
@@ -207,7 +250,8 @@ fn restore_lab(
     let is_there = unsaved_lab(address).is_none()
         && storage.read(&lab_key(address))?.as_deref() == Some(lab)
         && (screens.is_none() || storage.read(&screens_key(address))?.as_deref() == screens);
-    if is_there {
+    // An examination has no undo.
+    if is_there || address.exam().is_some() && is_stored(address) {
         return Ok(());
     }
     let mut parts = parts_of(records, LOG, &address.name());

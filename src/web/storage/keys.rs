@@ -38,6 +38,18 @@ pub const LEARNER: &str = "hsm-dojo.1.learner";
 /// Precedes the name of a lab in the key of what a learning platform is told about it.
 pub const PLATFORM: &str = "hsm-dojo.1.platform.";
 
+/// Precedes the id of a lesson in the keys of the attempts at it.
+pub const ATTEMPT: &str = "hsm-dojo.1.attempt.";
+
+/// Precedes the name of a lab in the key of the times of its examination.
+pub const SITTING: &str = "hsm-dojo.1.exam.";
+
+/// Precedes the id of a task or a lesson that is not in the catalogue.
+pub const OWN: &str = "hsm-dojo.1.own.";
+
+/// Precedes the name of a sandbox in the keys of the task that is being made there.
+pub const DRAFT: &str = "hsm-dojo.1.draft.";
+
 /// Returns the key of a lab.
 pub fn lab_key(address: LabAddress) -> String {
     LAB.to_owned() + &address.name()

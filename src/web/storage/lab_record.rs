@@ -165,6 +165,15 @@ pub fn quarantine_lab(
 /// [`StorageError`] where there is no room. Then it stays.
 pub fn clear_lab(address: LabAddress, reason: QuarantineReason) -> Result<(), StorageError> {
     quarantine_stored_lab(&address.name(), reason)?;
+    remove_lab(address)
+}
+
+/// Removes the records of a lab.
+///
+/// # Errors
+/// [`StorageError`] where the browser blocks it.
+pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
+    drop_unsaved_lab(address);
     let storage = BrowserStorage::open()?;
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
     keys.iter().try_for_each(|key| remove_with_parts(&storage, key))

@@ -4,12 +4,14 @@ use std::{cell::RefCell, rc::Rc};
 
 use super::{
     BrowserStorage,
+    attempts::attempts_in,
     keys::{lab_key, screens_key, undo_key},
     lab_record::stored_head,
+    own::own,
     parts::Parts,
     progress::read_progress,
     quarantine::quarantine_record,
-    screens::read_screens,
+    screens::{read_screens, screens_of},
     unsaved::unsaved_lab,
 };
 use crate::{
@@ -66,7 +68,8 @@ pub fn is_stored(address: LabAddress) -> bool {
 }
 
 /// Opens the lab of an address as it was left, with its lesson. If there is none, or it cannot be read, the lab is new.
-/// A lab that [`was_used`] must wait until all parts of the program have come.
+/// A lab that [`was_used`] must wait until all parts of the program have come. The browser must have the task of an
+/// address that names one.
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     match deferred::rest() {
         Some(rest) => (rest.restore)(address, lesson),
@@ -75,11 +78,30 @@ pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
 }
 
 fn start(address: LabAddress) -> Start {
-    address.start(browser::seed()).on((js_sys::Date::now() / 1_000.0) as u64)
+    address.start(browser::seed()).on(browser::now_millis() / 1_000)
+}
+
+/// Returns a new lab.
+fn at_start(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
+    let start = start(address);
+    match own(address) {
+        Some(own) => {
+            Lab::of_own(Start { exam: start.exam, ..own.start(start.seed) }.on(browser::now_millis() / 1_000), own)
+        }
+        None => Lab::new(start, lesson),
+    }
+}
+
+/// Opens a saved lab, and goes on with the attempt that has led to it.
+fn resumed(lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
+    let mut lab = lab.open(lesson);
+    lab.record_after(attempts_in(&lab).into_iter().map(|dated| dated.attempt).collect());
+    lab
 }
 
 impl OpenedLab {
-    fn new(address: LabAddress, lab: Lab) -> Self {
+    fn new(address: LabAddress, mut lab: Lab) -> Self {
+        lab.record_from_start();
         Self {
             lab,
             screens: Vec::new(),
@@ -91,10 +113,14 @@ impl OpenedLab {
 
     /// Opens the lab of an address as it was left.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
-        let mut opened = Self::new(address, Lab::new(start(address), lesson.clone()));
+        let mut opened = Self::new(address, at_start(address, lesson.clone()));
+        let screens = opened.lab.own().and_then(|own| screens_of(own.screens()?, |_| None).ok());
+        opened.screens = screens.map(|(screens, _)| screens).unwrap_or_default();
+        // Otherwise a reload would begin another attempt.
+        opened.record.is_outdated = address.exam().is_some() && !is_stored(address);
         opened.read(address, lesson.clone());
         if let Some((_, lab)) = NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address)) {
-            (opened.lab, opened.screens, opened.left) = (lab.open(lesson), Vec::new(), ScreenHistory::default());
+            (opened.lab, opened.screens, opened.left) = (resumed(lab, lesson), Vec::new(), ScreenHistory::default());
             // There was no room for a copy of the stored lab.
             opened.record.may_save &= !is_stored(address);
         }
@@ -130,7 +156,7 @@ impl OpenedLab {
         let key = lab_key(address);
         let Ok(Some(text)) = storage.read(&key) else { return };
         match SavedLab::read_parts(&text, chunks) {
-            Ok(lab) if address.owns(lab.start()) => self.lab = lab.open(lesson),
+            Ok(lab) if address.owns(lab.start()) => (self.lab, self.screens) = (resumed(lab, lesson), Vec::new()),
             Ok(_) => self.quarantine(storage, &key, "The saved lab", "it belongs to another page"),
             Err(error) => self.quarantine(storage, &key, "The saved lab", &error.to_string()),
         }

@@ -1,12 +1,15 @@
 //! Decides when a lab is written, and whether this tab may write it. The browser's events and timers are in
 //! [`saving`](super::saving).
 //!
-//! Progress is written first, then the lab, both at once. Output and undo follow a moment later, and so does a large
+//! Attempts, progress and lab are written at once. Output and undo follow a moment later, and so does a large
 //! lab. A record that another tab has changed is never overwritten: then this tab stops, and what only it has goes into
 //! quarantine when it is left.
 
+use std::rc::Rc;
+
 use super::{
     BrowserStorage, OpenedRecord, QuarantineReason, StorageError,
+    attempts::save_attempts,
     browser_storage::ask_to_persist,
     lab_record::{quarantine_lab, quarantine_stored_lab, remove_other_chunks, save_lab, stored_head},
     progress::save_progress,
@@ -15,7 +18,7 @@ use super::{
     unsaved::{UnsavedLab, drop_unsaved_lab, keep_unsaved, unsaved_lab},
 };
 use crate::{
-    lab::ChunkWriter,
+    lab::{Attempt, ChunkWriter},
     web::state::{Action, LabHandle},
 };
 
@@ -46,6 +49,8 @@ pub struct Saver {
     /// The head of the lab's record as this tab last read or wrote it.
     known: Option<String>,
     chunk_writer: ChunkWriter,
+    /// The attempts as they were written last.
+    attempts: Vec<Rc<Attempt>>,
     takeovers: u64,
     /// The learner was told that the browser stores nothing.
     told: bool,
@@ -68,6 +73,7 @@ impl Saver {
             ownership: if record.may_save { TabOwnership::Own } else { TabOwnership::Unreadable },
             known: record.known.as_deref().map(str::to_owned),
             chunk_writer: ChunkWriter::default(),
+            attempts: Vec::new(),
             takeovers: 0,
             told: false,
             lab_due: unsaved,
@@ -99,7 +105,8 @@ impl Saver {
         (self.lab_due, self.rest_due, self.unsaved, self.handed_over) = (true, true, true, false);
         let news = self.check_other_tab();
         let erased = self.ownership == TabOwnership::Erased;
-        let failed = if erased { None } else { save_progress(handle.address(), model.lab()).err() };
+        let failed = self.write_attempts();
+        let failed = if erased { None } else { save_progress(handle.address(), model.lab()).err().or(failed) };
         if let Some(news) = news {
             return vec![news];
         }
@@ -110,6 +117,16 @@ impl Saver {
         let is_large = self.known.as_ref().is_some_and(|head| head.len() > LARGE);
         let warning = if is_large { None } else { self.write_lab() };
         warning.or_else(|| self.warn_once(failed)).into_iter().collect()
+    }
+
+    /// Writes the attempts that have changed. They count also where another tab has the lab.
+    fn write_attempts(&mut self) -> Option<StorageError> {
+        let lab = self.handle.model().lab();
+        if self.ownership == TabOwnership::Erased || lab.attempts().is_empty() {
+            return None;
+        }
+        let written = std::mem::replace(&mut self.attempts, lab.attempts().to_vec());
+        save_attempts(self.handle.address(), lab, &written).err()
     }
 
     /// Makes this tab the one that writes. What the other tab has written goes into quarantine. Returns false where
@@ -182,6 +199,7 @@ impl Saver {
         if self.lab_due {
             message = stored.ok().and_then(|stored| self.compare(stored.as_deref()));
             if message.is_none() {
+                self.write_attempts();
                 message = self.write_lab();
                 is_current |= !self.lab_due;
             }

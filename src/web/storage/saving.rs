@@ -15,10 +15,13 @@ use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
 use super::{
-    BrowserStorage, OpenedRecord, is_stored,
+    BrowserStorage, OpenedRecord,
+    attempts::save_attempts,
+    is_stored,
     keys::lab_key,
     save_lab, save_progress, save_screens,
     saver::Saver,
+    shelf,
     unsaved::{UnsavedLab, all_unsaved, drop_unsaved_lab, has_unsaved, keep_unsaved},
 };
 use crate::{
@@ -121,6 +124,7 @@ pub fn store_left(open: Option<LabAddress>) {
         if Some(address) == open || !address.is_stored() || is_stored(address) {
             continue;
         }
+        _ = save_attempts(address, &lab, &[]);
         if save_progress(address, &lab).is_ok() && save_lab(address, &lab, &mut ChunkWriter::default()).is_ok() {
             _ = BrowserStorage::open()
                 .and_then(|storage| save_screens(&storage, address, &screens, ScreenHistory::default()));
@@ -165,7 +169,7 @@ pub fn hand_over() {
 /// Writes what is late. Returns true when nothing would be lost now.
 pub fn leave() -> bool {
     let is_saved = OPEN.with_borrow(Clone::clone).is_none_or(|open| open.saver.borrow_mut().leave());
-    is_saved && !has_unsaved() && !browser::has_draft()
+    is_saved && !has_unsaved() && shelf::in_memory().is_empty() && !browser::has_draft()
 }
 
 impl OpenLab {

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use super::{own, shelf};
 use crate::{
     lab::{Lab, TerminalId},
     view::Screen,
@@ -46,8 +47,10 @@ pub fn drop_unsaved_lab(address: LabAddress) {
     UNSAVED.with_borrow_mut(|all| all.retain(|lab| lab.address != address));
 }
 
-/// Drops all labs that are kept in memory.
+/// Drops all labs and other records that are kept in memory.
 pub fn drop_unsaved() {
+    shelf::drop_from_memory();
+    own::forget_last_own();
     UNSAVED.with_borrow_mut(Vec::clear);
 }
 

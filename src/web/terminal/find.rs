@@ -20,7 +20,7 @@ const TEXT_NODES: u32 = 4;
 
 /// The properties of the search field.
 #[derive(Clone, PartialEq, Properties)]
-pub struct FindProps {
+struct FindProps {
     /// The lab, at this terminal.
     pub handle: LabHandle,
     /// Called when the learner ends the search.
@@ -32,13 +32,22 @@ pub fn field(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-find")
 }
 
+/// Returns the search of a terminal.
+pub fn find(handle: &LabHandle, on_close: Callback<()>) -> Html {
+    html! { <Find handle={handle.clone()} {on_close} /> }
+}
+
 /// The search field, and the buttons that go from match to match.
 #[function_component]
-pub fn Find(FindProps { handle, on_close }: &FindProps) -> Html {
+fn Find(FindProps { handle, on_close }: &FindProps) -> Html {
     let terminal = handle.terminal_id();
     let words = use_state_eq(String::new);
     let at = use_mut_ref(|| 0_usize);
-    use_effect_with((), |()| || highlight_matches(&[], None));
+    use_effect_with((), move |()| {
+        // Its code may have come after it was asked for.
+        browser::focus(&field(terminal));
+        || highlight_matches(&[], None)
+    });
     let go = {
         let words = words.setter();
         Callback::from(move |step| words.set(go_to(terminal, &mut at.borrow_mut(), step)))

@@ -16,4 +16,5 @@ mod plain;
 mod prompt_line;
 mod touch;
 
+pub(super) use find::find;
 pub use pane::terminals;

@@ -120,8 +120,8 @@ impl Lrs {
     /// What was against the specification.
     pub fn complaints(&self) -> Vec<String> {
         let state = self.state();
-        let order = faults_of_order(&state.statements);
-        state.complaints.iter().cloned().chain(order).collect()
+        let (order, durations) = (faults_of_order(&state.statements), faults_of_duration(&state.statements));
+        state.complaints.iter().cloned().chain(order).chain(durations).collect()
     }
 }
 
@@ -278,14 +278,17 @@ impl State {
         let category = &context["contextActivities"]["category"];
         let is_end = ["completed", "passed", "failed"].contains(&verb.as_str());
         let is_judged = ["passed", "failed"].contains(&verb.as_str());
+        // The specification allows further statements, and does not define them (7.1.3).
+        let is_defined = verb != "answered";
         let template = &self.launch_data()["contextTemplate"];
         let actor: Value = serde_json::from_str(ACTOR).expect("an agent");
         let score = &result["score"];
         let rules = [
             (statement["actor"] == actor, "9.2: the actor of the launch"),
-            (statement["object"]["id"] == ACTIVITY, "9.4: the activity of the launch"),
+            ((statement["object"]["id"] == ACTIVITY) == is_defined, "9.4: the activity of the launch"),
+            (is_defined || statement["object"]["definition"]["interactionType"].is_string(), "xAPI: an interaction"),
             (context["registration"] == REGISTRATION, "9.6.1: the registration of the launch"),
-            (has(category, &format!("{CATEGORIES}/cmi5")), "9.6.2.1: the category of cmi5"),
+            (has(category, &format!("{CATEGORIES}/cmi5")) == is_defined, "9.6.2.1: the category of cmi5"),
             (has(category, &format!("{CATEGORIES}/moveon")) == is_end, "9.6.2.2: the category for the end"),
             (
                 context["contextActivities"]["grouping"] == template["contextActivities"]["grouping"],
@@ -298,10 +301,12 @@ impl State {
             (!is_judged || context["extensions"][format!("{EXTENSIONS}/masteryscore")] == 0.8, "9.6.3.2: the mastery"),
             (score.is_null() || is_judged, "9.5.1: only a judgement has a score"),
             (score["scaled"].as_f64().is_none_or(|score| (score >= 0.8) == (verb == "passed")), "9.3.4: the score"),
-            (result["success"].as_bool() == is_judged.then_some(verb == "passed"), "9.5.2: success"),
+            (!is_defined || result["success"].as_bool() == is_judged.then_some(verb == "passed"), "9.5.2: success"),
             (result["completion"].as_bool() == (verb == "completed").then_some(true), "9.5.3: completion"),
             (
-                verb == "initialized" || result["duration"].as_str().is_some_and(|time| time.starts_with("PT")),
+                !is_defined
+                    || verb == "initialized"
+                    || result["duration"].as_str().is_some_and(|time| time.starts_with("PT")),
                 "9.5.4: duration",
             ),
             (statement["timestamp"].as_str().is_some_and(|time| time.ends_with('Z')), "9.7: a time in UTC"),
@@ -337,6 +342,23 @@ fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
         }
     }
     faults
+}
+
+/// Returns the sessions whose `terminated` does not have the time since their `initialized` (9.5.4.1).
+fn faults_of_duration(statements: &[(String, Value)]) -> Vec<String> {
+    let seconds = |text: &Value, range: std::ops::RangeFrom<usize>| {
+        let parts = text.as_str().unwrap_or_default()[range].split([':', 'H', 'M', 'S', 'Z']);
+        parts.filter_map(|part| part.parse::<f64>().ok()).fold(0.0, |sum, part| sum * 60.0 + part)
+    };
+    let of = |name| statements.iter().map(|(_, statement)| statement).filter(move |statement| verb(statement) == name);
+    let is_wrong = |end: &&Value| {
+        of("initialized").filter(|begin| begin["context"]["extensions"] == end["context"]["extensions"]).any(|begin| {
+            let between = (seconds(&end["timestamp"], 11..) - seconds(&begin["timestamp"], 11..)).rem_euclid(86_400.0);
+            // A duration has whole seconds.
+            (between - seconds(&end["result"]["duration"], 2..)).abs() > 1.5
+        })
+    };
+    of("terminated").filter(is_wrong).map(|end| format!("9.5.4.1: the duration of {end}")).collect()
 }
 
 /// The verb of a statement.

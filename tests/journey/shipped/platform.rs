@@ -149,8 +149,12 @@ impl Edition {
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
+        page.run("ls", CMU);
+        page.run("ls", CMU);
         let told = self.close(&page);
         drop(page);
+        let interaction = ["0.id", "1.id"].map(|name| told[format!("cmi.interactions.{name}")].as_str());
+        assert_eq!(interaction, [Some("mistake-shell-in-tool"), None], "{told}");
         assert_eq!(told[self.step], "list-users", "{told}");
         assert!(["incomplete", "unknown"].contains(&told[self.status].as_str().unwrap_or_default()), "{told}");
         assert_eq!(told[self.score], Value::Null, "there is no score before the end");
@@ -169,6 +173,28 @@ impl Edition {
         assert_eq!(told[self.status], "passed", "{told}");
         assert_eq!(told[self.score], if self.package == "scorm12" { "100" } else { "1.00" });
         assert_eq!(page.complaints(), Vec::<String>::new());
+    }
+
+    /// A learner who has been shown the repair fails. The drill is an interaction, and the attempt is over.
+    fn check_drill(&self, mastery: (&str, &str), ended: (&str, &str)) {
+        let package = unpack(self.package);
+        self.write_platform(&package, &json!({ self.learner: "ann", mastery.0: mastery.1 }), "");
+        let path = package.path().join(PLATFORM);
+        let launching = fs::read_to_string(&path).expect("a page").replace("lesson=activate-linux", "drill=easy");
+        fs::write(path, launching).expect("a page");
+        let page = Page::open_folder(package.path(), PLATFORM);
+        page.enter_frame();
+        page.click(CONNECT);
+        page.await_prompt(LINUX.instance);
+        page.run(LINUX.start, CMU);
+        page.run("listUsers", CMU);
+        page.await_text("The handover sheet");
+        page.click("Show me");
+        page.await_text("Your score is below");
+        let id = page.ask::<String>("location.hash").replace("#/lesson/", "");
+        let told = self.close(&page);
+        assert!(id.starts_with("drill-easy-") && told["cmi.interactions.0.id"] == id, "{told}");
+        assert_eq!([&told[self.status], &told[ended.0]], ["failed", ended.1], "{told}");
     }
 
     /// Each function of the platform fails in turn. The learner continues, and is told where something is not taken.
@@ -218,6 +244,12 @@ fn scorm_2004_from_the_launch_to_the_score_with_two_profiles() {
 }
 
 #[test]
+fn scorm_is_told_a_drill_and_that_a_failed_attempt_is_over() {
+    SCORM_12.check_drill(("cmi.student_data.mastery_score", "90"), ("cmi.core.exit", ""));
+    SCORM_2004.check_drill(("cmi.scaled_passing_score", "0.9"), ("cmi.exit", "normal"));
+}
+
+#[test]
 fn a_platform_of_scorm_12_that_fails_at_each_call_stops_nobody() {
     SCORM_12.check_failures();
 }
@@ -254,6 +286,35 @@ fn cmi5_from_the_launch_to_the_score_with_two_profiles() {
     page.click("Back to the course");
     page.wait_for("the end of the session", || lrs.verbs().ends_with(&["terminated".to_owned()]).then_some(()));
     assert_eq!(lrs.verbs()[2..], ["initialized", "completed", "passed", "terminated"]);
+    assert_eq!(lrs.complaints(), Vec::<String>::new());
+}
+
+#[test]
+fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
+    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+    let launch = || format!("hsm-dojo.html?drill=easy&{}", lrs.launch());
+    let await_end = |page: &Page, sessions| {
+        page.leave();
+        let ends = || lrs.verbs().iter().filter(|verb| *verb == "terminated").count();
+        page.wait_for("the end of the session", || (ends() == sessions).then_some(()));
+    };
+    let page = Page::open_folder(package.path(), &launch());
+    page.click(CONNECT);
+    page.await_prompt(LINUX.instance);
+    page.run(LINUX.start, CMU);
+    page.run("ls", CMU);
+    page.run("listUsers", CMU);
+    page.await_text("The handover sheet");
+    page.click("Show me");
+    page.await_text("Your score is below");
+    let count = |verb: &str| lrs.verbs().iter().filter(|other| *other == verb).count();
+    page.wait_for("the mistake and the drill", || (count("answered") == 2).then_some(()));
+    await_end(&page, 1);
+    page.wait_for("the failure", || (count("failed") == 1).then_some(()));
+    page.goto(&launch());
+    page.await_text("Lesson complete");
+    await_end(&page, 2);
+    assert_eq!(["initialized", "answered", "completed", "failed"].map(count), [2, 2, 1, 1]);
     assert_eq!(lrs.complaints(), Vec::<String>::new());
 }
 
@@ -299,16 +360,20 @@ fn a_platform_of_cmi5_that_fails_at_the_launch_stops_nobody() {
 }
 
 #[test]
-fn with_cmi5_a_record_under_way_leaves_room_for_the_requests_at_the_end() {
+fn with_cmi5_what_is_under_way_leaves_room_for_the_requests_at_the_end() {
     let (package, lrs) = (unpack("cmi5"), Lrs::start());
     let page = launch_cmi5(&package, &lrs);
     page.await_prompt(LINUX.laptop);
     let watch = "const real = fetch;
         window.fetch = (address, init) => {
-            if (String(address).endsWith('stateId=hsm-dojo')) window.kept = init.keepalive;
+            if (init?.method === 'PUT') (window.kept ??= []).push(init.keepalive);
             return real(address, init);
         }";
     page.execute(watch, Vec::new());
     page.click(CONNECT);
-    assert!(!page.wait_for("a record", || page.ask::<Option<bool>>("window.kept ?? null")));
+    page.await_prompt(LINUX.instance);
+    page.run(LINUX.start, CMU);
+    page.run("ls", CMU);
+    page.wait_for("a statement", || lrs.verbs().contains(&"answered".to_owned()).then_some(()));
+    assert!(page.ask::<bool>("kept.length > 1 && !kept.includes(true)"));
 }

@@ -5,10 +5,13 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 use crate::hsm::{HsmError, KeyOperation, Operation};
 
 /// One fault, or the end of all faults. Its words are the same everywhere: typed, in a lesson, and in saved records.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
 pub enum Fault {
     /// It answers as usual, and nothing is planned.
     Healthy,
@@ -244,6 +247,20 @@ impl Fault {
 }
 
 /// Prints the fault in a few words, as in "10.0.2.9 is ...".
+impl From<Fault> for String {
+    fn from(fault: Fault) -> Self {
+        fault.words()
+    }
+}
+
+impl TryFrom<String> for Fault {
+    type Error = String;
+
+    fn try_from(words: String) -> Result<Self, String> {
+        Self::find(&words).ok_or_else(|| format!("there is no fault {words:?}"))
+    }
+}
+
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -11,7 +11,10 @@ use super::{
     later::GLOBAL,
     table::{self, ROOT},
 };
-use crate::inferred;
+use crate::{
+    inferred,
+    secret::{self, Salt},
+};
 
 /// The options whose values are passwords.
 const PASSWORD_OPTIONS: [&str; 2] = ["password", "change-password"];
@@ -155,6 +158,22 @@ pub fn is_command(line: &str) -> bool {
 /// Returns the places of the passwords in a line.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     password_words(line).into_iter().map(|word| word.range).collect()
+}
+
+/// Returns a line with a stand-in for each password. The tool divides it into the same words, or refuses it in the same
+/// way.
+pub fn with_stand_ins(salt: &Salt, line: &str) -> String {
+    let mut kept = line.to_owned();
+    for Word { text, range } in password_words(line).into_iter().rev().filter(|word| word.text != "-h") {
+        let (before, after) = (&kept[..range.start], &kept[range.end..]);
+        let is_no_comment = text.starts_with('#') && line[range].starts_with(['"', '\'', '\\']);
+        let start = format!("{before}{}{}", if is_no_comment { "\\" } else { "" }, secret::stand_in(salt, &text));
+        // A quote that began before the password may end with it, and one within it may be open.
+        let [plain, others @ ..] = ["", "\"", "'"].map(|quote| format!("{start}{quote}{after}"));
+        let is_alike = |other: &String| words(other).is_ok() == words(line).is_ok();
+        kept = others.into_iter().find(|other| !is_alike(&plain) && is_alike(other)).unwrap_or(plain);
+    }
+    kept
 }
 
 /// Returns the passwords of a line without their quotes, as errors repeat them.

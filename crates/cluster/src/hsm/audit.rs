@@ -74,6 +74,44 @@ pub enum Opcode {
 }
 
 impl Opcode {
+    /// Every opcode.
+    pub const ALL: [Self; 29] = [
+        Self::InitToken,
+        Self::GenPswdEncKey,
+        Self::CreateApplianceUser,
+        Self::InitDone,
+        Self::EncryptSession,
+        Self::RestoreBegin,
+        Self::RestoreEnd,
+        Self::Login,
+        Self::Logout,
+        Self::CreateUser,
+        Self::CreateOfficer,
+        Self::DeleteUser,
+        Self::ChangePassword,
+        Self::SetMValue,
+        Self::GetToken,
+        Self::ApproveToken,
+        Self::DeleteToken,
+        Self::ExtractUser,
+        Self::InsertUser,
+        Self::CloseSession,
+        Self::AppFinalize,
+        Self::GenerateKey,
+        Self::GenerateKeyPair,
+        Self::CreateObject,
+        Self::ModifyObject,
+        Self::DestroyObject,
+        Self::ShareObject,
+        Self::WrapKey,
+        Self::UnwrapKey,
+    ];
+
+    /// Returns the opcode with a name.
+    pub fn find(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|opcode| opcode.name() == name)
+    }
+
     /// Returns the name.
     pub const fn name(self) -> &'static str {
         match self {

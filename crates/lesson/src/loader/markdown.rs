@@ -7,7 +7,7 @@ use crate::{Block, Document, Inline};
 /// Turns Markdown into a document. The error names what a lesson may not have.
 pub(super) fn document(text: &str) -> Result<Document, String> {
     if text.chars().any(|c| c.is_control() && c != '\n') {
-        return Err("there are control characters in it".into());
+        return Err("there are control characters or tabs in it".into());
     }
     let mut markdown = Markdown::default();
     Parser::new(text).try_for_each(|event| markdown.add_event(event))?;
@@ -55,7 +55,10 @@ impl Markdown {
             Event::Text(words) => return self.add_words(&words),
             Event::Code(code) => return self.add(Inline::Code(code.to_string())),
             Event::SoftBreak | Event::HardBreak => return self.add_words(" "),
-            other => return Err(format!("Markdown of this kind has no place in a lesson: {other:?}")),
+            Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
+                return Err("a lesson has no HTML; put what is in angle brackets between backticks".into());
+            }
+            _ => return Err("a lesson has paragraphs, plain lists, code and emphasis, and no other Markdown".into()),
         }
         Ok(())
     }

@@ -3,6 +3,8 @@
 mod markdown;
 mod missing;
 mod raw;
+#[cfg(feature = "schema")]
+mod schema;
 
 use std::{
     collections::BTreeSet,
@@ -11,10 +13,12 @@ use std::{
     ops::Range,
 };
 
-use toml::Spanned;
-
 pub use self::raw::RawRoute as Route;
-use self::raw::{RawAside, RawChange, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep};
+use self::raw::{
+    RawAside, RawChange, RawFormat, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep, Spanned,
+};
+#[cfg(feature = "schema")]
+pub use self::schema::schema;
 use crate::{Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step};
 
 /// Version of the lesson format.
@@ -41,6 +45,25 @@ pub struct Authored {
     pub situation_claims: Vec<(String, Goal)>,
     /// What each note states when it is said, by the id of the note.
     pub note_claims: Vec<(String, Goal)>,
+    /// Where its parts are in the file.
+    pub lines: Lines,
+}
+
+/// The line at which each part of a lesson begins, in the order of the parts.
+#[derive(Clone, Debug)]
+pub struct Lines {
+    /// The field `world`.
+    pub world: usize,
+    /// The changes.
+    pub changes: Vec<usize>,
+    /// The steps.
+    pub steps: Vec<usize>,
+    /// The situations; `None` for a shared one.
+    pub situations: Vec<Option<usize>>,
+    /// The notes; `None` for a shared one.
+    pub notes: Vec<Option<usize>>,
+    /// The routes.
+    pub routes: Vec<usize>,
 }
 
 /// The scripts of a step, apart from its solution.
@@ -110,12 +133,17 @@ impl Loader<'_> {
     fn parse<T: serde::de::DeserializeOwned>(&self) -> Result<T, LessonError> {
         toml::from_str(self.text).map_err(|error| {
             let span = error.span().unwrap_or_default();
-            let message = format!("{}{}", self.field_at(span.start), error.message());
+            // The span of a missing field is its whole table.
+            let field =
+                if error.message().starts_with("missing field") { String::new() } else { self.field_at(span.start) };
+            let message = format!("{field}{}{}", error.message(), self.advice(span.start, error.message()));
             self.error(span, message)
         })
     }
 
     fn lesson(&self, from: &Loader) -> Result<Authored, LessonError> {
+        // A later format may have other fields, so its number is read first.
+        self.check_format(&self.parse()?)?;
         let raw: RawLesson = self.parse()?;
         self.check(&raw)?;
         let taken = self.taken(&raw, from)?;
@@ -148,7 +176,7 @@ impl Loader<'_> {
             minutes: raw.minutes,
             audience: self.filled(&raw.audience, "audience")?,
             host: self.filled(&raw.host, "host")?,
-            world: raw.world.clone(),
+            world: raw.world.get_ref().clone(),
             client: raw.client.get_ref().clone(),
             chooses: raw.chooses.as_ref().map(|choice| (choice.name.clone(), choice.password.clone())),
             changes,
@@ -165,6 +193,15 @@ impl Loader<'_> {
         let examples = notes().map(|(_, note)| note.example.get_ref().clone()).collect();
         let silences = notes().map(|(_, note)| note.never.clone()).collect();
         let arrivals = situations().map(|(_, one)| one.example.get_ref().clone()).collect();
+        let own = |loader: &Loader, id: &Spanned<String>| std::ptr::eq(loader, self).then(|| self.line(id.span()));
+        let lines = Lines {
+            world: self.line(raw.world.span()),
+            changes: raw.changes.iter().map(|change| self.line(change.span())).collect(),
+            steps: raw.steps.iter().map(|step| self.line(step.id.span())).collect(),
+            situations: situations().map(|(loader, one)| own(loader, &one.id)).collect(),
+            notes: notes().map(|(loader, note)| own(loader, &note.id)).collect(),
+            routes: raw.routes.iter().map(|route| self.line(route.span())).collect(),
+        };
         let trial = |step: RawStep| StepTests { alternatives: step.alternatives, near_misses: step.near_misses };
         Ok(Authored {
             lesson,
@@ -172,10 +209,11 @@ impl Loader<'_> {
             examples,
             silences,
             arrivals,
-            routes: raw.routes,
+            routes: raw.routes.iter().map(|route| route.get_ref().clone()).collect(),
             step_claims: claims.steps,
             situation_claims: claims.situations,
             note_claims: claims.notes,
+            lines,
         })
     }
 
@@ -193,8 +231,8 @@ impl Loader<'_> {
         shared.situations.retain(|one| named(&one.id));
         shared.coach.retain(|one| named(&one.id));
         let own = raw.situations.iter().map(|one| &one.id);
-        self.distinct(own.chain(shared.situations.iter().map(|one| &one.id)), "situations.id")?;
-        self.distinct(raw.coach.iter().chain(&shared.coach).map(|one| &one.id), "coach.id")?;
+        self.distinct(shared.situations.iter().map(|one| &one.id).chain(own), "situations.id")?;
+        self.distinct(shared.coach.iter().chain(&raw.coach).map(|one| &one.id), "coach.id")?;
         Ok(shared)
     }
 
@@ -219,10 +257,21 @@ impl Loader<'_> {
         }
     }
 
+    fn check_format(&self, RawFormat { format }: &RawFormat) -> Result<(), LessonError> {
+        match format.as_ref().map(|format| (*format.get_ref(), format.span())) {
+            Some((FORMAT, _)) => Ok(()),
+            Some((other, span)) => {
+                Err(self.error(span, format!("format: this program reads format {FORMAT}, not {other}")))
+            }
+            None => {
+                Err(self.error(0..0, format!("format: missing; a lesson of HSM Dojo begins with format = {FORMAT}")))
+            }
+        }
+    }
+
     fn check(&self, raw: &RawLesson) -> Result<(), LessonError> {
-        if *raw.format.get_ref() != FORMAT {
-            let message = format!("format: this program reads format {FORMAT}, not {}", raw.format.get_ref());
-            return Err(self.error(raw.format.span(), message));
+        if let Some(route) = raw.routes.iter().find(|route| route.get_ref().lines.is_empty()) {
+            return Err(self.error(route.span(), "routes.lines: at least one line".into()));
         }
         if !matches!(raw.host.get_ref().as_str(), "linux" | "windows") {
             return Err(self.error(raw.host.span(), "host: linux or windows".into()));
@@ -251,6 +300,12 @@ impl Loader<'_> {
     fn step(&self, raw: &RawStep, known: &BTreeSet<&str>) -> Result<Step, LessonError> {
         if raw.solution.get_ref().is_empty() {
             return Err(self.error(raw.solution.span(), "solution: at least one line".into()));
+        }
+        if raw.solution.get_ref().iter().any(|line| line.contains('\n')) {
+            return Err(self.error(raw.solution.span(), "solution: each line is a text of its own".into()));
+        }
+        if raw.alternatives.iter().chain(&raw.near_misses).any(Vec::is_empty) {
+            return Err(self.error(raw.id.span(), "alternatives, near_misses: each has at least one line".into()));
         }
         if raw.hints.get_ref().is_empty() {
             return Err(self.error(raw.hints.span(), "hints: at least one".into()));
@@ -337,6 +392,9 @@ impl Loader<'_> {
     fn filled(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
         match text.get_ref().trim() {
             "" => Err(self.error(text.span(), format!("{field}: must not be empty"))),
+            filled if filled.contains(|c: char| c.is_control() && c != '\n') => {
+                Err(self.error(text.span(), format!("{field}: there are control characters or tabs in it")))
+            }
             filled => Ok(filled.to_owned()),
         }
     }
@@ -360,6 +418,20 @@ impl Loader<'_> {
         markdown::sentence(text.get_ref()).map_err(|what| self.error(text.span(), format!("{field}: {what}")))
     }
 
+    /// Returns the likely cause of an error of TOML at an offset, as the end of a message.
+    fn advice(&self, offset: usize, error: &str) -> &'static str {
+        match self.text.lines().nth(self.line(offset..offset) - 1).unwrap_or_default() {
+            _ if error.contains("escape") || error.contains("unicode") => {
+                "; write a backslash twice, or the text in single quotes"
+            }
+            _ if error.contains("multi-line") => "; a text above may lack its closing quotes",
+            line if error.contains("quoted") && line.contains(['“', '”', '„', '\u{a0}']) => {
+                "; the line has curly quotes or a no-break space"
+            }
+            _ => "",
+        }
+    }
+
     /// Returns the key on the line at an offset, as the start of a message; empty if the line has none.
     fn field_at(&self, offset: usize) -> String {
         let start = self.text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |newline| newline + 1);
@@ -370,8 +442,10 @@ impl Loader<'_> {
     }
 
     fn error(&self, span: Range<usize>, message: String) -> LessonError {
-        let before = self.text.get(..span.start).unwrap_or_default();
-        let line = before.matches('\n').count() + 1;
-        LessonError { file: self.file.to_owned(), line, message: message.trim().to_owned() }
+        LessonError { file: self.file.to_owned(), line: self.line(span), message: message.trim().to_owned() }
+    }
+
+    fn line(&self, span: Range<usize>) -> usize {
+        self.text.get(..span.start).unwrap_or_default().matches('\n').count() + 1
     }
 }

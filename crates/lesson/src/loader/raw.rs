@@ -1,51 +1,93 @@
 //! A lesson in the form in which authors write it, and its changes and goals as data.
 
-use std::{collections::BTreeMap, fmt};
+use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use serde::Deserialize;
-use toml::Spanned;
 
-use crate::{Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event};
+use crate::{Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event, events::check_value};
 
+/// A value with its place in the file. The schema needs a type of this crate.
+#[derive(Clone, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Spanned<T>(toml::Spanned<T>);
+
+impl<T> Deref for Spanned<T> {
+    type Target = toml::Spanned<T>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
+
+/// A lesson of HSM Dojo.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(title = "Lesson"))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawLesson {
-    pub format: Spanned<u32>,
+    /// Version of the format: 1.
+    #[allow(dead_code, reason = "`RawFormat` reads it")]
+    pub format: u32,
+    /// A short name.
     pub id: Spanned<String>,
+    /// The title.
     pub title: Spanned<String>,
+    /// One or two sentences.
     pub summary: Spanned<String>,
+    /// How long it takes.
     pub minutes: u32,
+    /// For whom it is.
     pub audience: Spanned<String>,
+    /// The machines: `linux` or `windows`.
     pub host: Spanned<String>,
-    pub world: String,
+    /// The preset in which it begins.
+    pub world: Spanned<String>,
+    /// The software on the client instance: `sdk-3` (CMU), `sdk-5` (CloudHSM CLI), `both` or `none`.
     #[serde(default = "sdk_3")]
     pub client: Spanned<String>,
+    /// The user and the password that the solutions choose.
     pub chooses: Option<RawChoice>,
+    /// Changes to the preset, in their order.
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
+    /// The introduction, in Markdown.
     pub text: Spanned<String>,
+    /// What a projector shows besides the step: `audit` or `picture`.
     pub shows: Option<Spanned<String>>,
+    /// What was wrong, a sentence for each thing. It is said at the end.
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
+    /// Id of the built-in lesson that follows.
     pub next: Option<String>,
+    /// Ids of built-in notes and situations that it takes.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
+    /// The steps in their order.
     pub steps: Vec<RawStep>,
+    /// States in which the solution of a step does not work, with the way out.
     #[serde(default)]
     pub situations: Vec<RawSituation>,
+    /// The notes of the coach.
     #[serde(default)]
     pub coach: Vec<RawNote>,
+    /// Tests of other orders.
     #[serde(default)]
-    pub routes: Vec<RawRoute>,
+    pub routes: Vec<Spanned<RawRoute>>,
+}
+
+/// What every format has.
+#[derive(Deserialize)]
+pub(super) struct RawFormat {
+    pub format: Option<Spanned<u32>>,
 }
 
 /// The software of a lesson that names none.
 fn sdk_3() -> Spanned<String> {
-    Spanned::new(0..0, "sdk-3".to_owned())
+    Spanned(toml::Spanned::new(0..0, "sdk-3".to_owned()))
 }
 
 /// The file of what several lessons share.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawShared {
     #[serde(default)]
@@ -58,6 +100,7 @@ pub(super) struct RawShared {
 
 /// A key pair of an officer, made for the lessons.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawKey {
     pub name: String,
@@ -67,6 +110,7 @@ pub(super) struct RawKey {
 
 /// Lines from the start of a lesson, with the steps that they reach, and steps that they do not reach.
 #[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RawRoute {
     /// The lines.
@@ -82,6 +126,7 @@ pub struct RawRoute {
 }
 
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChoice {
     pub name: String,
@@ -90,25 +135,39 @@ pub(super) struct RawChoice {
 
 /// A change as it is written: exactly one of the last nine keys is set.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
+    /// Id of the step after which it is made. Without one it is made at the start.
     pub after: Option<String>,
+    /// Id of the step that ends a planned fault.
     pub until: Option<String>,
+    /// Address of the HSM that is changed. Without one all are.
     pub server: Option<String>,
+    /// A fault, such as `slow` or `unreachable`.
     pub fault: Option<String>,
+    /// A user.
     pub user: Option<RawUser>,
+    /// The addresses in the configurations of the tools.
     pub lists: Option<Vec<String>>,
+    /// The issuing certificate: `missing`, `foreign` or `to-install`.
     pub certificate: Option<String>,
+    /// A file in the learner's home on the client instance.
     pub file: Option<RawFile>,
+    /// Every quorum token has expired.
     #[serde(default)]
     pub tokens_expired: bool,
+    /// Lines that somebody else has typed on the client instance.
     pub typed: Option<Vec<String>>,
+    /// Parts of the road from an empty account that are done.
     pub road: Option<Vec<String>>,
+    /// A key in the HSMs: `NUMBERS LABEL OWNER`, followed by attributes.
     pub key: Option<String>,
 }
 
 /// A file of a change: with a text, or with the private or the public key of this name.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawFile {
     pub name: String,
@@ -119,6 +178,7 @@ pub(super) struct RawFile {
 
 /// A user of a change: exactly one of the last five keys is set.
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawUser {
     #[serde(rename = "type")]
@@ -135,31 +195,47 @@ pub(super) struct RawUser {
 }
 
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawStep {
+    /// A short name.
     pub id: Spanned<String>,
+    /// The title.
     pub title: Spanned<String>,
+    /// It may be left out.
     #[serde(default)]
     pub optional: bool,
+    /// Why it cannot be undone on real hardware.
     pub irreversible: Option<Spanned<String>>,
+    /// What to do, in Markdown.
     pub text: Spanned<String>,
+    /// More text, which is shown while its facts hold.
     #[serde(default)]
     pub asides: Vec<RawAside>,
+    /// What the page hides meanwhile: `users`, `audit` or `picture`.
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,
+    /// The learner says when it is done.
     #[serde(default)]
     pub by_word: bool,
+    /// The facts that its text claims.
     pub states: Option<Spanned<RawGoal>>,
+    /// At least one hint, from a nudge to the command.
     pub hints: Spanned<Vec<Spanned<String>>>,
+    /// The lines that `Show me` types.
     pub solution: Spanned<Vec<String>>,
+    /// When it is reached.
     pub goal: Spanned<RawGoal>,
+    /// Other lines that must reach the goal.
     #[serde(default)]
     pub alternatives: Vec<Vec<String>>,
+    /// Lines that must not reach it.
     #[serde(default)]
     pub near_misses: Vec<Vec<String>>,
 }
 
 #[derive(Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawAside {
     pub when: Spanned<RawGoal>,
@@ -167,39 +243,59 @@ pub(super) struct RawAside {
 }
 
 #[derive(Clone, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawSituation {
+    /// A short name.
     pub id: Spanned<String>,
+    /// Ids of the steps in which it counts. Without any it counts in all.
     #[serde(default)]
     pub steps: Vec<Spanned<String>>,
+    /// Ids of steps in which it does not count.
     #[serde(default)]
     pub except: Vec<Spanned<String>>,
+    /// The facts that its text claims.
     pub states: Option<Spanned<RawGoal>>,
+    /// The facts by which it is found.
     pub when: Spanned<RawGoal>,
+    /// The hint, in Markdown.
     pub text: Spanned<String>,
+    /// The lines that lead out.
     pub way: Vec<String>,
+    /// Lines from the start of the lesson that lead into it.
     pub example: Spanned<Vec<String>>,
 }
 
 #[derive(Clone, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawNote {
+    /// A short name.
     pub id: Spanned<String>,
+    /// When it is said. Its events are those of the last input.
     pub when: Spanned<RawGoal>,
+    /// The note, in Markdown.
     pub text: Spanned<String>,
+    /// What the mistake teaches. With this sentence the note counts as a mistake.
     pub teaches: Option<Spanned<String>>,
+    /// No line leads further.
     #[serde(default)]
     pub dead_end: bool,
+    /// It names the true cause, so other notes on mistakes are not said with it.
     #[serde(default)]
     pub overrides: bool,
+    /// The facts that its text claims.
     pub states: Option<Spanned<RawGoal>>,
+    /// Lines from the start of the lesson. It is said after the last one.
     pub example: Spanned<Vec<String>>,
+    /// Lines after which it must not be said.
     #[serde(default)]
     pub never: Vec<Vec<String>>,
 }
 
 /// A goal as it is written: exactly one of the first six keys is set, with its fields.
 #[derive(Clone, Deserialize)]
+#[serde(expecting = "one goal in braces; join several with all")]
 pub(super) struct RawGoal {
     pub all: Option<Vec<RawGoal>>,
     pub any: Option<Vec<RawGoal>>,
@@ -338,15 +434,17 @@ impl RawGoal {
             (None, None, Some(raw), None, None, None) if bare => Ok(Goal::NoneOf(vec![raw.goal()?])),
             (None, None, None, Some(name), None, None) => self.happened(Stream::Keyboard, name),
             (None, None, None, None, Some(name), None) => self.happened(Stream::AuditLog, name),
-            (None, None, None, None, None, Some(name)) if after.is_none() => {
-                Fact::read(name, &self.texts()).map(Goal::Holds)
-            }
-            _ => Err("a goal has exactly one of all, any, not, event, audit, fact, with the fields of that one".into()),
+            (None, None, None, None, None, Some(name)) => match Fact::read(name, &self.texts())? {
+                _ if after.is_some() => Err("after: only an event has it, because a fact holds now".into()),
+                fact => Ok(Goal::Holds(fact)),
+            },
+            _ => Err("a goal has exactly one of all, any, not, event, audit, fact, with the fields of that one; no list is empty".into()),
         }
     }
 
     fn happened(&self, stream: Stream, name: &str) -> Result<Goal, String> {
         check_event(stream, name, self.fields.keys().map(String::as_str))?;
+        self.texts().iter().try_for_each(|(field, value)| check_value(field, value))?;
         Ok(Goal::Happened(EventPattern {
             stream,
             name: name.to_owned(),

@@ -49,6 +49,12 @@ pub trait Interactive {
         Vec::new()
     }
 
+    /// Returns what stands for a line that is typed now where lines are kept to be typed again; `None` for the line
+    /// itself.
+    fn recorded(&self, _line: &str, _view: View) -> Option<String> {
+        None
+    }
+
     /// Returns the text of an editor that is not in its file yet.
     fn draft(&self) -> Option<&str> {
         None

@@ -159,6 +159,13 @@ impl Session {
         Text::typed(line, reader.into_iter().flat_map(|index| passwords(&self.processes.0[index])))
     }
 
+    /// Returns a line that is typed now as it may be kept: typed again, it has the same effect.
+    pub fn recorded(&self, line: &str, world: &dyn World) -> String {
+        let reader = self.reader(world).and_then(|id| self.processes.index(id)).map(|index| &self.processes.0[index]);
+        let recorded = reader.and_then(|reader| reader.program.interactive().recorded(line, self.view(reader, world)));
+        recorded.unwrap_or_else(|| line.to_owned())
+    }
+
     /// Returns the completions of a line that is typed now.
     pub fn complete(&self, line: &str, world: &dyn World) -> Vec<String> {
         let complete = |process: &Process| process.program.interactive().complete(line, self.view(process, world));

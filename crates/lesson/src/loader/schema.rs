@@ -1,0 +1,58 @@
+//! The JSON Schema of lesson files, made from the types of the loader and the tables of facts and events.
+
+use std::borrow::Cow;
+
+use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
+
+use super::raw::{RawGoal, RawLesson, Spanned};
+use crate::{
+    EVENTS, FACTS,
+    events::{AUDIT_FIELDS, ORIGIN_FIELDS},
+};
+
+/// Returns the schema, in the draft that editors for TOML know.
+pub fn schema() -> Schema {
+    SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>()
+}
+
+impl<T: JsonSchema> JsonSchema for Spanned<T> {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        T::schema_name()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        generator.subschema_for::<T>()
+    }
+}
+
+impl JsonSchema for RawGoal {
+    fn schema_name() -> Cow<'static, str> {
+        "Goal".into()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let (goal, named) = (generator.subschema_for::<Self>(), |name: &str| json_schema!({ "const": name }));
+        let goals = json_schema!({ "type": "array", "items": goal, "minItems": 1 });
+        let mut forms = vec![form("all", &goals, &[]), form("any", &goals, &[]), form("not", &goal, &[])];
+        forms.extend(FACTS.iter().map(|fact| form("fact", &named(fact.name), fact.fields)));
+        forms.extend(EVENTS.iter().map(|event| {
+            let origin = if event.has_origin { ORIGIN_FIELDS } else { &[] };
+            form("event", &named(event.name), &[event.fields, origin, &["after"]].concat())
+        }));
+        forms.push(form("audit", &json_schema!({ "type": "string" }), &[AUDIT_FIELDS, &["after"]].concat()));
+        json_schema!({ "description": "A fact, an event, or goals that are joined.", "anyOf": forms })
+    }
+}
+
+/// Returns the form of a goal with this key, and with these fields besides.
+fn form(key: &str, value: &Schema, fields: &[&str]) -> Schema {
+    let mut properties = json_schema!({ key: value, "because": { "type": "string" } });
+    for field in fields {
+        properties.insert((*field).to_owned(), json_schema!({ "type": ["string", "integer", "boolean"] }).into());
+    }
+    json_schema!({ "type": "object", "properties": properties, "required": [key], "additionalProperties": false })
+}

@@ -1,0 +1,237 @@
+//! The facts from which an instructor chooses the goal of a task, each with a sentence.
+
+use dojo_base::text::visible;
+use dojo_cluster::{
+    hsm::{Service, User, UserType, is_user_name},
+    hsm_text::user_type_word,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    course::{Fact, Goal, Quantifier, Scene},
+    host::{World, keys},
+};
+
+/// A part of the goal of a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Aim {
+    /// Id of its kind.
+    pub kind: String,
+    /// A value for each field of that kind.
+    pub values: Vec<String>,
+}
+
+/// A kind of aim.
+pub struct AimKind {
+    /// Stable name.
+    pub id: &'static str,
+    /// Its sentence. `{0}` and `{1}` stand for the values.
+    pub sentence: &'static str,
+    /// The labels of its fields, each with the words to choose from; none for any text.
+    pub fields: &'static [(&'static str, &'static [&'static str])],
+    goal: fn(&[String]) -> Result<Goal, String>,
+}
+
+const USER: (&str, &[&str]) = ("User", &[]);
+const TYPES: [&str; 4] = ["CU", "CO", "PCO", "PRECO"];
+
+const fn kind(
+    id: &'static str,
+    sentence: &'static str,
+    fields: &'static [(&'static str, &'static [&'static str])],
+    goal: fn(&[String]) -> Result<Goal, String>,
+) -> AimKind {
+    AimKind { id, sentence, fields, goal }
+}
+
+/// Every kind, in the order in which they are offered.
+pub static AIMS: &[AimKind] = &[
+    kind("user", "Every HSM has `{0}` as a `{1}`.", &[USER, ("Type", &TYPES)], |given| {
+        fact("user", &[("name", &given[0]), ("type", &given[1])])
+    }),
+    kind("no-user", "No HSM has a user `{0}`.", &[USER], |given| Ok(not(exists(&given[0], "somewhere")?))),
+    kind("users", "Every HSM has these users: `{0}`.", &[("Users", &[])], |given| {
+        names(&given[0]).map(|name| exists(name, "everywhere")).collect::<Result<_, _>>().map(Goal::AllOf)
+    }),
+    kind("no-other-users", "No HSM has other users than these: `{0}`.", &[("Users", &[])], |given| {
+        fact("no-other-users", &[("names", &names(&given[0]).collect::<Vec<_>>().join(" "))])
+    }),
+    kind("password", "`{0}` has the password `{1}` on every HSM.", &[USER, ("Password", &[])], |given| {
+        fact("password", &[("name", &given[0]), ("is", &given[1])])
+    }),
+    // To delete a user is no way to unlock it.
+    kind("unlocked", "`{0}` is on every HSM, and is locked on none.", &[USER], |given| {
+        let locked = fact("locked", &[("name", &given[0]), ("on", "somewhere")])?;
+        Ok(Goal::AllOf(vec![exists(&given[0], "everywhere")?, not(locked)]))
+    }),
+    kind("locked", "`{0}` is locked on every HSM.", &[USER], |given| fact("locked", &[("name", &given[0])])),
+    kind("officers", "At least {0} officers can log in on every HSM.", &[("Number", &[])], |given| {
+        fact("officers", &[("least", &given[0])])
+    }),
+    kind("agree", "All HSMs have the same {0}.", &[("Compared", &["users", "ids", "passwords"])], |given| {
+        fact("servers-agree", &[("in", &given[0])])
+    }),
+    kind("state", "The cluster is `{0}`.", &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])], |given| {
+        fact("cluster-state", &[("is", &given[0])])
+    }),
+    kind("healthy", "No HSM has a fault.", &[], |_| fact("healthy", &[])),
+    kind("configured", "The configuration of CMU lists exactly the HSMs of the cluster.", &[], |_| {
+        fact("configured", &[])
+    }),
+    kind("cli-configured", "CloudHSM CLI is configured for the cluster.", &[], |_| fact("cli-configured", &[])),
+    kind("certificate", "The issuing certificate on the instance is that of the cluster.", &[], |_| {
+        fact("certificate-right", &[])
+    }),
+    kind("registered", "`{0}` has registered a key for {1}.", &[USER, ("Use", &["quorum", "login"])], |given| {
+        fact("key-registered", &[("name", &given[0]), ("for", &given[1])])
+    }),
+    kind("m-value", "The m value of service {0} is {1}.", &[("Service", &["3", "4"]), ("Value", &[])], |given| {
+        fact("m-value", &[("service", &given[0]), ("is", &given[1])])
+    }),
+    kind("key", "Every HSM has a key with `{0}`.", &[("Attributes, such as label=a owner=alice", &[])], |given| {
+        keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0])]))
+    }),
+    kind("no-key", "No HSM has a key with `{0}`.", &[("Attributes, such as label=a", &[])], |given| {
+        keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0]), ("on", "somewhere")])).map(not)
+    }),
+    kind("file", "The home folder on the instance has the file `{0}`.", &[("File", &[])], |given| {
+        fact("file", &[("name", &given[0])])
+    }),
+    kind(
+        "file-with",
+        "The file `{0}` in the home folder has the text `{1}`.",
+        &[("File", &[]), ("Text", &[])],
+        |given| fact("file", &[("name", &given[0]), ("with", &given[1])]),
+    ),
+];
+
+fn fact(name: &str, fields: &[(&str, &str)]) -> Result<Goal, String> {
+    let is_about_users = |field: &str| field == "names" || field == "name" && name != "file";
+    let mut users = fields
+        .iter()
+        .filter(|(field, _)| is_about_users(field))
+        .flat_map(|(field, value)| value.split(move |c| c == ' ' && *field == "names"));
+    if let Some(wrong) = users.find(|user| !is_user_name(user)) {
+        return Err(format!("{wrong} is no name of a user, which has 1 to 31 letters, digits and underscores"));
+    }
+    let fields: Vec<_> = fields.iter().map(|(field, value)| ((*field).to_owned(), (*value).to_owned())).collect();
+    Fact::read(name, &fields).map(Goal::Holds)
+}
+
+/// Returns the goal that there is a user of this name, of any type.
+fn exists(name: &str, on: &str) -> Result<Goal, String> {
+    let of_type = TYPES.iter().map(|word| fact("user", &[("name", name), ("type", word), ("on", on)]));
+    of_type.collect::<Result<_, _>>().map(Goal::AnyOf)
+}
+
+fn not(goal: Goal) -> Goal {
+    Goal::NoneOf(vec![goal])
+}
+
+fn names(list: &str) -> impl Iterator<Item = &str> {
+    list.split([' ', ',']).filter(|name| !name.is_empty())
+}
+
+impl AimKind {
+    /// Returns its sentence with the labels of the fields in place of values.
+    pub fn label(&self) -> String {
+        self.filled(self.fields.iter().map(|_| "…")).replace('`', "")
+    }
+
+    fn filled<'a>(&self, values: impl Iterator<Item = &'a str>) -> String {
+        let values: Vec<_> = values.collect();
+        let mut parts = self.sentence.split('{');
+        let first = parts.next().unwrap_or_default().to_owned();
+        parts.zip(values).fold(first, |sentence, (part, value)| sentence + value + &part[2..])
+    }
+}
+
+impl Aim {
+    /// Returns an aim of a kind.
+    pub fn new(kind: &str, values: &[&str]) -> Self {
+        Self { kind: kind.to_owned(), values: values.iter().map(|value| visible(value.trim()).into_owned()).collect() }
+    }
+
+    fn find_kind(&self) -> Option<&'static AimKind> {
+        AIMS.iter().find(|kind| kind.id == self.kind && kind.fields.len() == self.values.len())
+    }
+
+    /// Returns its sentence. What is between backticks is code.
+    pub fn sentence(&self) -> String {
+        self.find_kind().map_or_else(|| self.kind.clone(), |kind| kind.filled(self.values.iter().map(String::as_str)))
+    }
+
+    /// Returns its goal.
+    ///
+    /// # Errors
+    /// What is wrong with a value.
+    pub fn goal(&self) -> Result<Goal, String> {
+        let kind = self.find_kind().ok_or_else(|| format!("there is no fact {}", self.kind))?;
+        match kind.fields.iter().zip(&self.values).find(|(_, value)| value.is_empty()) {
+            Some(((label, _), _)) => Err(format!("the field “{label}” is empty")),
+            None => (kind.goal)(&self.values),
+        }
+    }
+
+    /// Returns true if it holds in a world.
+    pub fn holds(&self, world: &World) -> bool {
+        self.goal().is_ok_and(|goal| goal.is_reached(&Scene { world, session: None }, &|_| false))
+    }
+}
+
+/// Users, and keys, of which each gets an aim of its own. Nobody reads a longer list.
+const LISTED_MAX: usize = 40;
+
+/// Returns the goal that a solved copy shows: what holds there and did not at the start, and that no user is lost and
+/// none is added on the way. Nothing if nothing has changed.
+pub fn aims_between(start: &World, solved: &World) -> Vec<Aim> {
+    let mut aims = Vec::new();
+    for aim in [start, solved].into_iter().flat_map(candidates) {
+        if !aims.contains(&aim) && aim.holds(solved) && !aim.holds(start) {
+            aims.push(aim);
+        }
+    }
+    // That a user exists is said by the aim with its type.
+    let says_little = |aim: &Aim| aim.kind == "unlocked" && !is_locked(start, &aim.values[0]);
+    aims.retain(|aim| !says_little(aim));
+    let mut all: Vec<_> = users(solved).map(User::name).collect();
+    all.sort_unstable();
+    all.dedup();
+    if !aims.is_empty() && (1..=LISTED_MAX).contains(&all.len()) {
+        let kept = ["users", "no-other-users"].map(|kind| Aim::new(kind, &[&all.join(", ")]));
+        aims.extend(kept.into_iter().filter(|aim| aim.holds(solved)));
+    }
+    aims
+}
+
+fn is_locked(world: &World, name: &str) -> bool {
+    Fact::LockedOut { name: name.to_owned(), on: Quantifier::Somewhere }.holds(&Scene { world, session: None })
+}
+
+fn users(world: &World) -> impl Iterator<Item = &User> {
+    let all = world.cluster.nodes().iter().flat_map(|node| node.hsm().users().iter().take(LISTED_MAX + 2));
+    all.map(|user| &**user).filter(|user| user.user_type() != UserType::Au)
+}
+
+/// Returns aims about all that a world has.
+fn candidates(world: &World) -> Vec<Aim> {
+    let mut aims = vec![Aim::new("state", &[world.cluster.state().word()])];
+    for user in users(world) {
+        let name = user.name();
+        aims.push(Aim::new("user", &[name, user_type_word(user.user_type())]));
+        aims.extend(["no-user", "unlocked", "locked"].map(|kind| Aim::new(kind, &[name])));
+        aims.extend(["quorum", "login"].map(|purpose| Aim::new("registered", &[name, purpose])));
+    }
+    aims.extend(["users", "passwords"].map(|what| Aim::new("agree", &[what])));
+    aims.extend(["healthy", "configured", "cli-configured", "certificate"].map(|kind| Aim::new(kind, &[])));
+    for hsm in world.cluster.nodes().iter().map(|node| node.hsm()) {
+        let value = |service: Service| [service.number().to_string(), hsm.m_value(service).to_string()];
+        aims.extend(Service::ALL.map(value).iter().map(|[service, value]| Aim::new("m-value", &[service, value])));
+        for key in hsm.keys().iter().filter(|key| key.is_token()).take(LISTED_MAX) {
+            let label = format!("label={}", key.label);
+            aims.extend(["key", "no-key"].map(|kind| Aim::new(kind, &[&label])));
+            aims.extend(key.shared.iter().map(|name| Aim::new("key", &[&format!("{label} shared={name}")])));
+        }
+    }
+    aims
+}

@@ -1,0 +1,80 @@
+//! A lesson of one's own, read from the same TOML as the built-in ones.
+
+use std::rc::Rc;
+
+use dojo_base::text::visible;
+use dojo_lesson::loader::{self, Authored, LessonError};
+
+use super::values;
+use crate::{course::Exercise, host::Software, lab::Own};
+
+/// A small lesson to begin with.
+pub const TEMPLATE: &str = include_str!("../../static/lesson-template.toml");
+
+/// The JSON Schema of lesson files. A test makes it from the types of the loader.
+pub const SCHEMA: &str = include_str!("../../static/lesson.schema.json");
+
+/// The notes and situations that a lesson can take by their ids.
+const SHARED: (&str, &str) = ("shared.toml", include_str!("../../static/courses/shared.toml"));
+
+/// Bytes of a file. The longest built-in lesson has a sixth of it.
+const BYTES_MAX: usize = 500_000;
+
+/// A lesson that was read from a file.
+#[derive(Clone, Debug)]
+pub struct Written {
+    /// The lesson as a lab takes it.
+    pub own: Rc<Own>,
+    /// The same with its tests.
+    pub authored: Authored,
+}
+
+/// Reads the lesson in `text`, the content of `file`, and makes its changes once.
+///
+/// # Errors
+/// The first error, with its line and its field.
+pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
+    let at = |line, message: &str| LessonError { file: visible(file).into(), line, message: visible(message).into() };
+    if text.len() > BYTES_MAX {
+        return Err(at(1, &format!("the file is larger than {} KB", BYTES_MAX / 1_000)));
+    }
+    let authored = loader::load(file, text, SHARED).map_err(|error| match error.file == file {
+        true => at(error.line, &error.message),
+        false => {
+            at(line_of(text, "shared"), &format!("shared: one of them does not fit this lesson ({})", error.message))
+        }
+    })?;
+    let (lesson, lines) = (&authored.lesson, &authored.lines);
+    let own = Own::of_lesson(lesson.clone()).map_err(|why| {
+        let first = if why.starts_with("changes") { lines.changes.first() } else { lines.steps.first() };
+        at(first.copied().filter(|_| !why.starts_with("world")).unwrap_or(lines.world), &why)
+    })?;
+    if let Some(next) = lesson.next.as_ref().filter(|next| Exercise::find(next).is_none()) {
+        return Err(at(line_of(text, "next"), &format!("next: there is no built-in lesson {next}")));
+    }
+    let start = own.start(0);
+    let mut world = start.preset.world_with(Software::find(&lesson.client).unwrap_or_default(), start.flavour, 0);
+    // A change after a step may be about what the learner has made by then, so the tests look at it.
+    let at_start = lesson.changes.iter().zip(&lines.changes).filter(|(change, _)| change.after.is_none());
+    for (change, line) in at_start {
+        values::change(change, &mut world).map_err(|why| at(*line, &format!("changes: {why}")))?;
+    }
+    let of_steps = lesson.steps.iter().zip(&lines.steps).flat_map(|(step, line)| {
+        let asides = step.asides.iter().map(|aside| ("asides.when", &aside.when, Some(*line)));
+        asides.chain([("goal", &step.goal, Some(*line))])
+    });
+    let of_notes = lesson.coach.iter().zip(&lines.notes).map(|(note, line)| ("coach.when", &note.when, *line));
+    let of_situations =
+        lesson.situations.iter().zip(&lines.situations).map(|(one, line)| ("situations.when", &one.when, *line));
+    for (field, goal, line) in of_steps.chain(of_notes).chain(of_situations) {
+        line.map_or(Ok(()), |line| values::goal(goal, &world).map_err(|why| at(line, &format!("{field}: {why}"))))?;
+    }
+    Ok(Written { own: Rc::new(own), authored })
+}
+
+/// Returns the line of a field at the top of a file.
+fn line_of(text: &str, field: &str) -> usize {
+    text.lines()
+        .position(|line| line.split('=').next().is_some_and(|key| key.trim() == field))
+        .map_or(1, |index| index + 1)
+}

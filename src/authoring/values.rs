@@ -1,0 +1,108 @@
+//! Checks the values in a lesson that only its world can judge. A wrong one would make a goal that never holds, or a
+//! change that never comes, and nothing would say so.
+
+use dojo_cluster::{
+    cloud::Fault,
+    hsm::{Opcode, Service, is_user_name},
+    hsm_text::parse_user_type,
+};
+
+use crate::{
+    course::{Change, Condition, Fact, Goal, Quantifier, Stream, WorldChange},
+    host::{World, keys},
+    lab::staging,
+};
+
+/// Checks that a world has an HSM. One with an account may get others.
+fn address(address: &str, world: &World) -> Result<(), String> {
+    let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
+    match known.contains(&address) || world.account.is_some() {
+        true => Ok(()),
+        false => Err(format!("there is no HSM at {address}; there is {}", known.join(", "))),
+    }
+}
+
+fn fault(words: &str) -> Result<(), String> {
+    Fault::find_all(words)
+        .map(drop)
+        .ok_or_else(|| format!("there is no fault {words}; there is slow, unreachable, healthy, fails and drops"))
+}
+
+fn program(name: &str) -> Result<(), String> {
+    match ["cmu", "cli", "kmu"].contains(&&*name.to_lowercase()) {
+        true => Err(format!("the tools are cloudhsm_mgmt_util, cloudhsm-cli and key_mgmt_util, not {name}")),
+        false => Ok(()),
+    }
+}
+
+/// Checks the addresses, faults and names in a goal.
+pub(super) fn goal(checked: &Goal, world: &World) -> Result<(), String> {
+    match checked {
+        Goal::AllOf(goals) | Goal::AnyOf(goals) | Goal::NoneOf(goals) => {
+            goals.iter().try_for_each(|part| goal(part, world))
+        }
+        Goal::Worded(part, _) => goal(part, world),
+        Goal::Holds(held) => fact(held, world),
+        Goal::Happened(event) if event.stream == Stream::AuditLog && Opcode::find(&event.name).is_none() => {
+            Err(format!("the audit log has no {}", event.name))
+        }
+        Goal::Happened(event) => event.fields.iter().try_for_each(|(field, value)| match field.as_str() {
+            "address" => address(value, world),
+            "program" => program(value),
+            _ => Ok(()),
+        }),
+    }
+}
+
+fn fact(fact: &Fact, world: &World) -> Result<(), String> {
+    match fact {
+        Fact::KeyWith { words, .. } => keys::check(words)?,
+        Fact::Planned { fault: words, at } => fault(words).and(address(at, world))?,
+        Fact::TopProgram(name) => program(name)?,
+        Fact::MValue { service, .. } if Service::find((*service).into()).is_none() => {
+            return Err(format!("there is no service {service}"));
+        }
+        _ => {}
+    }
+    match fact {
+        Fact::UserIs { on: Quantifier::At(at), .. }
+        | Fact::LockedOut { on: Quantifier::At(at), .. }
+        | Fact::Failures { on: Quantifier::At(at), .. }
+        | Fact::Officers { on: Quantifier::At(at), .. }
+        | Fact::PasswordIs { on: Quantifier::At(at), .. }
+        | Fact::LoggedInAs { on: Quantifier::At(at), .. }
+        | Fact::LoggedInElsewhere { on: Quantifier::At(at), .. }
+        | Fact::KeyRegistered { on: Quantifier::At(at), .. }
+        | Fact::KeyWith { on: Quantifier::At(at), .. }
+        | Fact::MValue { on: Quantifier::At(at), .. }
+        | Fact::OfficerHere(Quantifier::At(at))
+        | Fact::OfficerLoggedIn(Quantifier::At(at))
+        | Fact::Connected(Quantifier::At(at)) => address(at, world),
+        _ => Ok(()),
+    }
+}
+
+/// Makes a change.
+///
+/// # Errors
+/// Why it cannot be made.
+pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
+    change.server.iter().try_for_each(|server| address(server, world))?;
+    let why = match &change.what {
+        WorldChange::HasFault(words) => fault(words).map(|()| "this world has no HSM for the fault".to_owned())?,
+        WorldChange::HasUser { user_type, .. } if parse_user_type(user_type).is_none() => {
+            format!("type: CO or CU, not {user_type}")
+        }
+        WorldChange::HasUser { name, .. } if !is_user_name(name) => return Err(format!("{name} is no name of a user")),
+        WorldChange::HasUser { with: Condition::Password(_), .. } => "this world has no HSM for the user".to_owned(),
+        WorldChange::HasUser { user_type, name, .. } => {
+            format!("there is no {user_type} {name}; a change with a password creates one")
+        }
+        WorldChange::HasKey(words) => {
+            format!("key: {words} does not fit NUMBERS LABEL OWNER NAME=VALUE, or no HSM has that owner")
+        }
+        WorldChange::Road(_) => "road: these parts do not follow each other in this world".to_owned(),
+        _ => "this cannot be done in this world".to_owned(),
+    };
+    if staging::apply(change, world) { Ok(()) } else { Err(why) }
+}

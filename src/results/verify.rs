@@ -1,0 +1,223 @@
+//! Replays the attempts of a result, and says whether its claims follow.
+
+use std::{fmt, rc::Rc};
+
+use dojo_base::{
+    crypto::{Job, JobOutput},
+    saved,
+    text::visible,
+};
+use dojo_cluster::assets::Certificates;
+
+use super::{Claim, Entry, Opened, ResultFile, VERSION};
+use crate::{
+    course::{Exercise, Lesson},
+    lab::{Attempt, Done, FIRST_TERMINAL, Lab, Start},
+    view,
+};
+
+/// What a result proves and what not, for whoever reads one.
+pub const LIMITS: &str = "A check shows that the recorded inputs lead to this result, and that nobody has edited the file by hand. It does not show who has typed, with whose help, or what was tried in another browser. The dates are those of the learner's computer. Somebody who can program can make a result that passes.";
+
+/// Inputs of one result that are replayed, and as how many the start of an attempt counts. A small file could ask for
+/// work without end.
+const WORK_MAX: usize = 30_000;
+const START_WORK: usize = 50;
+
+/// What a replay needs of a front end.
+#[allow(async_fn_in_trait, reason = "no future changes its thread")]
+pub trait Runner {
+    /// Returns the certificates of the devices.
+    fn certificates(&self) -> &Rc<Certificates>;
+
+    /// Runs a cryptographic job; `None` where that is not possible now.
+    async fn run(&mut self, job: &Job) -> Option<JobOutput>;
+
+    /// Lets the front end do something else between two inputs. Returns false where nobody waits for the verdict.
+    async fn pause(&mut self) -> bool {
+        true
+    }
+}
+
+/// What a check has found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// The attempt that counts follows from its inputs, and no other one is wrong. Has what it lacked at its end.
+    Follows(Vec<String>),
+    /// The file is not as it was saved, from this place on.
+    Edited(String),
+    /// A claim does not follow: its place, and how.
+    DoesNotFollow(String),
+    /// This other version has made it, and here it does not come out the same.
+    OtherVersion(String),
+    /// It cannot be replayed, for this reason.
+    NotReplayed(String),
+}
+
+impl Verdict {
+    /// Returns it in a word or two.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Follows(_) => "follows",
+            Self::Edited(_) => "edited",
+            Self::DoesNotFollow(_) => "does not follow",
+            Self::OtherVersion(_) => "other version",
+            Self::NotReplayed(_) => "not replayed",
+        }
+    }
+
+    /// Returns true where the file says what is not so.
+    pub const fn is_wrong(&self) -> bool {
+        matches!(self, Self::Edited(_) | Self::DoesNotFollow(_))
+    }
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let words = match self {
+            Self::Follows(_) => "The result follows from its inputs.".to_owned(),
+            Self::Edited(place) => format!("The file was edited after it was saved. The first change is at: {place}."),
+            Self::DoesNotFollow(how) => format!("The result does not follow from its inputs: {how}."),
+            Self::OtherVersion(version) => format!(
+                "Version {version} of HSM Dojo made this result, and this is version {VERSION}. It cannot be checked here. \
+                 Check it with the version that made it."
+            ),
+            Self::NotReplayed(why) => format!("The file is as it was saved, but not all of it was replayed: {why}."),
+        };
+        f.write_str(&visible(&words))
+    }
+}
+
+/// Checks a result. `lesson` is that of its exercise in the catalogue, if there is one.
+pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
+    let Opened { result, changed } = opened;
+    if let Some(place) = changed {
+        return Verdict::Edited(place.clone());
+    }
+    let lesson = result.own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
+    let Some(lesson) = lesson.filter(|lesson| (&lesson.id, &lesson.title) == (&result.exercise, &result.title)) else {
+        return match result.version == VERSION {
+            true => Verdict::DoesNotFollow(format!(
+                "exercise: there is no {} with the title {:?}",
+                result.exercise, result.title
+            )),
+            false => Verdict::OtherVersion(result.version.clone()),
+        };
+    };
+    let work = result
+        .attempts
+        .iter()
+        .fold(0_usize, |work, entry| work.saturating_add(Attempt::count(&entry.inputs)).saturating_add(START_WORK));
+    if work > WORK_MAX {
+        return Verdict::NotReplayed(format!("its attempts have more than {WORK_MAX} inputs"));
+    }
+    let mut verdict = Verdict::Follows(Vec::new());
+    for (index, entry) in result.attempts.iter().enumerate() {
+        let (number, counts) = (index + 1, result.counting() == Some(index));
+        // Another version may word or simulate in another way, so a difference says nothing.
+        let other = [&result.version, &entry.version].into_iter().find(|version| *version != VERSION);
+        // What keeps another attempt from being checked is a remark.
+        let replayed = match entry.gap() {
+            Some(_) if !counts => continue,
+            Some(why) => Err(Stop::NotReplayed(why)),
+            None => replay(result, entry, &lesson, runner).await,
+        };
+        match (replayed, other) {
+            (Ok(lab), _) if counts && !entry.claim.complete => verdict = Verdict::Follows(lacks(lab)),
+            (Err(Stop::NotReplayed(why)), _) => return Verdict::NotReplayed(format!("attempt {number} {why}")),
+            (Err(Stop::Differs(how)), None) => return Verdict::DoesNotFollow(format!("attempt {number}, {how}")),
+            (Err(Stop::Differs(_)), Some(other)) if counts || result.version != VERSION => {
+                return Verdict::OtherVersion(other.clone());
+            }
+            _ => {}
+        }
+    }
+    verdict
+}
+
+/// Why a replay has not confirmed an attempt.
+enum Stop {
+    /// The place in the attempt, and what differs there.
+    Differs(String),
+    /// The end of a sentence about the attempt.
+    NotReplayed(&'static str),
+}
+
+/// Replays an attempt, and returns its lab at the end.
+async fn replay(
+    result: &ResultFile,
+    entry: &Entry,
+    lesson: &Rc<Lesson>,
+    runner: &mut impl Runner,
+) -> Result<Lab, Stop> {
+    let mut lab =
+        begin(result, &entry.start, lesson).ok_or(Stop::Differs("start: it is not that of the exercise".to_owned()))?;
+    for (number, recorded) in (1..).zip(&entry.inputs) {
+        if matches!(recorded.input, Done::Fault(..) | Done::AddHsm) && !lab.offers_faults() {
+            return Err(Stop::Differs(format!("input {number}: this exercise has no tab Faults")));
+        }
+        for _ in 0..=recorded.again {
+            let job = match lab.awaited_job(recorded.terminal).filter(|_| recorded.input == Done::Job) {
+                Some(job) => {
+                    let answer = runner.run(&job).await;
+                    Some((
+                        job,
+                        answer.ok_or(Stop::NotReplayed("needs the part that makes keys, which does not work here"))?,
+                    ))
+                }
+                None => None,
+            };
+            lab.replay(recorded, job, runner.certificates());
+            if !runner.pause().await {
+                return Err(Stop::NotReplayed("was given up"));
+            }
+        }
+    }
+    let [claimed, found] = [&entry.claim, &Claim::of(lesson, &lab.outcome())].map(saved::write_tree);
+    match claimed.as_object().into_iter().flatten().find(|(name, value)| found[name] != **value) {
+        Some((name, value)) => {
+            Err(Stop::Differs(format!("{name}: the file says {value}, and the replay gives {}", found[name])))
+        }
+        None => Ok(lab),
+    }
+}
+
+/// Returns a lab at this start, if that is a start of the exercise.
+fn begin(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
+    if let Some(own) = &result.own {
+        return own.has_start(start).then(|| Lab::of_own(start.clone(), Rc::clone(own)));
+    }
+    let usual = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
+    let is_own = (&usual.lesson, usual.preset, usual.flavour) == (&start.lesson, start.preset, start.flavour);
+    is_own.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
+}
+
+/// Returns what is missing of the current step of a lab, a sentence for each part.
+fn lacks(lab: Lab) -> Vec<String> {
+    lab.missing_parts(FIRST_TERMINAL, true).iter().map(|said| view::plain_sentence(said)).collect()
+}
+
+/// Checks a result at once. `run` does the cryptographic jobs.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn verify_now(opened: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
+    use std::task::{Context, Poll, Waker};
+
+    struct InPlace(Rc<Certificates>, fn(&Job) -> JobOutput);
+
+    impl Runner for InPlace {
+        fn certificates(&self) -> &Rc<Certificates> {
+            &self.0
+        }
+
+        async fn run(&mut self, job: &Job) -> Option<JobOutput> {
+            Some(self.1(job))
+        }
+    }
+
+    let lesson = crate::course::built_in(&opened.result.exercise).map(Rc::new);
+    let mut runner = InPlace(Rc::new(Certificates::built_in()), run);
+    match std::pin::pin!(verify(opened, lesson, &mut runner)).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(verdict) => verdict,
+        Poll::Pending => unreachable!("this runner never waits"),
+    }
+}

@@ -1,0 +1,74 @@
+//! `hsm-dojo lesson`: tests a lesson of one's own, and prints what its author needs.
+
+use std::{path::Path, rc::Rc};
+
+use dojo_base::text::{undirected, visible};
+use dojo_cluster::assets::Certificates;
+
+use super::{
+    failure::Failure,
+    handed_file,
+    options::{Request, Subcommand},
+    screen::{self, Screen},
+};
+use crate::{
+    authoring::{self, Trial},
+    course, view,
+};
+
+/// What follows `hsm-dojo lesson`, with what each does.
+pub(super) const FORMS: &[(&str, &str)] = &[
+    ("check FILE...", "read lessons, and play their solutions, alternatives, near misses and examples"),
+    ("template", "print a small lesson to begin with"),
+    ("schema", "print the JSON Schema of lessons, for an editor"),
+    ("answers DRILL...", "print what is wrong in drills, such as drill-medium-4711"),
+];
+
+/// Exit status where a lesson has an error, or a test of it fails.
+const HAS_FLAWS: i32 = 1;
+
+/// Runs `hsm-dojo lesson` and returns the exit status.
+pub(super) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
+    let (what, rest) =
+        words.split_first().ok_or_else(|| Subcommand::Lesson.usage("lesson needs to know what to do"))?;
+    let text = match (what.to_str(), rest) {
+        (Some("check"), [_, ..]) => {
+            let passed: Vec<_> = rest.iter().map(|file| check(Path::new(file))).collect::<Result<_, _>>()?;
+            return Ok(if passed.contains(&false) { HAS_FLAWS } else { 0 });
+        }
+        (Some("template"), []) => authoring::TEMPLATE.to_owned(),
+        (Some("schema"), []) => authoring::SCHEMA.to_owned(),
+        (Some("answers"), [_, ..]) => rest.iter().map(|id| answers(&id.to_string_lossy())).collect::<Result<_, _>>()?,
+        _ => return Err(Subcommand::Lesson.usage(&format!("lesson {what:?} is not understood with these arguments"))),
+    };
+    Screen::new().print(&text).map(|()| 0)
+}
+
+/// Prints the flaws of a lesson as a compiler does. Returns true if it has none.
+fn check(path: &Path) -> Result<bool, Failure> {
+    let file = visible(&path.display().to_string()).into_owned();
+    let print = |text: &str| Screen::new().print(&format!("{}\n", undirected(text)));
+    let written = match handed_file::read(path).map(|text| authoring::load(&file, &text)) {
+        Ok(Ok(written)) => written,
+        Ok(Err(error)) => return print(&error.to_string()).map(|()| false),
+        Err(why) => {
+            screen::say(&format!("{file} was not checked: {why}."));
+            return Ok(false);
+        }
+    };
+    let trial = Trial::new(&written, Some(Rc::new(Certificates::built_in())), Some(dojo_jobs::run)).all();
+    trial.flaws.iter().try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
+    print(&format!("{file}: {}", trial.summary()))?;
+    Ok(trial.flaws.is_empty())
+}
+
+fn answers(id: &str) -> Result<String, Failure> {
+    let Some(drill) = course::built_in(id).filter(|lesson| !lesson.findings.is_empty()) else {
+        let levels = super::lookup::levels().join(", ");
+        return Err(Failure::Usage(format!(
+            "{id:?} is no drill; say drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
+        )));
+    };
+    let findings: String = drill.findings.iter().map(|said| format!("  {}\n", view::plain_sentence(said))).collect();
+    Ok(format!("{id}: {}\n{findings}", drill.title))
+}

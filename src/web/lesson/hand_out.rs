@@ -1,0 +1,141 @@
+//! Gives a task or a lesson of one's own to learners: as a file, or as a link where it fits.
+
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use crate::{
+    authoring::{EXAM_MINUTES, Handout},
+    lab::Own,
+    view,
+    web::{
+        browser,
+        elements::{button, field, group, primary_button, status},
+        storage,
+    },
+};
+
+/// The properties of these controls.
+#[derive(Clone, PartialEq, Properties)]
+pub struct HandOutProps {
+    /// Makes what is handed out, or says in a sentence why it cannot.
+    pub make: Callback<(), Result<Rc<Own>, String>>,
+    /// Changes with what `make` makes. A link of before is no longer shown then.
+    pub revision: u64,
+}
+
+/// What has become of the last press.
+#[derive(Clone, Default, PartialEq)]
+struct Outcome {
+    said: String,
+    link: Option<String>,
+}
+
+impl From<String> for Outcome {
+    fn from(said: String) -> Self {
+        Self { said, link: None }
+    }
+}
+
+/// The minutes of an examination, and the buttons.
+#[function_component]
+pub fn HandOut(HandOutProps { make, revision }: &HandOutProps) -> Html {
+    let (minutes, outcome) = (use_state_eq(String::new), use_state_eq(Outcome::default));
+    let setter = outcome.setter();
+    use_effect_with((*revision, (*minutes).clone()), move |_| setter.set(Outcome::default()));
+    let press = |act: fn(&Handout) -> Outcome| {
+        let (make, minutes, outcome) = (make.clone(), minutes.clone(), outcome.setter());
+        Callback::from(move |_| {
+            let handout = exam(&minutes).and_then(|exam| Ok(Handout { own: make.emit(())?, exam }));
+            outcome.set(handout.map_or_else(Outcome::from, |handout| act(&handout)));
+        })
+    };
+    let buttons = vec![
+        primary_button("Save as a file", press(save)),
+        button("Make a link", press(link)),
+        button("Try it", press(try_it)),
+    ];
+    let setter = minutes.setter();
+    let shown = outcome.link.as_deref().map(link_field);
+    html! {
+        <div class="form">
+            { field("Minutes, if it is an examination", "", Callback::from(move |text| setter.set(text))) }
+            { group("p", "row", buttons) }
+            { status(&outcome.said) }
+            { shown }
+        </div>
+    }
+}
+
+/// Returns a link for others, with a button that copies it.
+pub fn link_field(link: &str) -> Html {
+    html! { <LinkField key={link} link={link.to_owned()} /> }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+struct LinkProps {
+    link: String,
+}
+
+#[function_component]
+fn LinkField(LinkProps { link }: &LinkProps) -> Html {
+    let said = use_state_eq(|| "");
+    let (text, setter) = (link.clone(), said.setter());
+    let copy = Callback::from(move |_| {
+        let setter = setter.clone();
+        browser::copy(&text, move |is_copied| {
+            setter.set(if is_copied { "Copied." } else { "Select the link, and copy it." })
+        });
+    });
+    html! {
+        <div class="form">
+            <textarea aria-label="Link" readonly=true rows="3" value={link.clone()} />
+            <div class="row">{ button("Copy the link", copy) }{ status(&said) }</div>
+        </div>
+    }
+}
+
+/// Reads the minutes of an examination from a field.
+///
+/// # Errors
+/// What the field takes.
+pub fn exam(minutes: &str) -> Result<Option<u32>, String> {
+    match minutes.trim().parse() {
+        _ if minutes.trim().is_empty() => Ok(None),
+        Ok(minutes) if EXAM_MINUTES.contains(&minutes) => Ok(Some(minutes)),
+        _ => Err(format!(
+            "An examination has {} to {} minutes. Leave the field empty for none.",
+            EXAM_MINUTES.start(),
+            EXAM_MINUTES.end()
+        )),
+    }
+}
+
+fn save(handout: &Handout) -> Outcome {
+    browser::download(&handout.file_name(), &handout.write());
+    let (name, purpose) = (handout.file_name(), purpose(handout));
+    format!("Saved as {name}, {purpose}. Learners open it with “Open a task”, at the end of the first page.").into()
+}
+
+fn purpose(handout: &Handout) -> String {
+    let exam = |minutes| format!("as an examination of {}", view::counted(minutes as usize, "minute"));
+    handout.exam.map_or_else(|| "for practice".to_owned(), exam)
+}
+
+fn link(handout: &Handout) -> Outcome {
+    let Some(end) = handout.link() else {
+        return "This is too large for a link. Give it out as a file.".to_owned().into();
+    };
+    let link = format!("{}#/task/{end}", browser::page_address());
+    let mut said = format!("This link has all of the task in it, {}. Copy it whole.", purpose(handout));
+    if !link.starts_with("http") {
+        said += " It names a file on your computer, so others must put their own path before the #. A file is simpler.";
+    }
+    Outcome { said, link: Some(link) }
+}
+
+/// Opens it without the examination, which can be taken only once.
+fn try_it(handout: &Handout) -> Outcome {
+    browser::go(&storage::keep_handout(&Handout { exam: None, ..handout.clone() }).hash());
+    Outcome::default()
+}

@@ -1,0 +1,110 @@
+//! The page for the author of a lesson: it reads the file, plays its tests, and hands it out.
+
+use std::rc::Rc;
+
+use dojo_base::text::visible;
+use dojo_cluster::assets::Certificates;
+use yew::prelude::*;
+
+use super::{
+    following::{self, Followed, Source, use_followed},
+    titled,
+};
+use crate::{
+    authoring::{Flaw, SCHEMA, TEMPLATE, Trial, Written},
+    view,
+    web::{
+        browser,
+        elements::{button, file_button, group, list, primary_button, status, text_element},
+        lesson::HandOut,
+    },
+};
+
+const LEAD: &str = "A lesson is one text file in TOML. Begin with the template. The page docs/lesson-format.md of the project explains every field, fact and event.";
+
+const NEEDS_KEYS: &str =
+    "This lesson makes keys or signatures, so its tests do not run here. Play them with: hsm-dojo lesson check FILE";
+
+/// The properties of the page.
+#[derive(Clone, PartialEq, Properties)]
+pub struct AuthorProps {
+    /// The certificates of the devices; `None` until they have been fetched.
+    pub certificates: Option<Rc<Certificates>>,
+}
+
+/// The page.
+#[function_component]
+pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
+    let followed = use_followed();
+    // The revision of the file that was tested, with a sentence and the flaws.
+    let tested = use_state(|| None);
+    let download = |label, name: &'static str, text: &'static str| {
+        button(label, Callback::from(move |_| browser::download(name, text)))
+    };
+    let open = Callback::from(|files: Vec<_>| files.into_iter().take(1).map(Source::File).for_each(following::follow));
+    let mut buttons = vec![file_button("Open a lesson file", ".toml", false, open)];
+    if following::has_handles() {
+        buttons.insert(0, primary_button("Open a file and follow its changes", Callback::from(|_| following::pick())));
+    }
+    let mut parts = vec![
+        group(
+            "p",
+            "row",
+            vec![
+                download("Download the template", "lesson.toml", TEMPLATE),
+                download("Download the JSON Schema", "lesson.schema.json", SCHEMA),
+            ],
+        ),
+        group("p", "row", buttons),
+        status(&followed.as_ref().map(words).unwrap_or_default()),
+    ];
+    if let Some(Followed { lesson: Ok(written), revision, .. }) = followed {
+        let (entered, played, own) = (Rc::clone(&written), Rc::clone(&written), Rc::clone(&written.own));
+        let (certificates, setter) = (certificates.clone(), tested.setter());
+        let play = Callback::from(move |_| setter.set(Some((revision, test(&played, certificates.clone())))));
+        let enter = Callback::from(move |_| browser::go(&following::enter(&entered).hash()));
+        let (said, flaws) =
+            tested.as_ref().filter(|(of, _)| *of == revision).map(|(_, outcome)| outcome.clone()).unwrap_or_default();
+        parts.push(group(
+            "section",
+            "form",
+            vec![
+                text_element("h2", "", &written.own.lesson().title),
+                group("p", "row", vec![primary_button("Open the lesson", enter), button("Play its tests", play)]),
+                status(&said),
+                if flaws.is_empty() {
+                    Html::default()
+                } else {
+                    list("ul", "cards", "Tests that fail", flaws.iter().map(flaw).collect())
+                },
+                text_element("h2", "", "Give it out"),
+                html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
+            ],
+        ));
+    }
+    titled("", "A lesson of your own", LEAD, parts)
+}
+
+fn words(Followed { name, lesson, is_live, .. }: &Followed) -> String {
+    let live = if *is_live { " It is read again when you save it, also while you are in the lesson." } else { "" };
+    let words = match lesson {
+        Ok(written) => {
+            format!("{name} has {}, and no error.{live}", view::counted(written.own.lesson().steps.len(), "step"))
+        }
+        Err(why) => format!("{name}: {why}."),
+    };
+    visible(&words).into_owned()
+}
+
+fn test(written: &Written, certificates: Option<Rc<Certificates>>) -> (String, Vec<Flaw>) {
+    let trial = Trial::new(written, certificates, None).all();
+    if trial.lacked_job() { (NEEDS_KEYS.to_owned(), Vec::new()) } else { (trial.summary(), trial.flaws) }
+}
+
+fn flaw(Flaw { line, message, screen }: &Flaw) -> Html {
+    group(
+        "li",
+        "",
+        vec![text_element("p", "", &format!("Line {line}: {message}")), text_element("pre", "", &screen.join("\n"))],
+    )
+}
