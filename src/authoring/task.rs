@@ -33,12 +33,15 @@ pub struct Draft {
     pub hidden: Vec<String>,
     /// The goal.
     pub aims: Vec<Aim>,
+    /// The minutes of an examination, as they were written.
+    #[serde(default)]
+    pub minutes: String,
 }
 
 impl Default for Draft {
     fn default() -> Self {
         let hidden = HIDDEN[..2].iter().map(|(id, _)| (*id).to_owned()).collect();
-        Self { title: String::new(), text: String::new(), hidden, aims: Vec::new() }
+        Self { title: String::new(), text: String::new(), hidden, aims: Vec::new(), minutes: String::new() }
     }
 }
 

@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{
     handing::{agreeing, choose, download, fill, hand_in, in_lab, script, sees},
-    test_page::{CMU, TestPage, record, stored},
+    test_page::{CMU, TestPage, record, stored, until_drawn},
 };
 
 const SANDBOX: &str = "#/sandbox?preset=single&host=linux";
@@ -69,7 +69,9 @@ async fn a_link_has_the_task_with_its_history_and_may_be_an_examination() {
         "a.querySelectorAll('.task [type=checkbox]:checked').forEach((box, index) => index || box.click())",
         &[&page.get("main")],
     );
+    until_drawn().await;
     fill(&page, "Minutes", "20").await;
+    let page = page.reload().await;
     page.press("Make a link").await;
     let link = browser::field_value(&page.get("[aria-label=Link]"));
     let address = &link[link.find('#').unwrap()..];

@@ -22,6 +22,12 @@ pub struct HandOutProps {
     pub make: Callback<(), Result<Rc<Own>, String>>,
     /// Changes with what `make` makes. A link of before is no longer shown then.
     pub revision: u64,
+    /// What the field for the minutes has at first.
+    #[prop_or_default]
+    pub first: String,
+    /// Gets each change of that field.
+    #[prop_or_default]
+    pub on_minutes: Callback<String>,
 }
 
 /// What has become of the last press.
@@ -39,8 +45,8 @@ impl From<String> for Outcome {
 
 /// The minutes of an examination, and the buttons.
 #[function_component]
-pub fn HandOut(HandOutProps { make, revision }: &HandOutProps) -> Html {
-    let (minutes, outcome) = (use_state_eq(String::new), use_state_eq(Outcome::default));
+pub fn HandOut(HandOutProps { make, revision, first, on_minutes }: &HandOutProps) -> Html {
+    let (minutes, outcome) = (use_state_eq(|| first.clone()), use_state_eq(Outcome::default));
     let setter = outcome.setter();
     use_effect_with((*revision, (*minutes).clone()), move |_| setter.set(Outcome::default()));
     let press = |act: fn(&Handout) -> Outcome| {
@@ -56,10 +62,14 @@ pub fn HandOut(HandOutProps { make, revision }: &HandOutProps) -> Html {
         button("Try it", press(try_it)),
     ];
     let setter = minutes.setter();
+    let write = on_minutes.reform(move |text: String| {
+        setter.set(text.clone());
+        text
+    });
     let shown = outcome.link.as_deref().map(link_field);
     html! {
         <div class="form">
-            { field("Minutes, if it is an examination", "", Callback::from(move |text| setter.set(text))) }
+            { field("Minutes, if it is an examination", first, write) }
             { group("p", "row", buttons) }
             { status(&outcome.said) }
             { shown }

@@ -72,6 +72,8 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
     let (before, start) = (making.clone(), Rc::clone(&making.start));
     let change = keep.reform(move |draft| Making { draft, ..before.clone() });
     let draft = making.draft.clone();
+    let on_minutes = change.reform(move |minutes| Draft { minutes, ..draft.clone() });
+    let draft = making.draft.clone();
     let make = Callback::from(move |()| draft.task(&start.lab, Some(start.screens.clone())).map(Rc::new));
     let setter = state.setter();
     let discard = Callback::from(move |_| {
@@ -89,7 +91,7 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
             { hidden(&making.draft, &change) }
             <Goal handle={handle.clone()} start={making.start.lab.world().clone()} draft={making.draft.clone()} {change} />
             <h3>{ "Give it out" }</h3>
-            <HandOut {make} revision={making.revision} />
+            <HandOut {make} revision={making.revision} first={making.draft.minutes.clone()} {on_minutes} />
             { text_element("p", "help", "Whoever reads the file or the link can find the goal, the faults and the files of the lab in it.") }
             { group("p", "row", vec![quiet_button("Discard this draft", None, discard)]) }
         </section>
