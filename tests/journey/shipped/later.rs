@@ -15,8 +15,10 @@ const TOOLS: &str = "-later-tools-";
 const REST: &str = "-later-rest-";
 const MISSING: &str = "This part of HSM Dojo has not arrived";
 
-/// Maximum size of all files up to the first answer, in KB.
-const FIRST_ANSWER_MAX: f64 = 600.0;
+/// Download limits in compressed KB. They only catch accidents, such as a large dependency in the first chunk: raise
+/// them when a feature or a simpler design needs more room.
+const FIRST_PROMPT_KB_MAX: f64 = 450.0;
+const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_100.0;
 
 #[test]
 fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
@@ -44,22 +46,35 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
 }
 
 #[test]
-fn the_first_answer_needs_little() {
+fn the_download_size_stays_within_its_limits() {
     let page = Page::open_impatient();
-    for (lesson, other) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
+    for lesson in [LINUX, WINDOWS] {
+        // Holding back the later chunks shows that the app gets this far without them.
         page.forget_app();
-        page.site().spoil(Some((TOOLS, Fault::Hangs)));
+        page.site().spoil(Some((FILE, Fault::Hangs)));
         page.visit(lesson.route);
         page.await_prompt(lesson.laptop);
-        lesson.way.iter().for_each(|(line, prompt)| page.run(line, prompt));
-        // The certificates, and what the tools share with the other shell, are asked for together with the tools.
-        let kilobytes: f64 = page.ask(&format!(
-            "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-                .filter(({{ name }}) => !name.includes('assets.pem') && !name.includes('{other}'))
-                .reduce((sum, {{ encodedBodySize }}) => sum + encodedBodySize / 1000, 0)",
-        ));
-        assert!((300.0..FIRST_ANSWER_MAX).contains(&kilobytes), "{}: {kilobytes} KB", lesson.route);
+        let kilobytes = downloaded_kilobytes(&page);
+        assert!((100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to the prompt", lesson.route);
+
+        page.forget_app();
+        page.site().spoil(Some((REST, Fault::Hangs)));
+        page.visit(lesson.route);
+        page.await_prompt(lesson.laptop);
+        for (line, prompt) in lesson.way {
+            page.run(line, prompt);
+        }
+        page.run(lesson.start, CMU);
+        let kilobytes = downloaded_kilobytes(&page);
+        assert!((300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to CMU", lesson.route);
     }
+}
+
+fn downloaded_kilobytes(page: &Page) -> f64 {
+    page.ask(
+        "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
+            .reduce((sum, { encodedBodySize }) => sum + encodedBodySize / 1000, 0)",
+    )
 }
 
 #[test]
