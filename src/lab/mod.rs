@@ -3,7 +3,7 @@
 //! A [`Lab`] is a world, the terminals that work on it, and the lesson with its progress. [`Lab::apply`] is
 //! deterministic: the same start, inputs and times give the same effects.
 
-mod chunks;
+pub mod chunks;
 mod edits;
 mod input;
 mod lesson;

@@ -1,13 +1,19 @@
-//! A saved lab in parts: a head that is written at every save, and chunks of the audit logs and of the keys, each
-//! of which is written once.
+//! A lab saved in parts: a head that is rewritten on every save, and [chunks](super::chunks) that are written once.
 //!
-//! The head names the last [chunk](super::chunks) of each log, so its size does not depend on how long the lab has been
-//! used. A lab without sealed chunks has the same form as [`Lab::save`] gives it.
+//! The head only holds references to audit logs, keys and backups, so its size doesn't depend on how much of them there
+//! is. A lab that has no chunks is saved exactly as [`Lab::save`] writes it.
+//!
+//! A *bundle* is a head that carries its chunks with it. [`Lab::save`] writes one for a lab with many keys or bulky
+//! backups, which would otherwise repeat every key once per HSM and once per backup.
 
-use std::rc::Rc;
+use std::{collections::BTreeMap, rc::Rc};
 
-use dojo_base::saved;
-use dojo_cluster::hsm::key_pages;
+use dojo_base::saved::{self, Value};
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{PAGE_SIZE, key_pages},
+    service::Account,
+};
 use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
@@ -15,14 +21,14 @@ use serde::{
 
 use super::{
     Lab, Own, Start,
-    chunks::{ChunkKey, ChunkReader, ChunkWriter},
-    save::{LoadError, PARTS_FORMAT, SavedHead, SavedLab},
+    chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWriter, reachable},
+    save::{BACKUPS_FORMAT, LoadError, PARTS_FORMAT, SavedHead, SavedLab},
     state::State,
     undo::UndoHistory,
 };
-use crate::{course::Tally, handed::PROGRAM};
+use crate::{course::Tally, handed::PROGRAM, host::World};
 
-/// The saved form of a head. `sealed` names, for each saved state and each of its devices, the last sealed chunk.
+/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per state.
 #[derive(Serialize, Deserialize)]
 struct Head<S, T> {
     program: String,
@@ -31,18 +37,125 @@ struct Head<S, T> {
     state: T,
     #[serde(default)]
     tally: Tally,
+    /// The last sealed log chunk of each HSM.
     sealed: Vec<Vec<Option<ChunkKey>>>,
-    /// For each state, the pages of the keys of each device; nothing where no state has a key.
-    #[serde(default, skip_serializing_if = "has_no_page")]
-    keys: Vec<KeyPages>,
+    /// The key pages of each HSM. Left out if no state has any keys.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    keys: Vec<Vec<Vec<ChunkKey>>>,
+    /// The backups, for the states whose backups are bulky. Left out if there are no such states.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    accounts: Vec<Option<AccountChunks>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     own: Option<Rc<Own>>,
+    /// The text of every chunk, in a bundle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    chunks: Option<BTreeMap<ChunkKey, String>>,
 }
 
-type KeyPages = Vec<Vec<ChunkKey>>;
+impl<S, T> Head<S, T> {
+    /// Returns the chunks that the head refers to directly.
+    fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
+        let logs = self.sealed.iter().flatten().flatten();
+        let keys = self.keys.iter().flatten().flatten();
+        logs.chain(keys).chain(self.accounts.iter().flatten().flat_map(AccountChunks::roots))
+    }
 
-fn has_no_page(states: &[KeyPages]) -> bool {
-    states.iter().flatten().all(Vec::is_empty)
+    /// Serializes the head and lists its chunks. If it has none, the text comes from `one_text` instead.
+    fn into_parts(self, writer: &ChunkWriter, one_text: impl FnOnce() -> String) -> SavedParts
+    where
+        Self: Serialize,
+    {
+        let chunks = writer.reachable(self.roots());
+        SavedParts { head: if chunks.is_empty() { one_text() } else { saved::write(&self) }, chunks }
+    }
+
+    /// Separates the references from the rest of the head.
+    fn take_detached(&mut self) -> Detached {
+        Detached {
+            sealed: std::mem::take(&mut self.sealed),
+            keys: std::mem::take(&mut self.keys),
+            accounts: std::mem::take(&mut self.accounts),
+        }
+    }
+}
+
+/// What was detached from each of a head's states.
+#[derive(Default)]
+struct Detached {
+    sealed: Vec<Vec<Option<ChunkKey>>>,
+    keys: Vec<Vec<Vec<ChunkKey>>>,
+    accounts: Vec<Option<AccountChunks>>,
+}
+
+impl Detached {
+    /// Moves a state's audit logs, keys and bulky backups into chunks.
+    fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
+        let mut sealed = Vec::new();
+        let mut keys = Vec::new();
+        for hsm in state.world.devices_mut() {
+            sealed.push(writer.seal_end(&hsm.detach_sealed()));
+            keys.push(key_pages(hsm.detach_keys().as_slice()).map(|page| writer.key_page(page)).collect());
+        }
+        self.sealed.push(sealed);
+        self.keys.push(keys);
+        let account = state.world.account.as_mut().filter(|account| account.has_bulky_backups());
+        self.accounts.push(account.map(|account| writer.detach_account(Rc::make_mut(account))));
+    }
+
+    /// Returns the head for what is left of the states, in the oldest format that can express it.
+    fn into_head<'a, T>(self, start: &'a Start, state: T, tally: &Tally, own: Option<Rc<Own>>) -> Head<&'a Start, T> {
+        let Self { sealed, mut keys, mut accounts } = self;
+        if keys.iter().flatten().all(Vec::is_empty) {
+            keys.clear();
+        }
+        if accounts.iter().all(Option::is_none) {
+            accounts.clear();
+        }
+        Head {
+            program: PROGRAM.to_owned(),
+            format: if accounts.is_empty() { PARTS_FORMAT } else { BACKUPS_FORMAT },
+            start,
+            state,
+            tally: tally.clone(),
+            sealed,
+            keys,
+            accounts,
+            own,
+            chunks: None,
+        }
+    }
+
+    /// Reverses [`Detached::add`] for each state, in the same order.
+    fn attach(&self, states: Vec<&mut State>, chunks: &mut ChunkReader<'_>) -> Result<(), LoadError> {
+        same_length(states.len(), self.sealed.len())?;
+        for optional in [self.keys.len(), self.accounts.len()] {
+            if optional > 0 {
+                same_length(states.len(), optional)?;
+            }
+        }
+        for (index, state) in states.into_iter().enumerate() {
+            let mut devices: Vec<_> = state.world.devices_mut().collect();
+            if let Some(pages) = self.keys.get(index) {
+                same_length(devices.len(), pages.len())?;
+                for (hsm, pages) in devices.iter_mut().zip(pages) {
+                    hsm.attach_keys(chunks.keys(pages)?.into());
+                }
+            }
+            same_length(devices.len(), self.sealed[index].len())?;
+            for (hsm, last) in devices.into_iter().zip(&self.sealed[index]) {
+                hsm.attach_sealed(chunks.chain(last.as_ref())?);
+            }
+            if let Some(Some(account)) = self.accounts.get(index) {
+                chunks.attach_account(state.world.account.as_mut().map(Rc::make_mut), account)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
+    let damaged = || LoadError::Damaged("it does not name one audit log for each HSM".to_owned());
+    (one == other).then_some(()).ok_or_else(damaged)
 }
 
 /// A head, and the keys of all chunks that belong to it.
@@ -53,24 +166,37 @@ pub struct SavedParts {
     pub chunks: Vec<ChunkKey>,
 }
 
-impl ChunkWriter {
-    /// Returns a state without its sealed chunks, with the last chunk of each device's log and the pages of its
-    /// keys.
-    fn detach(&mut self, state: &State, named: &mut Vec<ChunkKey>) -> (State, Vec<Option<ChunkKey>>, KeyPages) {
-        let mut state = state.clone();
-        let (mut last_chunks, mut keys) = (Vec::new(), Vec::new());
-        for hsm in state.world.devices_mut() {
-            let mut chain = self.seal(None, &hsm.detach_sealed());
-            last_chunks.push(chain.last().cloned());
-            // A chunk brings all chunks before it, so those in front of a known one are known.
-            let unknown = chain.iter().rposition(|key| named.contains(key)).map_or(0, |index| index + 1);
-            named.extend(chain.drain(unknown..));
-            let pages: Vec<_> = key_pages(&hsm.detach_keys()).map(|page| self.page(page)).collect();
-            named.extend(pages.iter().filter(|page| !named.contains(page)).cloned().collect::<Vec<_>>());
-            keys.push(pages);
-        }
-        (state, last_chunks, keys)
-    }
+/// Returns the head of a single state.
+fn lab_head<'a>(
+    start: &'a Start,
+    state: &State,
+    tally: &Tally,
+    own: Option<Rc<Own>>,
+    writer: &mut ChunkWriter,
+) -> Head<&'a Start, State> {
+    let mut state = state.clone();
+    let mut detached = Detached::default();
+    detached.add(&mut state, writer);
+    detached.into_head(start, state, tally, own)
+}
+
+/// Returns `true` if writing everything inline would repeat a lot of data.
+pub(super) fn needs_bundle(world: &World) -> bool {
+    let account = world.account.as_deref();
+    let others = account.into_iter().flat_map(|account| &account.clusters).map(|record| &record.cluster);
+    let mut nodes = others.chain([&world.cluster]).flat_map(Cluster::nodes);
+    account.is_some_and(Account::has_bulky_backups)
+        || nodes.any(|node| node.hsm().key_list().len() > PAGE_SIZE as usize)
+}
+
+/// Returns a lab as a bundle.
+pub(super) fn write_bundle(start: &Start, state: &State, tally: &Tally, own: Option<Rc<Own>>) -> String {
+    let mut writer = ChunkWriter::default();
+    let mut head = lab_head(start, state, tally, own, &mut writer);
+    let keys = writer.reachable(head.roots());
+    head.format = BACKUPS_FORMAT;
+    head.chunks = Some(keys.into_iter().filter_map(|key| writer.text(&key).map(|text| (key, text))).collect());
+    saved::write(&head)
 }
 
 impl SavedLab {
@@ -79,59 +205,45 @@ impl SavedLab {
     /// # Errors
     /// [`LoadError`], also where a chunk is missing or damaged.
     pub fn read_parts(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
-        let Some(Head { start, mut state, tally, sealed, keys, own, .. }) = read_head::<State>(head)? else {
-            return Self::read(head);
-        };
-        attach([&mut state], &sealed, &keys, chunks)?;
-        Self::checked(start, state, tally, own)
+        let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
+        if names_outside_chunks(&tree) { Self::from_head(read_head(&tree)?, chunks) } else { Self::read_tree(&tree) }
+    }
+
+    /// Returns the lab in parts.
+    pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
+        let head = lab_head(&self.start, &self.state, &self.tally, self.own.clone(), chunk_writer);
+        head.into_parts(chunk_writer, || self.save())
+    }
+
+    /// Reads a bundle.
+    pub(super) fn read_bundle(tree: &Value) -> Result<Self, LoadError> {
+        let mut head = read_head(tree)?;
+        let texts = head.chunks.take().unwrap_or_default();
+        Self::from_head(head, &mut ChunkReader::new(|key| texts.get(key).cloned()))
+    }
+
+    fn from_head(mut head: Head<Start, State>, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
+        head.take_detached().attach(vec![&mut head.state], chunks)?;
+        Self::checked(head.start, head.state, head.tally, head.own)
     }
 }
 
 impl Lab {
     /// Returns the lab in parts, without its undo history ([`Lab::save_undo_parts`]).
     pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
-        let mut chunks = Vec::new();
-        let (state, last_chunks, keys) = chunk_writer.detach(&self.state, &mut chunks);
-        if chunks.is_empty() {
-            return SavedParts { head: self.save(), chunks };
-        }
-        let head = Head {
-            program: PROGRAM.to_owned(),
-            format: PARTS_FORMAT,
-            start: &self.start,
-            state,
-            tally: self.tally.clone(),
-            sealed: vec![last_chunks],
-            keys: vec![keys],
-            own: self.own.clone(),
-        };
-        SavedParts { head: saved::write(&head), chunks }
+        let head = lab_head(&self.start, &self.state, &self.tally, self.own.clone(), chunk_writer);
+        head.into_parts(chunk_writer, || self.save())
     }
 
     /// Returns the undo history in parts: the next `steps_max` snapshots for undo and for redo.
     pub fn save_undo_parts(&self, steps_max: usize, chunk_writer: &mut ChunkWriter) -> SavedParts {
-        let (mut history, mut chunks, mut sealed) = (self.history.truncated(steps_max), Vec::new(), Vec::new());
-        let mut keys = Vec::new();
+        let mut history = self.history.truncated(steps_max);
+        let mut detached = Detached::default();
         for snapshot in history.snapshots_mut() {
-            let (state, last_chunks, pages) = chunk_writer.detach(&snapshot.state, &mut chunks);
-            snapshot.state = state.into();
-            sealed.push(last_chunks);
-            keys.push(pages);
+            detached.add(Rc::make_mut(&mut snapshot.state), chunk_writer);
         }
-        if chunks.is_empty() {
-            return SavedParts { head: self.save_undo_history(steps_max), chunks };
-        }
-        let head = Head {
-            program: PROGRAM.to_owned(),
-            format: PARTS_FORMAT,
-            start: &self.start,
-            state: history,
-            tally: self.tally.clone(),
-            sealed,
-            keys,
-            own: None,
-        };
-        SavedParts { head: saved::write(&head), chunks }
+        let head = detached.into_head(&self.start, history, &self.tally, None);
+        head.into_parts(chunk_writer, || self.save_undo_history(steps_max))
     }
 
     /// Replaces the undo history by one that was saved in parts. Logs share the chunks that they have in common, also
@@ -140,28 +252,39 @@ impl Lab {
     /// # Errors
     /// [`LoadError`], also where it belongs to another lab, or a chunk is missing. Nothing changes then.
     pub fn load_undo_parts(&mut self, head: &str, chunks: &mut ChunkReader<'_>) -> Result<(), LoadError> {
-        let Some(Head { start, state: mut history, tally, sealed, keys, .. }) = read_head::<UndoHistory>(head)? else {
+        let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
+        if !names_outside_chunks(&tree) {
             return self.load_undo_history(head);
-        };
-        attach(history.snapshots_mut().map(|snapshot| Rc::make_mut(&mut snapshot.state)), &sealed, &keys, chunks)?;
-        self.replace_undo_history(&start, &tally, history)
-    }
-}
-
-/// Returns true for a head that names chunks.
-pub fn is_in_parts(head: &str) -> bool {
-    matches!(read_head::<IgnoredAny>(head), Ok(Some(_)))
-}
-
-/// Reads a head; `None` for a text that is not in parts, which another function reads.
-fn read_head<T: DeserializeOwned>(text: &str) -> Result<Option<Head<Start, T>>, LoadError> {
-    let tree = saved::parse(text).map_err(LoadError::Unreadable)?;
-    match saved::read_tree::<SavedHead>(&tree) {
-        Ok(head) if head.program == PROGRAM && head.format == PARTS_FORMAT => {
-            saved::read_tree(&tree).map(Some).map_err(|error| LoadError::Damaged(error.to_string()))
         }
-        _ => Ok(None),
+        let mut head = read_head::<UndoHistory>(&tree)?;
+        let detached = head.take_detached();
+        let states = head.state.snapshots_mut().map(|snapshot| Rc::make_mut(&mut snapshot.state));
+        detached.attach(states.collect(), chunks)?;
+        self.replace_undo_history(&head.start, &head.tally, head.state)
     }
+}
+
+/// Returns `true` for a head whose chunks are stored separately.
+pub fn is_in_parts(head: &str) -> bool {
+    saved::parse(head).is_ok_and(|tree| names_outside_chunks(&tree) && read_head::<IgnoredAny>(&tree).is_ok())
+}
+
+fn is_head(tree: &Value) -> bool {
+    saved::read_tree::<SavedHead>(tree)
+        .is_ok_and(|head| head.program == PROGRAM && [PARTS_FORMAT, BACKUPS_FORMAT].contains(&head.format))
+}
+
+/// Returns `true` for a head that carries its chunks with it.
+pub(super) fn is_bundle(tree: &Value) -> bool {
+    is_head(tree) && tree.get("chunks").is_some()
+}
+
+fn names_outside_chunks(tree: &Value) -> bool {
+    is_head(tree) && !is_bundle(tree)
+}
+
+fn read_head<T: DeserializeOwned>(tree: &Value) -> Result<Head<Start, T>, LoadError> {
+    saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
 }
 
 /// Returns the keys of all chunks that a saved lab or undo history names, directly or through other chunks.
@@ -169,48 +292,10 @@ fn read_head<T: DeserializeOwned>(text: &str) -> Result<Option<Head<Start, T>>, 
 /// # Errors
 /// [`LoadError`] where the head cannot be read, or a chunk is missing or damaged.
 pub fn named_chunks(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Vec<ChunkKey>, LoadError> {
-    let (sealed, keys) = read_head::<IgnoredAny>(head)?.map(|head| (head.sealed, head.keys)).unwrap_or_default();
-    let mut named: Vec<_> = keys.into_iter().flatten().flatten().collect();
-    named.sort();
-    named.dedup();
-    for last in sealed.into_iter().flatten() {
-        let mut next = last;
-        while let Some(key) = next.filter(|key| !named.contains(key)) {
-            next = chunks.read(&key)?.previous;
-            named.push(key);
-        }
+    let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
+    if !names_outside_chunks(&tree) {
+        return Ok(Vec::new());
     }
-    Ok(named)
-}
-
-/// Puts the sealed chunks back in front of the logs of saved states. `sealed` has the last chunk of each device of each
-/// state.
-fn attach<'a>(
-    states: impl IntoIterator<Item = &'a mut State>,
-    sealed: &[Vec<Option<ChunkKey>>],
-    keys: &[KeyPages],
-    chunks: &mut ChunkReader<'_>,
-) -> Result<(), LoadError> {
-    let states: Vec<_> = states.into_iter().collect();
-    same_length(states.len(), sealed.len())?;
-    same_length(if keys.is_empty() { 0 } else { states.len() }, keys.len())?;
-    for (index, (state, last_chunks)) in states.into_iter().zip(sealed).enumerate() {
-        let mut devices: Vec<_> = state.world.devices_mut().collect();
-        if let Some(pages) = keys.get(index) {
-            same_length(devices.len(), pages.len())?;
-            for (hsm, pages) in devices.iter_mut().zip(pages) {
-                hsm.attach_keys(Rc::new(chunks.keys(pages)?));
-            }
-        }
-        same_length(devices.len(), last_chunks.len())?;
-        for (hsm, last) in devices.into_iter().zip(last_chunks) {
-            hsm.attach_sealed(chunks.chain(last.as_ref())?);
-        }
-    }
-    Ok(())
-}
-
-fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
-    let damaged = || LoadError::Damaged("it does not name one audit log for each HSM".to_owned());
-    (one == other).then_some(()).ok_or_else(damaged)
+    let named = reachable(read_head::<IgnoredAny>(&tree)?.roots(), |key| chunks.references(key))?;
+    Ok(named.into_iter().collect())
 }

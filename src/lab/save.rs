@@ -10,7 +10,7 @@ use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    Lab, Own, Start,
+    Lab, Own, Start, parts,
     state::State,
     undo::{Snapshot, UndoHistory},
 };
@@ -23,8 +23,11 @@ use crate::{
 /// Version of the saved form in one text.
 pub const SAVE_FORMAT: u32 = 1;
 
-/// Version of the saved form in parts, a head and chunks. It is the latest version.
+/// Version of the saved form in parts, a head and chunks.
 pub(super) const PARTS_FORMAT: u32 = 2;
+
+/// The latest version: like [`PARTS_FORMAT`], with backups in chunks too, and optionally bundled into one text.
+pub(super) const BACKUPS_FORMAT: u32 = 3;
 
 /// The saved form of a part of a lab.
 #[derive(Serialize, Deserialize)]
@@ -70,11 +73,11 @@ pub enum LoadError {
 }
 
 impl LoadError {
-    /// Returns why a lab of this format version is not read from one text; `None` where it is.
+    /// Returns why a lab of this format version can't be read without its chunks, or `None` if it has none.
     pub fn of_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
-            PARTS_FORMAT => Some(Self::InParts),
+            PARTS_FORMAT | BACKUPS_FORMAT => Some(Self::InParts),
             newer => Some(Self::Newer(newer)),
         }
     }
@@ -92,7 +95,7 @@ impl fmt::Display for LoadError {
             Self::Newer(format) => {
                 write!(
                     f,
-                    "a later version of HSM Dojo saved this (format {format}; this one reads up to format {PARTS_FORMAT})"
+                    "a later version of HSM Dojo saved this (format {format}; this one reads up to format {BACKUPS_FORMAT})"
                 )
             }
             Self::Damaged(what) => write!(f, "this lab is damaged ({what})"),
@@ -109,10 +112,10 @@ fn damaged(what: &str) -> LoadError {
 /// A saved lab that was read and checked. It can be looked at, saved again and quarantined without its lesson.
 #[derive(Clone, Debug)]
 pub struct SavedLab {
-    start: Start,
-    state: State,
-    tally: Tally,
-    own: Option<Rc<Own>>,
+    pub(super) start: Start,
+    pub(super) state: State,
+    pub(super) tally: Tally,
+    pub(super) own: Option<Rc<Own>>,
 }
 
 impl SavedLab {
@@ -121,7 +124,18 @@ impl SavedLab {
     /// # Errors
     /// [`LoadError`]; the text is not changed, so it can be quarantined.
     pub fn read(text: &str) -> Result<Self, LoadError> {
-        let Saved { start, state, tally, own, .. } = read::<State>(text)?;
+        Self::read_tree(&saved::parse(text).map_err(LoadError::Unreadable)?)
+    }
+
+    /// Like [`SavedLab::read`], for text that has already been parsed as JSON.
+    ///
+    /// # Errors
+    /// As for [`SavedLab::read`].
+    pub fn read_tree(tree: &saved::Value) -> Result<Self, LoadError> {
+        if parts::is_bundle(tree) {
+            return Self::read_bundle(tree);
+        }
+        let Saved { start, state, tally, own, .. } = read::<State>(tree)?;
         Self::checked(start, state, tally, own)
     }
 
@@ -175,7 +189,7 @@ impl SavedLab {
 
     /// Returns the lab as text to be saved.
     pub fn save(&self) -> String {
-        write(&self.start, &self.state, &self.tally, self.own.clone())
+        write_lab(&self.start, &self.state, &self.tally, self.own.clone())
     }
 
     /// Opens the lab with the lesson that it carries, or else with the one that its start names.
@@ -193,7 +207,7 @@ impl SavedLab {
 impl Lab {
     /// Returns the lab as text to be saved, without its undo history ([`Lab::save_undo_history`]).
     pub fn save(&self) -> String {
-        write(&self.start, &self.state, &self.tally, self.own.clone())
+        write_lab(&self.start, &self.state, &self.tally, self.own.clone())
     }
 
     /// Returns the undo history as text to be saved beside the lab: the next `steps_max` snapshots for undo and for
@@ -233,7 +247,8 @@ impl Lab {
     /// # Errors
     /// [`LoadError`], also if the history belongs to another lab. Nothing is changed then.
     pub fn load_undo_history(&mut self, text: &str) -> Result<(), LoadError> {
-        let Saved { start, state: history, tally, .. } = read::<UndoHistory>(text)?;
+        let tree = saved::parse(text).map_err(LoadError::Unreadable)?;
+        let Saved { start, state: history, tally, .. } = read::<UndoHistory>(&tree)?;
         self.replace_undo_history(&start, &tally, history)
     }
 
@@ -265,19 +280,26 @@ impl Lab {
     }
 }
 
+fn write_lab(start: &Start, state: &State, tally: &Tally, own: Option<Rc<Own>>) -> String {
+    if parts::needs_bundle(&state.world) {
+        parts::write_bundle(start, state, tally, own)
+    } else {
+        write(start, state, tally, own)
+    }
+}
+
 fn write(start: &Start, state: &impl Serialize, tally: &Tally, own: Option<Rc<Own>>) -> String {
     let saved = Saved { program: PROGRAM.to_owned(), format: SAVE_FORMAT, start, state, tally: tally.clone(), own };
     saved::write(&saved)
 }
 
-fn read<T: DeserializeOwned>(text: &str) -> Result<Saved<Start, T>, LoadError> {
-    let tree = saved::parse(text).map_err(LoadError::Unreadable)?;
-    let head: SavedHead = saved::read_tree(&tree).map_err(|_| LoadError::Foreign)?;
+fn read<T: DeserializeOwned>(tree: &saved::Value) -> Result<Saved<Start, T>, LoadError> {
+    let head: SavedHead = saved::read_tree(tree).map_err(|_| LoadError::Foreign)?;
     if head.program != PROGRAM || head.kind.is_some() {
         return Err(LoadError::Foreign);
     }
     if let Some(error) = LoadError::of_format(head.format.into()) {
         return Err(error);
     }
-    saved::read_tree(&tree).map_err(|error| LoadError::Damaged(error.to_string()))
+    saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
 }

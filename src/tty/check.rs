@@ -70,6 +70,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
             report += &format!("does not hold: {}{}\n", visible(words), claim.exceptions(&world));
         }
     }
+    target.ensure_intact()?;
     Screen::new().print(&report)?;
     Ok(if report.is_empty() { 0 } else { DOES_NOT_HOLD })
 }

@@ -84,6 +84,11 @@ impl Exchange {
         Self { file: self.file.map(StateFile::with_old_records), ..self }
     }
 
+    /// Reads the contents of the world's backups, which only a command that restores one needs.
+    pub fn with_backup_contents(self) -> Self {
+        Self { file: self.file.map(StateFile::with_backup_contents), ..self }
+    }
+
     /// Changes the world as other processes have left it. Nothing is saved if `act` fails.
     pub fn change<T>(&mut self, lab: &mut Lab, act: impl FnOnce(&mut Lab) -> Result<T, Failure>) -> Result<T, Failure> {
         let client = self.client();
@@ -119,7 +124,9 @@ impl Exchange {
         lab.set_world(world);
         // An earlier process with the number of this one has ended.
         lab.drop_lost_clients(|other| if other == client { opened } else { file.is_present(&state, other) });
-        let outcome = act(lab)?;
+        let outcome = act(lab);
+        file.ensure_intact()?;
+        let outcome = outcome?;
         self.folder.iter().try_for_each(|folder| folder.export(&before, lab.world()))?;
         if is_changed || state.world() != lab.world() {
             state.set_world(lab.world().clone());

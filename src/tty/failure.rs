@@ -53,6 +53,10 @@ pub(super) enum StateError {
     Damaged(String),
     /// More bytes than a state file may have.
     TooLarge,
+    /// Saving the change would take the file over its size limit.
+    WouldBeTooLarge,
+    /// Saving the change would nest the JSON more deeply than it can be read back.
+    WouldBeTooDeep,
     /// A folder or a device.
     NotAFile,
     /// A symbolic link to a file that is not there.
@@ -127,6 +131,15 @@ impl fmt::Display for StateError {
             Self::Newer(format) => write!(f, "a later version of HSM Dojo wrote this (format {format}). {KEPT}"),
             Self::Damaged(what) => write!(f, "this state file is damaged ({what}). {KEPT}"),
             Self::TooLarge => write!(f, "this is larger than a state file of HSM Dojo may be. {KEPT}"),
+            Self::WouldBeTooLarge => write!(
+                f,
+                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} To make room, \
+                 delete backups or keys that you no longer need.",
+                super::state_file::BYTES_MAX >> 30
+            ),
+            Self::WouldBeTooDeep => {
+                write!(f, "the change was rejected because it's nested too deeply to be saved. {UNCHANGED}")
+            }
             Self::NotAFile => write!(f, "this is not a plain file. Name a file."),
             Self::DanglingLink(target) => {
                 let target = target.display();

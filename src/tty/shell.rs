@@ -62,7 +62,7 @@ pub(super) fn run(options: Options) -> Result<i32, Failure> {
     if let Some(level) = drill {
         lesson = Some(lookup::lesson(&DrillId::random(level, settings.seed()).to_string())?);
     }
-    let file = settings.state.as_deref().map(StateFile::open).transpose()?;
+    let file = settings.state.as_deref().map(StateFile::open).transpose()?.map(StateFile::recent_records_only);
     let lock = file.as_ref().map(StateFile::lock).transpose()?;
     let state = lock.as_ref().map(FileLock::read).transpose()?.flatten();
     if let (Some(file), Some(state)) = (&file, &state) {

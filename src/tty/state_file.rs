@@ -1,5 +1,5 @@
-//! State files: reads the two kinds, a world and a lab, locks them, and replaces them atomically. A world with a long
-//! audit log or many users is a [`Journal`], to which a save appends.
+//! State files: reads the two kinds, a world and a lab, locks them, and replaces them atomically. A large world is a
+//! [`Journal`], to which a save appends.
 //!
 //! A file that cannot be read as a state file is refused and left as it is, byte for byte. Processes that share a state
 //! file use a lock file beside it. Each that may hold device sessions also keeps a small file of its own locked there,
@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     failure::{Failure, StateError},
-    journal::{self, Journal, Save, format_2},
+    journal::{self, Damage, Journal, Save, Scope, format_2, format_3},
     lock_file::{self, LockFile},
     origin::Origin,
     paths::folder_of,
@@ -43,6 +43,10 @@ const PROGRAM: &str = "hsm-dojo";
 const WORLD: &str = "world";
 /// Format version of a world.
 const WORLD_FORMAT: u32 = 1;
+/// The size limit for a state file. Reading and saving share it, so whatever is saved can be opened again.
+pub(super) const BYTES_MAX: u64 = 1 << 30;
+/// How every state file starts. A large file that starts differently is rejected without being read.
+const SIGNATURE: &[u8] = b"{\"program\":\"hsm-dojo\"";
 /// How often the lock of a lab is tried. A shell keeps the lock as long as it runs; any other command is done sooner.
 const TRIES: u32 = 100;
 /// Time between two tries.
@@ -57,8 +61,10 @@ pub(super) struct StateFile {
     journal: RefCell<Journal>,
     /// The world of the last save that the journal knows.
     known: RefCell<Option<SharedWorld>>,
-    /// Old audit records of a world are not read.
-    recent: bool,
+    scope: Scope,
+    damage: Damage,
+    /// [`BYTES_MAX`], except in tests.
+    bytes_max: u64,
 }
 
 /// An exclusive lock on a state file, released on drop.
@@ -163,7 +169,14 @@ impl StateFile {
         }
         // Resolves symbolic links, so that replacing the file keeps the link.
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-        let file = Self { path, journal: RefCell::default(), known: RefCell::default(), recent: false };
+        let file = Self {
+            path,
+            journal: RefCell::default(),
+            known: RefCell::default(),
+            scope: Scope { old_records: true, backup_contents: true },
+            damage: Damage::default(),
+            bytes_max: BYTES_MAX,
+        };
         if let Ok(target) = fs::read_link(&file.path) {
             return Err(file.error(StateError::DanglingLink(target)));
         }
@@ -171,16 +184,37 @@ impl StateFile {
         Ok(file)
     }
 
-    /// Leaves old audit records of a world out, so that reading takes no longer where there are many. A world that is
-    /// saved again keeps them.
+    /// Skips a world's old audit records and the contents of its backups, so that reading doesn't get slower as they
+    /// pile up. Saving still keeps them.
     pub fn recent_records_only(self) -> Self {
-        Self { recent: true, ..self }
+        self.with_scope(Scope { old_records: false, backup_contents: false })
     }
 
-    /// Reads all audit records from now on.
+    /// Reads the contents of backups from now on, which a command needs in order to restore one.
+    pub fn with_backup_contents(self) -> Self {
+        let scope = Scope { backup_contents: true, ..self.scope };
+        self.with_scope(scope)
+    }
+
+    /// Reads everything from now on.
     pub fn with_old_records(self) -> Self {
+        self.with_scope(Scope { old_records: true, backup_contents: true })
+    }
+
+    fn with_scope(self, scope: Scope) -> Self {
         self.forget();
-        Self { recent: false, ..self }
+        Self { scope, ..self }
+    }
+
+    #[cfg(test)]
+    pub fn with_size_limit(self, bytes_max: u64) -> Self {
+        Self { bytes_max, ..self }
+    }
+
+    /// Fails if any keys or backups were damaged. They're parsed on first use, so call this after using a world and
+    /// before showing the result. Saving does its own check.
+    pub fn ensure_intact(&self) -> Result<(), Failure> {
+        if self.damage.was_found() { Err(self.unreadable(journal::Error::Damaged)) } else { Ok(()) }
     }
 
     /// Returns the path, without symbolic links if the file exists.
@@ -198,7 +232,7 @@ impl StateFile {
     fn kind(&self) -> Result<Option<Kind>, Failure> {
         Ok(match self.contents()? {
             None => None,
-            Some(Contents::Journal(_) | Contents::Format2(_)) => Some(Kind::World),
+            Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => Some(Kind::World),
             Some(Contents::Text(text)) => Some(kind(&text).map_err(|error| self.error(error))?),
         })
     }
@@ -286,17 +320,16 @@ impl StateFile {
         let mut file = File::open(&self.path).map_err(unreadable)?;
         let mut bytes = Vec::new();
         (&file).take(journal::HEADER.len() as u64).read_to_end(&mut bytes).map_err(unreadable)?;
-        let (is_journal, is_format_2) = (bytes == journal::HEADER.as_bytes(), bytes == format_2::HEADER.as_bytes());
-        if metadata.len() > if is_journal || is_format_2 { journal::BYTES_MAX } else { saved::BYTES_MAX as u64 } {
+        if metadata.len() > self.bytes_max || metadata.len() > saved::BYTES_MAX as u64 && !bytes.starts_with(SIGNATURE)
+        {
             return Err(self.error(StateError::TooLarge));
         }
-        if is_journal {
-            return Ok(Some(Contents::Journal(file)));
-        }
-        if is_format_2 {
-            return Ok(Some(Contents::Format2(file)));
-        }
-        file.read_to_end(&mut bytes).map_err(unreadable)?;
+        match str::from_utf8(&bytes) {
+            Ok(journal::HEADER) => return Ok(Some(Contents::Journal(file))),
+            Ok(format_3::HEADER) => return Ok(Some(Contents::Format3(file))),
+            Ok(format_2::HEADER) => return Ok(Some(Contents::Format2(file))),
+            _ => file.read_to_end(&mut bytes).map_err(unreadable)?,
+        };
         if bytes.is_empty() {
             // An empty file, as mktemp creates it, holds nothing to lose.
             return Ok(None);
@@ -315,6 +348,9 @@ impl StateFile {
             Some(Contents::Format2(file)) => {
                 self.read_format_2(file).map(|shared| Some(State::World(Box::new(shared))))
             }
+            Some(Contents::Format3(file)) => {
+                self.read_format_3(&file).map(|shared| Some(State::World(Box::new(shared))))
+            }
             Some(Contents::Journal(file)) => {
                 let shared = self.read_journal(&file).inspect_err(|_| self.forget())?;
                 return Ok(Some(State::World(Box::new(shared))));
@@ -329,9 +365,16 @@ impl StateFile {
         if let Some(known) = self.known.borrow().as_ref().filter(|_| journal.is_current(file)) {
             return Ok(known.clone());
         }
-        let mut shared = self.parse_world(&journal.read(file, self.recent).map_err(|error| self.unreadable(error))?)?;
-        journal.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
+        let mut shared = self.parse_world(&journal.read(file, self.scope).map_err(|error| self.unreadable(error))?)?;
+        journal.attach(&mut shared.world, &self.damage).map_err(|error| self.unreadable(error))?;
         self.known.replace(Some(shared.clone()));
+        Ok(shared)
+    }
+
+    fn read_format_3(&self, file: &File) -> Result<SharedWorld, Failure> {
+        let mut saved = format_3::Saved::read(file).map_err(|error| self.unreadable(error))?;
+        let mut shared = self.parse_world(&saved.text)?;
+        saved.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
         Ok(shared)
     }
 
@@ -357,34 +400,56 @@ impl StateFile {
     fn unreadable(&self, error: journal::Error) -> Failure {
         match error {
             journal::Error::System(error) => self.system("it cannot be read", error),
-            journal::Error::Damaged => self.error(StateError::Damaged("a part is missing".to_owned())),
+            journal::Error::Damaged => self.error(StateError::Damaged("part of it is missing or corrupted".to_owned())),
         }
     }
 
-    /// Saves a world: appends what has changed, if it is large.
+    /// Saves a world, by appending what has changed if it's large.
     fn write_world(&self, shared: &SharedWorld) -> Result<(), Failure> {
-        // A file that is to be replaced may be damaged.
+        // A file that is about to be replaced may be damaged.
         let old = if let Ok(Some(Contents::Journal(file))) = self.contents() { Some(file) } else { None };
-        let save = self.journal.borrow_mut().save(old.as_ref(), &shared.world, |world| shared.text(world));
-        let written = match save.map_err(|error| self.unreadable(error))? {
-            None => {
-                self.forget();
-                return self.write(&shared.text(&shared.world));
+        let mut is_too_deep = false;
+        let save = self.journal.borrow_mut().save(old.as_ref(), &shared.world, self.bytes_max, |world| {
+            let text = shared.text(world);
+            is_too_deep = saved::is_too_deep(&text);
+            text
+        });
+        let Some(save) = save.map_err(|error| self.unreadable(error))? else {
+            self.forget();
+            return self.write(&shared.text(&shared.world));
+        };
+        let written = match save {
+            Save::Whole(bytes) => {
+                self.check_reopens(bytes.len() as u64, is_too_deep)?;
+                self.replace(&bytes)
             }
-            Some(Save::Whole(bytes)) => self.replace(&bytes),
-            Some(Save::Append(at, bytes)) => {
+            Save::Append(offset, bytes) => {
+                self.check_reopens(offset + bytes.len() as u64, is_too_deep)?;
                 let opened = OpenOptions::new().write(true).open(&self.path);
-                opened.and_then(|mut file| journal::append(&mut file, at, &bytes))
+                opened.and_then(|mut file| journal::append(&mut file, offset, &bytes))
             }
         };
-        let metadata = written.and_then(|()| fs::metadata(&self.path)).inspect_err(|_| self.forget());
+        let metadata = written.and_then(|()| fs::metadata(&self.path));
         self.journal.borrow_mut().saved(metadata.map_err(|error| self.system("it cannot be written", error))?.ino());
         self.known.replace(Some(shared.clone()));
         Ok(())
     }
 
     fn write(&self, text: &str) -> Result<(), Failure> {
+        self.check_reopens(text.len() as u64, saved::is_too_deep(text))?;
         self.replace(text.as_bytes()).map_err(|error| self.system("it cannot be written", error))
+    }
+
+    /// Rejects a save that couldn't be opened again, or that was computed from damaged data.
+    fn check_reopens(&self, file_bytes: u64, is_too_deep: bool) -> Result<(), Failure> {
+        self.ensure_intact()?;
+        if file_bytes > self.bytes_max {
+            Err(self.error(StateError::WouldBeTooLarge))
+        } else if is_too_deep {
+            Err(self.error(StateError::WouldBeTooDeep))
+        } else {
+            Ok(())
+        }
     }
 
     /// Writes a temporary file and renames it, so that a reader sees either the old text or the new one. The caller has
@@ -436,7 +501,8 @@ impl FileLock<'_> {
     /// Replaces the state.
     pub fn save(&self, state: &State) -> Result<(), Failure> {
         match state {
-            State::World(shared) => self.file.write_world(shared),
+            // The journal assumes that its last save was written.
+            State::World(shared) => self.file.write_world(shared).inspect_err(|_| self.file.forget()),
             State::Lab(lab) => self.file.write(&lab.save()),
         }
     }
@@ -475,7 +541,9 @@ enum Contents {
     Text(String),
     /// A world with what was appended.
     Journal(File),
-    /// The same in an earlier form. The file is read up to the end of its first line.
+    /// A journal of format 3.
+    Format3(File),
+    /// A journal of format 2, read up to the end of its first line.
     Format2(File),
 }
 
@@ -493,7 +561,7 @@ fn kind(text: &str) -> Result<Kind, StateError> {
 
 /// Parses a text. A later version may have a file of several lines, the first of which says so.
 fn parsed(text: &str) -> Result<saved::Value, StateError> {
-    saved::parse(text).map_err(|error| {
+    saved::parse_any_size(text).map_err(|error| {
         let first = text.lines().next().and_then(|line| saved::parse(line).ok());
         match first.map(|tree| kind_of_tree(&tree)) {
             Some(Err(StateError::Newer(format))) if format > journal::FORMAT => StateError::Newer(format),
@@ -524,7 +592,7 @@ fn parse(text: &str) -> Result<State, StateError> {
                 .map_err(|error: saved::Error| StateError::Damaged(error.to_string()))?;
             Ok(State::World(Box::new(SharedWorld { world, origin, installation })))
         }
-        Kind::Lab => SavedLab::read(text).map(|lab| State::Lab(Box::new(lab))).map_err(|error| match error {
+        Kind::Lab => SavedLab::read_tree(&tree).map(|lab| State::Lab(Box::new(lab))).map_err(|error| match error {
             LoadError::Unreadable(error) => StateError::Unreadable(error),
             LoadError::Foreign => StateError::Foreign,
             LoadError::InParts => StateError::InParts,
@@ -566,7 +634,7 @@ mod tests {
             (&[b'['; 200], "it is nested deeper than anything"),
             (b"{\"program\":\"other\"}", "this is no state file of HSM Dojo. It was left"),
             (br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#, "choose “Save this lab” in the settings"),
-            (br#"{"program":"hsm-dojo","format":3}"#, "a later version of HSM Dojo wrote this (format 3)"),
+            (br#"{"program":"hsm-dojo","format":4}"#, "a later version of HSM Dojo wrote this (format 4)"),
         ] {
             fs::write(&path, bytes).unwrap();
             let opened = StateFile::open(&path).and_then(|file| file.read());

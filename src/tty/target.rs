@@ -45,7 +45,13 @@ impl Target {
         }
     }
 
-    /// Reads the world. A world that the options begin is not saved.
+    /// Fails if the keys that were used since [`Target::world`] turned out to be damaged.
+    pub fn ensure_intact(&self) -> Result<(), Failure> {
+        self.file.ensure_intact()
+    }
+
+    /// Reads the world. A world that the options begin is not saved. A caller that looks at keys must call
+    /// [`Target::ensure_intact`] before it prints anything.
     pub fn world(&self) -> Result<World, Failure> {
         match self.file.read()? {
             Some(state) => {

@@ -94,7 +94,11 @@ impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
         let screen = Screen::new().strict(settings.strict).for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
         let config = args.first().filter(|_| tool != Tool::Aws).map_or("", String::as_str);
-        let (exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
+        let (mut exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
+        // Creating a cluster is the only way to restore a backup.
+        if tool == Tool::Aws && args.iter().any(|arg| arg == "create-cluster") {
+            exchange = exchange.with_backup_contents();
+        }
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
         Ok(Self { lab, exchange, clock, passed: 0, screen })

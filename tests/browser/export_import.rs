@@ -170,7 +170,7 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
         ("[1, 2]".to_owned(), "did not save it"),
         ("{\"program\":\"other\"}".to_owned(), "did not save it"),
         (changed("\"format\":1", "\"format\":2"), "a part of a lab"),
-        (changed("\"format\":1", "\"format\":3"), "a later version"),
+        (changed("\"format\":1", "\"format\":4"), "a later version"),
         ("{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(), "a later version"),
         (changed("\"format\":1", "\"format\":99999999999"), "a later version"),
         (changed("\"lesson\":null", "\"lesson\":\"activate-moon\""), "activate-moon"),

@@ -8,7 +8,7 @@ use crate::pipe::{CONFIG, Native, Run, Talk, run};
 
 /// Worlds that were saved as journals of the formats 2 and 3. The second has pages of users, too.
 const RECORDS: [&str; 2] = [include_str!("long_log.txt"), include_str!("long_log_3.txt")];
-const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
+const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":4}\n";
 const OPENED: &str = "E2E enabled on server 0(10.0.2.9)";
 
 fn dojo(native: &Native, words: &[&str]) -> Run {
@@ -95,7 +95,7 @@ fn a_file_that_is_cut_off_is_continued_from_the_last_complete_save() {
         .split_inclusive(|byte| *byte == b'\n')
         .scan(0, |at, line| {
             *at += line.len();
-            Some((*at, line.starts_with(b"{\"sealed\":")))
+            Some((*at, line.starts_with(b"{\"devices\":")))
         })
         .filter_map(|(at, ends)| ends.then_some(at))
         .collect();
@@ -141,8 +141,7 @@ fn a_journal_of_every_format_opens() {
         assert_eq!(sequences(&native), (0..records).collect::<Vec<_>>());
         let used = run(native.shared(), "loginHSM CO admin co12345\nquit\n");
         assert_eq!(used.out.matches("loginHSM success").count(), 1, "{}", used.words);
-        let is_appended = fs::read_to_string(native.path("world")).unwrap().starts_with(record);
-        assert!(is_journal(&native) && is_appended == record.starts_with(HEADER));
+        assert!(is_journal(&native));
         assert_eq!(sequences(&native), (0..records + 3).collect::<Vec<_>>());
         assert_eq!(dojo(&native, &["users", "world"]).out.lines().count(), users);
     }

@@ -34,6 +34,7 @@ mod keys;
 mod keys_openssl;
 mod keys_reference;
 mod lab;
+mod large_state;
 mod lesson_texts;
 mod lessons;
 mod long_logs;

@@ -452,7 +452,7 @@ fn wrong_state_files_are_refused_and_kept() {
         ("HSM_DOJO_STATE", of_format(&world, 2), "later version"),
         ("--state", "shopping list\n".to_owned(), "no state file"),
         ("--state", damaged(&lab), "damaged"),
-        ("--state", of_format(&lab, 3), "later version"),
+        ("--state", of_format(&lab, 4), "later version"),
         ("--state", of_format(&lab, 2), "“Save this lab”"),
         ("--state", "[".repeat(200), "nested deeper"),
         ("--state", lab[..9].to_owned(), "not JSON (EOF while parsing a string at line 1 column 9)"),

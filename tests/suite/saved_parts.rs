@@ -208,8 +208,8 @@ fn a_missing_or_damaged_chunk_is_an_error() {
     }
     let foreign = head.replace("hsm-dojo", "other");
     assert!(matches!(store.read(&foreign), Err(LoadError::Foreign)));
-    let newer = head.replacen("\"format\":2", "\"format\":3", 1);
-    assert!(matches!(store.read(&newer), Err(LoadError::Newer(3))));
+    let newer = head.replacen("\"format\":2", "\"format\":4", 1);
+    assert!(matches!(store.read(&newer), Err(LoadError::Newer(4))));
 }
 
 #[test]

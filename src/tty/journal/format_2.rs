@@ -13,7 +13,7 @@ use dojo_base::saved;
 use dojo_cluster::hsm::{AuditChunk, AuditEvent};
 use serde::Deserialize;
 
-use super::{COUNT_MAX, END, Error, read_line};
+use super::{Error, LOG_CHUNKS_MAX, format_3::FOOTER_START, lines::parse_line};
 use crate::host::World;
 
 /// The first line.
@@ -42,21 +42,21 @@ pub struct Saved {
 impl Saved {
     pub fn read(bytes: &[u8]) -> Result<Self, Error> {
         let lines: Vec<_> = bytes.split_inclusive(|byte| *byte == b'\n').collect();
-        let last = lines.iter().rposition(|line| line.starts_with(END) && line.ends_with(b"\n"));
+        let last = lines.iter().rposition(|line| line.starts_with(FOOTER_START) && line.ends_with(b"\n"));
         let [earlier @ .., state, end] = &lines[..=last.ok_or(Error::Damaged)?] else { return Err(Error::Damaged) };
         let mut logs = BTreeMap::<_, Vec<_>>::new();
         for line in earlier.iter().filter(|line| line.starts_with(b"{\"log\":")) {
-            let Chunk { log, chunk, events } = read_line(line)?;
+            let Chunk { log, chunk, events } = parse_line(line)?;
             let known = logs.entry(log).or_default();
-            if !(known.len()..COUNT_MAX).contains(&chunk) {
+            if !(known.len()..LOG_CHUNKS_MAX).contains(&chunk) {
                 return Err(Error::Damaged);
             }
             // Older ones were dropped.
             known.resize(chunk, AuditChunk::absent());
             known.push(AuditChunk::new(events).ok_or(Error::Damaged)?);
         }
-        let text = String::from_utf8(state.to_vec()).ok().filter(|text| saved::parse(text).is_ok());
-        Ok(Self { text: text.ok_or(Error::Damaged)?, end: read_line(end)?, logs })
+        let text = String::from_utf8(state.to_vec()).ok().filter(|text| saved::parse_any_size(text).is_ok());
+        Ok(Self { text: text.ok_or(Error::Damaged)?, end: parse_line(end)?, logs })
     }
 
     /// Puts the chunks in front of the logs of the world.

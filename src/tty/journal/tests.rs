@@ -1,5 +1,7 @@
 //! Tests of the journal, through the state file.
 
+mod backups;
+
 use std::{fs, path::PathBuf};
 
 use dojo_cluster::{hsm::UserType, secret::Secret};
@@ -111,7 +113,7 @@ fn the_bytes_of_a_save_do_not_grow_with_the_log() {
     assert!((1..=40).contains(&rewritten), "the file is written anew now and then: {rewritten}");
     let whole = fs::read_to_string(&folder.path).unwrap();
     let log = whole.lines().filter(|line| line.starts_with("{\"key\":")).map(str::len).sum::<usize>() as u64;
-    assert!(folder.size() < 2 * log.max(STALE_BYTES_MIN) + (1 << 16), "{} for {log}", folder.size());
+    assert!(folder.size() < 2 * log.max(GROWTH_BYTES_MIN) + (1 << 16), "{} for {log}", folder.size());
     assert_eq!(folder.read(), world);
 }
 
@@ -232,11 +234,11 @@ fn a_file_that_was_replaced_by_a_copy_is_read_anew() {
 fn the_newest_records_of_a_very_long_log_are_kept() {
     let (folder, mut world) = (Folder::new(), world());
     let file = folder.file();
-    let bound = CHUNKS_MAX * 64;
+    let bound = LOG_CHUNKS_KEPT * 64;
     record(&mut world, IPS[0], bound + 10_000);
     save(&file, &world);
-    let chunks = || chunk_lines(&fs::read(&folder.path).unwrap()).count();
-    assert_eq!(chunks(), CHUNKS_MAX);
+    let chunks = || chunk_lines(&fs::read(&folder.path).unwrap(), 0).count();
+    assert_eq!(chunks(), LOG_CHUNKS_KEPT);
     // A process that has no old records in memory writes the file anew, too.
     let (other, mut most) = (folder.file().recent_records_only(), 0);
     while chunks() > most {
@@ -250,7 +252,7 @@ fn the_newest_records_of_a_very_long_log_are_kept() {
             save(&other, &recent);
         }
     }
-    assert!(most > CHUNKS_MAX && chunks() <= CHUNKS_MAX + 1, "{most} {}", chunks());
+    assert!(most > LOG_CHUNKS_KEPT && chunks() <= LOG_CHUNKS_KEPT + 1, "{most} {}", chunks());
     let read = folder.read();
     let log = read.cluster.at(IPS[0]).unwrap().audit_log();
     assert_eq!(lengths(&read), lengths(&world));
@@ -268,7 +270,7 @@ fn a_change_of_one_user_among_many_appends_one_page() {
     let whole = saved::write(&world).len() as u64;
     assert!(folder.size() < whole / 15, "equal pages are written once: {} of {whole}", folder.size());
     let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect();
-    let pages = || fs::read_to_string(&folder.path).unwrap().lines().filter(|line| line.starts_with('[')).count();
+    let pages = || fs::read_to_string(&folder.path).unwrap().matches(r#""chunk":{"users":"#).count();
     let other = folder.file();
     for (round, on) in [&addresses[..], &addresses[3..5]].into_iter().enumerate() {
         let (before, password) = (pages(), Secret::new(&world.salt, &format!("password{round}")));
@@ -308,22 +310,52 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
     save(&folder.file(), &world);
     let text = fs::read_to_string(&folder.path).unwrap();
     let changes = [
-        ("\",4],[null", "\",99999999999],[null"),
-        (",[null,0]],\"pages", "],\"pages"),
-        ("\"pages\":[[", "\"pages\":[[1"),
-        ("\"pages\":[[", "\"pages\":[[0,99999999999],["),
-        ("\"users\":[[],[0,1]", "\"users\":[[],[0,2]"),
-        ("\"users\":[[],[0,1]", "\"users\":[[0,1]"),
-        ("],\"kept\":", "],\"kept\":-"),
-        (",\"state\":", ",\"state\":9"),
+        ("\"log_chunks\":4", "\"log_chunks\":99999999999"),
+        (",{}],\"account", "],\"account"),
+        ("\"spans\":[[", "\"spans\":[[1"),
+        ("\"spans\":[[", "\"spans\":[[0,99999999999],["),
+        ("{\"users\":[\"", "{\"users\":[\"0"),
+        ("\"account\":{}", "\"account\":{\"backups\":[\"00\"]}"),
+        ("\"compacted_bytes\":", "\"compacted_bytes\":-"),
+        ("\"world_bytes\":", "\"world_bytes\":9"),
+        ("\"name\":\"user_70\"", "\"name\":\"user_07\""),
         ("\"sequence\":70,", "\"sequence\":71,"),
     ];
     assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
     assert_refused(&folder, &[HEADER.to_owned()]);
     assert_refused(&folder, &without_lines(&text));
-    fs::write(&folder.path, text.replacen("\"format\":3", "\"format\":4", 1)).unwrap();
+    fs::write(&folder.path, text.replacen("\"format\":4", "\"format\":5", 1)).unwrap();
     let refused = StateFile::open(&folder.path);
-    assert!(matches!(refused, Err(Failure::State { error: StateError::Newer(4), .. })), "{refused:?}");
+    assert!(matches!(refused, Err(Failure::State { error: StateError::Newer(5), .. })), "{refused:?}");
+}
+
+#[test]
+fn a_corrupted_footer_is_reported_instead_of_falling_back_to_the_save_before() {
+    let folder = Folder::new();
+    let file = folder.file();
+    let mut world = world();
+    for _ in 0..2 {
+        record(&mut world, IPS[0], 100);
+        save(&file, &world);
+    }
+    let text = fs::read_to_string(&folder.path).unwrap();
+    assert_refused(&folder, &[format!("{}?\n", text.trim_end())]);
+}
+
+#[test]
+fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
+    let folder = Folder::new();
+    let text = include_str!("../../../tests/suite/backups_3.txt");
+    let changes = [
+        ("\",2],[", "\",99999999999],["),
+        ("\"key_pages\":[[", "\"key_pages\":[[1"),
+        ("\"key_pages\":[[", "\"key_pages\":[[0,99999999999],["),
+        ("\"keys\":[[0,1]", "\"keys\":[[0,2]"),
+        ("\"users\":[[],[]]", "\"users\":[[]]"),
+        ("\"sequence\":70,", "\"sequence\":71,"),
+    ];
+    assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
+    assert_refused(&folder, &[format_3::HEADER.to_owned()]);
 }
 
 #[test]

@@ -26,7 +26,7 @@ use super::{
 use crate::{
     authoring::Handout,
     handed::PROGRAM,
-    lab::{ChunkReader, LoadError, SAVE_FORMAT, SavedLab},
+    lab::{ChunkKey, ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
     results::Dated,
     web::addresses::LabAddress,
 };
@@ -44,8 +44,10 @@ pub enum Contents {
     Lab {
         /// The address to which it belongs.
         address: LabAddress,
-        /// The lab in one text.
+        /// The head of the lab.
         lab: String,
+        /// The lab's chunks, under their storage keys.
+        chunks: Records,
         /// Its screens in one text.
         screens: Option<String>,
         /// The task or the lesson that it carries.
@@ -73,7 +75,7 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
         _ if file["kind"] == "result" => {
             Err("it is a result. The first page leads to “For instructors”, where results are opened".to_owned())
         }
-        Value::Null => read_lab(text, &file),
+        Value::Null => read_lab(&file),
         records => {
             check_format(&file, SAVE_FORMAT)?;
             if records.as_object().is_some_and(|records| records.len() > RECORDS_MAX) {
@@ -86,14 +88,15 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
     }
 }
 
-fn read_lab(text: &str, file: &Value) -> Result<Contents, String> {
-    if let Some(error) = file["format"].as_u64().and_then(LoadError::of_format) {
+fn read_lab(file: &Value) -> Result<Contents, String> {
+    let lab = SavedLab::read_tree(file);
+    if let Err(error @ (LoadError::InParts | LoadError::Newer(_))) = &lab {
         return Err(error.to_string());
     }
     if let Some(id) = file["start"]["lesson"].as_str().filter(|id| LabAddress::lesson(id).is_none()) {
         return Err(format!("it is of the lesson {id:?}, which this version of HSM Dojo does not have"));
     }
-    let lab = SavedLab::read(text).map_err(|error| error.to_string())?;
+    let lab = lab.map_err(|error| error.to_string())?;
     let address =
         LabAddress::of(lab.start()).ok_or("its lab does not start like any that this version of HSM Dojo has")?;
     if address.exam().is_some() && is_stored(address) {
@@ -110,7 +113,12 @@ fn read_lab(text: &str, file: &Value) -> Result<Contents, String> {
         saved::read_tree(&file["attempts"]).map_err(|error| format!("it is damaged (attempts.{error})"))?;
     let attempts = attempts.into_iter().flatten().filter(|dated| dated.attempt.start == *lab.start()).collect();
     let carried = lab.own().cloned().map(|own| Handout { own, exam: address.exam() });
-    Ok(Contents::Lab { address, lab: lab.save(), screens, carried, attempts })
+    // In one text, a lab that this browser had room for might no longer fit.
+    let mut writer = ChunkWriter::default();
+    let parts = lab.save_parts(&mut writer);
+    let record = |key: &ChunkKey| Some((format!("{LOG}{}.{}", address.name(), key.as_str()), writer.text(key)?));
+    let chunks = parts.chunks.iter().filter_map(record).collect();
+    Ok(Contents::Lab { address, lab: parts.head, chunks, screens, carried, attempts })
 }
 
 fn read_records(records: &Value) -> Option<Contents> {
@@ -142,8 +150,8 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
     let storage = BrowserStorage::open()?;
     let (before, unsaved) = (storage.all(), all_unsaved());
     let done = match contents {
-        Contents::Lab { address, lab, screens, carried, attempts } => {
-            let records = LabRecords { lab, screens: screens.as_deref(), undo: None, parts: &[] };
+        Contents::Lab { address, lab, chunks, screens, carried, attempts } => {
+            let records = LabRecords { lab, screens: screens.as_deref(), undo: None, parts: chunks };
             replace_lab(&storage, *address, &records).map(|()| {
                 carried.iter().for_each(|handout| _ = keep_handout(handout));
                 attempts.iter().cloned().for_each(add_attempt);

@@ -4,6 +4,7 @@
 //! syntax and its depth, and only then its content. Reading changes nothing: an error leaves the record as it is, and
 //! says what is wrong.
 
+mod lazy;
 mod tree;
 
 use std::fmt;
@@ -11,6 +12,7 @@ use std::fmt;
 use serde::{Serialize, de::DeserializeOwned};
 pub use serde_json::Value;
 
+pub use self::lazy::Lazy;
 use self::tree::Node;
 
 /// Maximum size of a text in bytes. The audit log of a world grows with every operation, so there is room for many
@@ -83,14 +85,22 @@ pub fn parse(text: &str) -> Result<Value, Error> {
     if text.len() > BYTES_MAX {
         return Err(Error::TooLarge);
     }
+    parse_any_size(text)
+}
+
+/// Like [`parse`], for a caller that enforces its own size limit.
+///
+/// # Errors
+/// The text is nested too deeply or isn't JSON.
+pub fn parse_any_size(text: &str) -> Result<Value, Error> {
     if text.trim_ascii_start().starts_with(['{', '[']) && is_too_deep(text) {
         return Err(Error::TooDeep);
     }
     serde_json::from_str(text).map_err(|error| Error::NotJson(error.to_string()))
 }
 
-/// Returns true for a text with more than [`DEPTH_MAX`] open brackets at some place, not counting those in strings.
-fn is_too_deep(text: &str) -> bool {
+/// Returns `true` if JSON text is nested more deeply than [`parse`] accepts.
+pub fn is_too_deep(text: &str) -> bool {
     let (mut depth, mut in_string, mut escaped) = (0_u32, false, false);
     text.bytes().any(|byte| {
         match byte {

@@ -19,7 +19,7 @@ impl Cluster {
 
     /// Returns true if any HSM has a key.
     pub fn has_keys(&self) -> bool {
-        self.nodes.iter().any(|node| !node.hsm().keys().is_empty())
+        self.nodes.iter().any(|node| !node.hsm().key_list().is_empty())
     }
 
     /// Returns true if its HSMs can read the masked objects of another cluster: both go back to one initialization.

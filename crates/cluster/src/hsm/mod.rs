@@ -28,8 +28,8 @@ pub use certificate::{Card, CertificateKind, Verdict, first_certificate};
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
-    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyOperation, KeyQuorum, LABEL_MAX, Lifetime,
-    MaskedKey, Source, key_pages,
+    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyList, KeyOperation, KeyQuorum, LABEL_MAX,
+    Lifetime, MaskedKey, Source, key_pages,
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{Closing, MaskedUser, Operation, Reply};
@@ -40,6 +40,7 @@ pub use quorum::{Approval, RECORD_LENGTH, Service, TOKENS_MAX, Token, TokenScope
 pub use rules::is_user_name;
 use serde::{Deserialize, Serialize};
 pub use user::{KeyChange, PublicKey, User, UserType};
+pub use users::user_pages;
 
 use crate::secret::Secret;
 
@@ -158,8 +159,8 @@ pub struct Hsm {
     #[serde(default)]
     last_token: u32,
     /// In rising handle, and shared with snapshots and other devices as the users are.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    keys: Rc<Vec<Rc<Key>>>,
+    #[serde(default, skip_serializing_if = "KeyList::is_empty")]
+    keys: KeyList,
     /// The highest handle that a key has ever had.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     last_key: u32,
@@ -169,6 +170,10 @@ pub struct Hsm {
 
 /// Users that a device holds at most (`docs/reference/hsm-model.md` 11).
 pub const USERS_MAX: usize = 1_024;
+
+/// Users and keys are saved in pages that each cover this many consecutive IDs or handles. Saved pages are named by
+/// their content, so changing this would only make them stop being shared.
+pub const PAGE_SIZE: u32 = 64;
 
 /// Characters of a user name at most (`docs/reference/cmu.md` 7.3). The log cuts a longer one.
 const NAME_MAX: usize = 31;
@@ -197,7 +202,7 @@ impl Hsm {
             m_values: MValues::default(),
             tokens: Vec::new(),
             last_token: 0,
-            keys: Rc::default(),
+            keys: KeyList::default(),
             last_key: 0,
             mutual_tls: Rc::default(),
         };
@@ -255,8 +260,13 @@ impl Hsm {
     /// Returns about how many bytes it has in memory that an earlier or later state of it does not share.
     pub fn bytes_apart(&self, other: &Self) -> usize {
         let users = if Rc::ptr_eq(&self.users, &other.users) { 0 } else { self.users.len() };
-        let keys = if Rc::ptr_eq(&self.keys, &other.keys) { 0 } else { self.keys.len() };
+        let keys = if self.keys.contents().ptr_eq(other.keys.contents()) { 0 } else { self.keys.len() };
         size_of::<Self>() + (users + keys) * size_of::<Rc<User>>() + size_of_val(self.log.tail())
+    }
+
+    /// Returns `true` if it has more users or keys than fit on one saved page.
+    pub fn exceeds_one_page(&self) -> bool {
+        self.users.len().max(self.keys.len()) > PAGE_SIZE as usize
     }
 
     /// Returns the users in rising user id.

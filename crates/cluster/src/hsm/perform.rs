@@ -6,8 +6,8 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, Lifetime, MaskedUser, NAME_MAX, Opcode,
-    Operation, PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
+    AuditEvent, AuditResponse, Client, Closing, Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX, Opcode, Operation,
+    PublicKey, Reply, Service, Session, SessionHandle, User, UserType,
 };
 
 /// What the audit log says of an operation: its name there, and the user or the keys that it is about.
@@ -205,7 +205,7 @@ impl Hsm {
     /// Forgets the quorum tokens and the session keys of a login: its session has ended, or has another user.
     fn end_login(&mut self, handle: SessionHandle) {
         self.tokens.retain(|token| token.session() != handle);
-        self.remove_keys(|key| key.lifetime == Lifetime::Session(handle));
+        self.remove_session_keys(|session| session == handle);
     }
 
     pub(super) fn change_session(&mut self, handle: SessionHandle, change: impl FnOnce(&mut Session)) {

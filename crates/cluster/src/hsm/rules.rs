@@ -169,7 +169,7 @@ impl Hsm {
         if self.is_busy(target) {
             return Err(HsmError::UserBusy);
         }
-        let owns_keys = user_type == UserType::Cu && self.keys.iter().any(|key| key.is_owned_by(name));
+        let owns_keys = user_type == UserType::Cu && self.keys().iter().any(|key| key.is_owned_by(name));
         if owns_keys { Err(HsmError::UserOwnsKeys) } else { Ok(()) }
     }
 

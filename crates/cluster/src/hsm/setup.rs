@@ -68,7 +68,7 @@ impl Hsm {
             last_key: self.last_key,
             mutual_tls: self.mutual_tls.clone(),
         };
-        hsm.remove_keys(|key| !key.is_token());
+        hsm.remove_session_keys(|_| true);
         for opcode in [Opcode::RestoreBegin, Opcode::RestoreEnd] {
             hsm.record(at, SETUP_SESSION, Subject { opcode, about: None, keys: None }, AuditResponse::success());
         }

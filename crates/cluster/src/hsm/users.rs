@@ -2,7 +2,12 @@
 
 use std::rc::Rc;
 
-use super::{Hsm, User, UserType};
+use super::{Hsm, PAGE_SIZE, User, UserType};
+
+/// Splits users into the pages they're saved in, so that changing one user changes one page.
+pub fn user_pages(users: &[Rc<User>]) -> impl Iterator<Item = &[Rc<User>]> {
+    users.chunk_by(|one, next| one.id() / PAGE_SIZE == next.id() / PAGE_SIZE)
+}
 
 impl Hsm {
     /// Removes all users and returns them, so that they can be saved apart.

@@ -7,7 +7,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    KeyStore,
+    ClusterImage, KeyStore,
     identity::Identity,
     network::{DEFAULT_GROUP, Group, HSM_PORTS, Rule, SUBNETS, Subnet},
 };
@@ -125,7 +125,7 @@ pub struct Backup {
     pub(super) id: String,
     pub(super) region: String,
     /// Its cluster without HSMs, as a new cluster begins with it.
-    pub(super) cluster: Cluster,
+    pub(super) cluster: ClusterImage,
     pub(super) hsm_type: String,
     pub(super) mode: String,
     pub(super) created: LabTime,

@@ -13,9 +13,6 @@ use super::{
 };
 use crate::{cloud::ClusterState, inferred, inferred::fill, secret::Salt};
 
-/// Backups that are kept. Each is saved with the lab, so the oldest one goes when another comes.
-const BACKUPS_MAX: usize = 50;
-
 impl Account {
     /// Makes a backup of a cluster, if that is active and has an HSM.
     pub(super) fn back_up(&mut self, index: usize, now: LabTime, salt: &Salt) {
@@ -24,7 +21,7 @@ impl Account {
         let Some(cluster) = cluster else { return };
         let backup = Backup {
             region: REGION.to_owned(),
-            cluster,
+            cluster: cluster.into(),
             hsm_type: record.hsm_type.clone(),
             mode: record.mode.clone(),
             created: now,
@@ -36,14 +33,7 @@ impl Account {
             policy: None,
             id: self.new_id("backup", salt),
         };
-        self.keep(backup);
-    }
-
-    fn keep(&mut self, backup: Backup) {
         self.backups.push(backup);
-        if self.backups.len() > BACKUPS_MAX {
-            self.backups.remove(self.backups.iter().position(|backup| !backup.never_expires).unwrap_or(0));
-        }
     }
 }
 
@@ -152,7 +142,7 @@ pub(super) fn copy(call: &mut Call) -> Answer {
         policy: None,
         ..source
     };
-    call.account.keep(copy);
+    call.account.backups.push(copy);
     Ok(json!({ "DestinationBackup": reply }))
 }
 

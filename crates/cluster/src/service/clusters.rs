@@ -52,7 +52,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
         retention_days: retention.unwrap_or(plain.retention_days),
         is_backed_up: source.is_some(),
         source_backup: source.as_ref().map(|backup| backup.id.clone()),
-        cluster: source.map_or(plain.cluster.clone(), |backup| backup.cluster),
+        cluster: source.map_or(plain.cluster.clone(), |backup| backup.cluster.restore()),
         ..plain
     };
     record.cluster.set_id(&id);

@@ -12,6 +12,7 @@ mod describe;
 mod ec2;
 mod hsms;
 pub mod identity;
+mod image;
 mod initialize;
 mod kms;
 pub mod network;
@@ -21,5 +22,6 @@ mod tags;
 
 pub use account::{Account, Backup, Phase, Record, Slot};
 pub use call::{ApiError, Call, Request, Stop};
+pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
 pub use progress::{Pending, QUERY_MICROS};

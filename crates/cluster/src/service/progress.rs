@@ -102,7 +102,10 @@ impl Record {
                     let mut device = source.restored(slot.id, card, due).with_node_id(number).of_kind(self.kind());
                     // A key that was deleted since the backup does not come back.
                     let has = |hsm: &Hsm, key: &Key| hsm.key(key.handle).is_some();
-                    device.remove_keys(|key| devices().next().is_some() && !devices().any(|hsm| has(hsm, key)));
+                    let is_current = devices().any(|hsm| hsm.key_list() == device.key_list());
+                    if devices().next().is_some() && !is_current {
+                        device.remove_keys(|key| !devices().any(|hsm| has(hsm, key)));
+                    }
                     self.cluster.add(Node::new(slot.address, slot.zone, device));
                     continue;
                 }

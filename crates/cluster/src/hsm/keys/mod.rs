@@ -5,6 +5,7 @@
 
 mod attribute;
 mod key;
+mod list;
 mod operation;
 mod perform;
 mod rules;
@@ -14,21 +15,19 @@ use std::rc::Rc;
 pub use attribute::{Attribute, AttributeValue, Change, Flag, Flags};
 use dojo_base::bytes::to_hex;
 pub use key::{Class, Key, KeyQuorum, Lifetime};
+pub use list::{KeyCounts, KeyList};
 pub use operation::{KeyOperation, MaskedKey, Source};
 pub use rules::LABEL_MAX;
 use sha2::{Digest, Sha256};
 
-use super::{Hsm, HsmError, SessionHandle, User, UserType};
+use super::{Hsm, HsmError, PAGE_SIZE, SessionHandle, User, UserType};
 
 /// The handle of the first key (`docs/reference/hsm-model.md` 6.1).
 const FIRST_KEY: u32 = 6;
 
-/// Keys whose handles, divided by this, are equal are saved as one page.
-const PAGE_KEYS: u32 = 64;
-
 /// Divides keys into the pages in which they are saved. A change of one key changes one page.
 pub fn key_pages(keys: &[Rc<Key>]) -> impl Iterator<Item = &[Rc<Key>]> {
-    keys.chunk_by(|one, next| one.handle / PAGE_KEYS == next.handle / PAGE_KEYS)
+    keys.chunk_by(|one, next| one.handle / PAGE_SIZE == next.handle / PAGE_SIZE)
 }
 
 /// Returns false for a session key of another session.
@@ -39,12 +38,17 @@ fn lives_in(key: &Key, session: SessionHandle) -> bool {
 impl Hsm {
     /// Returns the keys in rising handle.
     pub fn keys(&self) -> &[Rc<Key>] {
+        self.keys.as_slice()
+    }
+
+    /// Returns the keys as a list that can be counted and compared without parsing it.
+    pub fn key_list(&self) -> &KeyList {
         &self.keys
     }
 
     /// Returns the key with this handle.
     pub fn key(&self, handle: u32) -> Option<&Rc<Key>> {
-        self.keys.get(self.place_of(handle).ok()?)
+        self.keys().get(self.place_of(handle).ok()?)
     }
 
     /// Returns a handle above those of all keys that it has ever had.
@@ -59,7 +63,7 @@ impl Hsm {
     pub fn keys_found(&self, session: SessionHandle) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
         let user = self.actor(session)?;
         let is_seen = move |key: &Key| user.user_type().is_officer() || key.serves(user);
-        Ok(self.keys.iter().filter(move |key| lives_in(key, session) && is_seen(key)))
+        Ok(self.keys().iter().filter(move |key| lives_in(key, session) && is_seen(key)))
     }
 
     /// Returns a key that the crypto user of a session may use.
@@ -103,7 +107,7 @@ impl Hsm {
     /// Returns the hash over handles, owners and shares of all token keys (`docs/reference/hsm-model.md` 9).
     pub fn key_hash(&self) -> String {
         let mut hash = Sha256::new();
-        for key in self.keys.iter().filter(|key| key.is_token()) {
+        for key in self.keys().iter().filter(|key| key.is_token()) {
             hash.update(format!("{} {} {:?}\n", key.handle, self.owner_id(key), self.shared_ids(key)));
         }
         to_hex(&hash.finalize())
@@ -112,12 +116,12 @@ impl Hsm {
     /// Removes all keys and returns them, so that they can be saved apart.
     ///
     /// The device is not usable until [`Hsm::attach_keys`] has put them back.
-    pub fn detach_keys(&mut self) -> Rc<Vec<Rc<Key>>> {
+    pub fn detach_keys(&mut self) -> KeyList {
         std::mem::take(&mut self.keys)
     }
 
     /// Puts the keys back.
-    pub fn attach_keys(&mut self, keys: Rc<Vec<Rc<Key>>>) {
+    pub fn attach_keys(&mut self, keys: KeyList) {
         self.keys = keys;
     }
 
@@ -136,20 +140,27 @@ impl Hsm {
             Rc::make_mut(&mut key).shared.retain(is_here);
         }
         self.last_key = self.last_key.max(key.handle);
-        Rc::make_mut(&mut self.keys).insert(place, key);
+        self.keys.make_mut().insert(place, key);
         true
     }
 
     /// Removes the keys that pass a test. Without any, the list stays shared with snapshots.
     pub fn remove_keys(&mut self, is_meant: impl Fn(&Key) -> bool) {
-        if self.keys.iter().any(|key| is_meant(key)) {
-            Rc::make_mut(&mut self.keys).retain(|key| !is_meant(key));
+        if self.keys().iter().any(|key| is_meant(key)) {
+            self.keys.make_mut().retain(|key| !is_meant(key));
+        }
+    }
+
+    /// Removes the keys of the sessions that have ended. Leaves the list unparsed if it has no session keys.
+    pub(super) fn remove_session_keys(&mut self, has_ended: impl Fn(SessionHandle) -> bool) {
+        if self.keys.counts().session > 0 {
+            self.remove_keys(|key| matches!(key.lifetime, Lifetime::Session(session) if has_ended(session)));
         }
     }
 
     /// Ends the shares of a crypto user who is deleted, so that a new user of that name does not get them.
     pub(super) fn end_shares(&mut self, name: &str) {
-        let shared = self.keys.iter().filter(|key| key.is_shared_with(name)).map(|key| key.handle);
+        let shared = self.keys().iter().filter(|key| key.is_shared_with(name)).map(|key| key.handle);
         for handle in shared.collect::<Vec<_>>() {
             self.change_key(handle, |key| key.shared.retain(|other| !other.eq_ignore_ascii_case(name)));
         }
@@ -157,11 +168,11 @@ impl Hsm {
 
     fn change_key(&mut self, handle: u32, change: impl FnOnce(&mut Key)) {
         if let Ok(place) = self.place_of(handle) {
-            change(Rc::make_mut(&mut Rc::make_mut(&mut self.keys)[place]));
+            change(Rc::make_mut(&mut self.keys.make_mut()[place]));
         }
     }
 
     fn place_of(&self, handle: u32) -> Result<usize, usize> {
-        self.keys.binary_search_by_key(&handle, |key| key.handle)
+        self.keys().binary_search_by_key(&handle, |key| key.handle)
     }
 }

@@ -1,0 +1,99 @@
+//! The list of keys on one HSM.
+
+use std::rc::Rc;
+
+use dojo_base::saved::Lazy;
+use serde::{Deserialize, Serialize};
+
+use super::Key;
+
+/// An HSM's keys, in ascending handle order.
+///
+/// A list read from a state file stays unparsed until a command looks at a key. Its [`KeyCounts`] answer the questions
+/// that every command asks, such as whether logging out has any session keys to remove.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(from = "Lazy<Vec<Rc<Key>>>", into = "Lazy<Vec<Rc<Key>>>")]
+pub struct KeyList {
+    keys: Lazy<Vec<Rc<Key>>>,
+    /// The counts that were stored with the list. Any change clears them.
+    stored_counts: Option<KeyCounts>,
+}
+
+/// What is known about a stored [`KeyList`] without parsing it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyCounts {
+    /// Token keys and session keys together.
+    pub total: usize,
+    /// Keys that end with their session.
+    pub session: usize,
+}
+
+impl KeyCounts {
+    /// Counts the given keys.
+    pub fn of(keys: &[Rc<Key>]) -> Self {
+        Self { total: keys.len(), session: keys.iter().filter(|key| !key.is_token()).count() }
+    }
+}
+
+impl KeyList {
+    /// Creates a list from keys that may not have been parsed yet, and the counts that were stored with them.
+    pub fn stored(keys: Lazy<Vec<Rc<Key>>>, counts: KeyCounts) -> Self {
+        Self { keys, stored_counts: Some(counts) }
+    }
+
+    /// Returns the keys without parsing them.
+    pub fn contents(&self) -> &Lazy<Vec<Rc<Key>>> {
+        &self.keys
+    }
+
+    /// Counts the keys without parsing them.
+    pub fn counts(&self) -> KeyCounts {
+        self.stored_counts.unwrap_or_else(|| KeyCounts::of(self.as_slice()))
+    }
+
+    /// Returns the number of keys without parsing them.
+    pub fn len(&self) -> usize {
+        self.stored_counts.map_or_else(|| self.as_slice().len(), |counts| counts.total)
+    }
+
+    /// Returns `true` if there are no keys.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Returns the keys, parsing them on first use.
+    pub fn as_slice(&self) -> &[Rc<Key>] {
+        self.keys.get()
+    }
+
+    pub(super) fn make_mut(&mut self) -> &mut Vec<Rc<Key>> {
+        self.stored_counts = None;
+        self.keys.make_mut()
+    }
+}
+
+impl PartialEq for KeyList {
+    fn eq(&self, other: &Self) -> bool {
+        self.len() == other.len() && self.keys == other.keys
+    }
+}
+
+impl Eq for KeyList {}
+
+impl From<Lazy<Vec<Rc<Key>>>> for KeyList {
+    fn from(keys: Lazy<Vec<Rc<Key>>>) -> Self {
+        Self { keys, stored_counts: None }
+    }
+}
+
+impl From<Vec<Rc<Key>>> for KeyList {
+    fn from(keys: Vec<Rc<Key>>) -> Self {
+        Lazy::new(keys).into()
+    }
+}
+
+impl From<KeyList> for Lazy<Vec<Rc<Key>>> {
+    fn from(list: KeyList) -> Self {
+        list.keys
+    }
+}

@@ -1,0 +1,86 @@
+//! The contents of a backup, and the access that savers need to store them separately.
+
+use dojo_base::saved::Lazy;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use super::Account;
+use crate::{cloud::Cluster, hsm::Hsm};
+
+/// The most backups that are still cheap to save inline.
+const INLINE_BACKUPS_MAX: usize = 2;
+
+/// A cluster as a backup captured it: its certificates, and the users and keys of its first HSM.
+///
+/// Only restoring the backup needs the contents, so an image read from a state file stays unparsed until then. It
+/// serializes as the [`Cluster`] it holds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClusterImage {
+    id: String,
+    contents: Lazy<Cluster>,
+}
+
+impl ClusterImage {
+    /// Returns the ID of the cluster that was backed up.
+    pub fn id(&self) -> &str {
+        &self.id
+    }
+
+    /// Returns a copy of the cluster, which has no HSMs until one is added.
+    pub fn restore(&self) -> Cluster {
+        self.contents.get().clone()
+    }
+
+    /// Takes the contents out so that they can be saved separately, leaving only the cluster ID.
+    pub fn detach(&mut self) -> Lazy<Cluster> {
+        let mut placeholder = Cluster::none();
+        placeholder.set_id(&self.id);
+        std::mem::replace(&mut self.contents, Lazy::new(placeholder))
+    }
+
+    /// Puts back the contents that [`ClusterImage::detach`] took out.
+    pub fn attach(&mut self, contents: Lazy<Cluster>) {
+        self.contents = contents;
+    }
+}
+
+impl From<Cluster> for ClusterImage {
+    fn from(cluster: Cluster) -> Self {
+        Self { id: cluster.id().to_owned(), contents: Lazy::new(cluster) }
+    }
+}
+
+impl Serialize for ClusterImage {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.contents.serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for ClusterImage {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Cluster::deserialize(deserializer).map(Self::from)
+    }
+}
+
+impl Account {
+    /// Returns the contents of every backup, oldest first.
+    pub fn backup_images_mut(&mut self) -> impl Iterator<Item = &mut ClusterImage> {
+        self.backups.iter_mut().map(|backup| &mut backup.cluster)
+    }
+
+    /// Returns the copies that HSMs still being created will be restored from.
+    pub fn pending_devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
+        self.clusters.iter_mut().flat_map(|record| &mut record.slots).filter_map(|slot| slot.source.as_mut())
+    }
+
+    /// Returns `true` if the backups and pending HSMs hold too much to be written out again with every save.
+    pub fn has_bulky_backups(&self) -> bool {
+        let is_bulky = |image: &ClusterImage| match image.contents.parsed() {
+            Some(cluster) => cluster.source_of_added().is_some_and(Hsm::exceeds_one_page),
+            None => true,
+        };
+        let mut pending = self.clusters.iter().flat_map(|record| &record.slots).filter_map(|slot| slot.source.as_ref());
+        self.backups.len() > INLINE_BACKUPS_MAX
+            || self.backups.iter().any(|backup| is_bulky(&backup.cluster))
+            || pending.any(Hsm::exceeds_one_page)
+    }
+}

@@ -1,0 +1,212 @@
+//! Content-addressed storage for the parts of a world that grow: audit logs, users, keys and backups.
+//!
+//! Each of these is saved as *chunks*: JSON texts named by their own digest. Equal data has the same name, so HSMs,
+//! backups, clusters and undo snapshots share it, and a save only writes the chunks that are new. Browser storage and
+//! state files use the same chunks.
+//!
+//! | Chunk | Holds | Refers to |
+//! | --- | --- | --- |
+//! | log | 64 audit records | the log chunk before it |
+//! | user page | up to 64 users | nothing |
+//! | key page | up to 64 keys | nothing |
+//! | key index | nothing else | one HSM's key pages |
+//! | backup | a cluster without its chunks | that cluster's chunks |
+//!
+//! A [`ChunkWriter`] detaches this data from a world and returns references to it. A [`ChunkSource`], such as a
+//! [`ChunkReader`], attaches it again. A chunk's name covers the names it refers to, so references can't form a cycle.
+
+mod reader;
+mod writer;
+
+use std::{collections::BTreeSet, rc::Rc};
+
+use dojo_base::{bytes::to_hex, saved};
+use dojo_cluster::hsm::{AuditChunk, KeyCounts};
+pub use reader::{ChunkReader, ChunkSource};
+use serde::{
+    Deserialize, Serialize,
+    de::{DeserializeOwned, IgnoredAny},
+};
+use sha2::{Digest, Sha256};
+pub use writer::ChunkWriter;
+
+use super::LoadError;
+
+/// Bytes of the digest that a chunk is named by.
+const KEY_BYTES: usize = 16;
+
+/// The name of a chunk: a digest of its text, in hex.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct ChunkKey(String);
+
+impl ChunkKey {
+    /// Computes the name of the chunk with this text.
+    pub fn of(text: &str) -> Self {
+        let digest = Sha256::digest(text.as_bytes());
+        Self(to_hex(&digest[..KEY_BYTES]))
+    }
+
+    /// Returns the hex digits.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl From<&str> for ChunkKey {
+    fn from(digits: &str) -> Self {
+        Self(digits.to_owned())
+    }
+}
+
+/// References to the data that was detached from one HSM.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeviceChunks {
+    /// The newest sealed chunk of the audit log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log: Option<ChunkKey>,
+    /// How many chunks the log has sealed, including old ones that a state file no longer keeps.
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    pub log_chunks: usize,
+    /// The user pages. Empty if the users fit on one page, in which case they stay in the HSM.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub users: Vec<ChunkKey>,
+    /// The key index, if the HSM has keys.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys: Option<(ChunkKey, KeyCounts)>,
+}
+
+impl DeviceChunks {
+    /// Returns the user pages and the key index.
+    pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
+        self.users.iter().chain(self.keys.as_ref().map(|(index, _)| index))
+    }
+
+    /// Returns every chunk that this refers to directly.
+    pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
+        self.log.iter().chain(self.users_and_keys())
+    }
+}
+
+/// References to the copies of HSMs that were detached from an account.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountChunks {
+    /// What each HSM that is still being created will be restored from.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<DeviceChunks>,
+    /// The contents of each backup, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backups: Vec<ChunkKey>,
+}
+
+impl AccountChunks {
+    /// Returns every chunk that this refers to directly.
+    pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
+        self.pending.iter().flat_map(DeviceChunks::roots).chain(&self.backups)
+    }
+}
+
+// A chunk's first field tells its kind, so the order of these fields is part of the saved format.
+
+#[derive(Serialize, Deserialize)]
+struct LogChunk<E> {
+    previous: Option<ChunkKey>,
+    events: E,
+}
+
+#[derive(Serialize, Deserialize)]
+struct UserPage<U> {
+    users: U,
+}
+
+#[derive(Serialize, Deserialize)]
+struct KeyPage<K> {
+    keys: K,
+}
+
+#[derive(Serialize, Deserialize)]
+struct KeyIndex {
+    key_pages: Vec<ChunkKey>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct BackupChunk<C> {
+    devices: Vec<DeviceChunks>,
+    cluster: C,
+}
+
+/// A parsed log chunk.
+#[derive(Clone, Debug)]
+struct Linked {
+    previous: Option<ChunkKey>,
+    events: Rc<AuditChunk>,
+}
+
+impl Linked {
+    fn read(key: &ChunkKey, text: &str) -> Result<Self, LoadError> {
+        let LogChunk { previous, events } = parse(key, text)?;
+        Ok(Self { previous, events: AuditChunk::new(events).ok_or_else(damaged)? })
+    }
+
+    fn text(&self) -> String {
+        saved::write(&LogChunk { previous: self.previous.clone(), events: self.events.events() })
+    }
+
+    fn is_in_memory(&self) -> bool {
+        !self.events.events().is_empty()
+    }
+}
+
+/// Returns `true` if this is the text of a log chunk.
+pub fn is_log_chunk(text: &str) -> bool {
+    text.starts_with(r#"{"previous":"#)
+}
+
+/// Returns the chunks that a chunk refers to directly. Pages and audit records aren't parsed to find out.
+///
+/// # Errors
+/// The chunk is a key index or a backup, and it's damaged.
+pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError> {
+    if let Some(rest) = text.strip_prefix(r#"{"previous":""#) {
+        let (previous, _) = rest.split_once('"').ok_or_else(damaged)?;
+        Ok(vec![previous.into()])
+    } else if text.starts_with(r#"{"key_pages":"#) {
+        Ok(parse::<KeyIndex>(key, text)?.key_pages)
+    } else if text.starts_with(r#"{"devices":"#) {
+        let backup: BackupChunk<IgnoredAny> = parse(key, text)?;
+        Ok(backup.devices.iter().flat_map(DeviceChunks::roots).cloned().collect())
+    } else {
+        Ok(Vec::new())
+    }
+}
+
+/// Returns `roots` and everything they refer to, directly or indirectly. `references` is called once per chunk.
+///
+/// # Errors
+/// The first error that `references` returns.
+pub fn reachable<'a, E>(
+    roots: impl IntoIterator<Item = &'a ChunkKey>,
+    mut references: impl FnMut(&ChunkKey) -> Result<Vec<ChunkKey>, E>,
+) -> Result<BTreeSet<ChunkKey>, E> {
+    let mut found = BTreeSet::new();
+    let mut queue: Vec<ChunkKey> = roots.into_iter().cloned().collect();
+    while let Some(key) = queue.pop() {
+        if !found.contains(&key) {
+            queue.extend(references(&key)?);
+            found.insert(key);
+        }
+    }
+    Ok(found)
+}
+
+/// Parses a chunk after checking that its text matches its name.
+fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError> {
+    if ChunkKey::of(text) != *key {
+        return Err(damaged());
+    }
+    serde_json::from_str(text).map_err(|_| damaged())
+}
+
+fn damaged() -> LoadError {
+    LoadError::Damaged("some of its audit records, users, keys or backups are missing or corrupted".to_owned())
+}

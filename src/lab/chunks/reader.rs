@@ -1,0 +1,189 @@
+//! Puts a world back together from its chunks.
+
+use std::{collections::BTreeMap, rc::Rc};
+
+use dojo_base::saved::Lazy;
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{AuditChunk, Hsm, Key, KeyCounts, KeyList, User},
+    service::Account,
+};
+use serde::de::DeserializeOwned;
+
+use super::{
+    AccountChunks, BackupChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, damaged, parse, references,
+};
+use crate::lab::LoadError;
+
+/// Resolves references to chunks. An implementation may put off parsing keys and backups until they're used.
+///
+/// Every method fails if a chunk that it reads is missing or damaged.
+pub trait ChunkSource {
+    /// Returns the `count` sealed chunks of the audit log that ends with `last`, oldest first.
+    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError>;
+
+    /// Returns the users on these pages.
+    fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError>;
+
+    /// Returns the keys of a key index, which must match `counts`.
+    fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError>;
+
+    /// Returns the contents of a backup.
+    fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError>;
+
+    /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in the same order.
+    fn attach_devices<'a>(
+        &mut self,
+        devices: impl Iterator<Item = &'a mut Hsm>,
+        chunks: &[DeviceChunks],
+    ) -> Result<(), LoadError> {
+        for (hsm, chunks) in pair_up(devices, chunks)? {
+            hsm.attach_sealed(self.log(chunks.log.as_ref(), chunks.log_chunks)?);
+            if !chunks.users.is_empty() {
+                hsm.attach_users(Rc::new(self.users(&chunks.users)?));
+            }
+            if let Some((index, counts)) = &chunks.keys {
+                hsm.attach_keys(self.key_list(index, *counts)?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Reverses [`ChunkWriter::detach_account`](super::ChunkWriter::detach_account).
+    fn attach_account(&mut self, account: Option<&mut Account>, chunks: &AccountChunks) -> Result<(), LoadError> {
+        let Some(account) = account else {
+            return if chunks.pending.is_empty() && chunks.backups.is_empty() { Ok(()) } else { Err(damaged()) };
+        };
+        self.attach_devices(account.pending_devices_mut(), &chunks.pending)?;
+        for (image, key) in pair_up(account.backup_images_mut(), &chunks.backups)? {
+            image.attach(self.backup(key)?);
+        }
+        Ok(())
+    }
+}
+
+/// Pairs each item with its saved reference. It's an error if there isn't exactly one for each.
+fn pair_up<T, R>(items: impl Iterator<Item = T>, references: &[R]) -> Result<impl Iterator<Item = (T, &R)>, LoadError> {
+    let items: Vec<T> = items.collect();
+    if items.len() != references.len() {
+        return Err(damaged());
+    }
+    Ok(items.into_iter().zip(references))
+}
+
+/// Returns the text of a chunk, if the storage has it.
+type ChunkText<'a> = dyn Fn(&ChunkKey) -> Option<String> + 'a;
+
+/// Reads chunks right away. Each one is parsed once and shared by everything that refers to it.
+pub struct ChunkReader<'a> {
+    text: Box<ChunkText<'a>>,
+    logs: BTreeMap<ChunkKey, Linked>,
+    pub(super) user_pages: BTreeMap<ChunkKey, Rc<[Rc<User>]>>,
+    pub(super) key_pages: BTreeMap<ChunkKey, Rc<[Rc<Key>]>>,
+    key_lists: BTreeMap<ChunkKey, KeyList>,
+    backups: BTreeMap<ChunkKey, Lazy<Cluster>>,
+}
+
+impl<'a> ChunkReader<'a> {
+    /// Creates a reader that gets the text of each chunk from `text`.
+    pub fn new(text: impl Fn(&ChunkKey) -> Option<String> + 'a) -> Self {
+        Self {
+            text: Box::new(text),
+            logs: BTreeMap::new(),
+            user_pages: BTreeMap::new(),
+            key_pages: BTreeMap::new(),
+            key_lists: BTreeMap::new(),
+            backups: BTreeMap::new(),
+        }
+    }
+
+    fn read<T: DeserializeOwned>(&self, key: &ChunkKey) -> Result<T, LoadError> {
+        parse(key, &(self.text)(key).ok_or_else(damaged)?)
+    }
+
+    /// Returns the chunks that a chunk refers to directly.
+    pub(in crate::lab) fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, LoadError> {
+        references(key, &(self.text)(key).ok_or_else(damaged)?)
+    }
+
+    /// Returns the keys on these pages.
+    pub(in crate::lab) fn keys(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<Key>>, LoadError> {
+        let mut keys = Vec::new();
+        for name in pages {
+            if !self.key_pages.contains_key(name) {
+                let page: KeyPage<Vec<Rc<Key>>> = self.read(name)?;
+                self.key_pages.insert(name.clone(), page.keys.into());
+            }
+            append_page(&mut keys, &self.key_pages[name], |key| key.handle)?;
+        }
+        Ok(keys)
+    }
+
+    /// Returns a log chunk and all the chunks before it, oldest first.
+    pub(in crate::lab) fn chain(&mut self, last: Option<&ChunkKey>) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+        let mut chain = Vec::new();
+        let mut next = last.cloned();
+        while let Some(key) = next {
+            if !self.logs.contains_key(&key) {
+                let linked = Linked::read(&key, &(self.text)(&key).ok_or_else(damaged)?)?;
+                self.logs.insert(key.clone(), linked);
+            }
+            let Linked { previous, events } = self.logs[&key].clone();
+            chain.push(events);
+            next = previous;
+        }
+        chain.reverse();
+        Ok(chain)
+    }
+}
+
+/// Appends a page, whose numbers must continue upward. Otherwise a file could name one page until memory runs out.
+fn append_page<T>(items: &mut Vec<Rc<T>>, page: &[Rc<T>], number: fn(&T) -> u32) -> Result<(), LoadError> {
+    if items.last().zip(page.first()).is_some_and(|(last, first)| number(last) >= number(first)) {
+        return Err(damaged());
+    }
+    items.extend_from_slice(page);
+    Ok(())
+}
+
+impl ChunkSource for ChunkReader<'_> {
+    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+        let chain = self.chain(last)?;
+        if chain.len() == count { Ok(chain) } else { Err(damaged()) }
+    }
+
+    fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError> {
+        let mut users = Vec::new();
+        for name in pages {
+            if !self.user_pages.contains_key(name) {
+                let page: UserPage<Vec<Rc<User>>> = self.read(name)?;
+                self.user_pages.insert(name.clone(), page.users.into());
+            }
+            append_page(&mut users, &self.user_pages[name], User::id)?;
+        }
+        Ok(users)
+    }
+
+    fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError> {
+        if !self.key_lists.contains_key(index) {
+            let KeyIndex { key_pages } = self.read(index)?;
+            let keys = Lazy::new(self.keys(&key_pages)?);
+            keys.set_digest(index.as_str());
+            let actual = KeyCounts::of(keys.get());
+            self.key_lists.insert(index.clone(), KeyList::stored(keys, actual));
+        }
+        let list = &self.key_lists[index];
+        if list.counts() == counts { Ok(list.clone()) } else { Err(damaged()) }
+    }
+
+    fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
+        if !self.backups.contains_key(key) {
+            let BackupChunk { devices, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
+            self.attach_devices(cluster.devices_mut(), &devices)?;
+            let contents = Lazy::new(cluster);
+            contents.set_digest(key.as_str());
+            self.backups.insert(key.clone(), contents);
+        }
+        Ok(self.backups[key].clone())
+    }
+}

@@ -1,0 +1,267 @@
+//! Splits a world into chunks.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    convert::Infallible,
+    rc::Rc,
+};
+
+use dojo_base::saved::{self, Lazy};
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{AuditChunk, Hsm, Key, KeyList, PAGE_SIZE, User, key_pages, user_pages},
+    service::Account,
+};
+
+use super::{
+    AccountChunks, BackupChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, reachable,
+};
+use crate::lab::LoadError;
+
+/// Turns data into chunks and remembers them, so that data that hasn't changed isn't serialized or hashed again.
+#[derive(Debug, Default)]
+pub struct ChunkWriter {
+    logs: BTreeMap<ChunkKey, Linked>,
+    /// Log chunks by their address in memory. Holding on to each one keeps its address from being reused.
+    logs_by_address: BTreeMap<*const AuditChunk, (ChunkKey, Linked)>,
+    user_pages: Pages<User>,
+    key_pages: Pages<Key>,
+    /// Key indexes and backups.
+    branches: BTreeMap<ChunkKey, Branch>,
+    /// Chunks that the storage already has, along with everything they refer to.
+    stored: BTreeSet<ChunkKey>,
+}
+
+#[derive(Debug)]
+struct Branch {
+    text: String,
+    references: Vec<ChunkKey>,
+}
+
+impl ChunkWriter {
+    /// Returns the text of a chunk from a recent save, if its data is in memory.
+    pub fn text(&self, key: &ChunkKey) -> Option<String> {
+        if let Some(linked) = self.logs.get(key) {
+            linked.is_in_memory().then(|| linked.text())
+        } else if let Some(users) = self.user_pages.by_key.get(key) {
+            Some(saved::write(&UserPage { users }))
+        } else if let Some(keys) = self.key_pages.by_key.get(key) {
+            Some(saved::write(&KeyPage { keys }))
+        } else {
+            self.branches.get(key).map(|branch| branch.text.clone())
+        }
+    }
+
+    /// Forgets all chunks except these.
+    pub fn retain(&mut self, keys: &[ChunkKey]) {
+        let kept: BTreeSet<&ChunkKey> = keys.iter().collect();
+        self.logs.retain(|key, _| kept.contains(key));
+        self.logs_by_address.retain(|_, (key, _)| kept.contains(key));
+        self.user_pages.retain(&kept);
+        self.key_pages.retain(&kept);
+        self.branches.retain(|key, _| kept.contains(key));
+        self.stored.retain(|key| kept.contains(key));
+    }
+
+    /// Notes that the storage has a chunk and everything it refers to. Data with that digest is then saved by reference
+    /// without being parsed.
+    pub fn mark_stored(&mut self, key: ChunkKey) {
+        self.stored.insert(key);
+    }
+
+    /// Returns `true` for a chunk that was passed to [`ChunkWriter::mark_stored`].
+    pub fn is_stored(&self, key: &ChunkKey) -> bool {
+        self.stored.contains(key)
+    }
+
+    /// Takes over the pages that a reader has parsed, so that saving recognizes the ones that haven't changed.
+    pub fn learn_pages(&mut self, reader: &ChunkReader<'_>) {
+        for (key, page) in &reader.user_pages {
+            self.user_pages.insert(key, page);
+        }
+        for (key, page) in &reader.key_pages {
+            self.key_pages.insert(key, page);
+        }
+    }
+
+    /// Returns `roots` and every chunk they refer to, each once.
+    pub fn reachable<'a>(&self, roots: impl IntoIterator<Item = &'a ChunkKey>) -> Vec<ChunkKey> {
+        let Ok(found) = reachable::<Infallible>(roots, |key| {
+            Ok(match self.branches.get(key) {
+                Some(branch) => branch.references.clone(),
+                None => self.logs.get(key).and_then(|linked| linked.previous.clone()).into_iter().collect(),
+            })
+        });
+        found.into_iter().collect()
+    }
+
+    /// Moves an HSM's sealed audit records, its keys and, if there are many, its users into chunks.
+    pub fn detach_device(&mut self, hsm: &mut Hsm) -> DeviceChunks {
+        let log = hsm.detach_sealed();
+        let mut chunks = DeviceChunks { log: self.seal_end(&log), log_chunks: log.len(), ..DeviceChunks::default() };
+        if hsm.users().len() > PAGE_SIZE as usize {
+            chunks.users = user_pages(&hsm.detach_users()).map(|page| self.user_page(page)).collect();
+        }
+        let keys = hsm.detach_keys();
+        if !keys.is_empty() {
+            chunks.keys = Some((self.key_index(&keys), keys.counts()));
+        }
+        chunks
+    }
+
+    /// Moves an account's backups, and the data of the HSMs it's still creating, into chunks.
+    pub fn detach_account(&mut self, account: &mut Account) -> AccountChunks {
+        AccountChunks {
+            pending: account.pending_devices_mut().map(|hsm| self.detach_device(hsm)).collect(),
+            backups: account.backup_images_mut().map(|image| self.backup(&image.detach())).collect(),
+        }
+    }
+
+    fn user_page(&mut self, users: &[Rc<User>]) -> ChunkKey {
+        self.user_pages.name(users, || saved::write(&UserPage { users }))
+    }
+
+    pub(in crate::lab) fn key_page(&mut self, keys: &[Rc<Key>]) -> ChunkKey {
+        self.key_pages.name(keys, || saved::write(&KeyPage { keys }))
+    }
+
+    fn key_index(&mut self, keys: &KeyList) -> ChunkKey {
+        if let Some(key) = self.known(keys.contents()) {
+            return key;
+        }
+        let index = KeyIndex { key_pages: key_pages(keys.as_slice()).map(|page| self.key_page(page)).collect() };
+        self.add_branch(keys.contents(), Branch { text: saved::write(&index), references: index.key_pages })
+    }
+
+    fn backup(&mut self, contents: &Lazy<Cluster>) -> ChunkKey {
+        if let Some(key) = self.known(contents) {
+            return key;
+        }
+        let mut cluster = contents.get().clone();
+        let devices: Vec<_> = cluster.devices_mut().map(|hsm| self.detach_device(hsm)).collect();
+        let references = devices.iter().flat_map(DeviceChunks::roots).cloned().collect();
+        self.add_branch(contents, Branch { text: saved::write(&BackupChunk { devices, cluster }), references })
+    }
+
+    /// Returns the name of a value that hasn't changed since it became a chunk that is still available.
+    fn known<T>(&self, value: &Lazy<T>) -> Option<ChunkKey> {
+        let key = ChunkKey::from(value.digest()?);
+        (self.stored.contains(&key) || self.branches.contains_key(&key)).then_some(key)
+    }
+
+    fn add_branch<T>(&mut self, value: &Lazy<T>, branch: Branch) -> ChunkKey {
+        let key = ChunkKey::of(&branch.text);
+        value.set_digest(key.as_str());
+        self.branches.insert(key.clone(), branch);
+        key
+    }
+
+    /// Returns the name of the last chunk of a log. Only the chunks after the last known one are looked at, so the
+    /// earlier ones don't have to be in memory.
+    pub fn seal_end(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
+        let key_of = |chunk: &Rc<AuditChunk>| self.logs_by_address.get(&Rc::as_ptr(chunk)).map(|(key, _)| key.clone());
+        let known = log.iter().rposition(|chunk| key_of(chunk).is_some() || chunk.events().is_empty());
+        let mut last = known.and_then(|index| key_of(&log[index]));
+        for events in &log[known.map_or(0, |index| index + 1)..] {
+            let linked = Linked { previous: last, events: Rc::clone(events) };
+            let key = ChunkKey::of(&linked.text());
+            self.remember_log(&key, linked);
+            last = Some(key);
+        }
+        last
+    }
+
+    fn remember_log(&mut self, key: &ChunkKey, linked: Linked) {
+        self.logs_by_address.insert(Rc::as_ptr(&linked.events), (key.clone(), linked.clone()));
+        self.logs.insert(key.clone(), linked);
+    }
+
+    /// Parses a stored log chunk, so that [`ChunkWriter::log`] can return its records.
+    ///
+    /// # Errors
+    /// The text doesn't match the name, or isn't a log chunk.
+    pub fn learn(&mut self, key: &ChunkKey, text: &str) -> Result<(), LoadError> {
+        Linked::read(key, text).map(|linked| self.remember_log(key, linked))
+    }
+
+    /// Returns the `count` chunks of the log that ends with `last`. Chunks that haven't been learned have no records.
+    pub fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Vec<Rc<AuditChunk>> {
+        let mut log = Vec::with_capacity(count);
+        let mut next = last.cloned();
+        while let Some(key) = next.filter(|_| log.len() < count) {
+            if !self.logs.contains_key(&key) {
+                // The placeholder keeps the name, so that the log can be continued.
+                self.remember_log(&key, Linked { previous: None, events: AuditChunk::absent() });
+            }
+            let Linked { previous, events } = self.logs[&key].clone();
+            log.push(events);
+            next = previous;
+        }
+        log.resize(count, AuditChunk::absent());
+        log.reverse();
+        log
+    }
+}
+
+/// A user or a key: something that is saved in pages, ordered by its number.
+trait Numbered: Eq {
+    fn number(&self) -> u32;
+}
+
+impl Numbered for User {
+    fn number(&self) -> u32 {
+        self.id()
+    }
+}
+
+impl Numbered for Key {
+    fn number(&self) -> u32 {
+        self.handle
+    }
+}
+
+/// The pages of users or keys that have been named so far.
+#[derive(Debug)]
+struct Pages<T> {
+    by_key: BTreeMap<ChunkKey, Rc<[Rc<T>]>>,
+    /// Narrows the search for an equal page to those with the same first number and length.
+    by_shape: BTreeMap<(u32, usize), Vec<ChunkKey>>,
+}
+
+impl<T> Default for Pages<T> {
+    fn default() -> Self {
+        Self { by_key: BTreeMap::new(), by_shape: BTreeMap::new() }
+    }
+}
+
+impl<T: Numbered> Pages<T> {
+    fn shape(page: &[Rc<T>]) -> (u32, usize) {
+        (page.first().map_or(0, |first| first.number()), page.len())
+    }
+
+    /// Returns the name of a page. `text` is only called for a page that hasn't been seen.
+    fn name(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
+        let mut similar = self.by_shape.get(&Self::shape(page)).into_iter().flatten().rev();
+        if let Some(key) = similar.find(|key| *self.by_key[*key] == *page) {
+            return key.clone();
+        }
+        let key = ChunkKey::of(&text());
+        self.insert(&key, &page.into());
+        key
+    }
+
+    fn insert(&mut self, key: &ChunkKey, page: &Rc<[Rc<T>]>) {
+        if !self.by_key.contains_key(key) {
+            self.by_key.insert(key.clone(), Rc::clone(page));
+            self.by_shape.entry(Self::shape(page)).or_default().push(key.clone());
+        }
+    }
+
+    fn retain(&mut self, kept: &BTreeSet<&ChunkKey>) {
+        self.by_key.retain(|key, _| kept.contains(key));
+        self.by_shape.retain(|_, keys| {
+            keys.retain(|key| kept.contains(key));
+            !keys.is_empty()
+        });
+    }
+}
