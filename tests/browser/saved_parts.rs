@@ -1,6 +1,7 @@
 //! Labs that are saved in parts: how much a save writes and reads, and that the parts make up the whole lab again.
 
 use hsm_dojo::{
+    host::{Flavour, Preset},
     hsm::CHUNK_EVENTS,
     lab::{ChunkWriter, FIRST_TERMINAL, Input, Lab},
     view::Screen,
@@ -11,7 +12,7 @@ use hsm_dojo::{
     },
 };
 use js_sys::{Function, Reflect};
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::test_page::{CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn};
@@ -261,6 +262,79 @@ async fn an_import_leaves_no_parts_of_the_earlier_lab_and_none_if_it_fails() {
     }
     storage::import(&storage::read_file(&everything).unwrap()).unwrap();
     assert_eq!(parts(), all);
+    storage().clear().unwrap();
+}
+
+#[wasm_bindgen_test]
+async fn a_save_that_does_not_fit_leaves_the_storage_as_it_was() {
+    until_drawn().await;
+    storage().clear().unwrap();
+    let mut work = Work::start();
+    work.work_until(101);
+    work.save();
+    let saved = work.lab.save();
+    let mut before = stored();
+    before.sort();
+
+    work.work_until(401);
+    let full = full_for(&format!("key === '{LAB}'"));
+    storage::save_lab(address(), &work.lab, &mut work.chunk_writer).unwrap_err();
+    drop(full);
+    let mut after = stored();
+    after.sort();
+    assert!(after == before);
+    assert!(storage::open_lab(address(), None).lab.save() == saved);
+
+    work.save();
+    assert!(storage::open_lab(address(), None).lab.save() == work.lab.save());
+    storage().clear().unwrap();
+}
+
+#[wasm_bindgen_test]
+async fn a_full_storage_is_reported_again_after_saving_has_recovered() {
+    let page = TestPage::fresh(SANDBOX).await;
+    for _ in 0..2 {
+        let full = full_for("key.includes('.lab.')");
+        page.submit("pwd").await;
+        assert!(page.notes().contains("Your work is not saved"), "{}", page.notes());
+        page.get("[aria-label='Dismiss this note']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
+        drop(full);
+        page.submit("pwd").await;
+        assert!(!page.notes().contains("Your work is not saved"), "{}", page.notes());
+    }
+    page.close().await;
+}
+
+#[wasm_bindgen_test]
+async fn backups_share_their_keys_in_storage_and_survive_export_and_import() {
+    until_drawn().await;
+    storage().clear().unwrap();
+    let Route::Lab(address) = Route::parse("#/sandbox?preset=active-cluster&host=linux") else { panic!("not a lab") };
+    let mut work = Work { lab: Lab::new(address.start(1), None), ..Work::start() };
+    let mut world = work.lab.world().clone();
+    let sample = Preset::Keys.world(Flavour::Linux, 1);
+    for hsm in world.cluster.devices_mut() {
+        assert!(hsm.put_key(sample.cluster.nodes()[0].hsm().key(6).unwrap()));
+    }
+    let cluster = world.cluster.id().to_owned();
+    work.lab.set_world(world);
+    for _ in 0..3 {
+        let create = format!("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
+        work.apply(Input::Line(create));
+        while work.lab.prompt(FIRST_TERMINAL).is_none() {
+            work.apply(Input::Tick);
+        }
+    }
+    assert_eq!(work.lab.world().account.as_ref().unwrap().backups.len(), 4);
+    let copies_of_a_key = || stored().iter().map(|(_, text)| text.matches("\"handle\":6,").count()).sum::<usize>();
+
+    storage::save_lab(address, &work.lab, &mut work.chunk_writer).unwrap();
+    assert_eq!(copies_of_a_key(), 1);
+    let file = storage::lab_file(&storage::open_lab(address, None).lab.save(), None);
+    storage().clear().unwrap();
+    storage::import(&storage::read_file(&file).unwrap()).unwrap();
+    assert_eq!(copies_of_a_key(), 1);
+    assert!(storage::open_lab(address, None).lab.save() == work.lab.save());
     storage().clear().unwrap();
 }
 

@@ -27,13 +27,14 @@ pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> 
 /// Saves a lab: first the chunks that are not stored yet, then the head. Returns the head.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. The record that was there before stays.
+/// [`StorageError`] where there is no room. The storage is then exactly as it was before.
 pub fn save_lab(address: LabAddress, lab: &Lab, chunk_writer: &mut ChunkWriter) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
     let (parts, log) = (lab.save_parts(chunk_writer), Parts::of_log(&storage, &address.name()));
     write_important(&storage, address, &mut || {
-        log.write_missing(&parts.chunks, |key| chunk_writer.text(key))?;
-        storage.write(&lab_key(address), &parts.head)
+        log.write_missing(&parts.chunks, |key| chunk_writer.text(key))
+            .and_then(|()| storage.write(&lab_key(address), &parts.head))
+            .inspect_err(|_| log.remove_new(&parts.chunks))
     })?;
     Ok(parts.head)
 }

@@ -68,6 +68,13 @@ impl<'a> Parts<'a> {
         Ok(())
     }
 
+    /// Undoes [`Parts::write_missing`], so that a failed save doesn't use up the little room that is left.
+    pub fn remove_new(&self, parts: &[ChunkKey]) {
+        for key in parts.iter().map(|part| self.key(part)).filter(|key| !self.storage.listed().contains(key)) {
+            _ = self.storage.remove(&key);
+        }
+    }
+
     /// Removes all parts but these.
     pub fn keep_only(&self, parts: &[ChunkKey]) {
         let mut named = BTreeSet::new();

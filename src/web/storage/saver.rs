@@ -54,6 +54,8 @@ pub struct Saver {
     takeovers: u64,
     /// The learner was told that the browser stores nothing.
     told: bool,
+    /// The last attempt to write the lab failed.
+    has_failed: bool,
     /// The lab still has to be written.
     lab_due: bool,
     /// Output and undo still have to be written.
@@ -76,6 +78,7 @@ impl Saver {
             attempts: Vec::new(),
             takeovers: 0,
             told: false,
+            has_failed: false,
             lab_due: unsaved,
             rest_due: unsaved,
             unsaved,
@@ -150,10 +153,13 @@ impl Saver {
         let failed = written.as_ref().err().copied();
         if let Ok(head) = written {
             self.known = Some(head);
+            // Once saving has recovered, the next failure is news again.
+            self.told &= !self.has_failed;
             self.lab_due = false;
             self.mark_saved();
             ask_to_persist();
         }
+        self.has_failed = failed.is_some();
         self.warn_once(failed)
     }
 
