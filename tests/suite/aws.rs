@@ -271,6 +271,7 @@ fn a_cluster_has_tags_and_a_retention_and_goes_after_its_hsms() {
     assert!(shell.refused(delete).starts_with("CloudHsmInvalidRequestException"));
     shell.wait("length(Hsms)", "0");
     assert_eq!(shell.ok(delete), "DELETE_IN_PROGRESS\n");
+    assert_eq!(shell.ok("sleep 600; aws cloudhsmv2 describe-clusters --query Clusters[0].State"), "\"DELETED\"\n");
     assert_eq!(shell.ok("sleep 600; aws cloudhsmv2 describe-clusters --query Clusters"), "[]\n");
 }
 

@@ -64,6 +64,7 @@ mod real_shell;
 mod real_time;
 mod reloads;
 mod results;
+mod retention;
 mod saved;
 mod saved_parts;
 mod scripts;

@@ -42,6 +42,12 @@ pub struct Account {
     pub at_hand: usize,
     /// The backups in all Regions, oldest first.
     pub backups: Vec<Backup>,
+    /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it leaves the list.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) deleted_clusters: Vec<Record>,
+    /// When expired backups are next purged, if there are any backups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) next_purge: Option<LabTime>,
     /// The key stores of the KMS.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_stores: Vec<KeyStore>,
@@ -153,6 +159,8 @@ impl Account {
             clusters: Vec::new(),
             at_hand: 0,
             backups: Vec::new(),
+            deleted_clusters: Vec::new(),
+            next_purge: None,
             key_stores: Vec::new(),
             named: 0,
             next_identity: 0,

@@ -109,9 +109,18 @@ pub(super) fn describe(call: &mut Call) -> Answer {
     let states = texts(&call.get("filters")["states"]);
     let watched =
         call.clusters().iter().filter(|record| is_meant(call, record, states.first().copied().unwrap_or_default()));
-    call.approach(watched.filter_map(|record| record.pending(&record.cluster)).min().map(|pending| pending.due));
-    let found = call.clusters().iter().filter(|record| is_meant(call, record, record.state_word()));
+    let next_change = watched.filter_map(|record| record.pending(&record.cluster)).min().map(|pending| pending.due);
+    // Or it may wait until a deleted cluster has left the list.
+    let unlisted = deleted(call).iter().filter(|record| is_meant(call, record, record.state_word()));
+    call.approach(next_change.or(unlisted.filter_map(|record| record.due).min()));
+    let listed = call.clusters().iter().chain(deleted(call));
+    let found = listed.filter(|record| is_meant(call, record, record.state_word()));
     Ok(json!({ "Clusters": found.map(|record| call.describe_cluster(record, true)).collect::<Vec<_>>() }))
+}
+
+/// Returns the clusters that the Region still lists as `DELETED`.
+fn deleted<'a>(call: &'a Call) -> &'a [Record] {
+    if call.region == REGION { &call.account.deleted_clusters } else { &[] }
 }
 
 pub(super) fn modify(call: &mut Call) -> Answer {

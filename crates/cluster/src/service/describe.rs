@@ -34,6 +34,7 @@ impl Record {
     pub(super) fn state_word(&self) -> &'static str {
         match self.cluster.state() {
             ClusterState::Active if self.pending(&self.cluster).is_some() => "UPDATE_IN_PROGRESS",
+            ClusterState::Deleted => "DELETED",
             state => state.word(),
         }
     }

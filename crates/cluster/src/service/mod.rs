@@ -17,6 +17,7 @@ mod initialize;
 mod kms;
 pub mod network;
 mod progress;
+mod retention;
 pub mod table;
 mod tags;
 

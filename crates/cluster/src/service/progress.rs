@@ -18,6 +18,8 @@ pub(super) const INITIALIZE: u64 = 180 * SECOND;
 pub(super) const DELETE_HSM: u64 = 120 * SECOND;
 pub(super) const DELETE_CLUSTER: u64 = 180 * SECOND;
 pub(super) const BACK_UP: u64 = 120 * SECOND;
+/// How long a deleted cluster stays in the list.
+const DELETED_CLUSTER_LISTED: u64 = 900 * SECOND;
 /// How long a deleted backup can be restored.
 pub(super) const BACKUP_KEPT: u64 = 7 * 86_400 * SECOND;
 
@@ -67,7 +69,7 @@ impl Record {
 
     /// Completes the change of its state.
     fn complete(&mut self, salt: &Salt) {
-        self.due = None;
+        let done = self.due.take();
         let state = match self.cluster.state() {
             ClusterState::CreateInProgress if self.source_backup.is_some() => ClusterState::Active,
             ClusterState::CreateInProgress => ClusterState::Uninitialized,
@@ -84,7 +86,10 @@ impl Record {
                 self.cluster.trust(&anchor);
                 ClusterState::Initialized
             }
-            ClusterState::DeleteInProgress => ClusterState::Deleted,
+            ClusterState::DeleteInProgress => {
+                self.due = done.map(|done| done.plus_micros(DELETED_CLUSTER_LISTED));
+                ClusterState::Deleted
+            }
             other => other,
         };
         self.cluster.set_state(state);
@@ -164,6 +169,8 @@ impl Account {
             }
         }
         self.remove_deleted();
+        self.deleted_clusters.retain(|record| record.due.is_some_and(|unlisted| now < unlisted));
+        self.purge_expired_backups(now);
         self.backups.retain(|backup| backup.ends.is_none_or(|end| now < end));
         self.backups.iter_mut().for_each(|backup| _ = backup.due.take_if(|due| *due <= now));
         self.apply_groups();
@@ -180,10 +187,15 @@ impl Account {
     fn remove_deleted(&mut self) {
         while let Some(index) = self.clusters.iter().position(|record| record.cluster.state() == ClusterState::Deleted)
         {
-            let group = self.clusters.remove(index).group;
+            let mut record = self.clusters.remove(index);
+            let group = &record.group;
             // A group that the instance still has cannot be deleted.
-            self.groups.retain(|other| other.id != group || self.instance_groups.contains(&group));
+            self.groups.retain(|other| other.id != *group || self.instance_groups.contains(group));
             self.at_hand = self.at_hand.saturating_sub(usize::from(index <= self.at_hand));
+            // Its users, keys and certificates survive only in its backups.
+            let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
+            record.cluster.set_id(deleted.id());
+            self.deleted_clusters.push(record);
         }
     }
 
