@@ -15,7 +15,7 @@ use dojo_base::{
         x509::{ATTRIBUTES, Certificate, Extension, Issuance, Kind, Name, Template},
     },
 };
-use rsa::sha2::{Digest, Sha256, Sha384, Sha512};
+use rsa::sha2::Digest;
 use sha1::Sha1;
 use x509_cert::{
     attr::AttributeTypeAndValue,
@@ -29,20 +29,13 @@ use x509_cert::{
     time::Time,
 };
 
-use crate::keys::{PrivateKey, PublicKey};
+use crate::{
+    keys::{PrivateKey, PublicKey},
+    signature_algorithm::{self, Scheme, SignatureAlgorithm},
+};
 
 /// Certificates that are read of one file. Each costs the check of a signature.
 const BLOCKS_MAX: usize = 200;
-
-/// The algorithms of signatures: name, object identifier, whether the key is RSA, and bits of the digest.
-const ALGORITHMS: [(&str, &str, bool, u16); 6] = [
-    ("sha256WithRSAEncryption", "1.2.840.113549.1.1.11", true, 256),
-    ("sha384WithRSAEncryption", "1.2.840.113549.1.1.12", true, 384),
-    ("sha512WithRSAEncryption", "1.2.840.113549.1.1.13", true, 512),
-    ("ecdsa-with-SHA256", "1.2.840.10045.4.3.2", false, 256),
-    ("ecdsa-with-SHA384", "1.2.840.10045.4.3.3", false, 384),
-    ("ecdsa-with-SHA512", "1.2.840.10045.4.3.4", false, 512),
-];
 
 /// A certificate or a request. The body stays as it was encoded, because the signature is over these bytes.
 #[derive(Sequence)]
@@ -98,8 +91,8 @@ fn describe(der: &[u8], kind: Kind) -> Option<Certificate> {
             (version, name(tbs.subject().as_ref())?, key, Some(issuance), extensions.collect::<Option<_>>()?)
         }
     };
-    let (public_key, oid) = (key.to_der().ok()?, signed.algorithm.oid.to_string());
-    let (known, algorithm) = (PublicKey::read(&public_key).ok(), ALGORITHMS.iter().find(|known| known.1 == oid));
+    let public_key = key.to_der().ok()?;
+    let known = PublicKey::read(&public_key).ok();
     let rsa = known.as_ref().filter(|key| matches!(key.kind(), KeyKind::Rsa(_)));
     let mut certificate = Certificate {
         der: Bytes(der.to_vec()),
@@ -112,9 +105,9 @@ fn describe(der: &[u8], kind: Kind) -> Option<Certificate> {
         number: Bytes(rsa.map_or_else(|| key.subject_public_key.raw_bytes().to_vec(), PublicKey::modulus)),
         exponent: rsa.map_or(0, PublicKey::exponent),
         extensions,
-        algorithm: algorithm.map_or(oid, |known| known.0.to_owned()),
+        algorithm: signature_algorithm::name(signed.algorithm.oid),
         signature: Bytes(signed.signature.raw_bytes().to_vec()),
-        digest: Bytes(algorithm.map_or_else(Vec::new, |known| digest(known.3, &body))),
+        digest: Bytes(SignatureAlgorithm::read(&signed.algorithm).map_or_else(Vec::new, |known| known.digest(&body))),
         is_self_signed: false,
     };
     certificate.is_self_signed = is_signed_by(&certificate, &certificate);
@@ -123,17 +116,10 @@ fn describe(der: &[u8], kind: Kind) -> Option<Certificate> {
 
 /// Returns true if the key of the issuer has made the signature of a certificate.
 pub(super) fn is_signed_by(certificate: &Certificate, issuer: &Certificate) -> bool {
-    let (digest, signature) = (&certificate.digest.0, &certificate.signature.0);
-    let Some(padding) = crate::padding(digest) else { return false };
-    PublicKey::read(&issuer.public_key.0).is_ok_and(|key| key.verifies(Some(padding), digest, signature))
-}
-
-fn digest(bits: u16, bytes: &[u8]) -> Vec<u8> {
-    match bits {
-        384 => Sha384::digest(bytes).to_vec(),
-        512 => Sha512::digest(bytes).to_vec(),
-        _ => Sha256::digest(bytes).to_vec(),
-    }
+    let signed = Signed::from_der(&certificate.der.0).ok();
+    let Some(algorithm) = signed.and_then(|signed| SignatureAlgorithm::read(&signed.algorithm)) else { return false };
+    PublicKey::read(&issuer.public_key.0)
+        .is_ok_and(|key| algorithm.verifies(&key, &certificate.digest.0, &certificate.signature.0))
 }
 
 fn without_zeros(number: &[u8]) -> &[u8] {
@@ -191,9 +177,9 @@ pub(super) fn sign(template: &Template) -> Option<Certificate> {
         Some(der) => SubjectPublicKeyInfoOwned::from_der(&der.0).ok()?,
         None => own.clone(),
     };
-    let is_rsa = matches!(key, PrivateKey::Rsa(_));
-    let (_, oid, ..) = ALGORITHMS.iter().find(|known| (known.2, known.3) == (is_rsa, template.digest_bits))?;
-    let algorithm = AlgorithmIdentifierOwned { oid: oid.parse().ok()?, parameters: is_rsa.then(Any::null) };
+    let scheme = if matches!(key, PrivateKey::Rsa(_)) { Scheme::RsaPkcs1 } else { Scheme::Ecdsa };
+    let signing = SignatureAlgorithm { scheme, digest_bits: template.digest_bits };
+    let algorithm = signing.identifier()?;
     let subject = encoded_name(&template.subject)?;
     let (kind, body) = match &template.issuance {
         None => {
@@ -219,7 +205,7 @@ pub(super) fn sign(template: &Template) -> Option<Certificate> {
         }
     };
     let body = body.ok()?;
-    let digest = digest(template.digest_bits, &body);
+    let digest = signing.digest(&body);
     let signature = BitString::from_bytes(&key.sign(crate::padding(&digest)?, &digest).ok()?).ok()?;
     describe(&Signed { body: Any::from_der(&body).ok()?, algorithm, signature }.to_der().ok()?, kind)
 }

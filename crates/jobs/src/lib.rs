@@ -5,6 +5,7 @@ mod chain;
 mod hsm;
 mod keys;
 mod search;
+mod signature_algorithm;
 
 use dojo_base::{
     bytes::Bytes,

@@ -192,6 +192,20 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     base64(lines.take_while(|line| *line != "-----END CERTIFICATE-----")).filter(|der| is_sequence(der))
 }
 
+/// Returns the certificates in PEM text exactly as written, without anything else, such as a private key.
+pub fn only_certificates(text: &str) -> String {
+    const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
+    const END: &str = "-----END CERTIFICATE-----";
+    let block = |after_begin: &str| {
+        // The next marker must be the end line. Otherwise the block would run on into whatever follows it.
+        let (body, rest) = after_begin.split_at(after_begin.find("-----")?);
+        let rest = rest.strip_prefix(END)?;
+        let line_break = ["\r\n", "\n"].into_iter().find(|line_break| rest.starts_with(line_break));
+        Some(format!("{BEGIN}{body}{END}{}", line_break.unwrap_or_default()))
+    };
+    text.split(BEGIN).skip(1).filter_map(block).collect()
+}
+
 /// Decodes base64 up to its padding, and skips blanks. The caller checks whether the content is complete.
 fn base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
     const LENIENT: GeneralPurpose =

@@ -24,7 +24,7 @@ use std::{fmt, rc::Rc};
 
 pub use audit::{AuditEvent, AuditResponse, Opcode};
 pub use audit_log::{AuditChunk, AuditLog, CHUNK_EVENTS};
-pub use certificate::{Card, CertificateKind, Verdict, first_certificate};
+pub use certificate::{Card, CertificateKind, Verdict, first_certificate, only_certificates};
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{

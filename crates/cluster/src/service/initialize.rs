@@ -15,7 +15,7 @@ use super::{
     call::{Answer, Stop, invalid, malformed, no_match},
     progress::INITIALIZE,
 };
-use crate::{cloud::ClusterState, inferred, inferred::fill};
+use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fill};
 
 /// Characters of a certificate in a request at most.
 const LENGTH_MAX: usize = 20_000;
@@ -91,8 +91,9 @@ fn check_chain(call: &mut Call, certificate: Certificate, trusted: Vec<Certifica
 impl Record {
     /// Begins the initialization with certificates that are known to be right.
     pub fn claim(&mut self, signed: &str, anchor: &str, now: LabTime) {
-        self.cluster.trust(anchor);
-        self.cluster.set_certificate(signed);
+        // People often keep a CA's private key in the same file as its certificate. It must not be saved.
+        self.cluster.trust(&only_certificates(anchor));
+        self.cluster.set_certificate(&only_certificates(signed));
         self.cluster.set_state(ClusterState::InitializeInProgress);
         self.due = Some(now.plus_micros(INITIALIZE));
     }
