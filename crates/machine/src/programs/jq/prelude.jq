@@ -45,8 +45,8 @@ def in(xs): . as $x | xs | has($x);
 def inside(xs): . as $x | xs | contains($x);
 def join($s): if length == 0 then "" else
   reduce .[] as $x (null; (if . == null then "" else . + $s end) + ($x | if . == null then "" elif type == "string" then . else tojson end)) end;
-def test($re): test($re; "");
 def test($re; $flags): _match($re; $flags).found | length > 0;
+def test($re): if $re | type == "array" then test($re[0]; $re[1] // "") else test($re; "") end;
 def capture($re): _match($re; "").found[].names;
 def scan($re): _match($re; "g").found[] | if .groups == [] then .string else .groups end;
 def sub($re; f; $flags): _match($re; $flags) as $m | reduce $m.found[] as $x (""; . + $x.before + ($x.names | f)) + $m.rest;

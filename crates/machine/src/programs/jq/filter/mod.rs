@@ -2,6 +2,8 @@
 //! and with other messages.
 
 mod calls;
+#[cfg(test)]
+mod prelude_tests;
 
 use std::{
     cell::{Cell, OnceCell},
