@@ -3,6 +3,7 @@
 use dojo_base::{saved, saved::Value};
 use serde_json::json;
 use sha2::{Digest, Sha256};
+use time::OffsetDateTime;
 
 use super::{Interaction, Report, report::duration};
 
@@ -182,12 +183,49 @@ impl Statement {
     }
 }
 
+/// Issues the timestamps of one session. They define the order of its statements (9.3), so each is later than the one
+/// before, even within one millisecond or after the computer's clock is set back.
+#[derive(Clone, Debug, Default)]
+pub struct Timestamps {
+    last_millis: u64,
+}
+
+impl Timestamps {
+    /// Returns the next timestamp, in ISO 8601 format and UTC. `now_millis` is the current Unix time in milliseconds.
+    pub fn issue(&mut self, now_millis: u64) -> String {
+        self.last_millis = now_millis.max(self.last_millis.saturating_add(1));
+        let nanos = i128::from(self.last_millis) * 1_000_000;
+        let time = OffsetDateTime::from_unix_timestamp_nanos(nanos).unwrap_or(OffsetDateTime::UNIX_EPOCH);
+        format!(
+            "{}T{:02}:{:02}:{:02}.{:03}Z",
+            time.date(),
+            time.hour(),
+            time.minute(),
+            time.second(),
+            time.millisecond()
+        )
+    }
+}
+
+/// Divides the last statements of a session into those that get a request each, and a JSON array of the rest.
+///
+/// A page that's closing can't wait for one response before it sends the next request. `failed` and `terminated`
+/// therefore share a request, so the platform can't end the session before it has the result (9.3.8). The others stay
+/// out of it because the platform may have them already, and one conflict would make it reject the whole array.
+pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
+    let is_new = |statement: &&Statement| matches!(statement.verb, Verb::Failed | Verb::Terminated);
+    let (batch, singles): (Vec<_>, Vec<_>) = statements.iter().partition(is_new);
+    let texts: Vec<_> = batch.iter().map(|statement| statement.text.as_str()).collect();
+    (singles, format!("[{}]", texts.join(",")))
+}
+
 /// Bytes that a browser sends for a page that is being closed.
 const CLOSING_MAX: usize = 65_536;
 
 /// Returns the form of the record that fits beside the statements at the end of a session.
 pub fn last_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
-    let taken: usize = statements.iter().map(|statement| statement.text.len()).sum();
+    let (singles, batch) = closing_batch(statements);
+    let taken = batch.len() + singles.iter().map(|statement| statement.text.len()).sum::<usize>();
     [&report.record, &report.brief].into_iter().map(String::as_str).find(|record| taken + record.len() <= CLOSING_MAX)
 }
 

@@ -6,7 +6,7 @@ use hsm_dojo::{
     lab::Input,
     platform::{
         self, Edition, Newer, Record, Report, Standard,
-        cmi5::{Launch, LaunchData, Statement, Verb},
+        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch},
     },
     saved::{self, Value},
 };
@@ -334,8 +334,35 @@ fn the_last_record_fits_beside_the_last_statements() {
         let statement = Statement { verb: Verb::Terminated, id: String::new(), text: "x".repeat(bytes) };
         platform::cmi5::last_record(&report, &[statement]).map(|text| platform::read(text).unwrap().1.is_some())
     };
-    let room = 65_536 - report.record.len();
+    let room = 65_536 - report.record.len() - "[]".len();
     assert_eq!([with(room), with(room + 1), with(65_536)], [Some(true), Some(false), None]);
+}
+
+#[test]
+fn each_timestamp_of_a_session_is_later_than_the_one_before() {
+    let mut timestamps = Timestamps::default();
+    let issued = [1_767_225_599_999, 1_767_225_599_999, 1_000, 1_767_229_323_040].map(|now| timestamps.issue(now));
+    assert_eq!(
+        issued,
+        [
+            "2025-12-31T23:59:59.999Z",
+            "2026-01-01T00:00:00.000Z",
+            "2026-01-01T00:00:00.001Z",
+            "2026-01-01T01:02:03.040Z"
+        ]
+    );
+}
+
+#[test]
+fn failed_and_terminated_share_the_last_request() {
+    let data = launch_data("").unwrap();
+    let statements = [Verb::Initialized, Verb::Completed, Verb::Failed, Verb::Terminated]
+        .map(|verb| Statement::new(verb, (&launch(), &data), Some(40), 0, ""));
+    let (singles, batch) = closing_batch(&statements);
+    assert_eq!(singles, [&statements[0], &statements[1]]);
+    let batch = saved::parse(&batch).unwrap();
+    let verbs: Vec<_> = batch.as_array().unwrap().iter().map(|statement| &statement["verb"]["display"]["en"]).collect();
+    assert_eq!(verbs, ["failed", "terminated"]);
 }
 
 #[test]

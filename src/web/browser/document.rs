@@ -104,15 +104,11 @@ pub fn root_mark(name: &str) -> Option<String> {
 }
 
 /// Adds a link to those at the top of the page. It stays there.
-pub fn add_page_link(text: &str, address: &str) {
-    let add = || {
-        let link = document()?.create_element("a").ok()?;
-        link.set_text_content(Some(text));
-        link.set_attribute("href", address).ok()?;
-        document()?.query_selector("header nav").ok()??.append_child(&link).ok()
-    };
-    // Without its link the app is as it is elsewhere.
-    _ = add();
+pub fn add_page_link(text: &str, address: &str) -> Option<web_sys::Node> {
+    let link = document()?.create_element("a").ok()?;
+    link.set_text_content(Some(text));
+    link.set_attribute("href", address).ok()?;
+    document()?.query_selector("header nav").ok()??.append_child(&link).ok()
 }
 
 /// Sets the style property `--<name>` of the root element; an empty value removes it. The policy of the page allows no

@@ -44,10 +44,10 @@ pub fn go(hash: &str) {
     }
 }
 
-/// Goes to an address of the app in place of the present one, so that Back does not lead here again.
-pub fn replace(hash: &str) {
+/// Goes to a URL or a `#` route, replacing the current history entry so that Back doesn't return here.
+pub fn replace(url: &str) {
     if let Some(window) = web_sys::window() {
-        _ = window.location().replace(hash);
+        _ = window.location().replace(url);
     }
 }
 

@@ -1,6 +1,6 @@
 //! cmi5: the address of the page says where the platform takes requests. They are sent one after the other.
 
-use std::{cell::RefCell, rc::Rc};
+use std::{cell::RefCell, collections::VecDeque, rc::Rc};
 
 use dojo_base::saved;
 use js_sys::{Object, Reflect, encode_uri_component};
@@ -12,12 +12,12 @@ use super::connection::{self, Connection, Launched, Receipt};
 use crate::{
     platform::{
         Report,
-        cmi5::{Launch, LaunchData, Statement, Verb, last_record},
+        cmi5::{Launch, LaunchData, Statement, Timestamps, Verb, closing_batch, last_record},
     },
     web::browser,
 };
 
-/// Milliseconds for all requests of a launch together. The learner waits for them.
+/// Milliseconds for all requests of a launch together, and for those of an exit. The learner waits for them.
 const PATIENCE: u32 = 8_000;
 
 /// Milliseconds for any other request.
@@ -27,6 +27,7 @@ const LIMIT: u32 = 30_000;
 const RECORD: &str = "hsm-dojo";
 
 /// A request to the platform.
+#[derive(Clone)]
 struct Request {
     method: &'static str,
     address: String,
@@ -102,8 +103,18 @@ async fn open(launch: Launch) -> Option<Launched> {
         _ => return None,
     };
     let (learner, counts, mastery, return_to) = (launch.learner(), data.counts, data.mastery(), data.return_to.clone());
-    let began = (browser::now(), browser::now_millis());
-    let session = Rc::new(Session { launch, data, token, began, said: RefCell::default() });
+    let mut timestamps = Timestamps::default();
+    let now = browser::now_millis();
+    let began = (timestamps.issue(now), now);
+    let session = Rc::new(Session {
+        launch,
+        data,
+        token,
+        began,
+        timestamps: RefCell::new(timestamps),
+        said: RefCell::default(),
+        closing: RefCell::default(),
+    });
     if !counts {
         // No report follows that would say it.
         let session = Rc::clone(&session);
@@ -137,6 +148,9 @@ struct Session {
     began: (String, u64),
     /// What was said in this session.
     said: RefCell<Vec<Verb>>,
+    timestamps: RefCell<Timestamps>,
+    /// The final requests that have no response yet, or `None` until the session starts to end.
+    closing: RefCell<Option<VecDeque<Request>>>,
 }
 
 impl Session {
@@ -149,17 +163,18 @@ impl Session {
         // A session has one judgement, so a bad one waits for the end.
         verbs.retain(|verb| !said.contains(verb) && (at_end || *verb != Verb::Failed));
         verbs.extend(at_end.then_some(Verb::Terminated));
-        let (score, now) = (report.and_then(|report| report.score), browser::now());
+        let score = report.and_then(|report| report.score);
+        let now = || self.timestamps.borrow_mut().issue(browser::now_millis());
         let (seconds, launch) =
             (browser::now_millis().saturating_sub(self.began.1) / 1_000, (&self.launch, &self.data));
         let statement = |verb| {
-            let time = if verb == Verb::Initialized { &self.began.0 } else { &now };
-            (Statement::new(verb, launch, score, seconds, time), verb.is_final().then(|| verb.name().to_owned()))
+            let time = if verb == Verb::Initialized { self.began.0.clone() } else { now() };
+            (Statement::new(verb, launch, score, seconds, &time), verb.is_final().then(|| verb.name().to_owned()))
         };
         let mut due: Vec<_> = verbs.into_iter().map(statement).collect();
         // At the end there may be no room for them. They stay due for the next session.
         let interactions = report.filter(|_| !at_end).into_iter().flat_map(|report| &report.interactions);
-        due.extend(interactions.map(|one| (Statement::answered(one, launch, &now), Some(one.name()))));
+        due.extend(interactions.map(|one| (Statement::answered(one, launch, &now()), Some(one.name()))));
         due
     }
 
@@ -175,10 +190,37 @@ impl Session {
         self.put(document(&self.launch, RECORD), "text/plain", record)
     }
 
+    /// Queues the requests that end the session, unless that has happened already. `terminated` is in the last one.
+    fn close(&self, report: Option<&Report>) {
+        if self.is_closing() {
+            return;
+        }
+        let statements: Vec<_> = self.due(report, true).into_iter().map(|(statement, _)| statement).collect();
+        let (singles, batch) = closing_batch(&statements);
+        let mut requests: VecDeque<_> = singles.into_iter().map(|statement| self.put_statement(statement)).collect();
+        let record = report.and_then(|report| last_record(report, &statements));
+        requests.extend(record.map(|record| self.put_record(record.to_owned())));
+        let address = format!("{}statements", self.launch.endpoint);
+        requests.push_back(Request { method: "POST", ..self.put(address, "application/json", batch) });
+        self.closing.replace(Some(requests));
+    }
+
+    fn is_closing(&self) -> bool {
+        self.closing.borrow().is_some()
+    }
+
+    fn next_closing_request(&self) -> Option<Request> {
+        self.closing.borrow().as_ref()?.front().cloned()
+    }
+
     /// Says what is due. Returns whether the platform has taken all of it, and what must not be said twice.
     async fn say(&self, due: Vec<(Statement, Option<String>)>) -> Receipt {
         let mut told = Vec::new();
         for (statement, name) in due {
+            // Nothing may follow `terminated` (9.3.8).
+            if self.is_closing() {
+                return Receipt { is_taken: false, told };
+            }
             // 409: the platform has it already, and only its answer was lost.
             match self.put_statement(&statement).send(&limit()).await {
                 Some((200..=299 | 409, _)) => {}
@@ -199,21 +241,32 @@ impl Connection for Session {
         yew::platform::spawn_local(async move {
             let mut answer = self.say(due).await;
             let record = self.put_record(report.record);
-            answer.is_taken = answer.is_taken && matches!(record.send(&limit()).await, Some((200..=299, _)));
+            answer.is_taken =
+                answer.is_taken && !self.is_closing() && matches!(record.send(&limit()).await, Some((200..=299, _)));
             then(answer);
         });
     }
 
     fn leave(&self, report: Option<Report>) {
-        let statements: Vec<_> = self.due(report.as_ref(), true).into_iter().map(|(statement, _)| statement).collect();
-        let mut requests: Vec<_> = statements.iter().map(|statement| self.put_statement(statement)).collect();
-        let record = report.as_ref().and_then(|report| last_record(report, &statements));
-        // The end of the session is the last request.
-        let end = requests.len() - 1;
-        requests.splice(end..end, record.map(|record| self.put_record(record.to_owned())));
-        for request in requests {
+        self.close(report.as_ref());
+        for request in self.closing.replace(Some(VecDeque::new())).into_iter().flatten() {
             // Nobody is left to hear the answers.
             _ = Request { outlives_page: true, ..request }.start(&limit());
         }
+    }
+
+    fn exit(self: Rc<Self>, report: Option<Report>, then: Box<dyn FnOnce()>) {
+        self.close(report.as_ref());
+        yew::platform::spawn_local(async move {
+            let signal = AbortSignal::timeout_with_u32(PATIENCE);
+            while let Some(request) = self.next_closing_request() {
+                // A request without a response stays in the queue, so `leave` tries it once more.
+                if request.send(&signal).await.is_none() {
+                    break;
+                }
+                self.closing.borrow_mut().as_mut().and_then(VecDeque::pop_front);
+            }
+            then();
+        });
     }
 }

@@ -20,6 +20,12 @@ pub trait Connection {
 
     /// Tells it a last time, because the page is being left. Without a report, no lab was open.
     fn leave(&self, report: Option<Report>);
+
+    /// Ends the session because the learner chose to exit, and calls `then` when the page may be left.
+    /// [`leave`](Self::leave) still follows, and sends whatever remains.
+    fn exit(self: Rc<Self>, _report: Option<Report>, then: Box<dyn FnOnce()>) {
+        then();
+    }
 }
 
 /// A lesson that a platform has launched. The error is the learner, if the platform has said that and not all else.

@@ -5,7 +5,10 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use gloo::{events::EventListener, timers::callback::Timeout};
+use gloo::{
+    events::{EventListener, EventListenerOptions},
+    timers::callback::Timeout,
+};
 
 use super::{
     cmi5,
@@ -70,6 +73,8 @@ struct Reporter {
     /// It has not taken the last report.
     has_failed: bool,
     has_timer: bool,
+    /// The learner chose to go back to the course, so the session is ending.
+    is_exiting: bool,
     /// Microseconds from the opening of the page to the launch.
     launched: u64,
 }
@@ -151,6 +156,30 @@ fn leave() {
     }
 }
 
+/// Adds the link that exits the lesson. If the platform is slow, a second click follows the link without waiting.
+fn add_exit_link(return_url: String) {
+    let Some(link) = browser::add_page_link("Back to the course", &return_url) else { return };
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::once_with_options(&link, "click", options, |click| {
+        click.prevent_default();
+        exit(return_url);
+    })
+    .forget();
+}
+
+/// Ends the session, and then redirects the current window or frame to the platform (cmi5 10.2.6).
+fn exit(return_url: String) {
+    let redirect = Box::new(move || browser::replace(&return_url));
+    let session = with(|reporter| {
+        reporter.is_exiting = true;
+        Some((reporter.connection.clone()?, reporter.last_report()))
+    });
+    match session {
+        Some((connection, report)) => connection.exit(report, redirect),
+        None => redirect(),
+    }
+}
+
 /// Listens for the page being hidden or left. A page on a telephone may be hidden and never come back.
 fn listen() {
     let Some(window) = web_sys::window() else { return };
@@ -182,6 +211,7 @@ impl Reporter {
             is_due: false,
             has_failed: false,
             has_timer: false,
+            is_exiting: false,
             launched: browser::micros(),
         };
         match launch {
@@ -243,7 +273,7 @@ impl Reporter {
     /// Returns what to tell the learner in a lab.
     fn news(&mut self, lab: &LabHandle) -> Vec<Action> {
         if let Some(address) = self.return_to.take() {
-            browser::add_page_link("Back to the course", &address);
+            add_exit_link(address);
         }
         let is_opened = self.shown.replace(lab.address()) != Some(lab.address());
         if is_opened && self.address != Some(lab.address()) {
@@ -288,7 +318,7 @@ impl Reporter {
     /// Returns the next report, if there is something to tell.
     fn next(&mut self) -> Option<(Rc<dyn Connection>, Report)> {
         self.has_timer = false;
-        if self.is_busy || !self.is_due {
+        if self.is_busy || self.is_exiting || !self.is_due {
             return None;
         }
         let next = (self.connection.clone()?, self.report()?);
@@ -312,6 +342,6 @@ impl Reporter {
             self.start_timer();
         }
         let is_news = !std::mem::replace(&mut self.has_failed, !answer.is_taken) && !answer.is_taken;
-        self.lab.clone().filter(|_| is_news)
+        self.lab.clone().filter(|_| is_news && !self.is_exiting)
     }
 }

@@ -54,6 +54,10 @@ struct State {
     /// Statements by their ids, in the order in which they came.
     statements: Vec<(String, Value)>,
     complaints: Vec<String>,
+    /// The `returnURL` of every launch.
+    return_url: String,
+    /// The verbs that had arrived when the browser requested that URL.
+    verbs_at_return: Option<Vec<String>>,
 }
 
 /// A request.
@@ -70,7 +74,9 @@ struct Request {
 impl Lrs {
     pub fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-        let (address, state) = (listener.local_addr().expect("an address"), Arc::new(Mutex::new(State::default())));
+        let address = listener.local_addr().expect("an address");
+        let return_url = format!("http://{address}/course");
+        let state = Arc::new(Mutex::new(State { return_url, ..State::default() }));
         let shared = Arc::clone(&state);
         thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
@@ -102,7 +108,7 @@ impl Lrs {
         .join("&")
     }
 
-    /// Has the requests fail in whose method and address this text is. After a launch, all requests are `PUT`.
+    /// Fails the requests whose method and URL contain this text. After a launch, all but the last are `PUT`.
     pub fn fail(&self, trouble: Option<(&'static str, Trouble)>) {
         self.state().trouble = trouble;
     }
@@ -110,6 +116,11 @@ impl Lrs {
     /// The verbs of all statements.
     pub fn verbs(&self) -> Vec<String> {
         self.state().statements.iter().map(|(_, statement)| verb(statement)).collect()
+    }
+
+    /// Returns the verbs that had arrived when the learner came back to the course, or `None` before that.
+    pub fn verbs_at_return(&self) -> Option<Vec<String>> {
+        self.state().verbs_at_return.clone()
     }
 
     /// Returns true if the app has stored its record.
@@ -195,6 +206,13 @@ impl State {
         if request.method == "OPTIONS" {
             return (204, String::new());
         }
+        if request.path == "/course" {
+            self.verbs_at_return = Some(self.statements.iter().map(|(_, statement)| verb(statement)).collect());
+            return (200, "{}".to_owned());
+        }
+        if request.path == "/favicon.ico" {
+            return (204, String::new());
+        }
         if request.path == "/token" {
             return self.give_token(request);
         }
@@ -211,6 +229,7 @@ impl State {
                 (404, String::new())
             }
             ("PUT", "/xapi/statements") => self.keep(request),
+            ("POST", "/xapi/statements") => self.keep_batch(request),
             other => {
                 self.complaints.push(format!("no such request: {other:?}"));
                 (400, String::new())
@@ -253,7 +272,7 @@ impl State {
             "launchMode": "Normal",
             "masteryScore": 0.8,
             "moveOn": "Passed",
-            "returnURL": "http://127.0.0.1:9/course",
+            "returnURL": self.return_url,
         })
     }
 
@@ -268,6 +287,23 @@ impl State {
         self.check(&statement);
         self.statements.push((id, statement));
         (204, String::new())
+    }
+
+    /// Checks an array of statements, and keeps all of them or none.
+    fn keep_batch(&mut self, request: &Request) -> (u16, String) {
+        let batch: Vec<Value> = serde_json::from_str(&request.body).unwrap_or_default();
+        self.expect(!batch.is_empty(), "xAPI: an array of statements");
+        let id_of = |statement: &Value| statement["id"].as_str().unwrap_or_default().to_owned();
+        let ids: Vec<_> = batch.iter().map(id_of).collect();
+        self.expect(ids.iter().all(|id| id.len() == 36), "9.1: a UUID");
+        if self.statements.iter().any(|(id, _)| ids.contains(id)) {
+            return (409, String::new());
+        }
+        for statement in batch {
+            self.check(&statement);
+            self.statements.push((id_of(&statement), statement));
+        }
+        (200, json!(ids).to_string())
     }
 
     fn check(&mut self, statement: &Value) {
@@ -311,6 +347,13 @@ impl State {
             ),
             (statement["timestamp"].as_str().is_some_and(|time| time.ends_with('Z')), "9.7: a time in UTC"),
         ];
+        let ends_session = |other: &Value| {
+            let session = format!("{EXTENSIONS}/sessionid");
+            self::verb(other) == "terminated"
+                && other["context"]["extensions"][&session] == context["extensions"][&session]
+        };
+        let is_late = self.statements.iter().any(|(_, other)| ends_session(other));
+        self.expect(verb != "failed" || !is_late, "9.3.8: failed arrives before terminated");
         for (holds, rule) in rules {
             self.expect(holds, &format!("{rule}: {statement}"));
         }
@@ -318,7 +361,7 @@ impl State {
 }
 
 /// Returns what is wrong with the order of the verbs, in their sessions and in the enrolment (9.3). The order is that
-/// of their times; what has the same time may have come in any order.
+/// of their timestamps, so two statements with the same timestamp have no order.
 fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
     // A session has one judgement.
     const RANKS: [&str; 4] = ["initialized", "completed", "passed or failed", "terminated"];
@@ -331,6 +374,9 @@ fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
     sorted.sort();
     let mut faults = Vec::new();
     for session in sorted.chunk_by(|one, next| one.0 == next.0) {
+        if !session.is_sorted_by(|one, next| one.1 < next.1) {
+            faults.push(format!("9.3: equal timestamps in {session:?}"));
+        }
         let verbs: Vec<_> = session.iter().filter_map(|(_, _, rank)| *rank).collect();
         if verbs.first() != Some(&0) || !verbs.is_sorted_by(|one, next| one < next) {
             faults.push(format!("9.3: the order of {session:?}"));

@@ -284,8 +284,8 @@ fn cmi5_from_the_launch_to_the_score_with_two_profiles() {
     page.await_text("Lesson complete");
     page.wait_for("a passed lesson", || lrs.verbs().contains(&"passed".to_owned()).then_some(()));
     page.click("Back to the course");
-    page.wait_for("the end of the session", || lrs.verbs().ends_with(&["terminated".to_owned()]).then_some(()));
-    assert_eq!(lrs.verbs()[2..], ["initialized", "completed", "passed", "terminated"]);
+    let verbs = page.wait_for("the redirect to the course", || lrs.verbs_at_return());
+    assert_eq!(verbs[2..], ["initialized", "completed", "passed", "terminated"]);
     assert_eq!(lrs.complaints(), Vec::<String>::new());
 }
 
@@ -310,12 +310,23 @@ fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
     let count = |verb: &str| lrs.verbs().iter().filter(|other| *other == verb).count();
     page.wait_for("the mistake and the drill", || (count("answered") == 2).then_some(()));
     await_end(&page, 1);
-    page.wait_for("the failure", || (count("failed") == 1).then_some(()));
+    assert_eq!(lrs.verbs().last_chunk(), Some(&["failed", "terminated"].map(str::to_owned)));
     page.goto(&launch());
     page.await_text("Lesson complete");
     await_end(&page, 2);
     assert_eq!(["initialized", "answered", "completed", "failed"].map(count), [2, 2, 1, 1]);
     assert_eq!(lrs.complaints(), Vec::<String>::new());
+}
+
+#[test]
+fn cmi5_redirects_to_the_course_even_if_the_session_cannot_be_ended() {
+    let (package, lrs) = (unpack("cmi5"), Lrs::start());
+    let page = launch_cmi5(&package, &lrs);
+    page.await_prompt(LINUX.laptop);
+    page.wait_for("the record", || lrs.has_record().then_some(()));
+    lrs.fail(Some(("/xapi/", Trouble::Dropped)));
+    page.click("Back to the course");
+    assert_eq!(page.wait_for("the redirect to the course", || lrs.verbs_at_return()), ["initialized"]);
 }
 
 #[test]
