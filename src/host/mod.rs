@@ -12,6 +12,7 @@ mod preset;
 mod session;
 mod software;
 mod tools;
+mod unsupported;
 mod world;
 
 pub use change::{NodeChange, Unchanged};
@@ -21,4 +22,5 @@ pub use preset::Preset;
 pub use session::Session;
 pub use software::Software;
 pub use tools::{LATE_CODE, TOOL_CODE, Tool};
+pub use unsupported::{UnsupportedCall, UnsupportedCalls};
 pub use world::World;

@@ -276,6 +276,7 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         certificates: None,
         salt,
         whole: true,
+        unsupported: Default::default(),
     }
 }
 
@@ -290,6 +291,7 @@ fn empty(flavour: Flavour, era: Era, seed: u64, software: Software) -> World {
         laptop: install::laptop(flavour).of_era(era),
         instance,
         whole: true,
+        unsupported: Default::default(),
         certificates: None,
     };
     world.begin_at(era.beginning());

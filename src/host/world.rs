@@ -14,7 +14,7 @@ use dojo_cluster::{
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{ClientFiles, ClientPaths, account};
+use super::{ClientFiles, ClientPaths, UnsupportedCalls, account};
 
 /// The world of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +39,9 @@ pub struct World {
     /// what they took for a password.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole: bool,
+    /// The calls that got a "not simulated" notice.
+    #[serde(default, skip_serializing_if = "UnsupportedCalls::is_empty")]
+    pub unsupported: UnsupportedCalls,
     /// The texts of the devices' certificates. A lab lends them while programs run; they are no part of the state.
     #[serde(skip)]
     pub certificates: Option<Rc<Certificates>>,

@@ -186,8 +186,9 @@ impl Lab {
 
     /// Finishes an input: updates the progress, and adds the effect for what the terminal waits for. Mistakes in a line
     /// that was shown to the learner are not counted.
-    pub(super) fn finish_input(&mut self, id: TerminalId, mut console: Console, cause: Cause) -> Vec<Effect> {
+    pub(super) fn finish_input(&mut self, id: TerminalId, console: Console, cause: Cause) -> Vec<Effect> {
         self.state.world.settle();
+        let mut console = self.record_unsupported(console);
         for event in console.events() {
             debug_assert_eq!(
                 check_event(Stream::Keyboard, event.name(), event.fields().iter().map(|(name, _)| *name)),
@@ -215,6 +216,20 @@ impl Lab {
         let mut effects = console.into_effects();
         effects.extend(self.waiting(id));
         effects
+    }
+
+    /// Records the console's "not simulated" notices in the world, and returns the console with the same contents.
+    fn record_unsupported(&mut self, console: Console) -> Console {
+        let (effects, events) = console.into_parts();
+        let mut console = Console::default();
+        for effect in effects {
+            if let Effect::NotSimulated(notice) = &effect {
+                self.state.world.record_unsupported(notice);
+            }
+            console.ask(effect);
+        }
+        events.into_iter().for_each(|event| console.report(event));
+        console
     }
 
     /// Lets the lesson look at what an input has led to, and makes the changes that reached steps bring about.

@@ -186,6 +186,8 @@ pub enum Fact {
     },
     /// Every HSM knows the keys of as many officers as a quorum needs.
     EnoughApprovers,
+    /// No command or option has gotten a "not simulated" notice.
+    AllSimulated,
     /// A file of the client instance is named like a public key, and has a private one.
     PrivateKeyAsPublic,
     /// Others may read the key file for `ssh` on the learner's own computer.
@@ -354,6 +356,7 @@ pub static FACTS: &[FactKind] = &[
     kind("lines-saved", &["with"], |given| Ok(Fact::LinesSaved(given.text("with")?))),
     kind("private-key-as-public", &[], |_| Ok(Fact::PrivateKeyAsPublic)),
     kind("key-unprotected", &[], |_| Ok(Fact::KeyUnprotected)),
+    kind("all-simulated", &[], |_| Ok(Fact::AllSimulated)),
 ];
 
 impl Fact {

@@ -133,6 +133,7 @@ impl dojo_lesson::Scene for Scene<'_> {
                 // With the m value 1 nobody has to approve.
                 Service::ALL.into_iter().all(|service| hsm.m_value(service) as usize <= approvers.max(1))
             }),
+            Fact::AllSimulated => self.world.unsupported.is_empty(),
             Fact::PrivateKeyAsPublic => self.world.instance.files.has_text(".pub", "PRIVATE KEY"),
             Fact::KeyUnprotected => {
                 let Machine { files, home, user, .. } = &self.world.laptop;

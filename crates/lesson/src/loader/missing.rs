@@ -97,6 +97,7 @@ fn opposite(fact: &Fact) -> Option<String> {
         Fact::HasToken { approvals, .. } => {
             format!("This login has no token that {approvals} officers have approved, on at least one HSM.")
         }
+        Fact::AllSimulated => "You used a command or option that HSM Dojo doesn't simulate.".to_owned(),
         Fact::EachHealthy => "Not every HSM is healthy.".to_owned(),
         Fact::Planned { .. }
         | Fact::ServerNumber { .. }

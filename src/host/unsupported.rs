@@ -1,0 +1,154 @@
+//! The record of unsupported calls: everything in a world that got a "not simulated" notice.
+//!
+//! Scripts often discard stderr and exit statuses, so the world keeps the notices for `hsm-dojo check`. A notice can
+//! quote what the user typed, so only a [summary](summarize) is saved.
+
+use dojo_cluster::secret::Secret;
+use serde::{Deserialize, Serialize};
+
+use super::World;
+
+/// Maximum number of different summaries. Calls beyond that are only counted.
+const SUMMARIES_MAX: usize = 20;
+
+/// Maximum length of a summary in bytes, not counting the mark of an omission.
+const SUMMARY_BYTES_MAX: usize = 160;
+
+/// Length of the shortest password that an HSM accepts.
+const PASSWORD_LENGTH_MIN: usize = 7;
+
+/// An option with one of these in its name may be followed by a secret.
+const SECRET_OPTIONS: [&str; 5] = ["pass", "pwd", "pin", "secret", "token"];
+
+/// Names that would otherwise be taken for passwords, because they're long and contain a digit.
+const KNOWN_NAMES: [&str; 2] = ["cloudhsmv2", "asn1parse"];
+
+/// The unsupported calls in a world.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnsupportedCalls {
+    /// The first [`SUMMARIES_MAX`] different calls, oldest first.
+    listed: Vec<UnsupportedCall>,
+    /// How many calls didn't fit in the list.
+    unlisted: u32,
+}
+
+/// One kind of unsupported call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnsupportedCall {
+    /// The start of the notice, up to anything that could be a password.
+    pub summary: String,
+    /// How many times the call was made.
+    pub count: u32,
+}
+
+impl UnsupportedCalls {
+    /// Returns `true` if every call so far was simulated.
+    pub fn is_empty(&self) -> bool {
+        self.listed.is_empty() && self.unlisted == 0
+    }
+
+    /// Returns the first few different calls, oldest first.
+    pub fn listed(&self) -> &[UnsupportedCall] {
+        &self.listed
+    }
+
+    /// Returns how many calls were made besides the listed ones.
+    pub fn unlisted(&self) -> u32 {
+        self.unlisted
+    }
+
+    /// Returns the number of calls, listed or not.
+    pub fn total(&self) -> u64 {
+        self.listed.iter().map(|call| u64::from(call.count)).sum::<u64>() + u64::from(self.unlisted)
+    }
+
+    fn add(&mut self, summary: String) {
+        if let Some(call) = self.listed.iter_mut().find(|call| call.summary == summary) {
+            call.count = call.count.saturating_add(1);
+        } else if self.listed.len() < SUMMARIES_MAX {
+            self.listed.push(UnsupportedCall { summary, count: 1 });
+        } else {
+            self.unlisted = self.unlisted.saturating_add(1);
+        }
+    }
+}
+
+impl World {
+    /// Records a call that got this "not simulated" notice.
+    pub fn record_unsupported(&mut self, notice: &str) {
+        let is_password = |word: &str| {
+            let secret = Secret::new(&self.salt, word);
+            self.cluster.nodes().iter().flat_map(|node| node.hsm().users()).any(|user| user.has_password(&secret))
+        };
+        let summary = summarize(notice, is_password);
+        self.unsupported.add(summary);
+    }
+}
+
+/// Returns the first sentence of a notice, which names what isn't simulated.
+///
+/// The summary ends with `...` at the first word that could be a secret: a user's password, the value of an option such
+/// as `--password`, or anything that doesn't look like a word or a command name, such as a URL.
+fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
+    let mut summary = String::new();
+    let mut follows_secret_option = false;
+    for word in notice.split_whitespace() {
+        let bare = word.strip_suffix(['.', ',', ';']).unwrap_or(word);
+        let is_safe = !follows_secret_option && is_name(bare) && !is_password(bare) && !is_password(word);
+        if !is_safe || summary.len() + word.len() > SUMMARY_BYTES_MAX {
+            return summary + "...";
+        }
+        summary.push_str(word);
+        if word.ends_with('.') {
+            return summary;
+        }
+        summary.push(' ');
+        follows_secret_option = word.starts_with('-') && SECRET_OPTIONS.iter().any(|part| word.contains(part));
+    }
+    summary.trim_end().to_owned()
+}
+
+/// Returns `true` for what looks like a word, a command or an option. Only short names like `ec2` may have digits.
+fn is_name(word: &str) -> bool {
+    let has_digit = word.contains(|c: char| c.is_ascii_digit());
+    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "-_'".contains(c));
+    let is_long_option = word.starts_with("--");
+    is_plain && (!has_digit || word.len() < PASSWORD_LENGTH_MIN || is_long_option || KNOWN_NAMES.contains(&word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_summary_is_the_first_sentence_up_to_anything_secret() {
+        for (notice, summary) in [
+            ("No aws s3. It has sts. Nothing was sent.", "No aws s3."),
+            ("No aws cloudhsmv2 --ipv6-only, or -x", "No aws cloudhsmv2 --ipv6-only, or -x"),
+            ("No https://ann:correct horse@example.com here.", "No ..."),
+            ("No tool Kiyomizu7 here.", "No tool ..."),
+            ("No tool pass:abcd here.", "No tool ..."),
+            ("No tool --key-store-password letters here.", "No tool --key-store-password ..."),
+            ("No tool swordfish. Nothing was run.", "No tool ..."),
+        ] {
+            assert_eq!(summarize(notice, |word| word == "swordfish"), summary);
+        }
+    }
+
+    #[test]
+    fn a_long_notice_is_marked_as_shortened() {
+        assert_eq!(summarize(&"abc ".repeat(1_000), |_| false), "abc ".repeat(SUMMARY_BYTES_MAX / 4) + "...");
+    }
+
+    #[test]
+    fn a_full_record_keeps_counting() {
+        let mut calls = UnsupportedCalls::default();
+        for number in (0..100).chain([0]) {
+            calls.add(format!("call {number}"));
+        }
+        assert_eq!(calls.listed().len(), SUMMARIES_MAX);
+        assert_eq!(calls.listed()[0], UnsupportedCall { summary: "call 0".to_owned(), count: 2 });
+        assert_eq!(calls.unlisted(), 80);
+        assert_eq!(calls.total(), 101);
+    }
+}
