@@ -1,19 +1,22 @@
 //! `hsm-dojo check`: tests a world with the facts of lessons, written as words.
 
+mod words;
+
 use dojo_base::text::visible;
 use dojo_cluster::hsm::is_user_name;
 use dojo_lesson::{FACTS, FactKind};
 
+use self::words::Word;
 use super::{
     failure::Failure,
     lookup,
     options::{Request, Subcommand},
-    screen::Screen,
+    screen::{self, LISTING, Screen},
     target::Target,
 };
 use crate::{
     course::{Fact, Scene},
-    host::{World, keys},
+    host::{UnsupportedCalls, World, keys},
 };
 
 /// The facts that need no terminal, as they are written, with what each means.
@@ -35,6 +38,7 @@ pub(super) const FORMS: &[(&str, &str)] = &[
     ("configured", "the configuration of CMU lists exactly the HSMs"),
     ("cli-configured", "that of CloudHSM CLI lists an HSM, and the right .crt file of etc"),
     ("certificate-right", "customerCA.crt is the trust anchor"),
+    ("all-simulated", "no command or option got a 'not simulated' notice"),
 ];
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
@@ -50,6 +54,8 @@ type Fields = Vec<(String, String)>;
 struct Claim {
     kind: &'static FactKind,
     fields: Fields,
+    /// The `NAME=VALUE` conditions of the fact `key`.
+    key_conditions: Vec<String>,
     is_negated: bool,
 }
 
@@ -60,6 +66,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
         return Err(Subcommand::Check.usage("check needs a fact"));
     }
     let (world, mut report) = (target.world()?, String::new());
+    screen::say(&describe_unsupported(&world.unsupported));
     for words in &target.words {
         let wrong = |why| Failure::Usage(format!("{words:?}: {why}"));
         let claim = Claim::parse(words, &world).map_err(wrong)?;
@@ -75,10 +82,44 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     Ok(if report.is_empty() { 0 } else { DOES_NOT_HOLD })
 }
 
+/// Lists the calls that weren't simulated. Returns an empty string if there were none.
+fn describe_unsupported(calls: &UnsupportedCalls) -> String {
+    let mut text = match calls.total() {
+        0 => return String::new(),
+        1 => "1 call wasn't simulated, so the real tools may give a different result:\n".to_owned(),
+        total => format!("{total} calls weren't simulated, so the real tools may give a different result:\n"),
+    };
+    for call in calls.listed() {
+        let times = if call.count == 1 { String::new() } else { format!(" ({} times)", call.count) };
+        text += &format!("{LISTING}{}{times}\n", call.summary);
+    }
+    if calls.unlisted() > 0 {
+        text += &format!("{LISTING}and {} more\n", calls.unlisted());
+    }
+    text
+}
+
 impl Claim {
+    /// Reads a fact. Passwords and labels can contain quotes themselves, so quotes are removed only if the fact makes
+    /// no sense with them, or if it's about a key and no key has that label with the quotes.
+    fn parse(fact: &str, world: &World) -> Result<Self, String> {
+        let unquoted = words::unquoted(fact).and_then(|words| Self::from_words(&words, world));
+        match Self::from_words(&words::literal(fact), world) {
+            Ok(literal) if literal.kind.name != "key" || literal.names_existing_label(world) => Ok(literal),
+            Ok(literal) => Ok(unquoted.unwrap_or(literal)),
+            Err(_) => unquoted,
+        }
+    }
+
+    fn names_existing_label(&self, world: &World) -> bool {
+        let mut labels = self.key_conditions.iter().filter(|condition| condition.starts_with("label="));
+        labels.any(|label| world.cluster.nodes().iter().any(|node| keys::has_key_with(node.hsm(), &[label])))
+    }
+
     /// Reads `[not] NAME [VALUE] [FIELD VALUE]...`. The value behind the name is that of the first field.
-    fn parse(words: &str, world: &World) -> Result<Self, String> {
-        let words: Vec<_> = words.split_whitespace().collect();
+    fn from_words(written: &[Word], world: &World) -> Result<Self, String> {
+        let texts: Vec<_> = written.iter().map(Word::text).collect();
+        let words: Vec<_> = texts.iter().map(String::as_str).collect();
         let (is_negated, words) = words.strip_prefix(&["not"]).map_or((false, &words[..]), |rest| (true, rest));
         let (name, mut rest) = words.split_first().ok_or("a fact is missing.")?;
         let name = if *name == "cluster-state" { "state" } else { name };
@@ -101,19 +142,35 @@ impl Claim {
                 [field, value] if kind.fields.contains(field) && field_of(&fields, field).is_none() => {
                     fields.push(((*field).into(), (*value).into()));
                 }
-                _ => return Err(format!("say: {form}. A fact is one argument, so put quotes around it.")),
+                _ => {
+                    return Err(format!(
+                        "say: {form}. A fact is one argument, so put quotes around it. A value with spaces needs its \
+                         own quotes inside those."
+                    ));
+                }
             }
         }
         if kind.fields.contains(&"on") && field_of(&fields, "on").is_none() {
             fields.push(("on".into(), "all".into()));
         }
+        // An unquoted `on` among the names is more likely a misplaced `on WHERE` than a user.
+        let is_name = |name: &str| {
+            let is_written = |word: &Word| word.text() == name && (word.is_quoted || name != "on");
+            is_user_name(name) && written.iter().any(is_written)
+        };
+        let mut key_conditions = Vec::new();
         for (field, value) in &mut fields {
             match (field.as_str(), value.as_str()) {
-                ("with", words) => keys::check(words)?,
+                ("with", text) => {
+                    let word = written.iter().find(|word| word.text() == text);
+                    key_conditions = word.map(|word| word.items.clone()).unwrap_or_default();
+                    keys::check_conditions(&as_strs(&key_conditions))
+                        .map_err(|why| format!("{why}. If a value contains spaces or commas, put quotes around it."))?;
+                }
                 // Without this, `not user bob` would hold for a user who is left on one HSM.
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
                 ("name" | "names", names) => {
-                    if let Some(wrong) = names.split(' ').find(|name| !is_user_name(name) || *name == "on") {
+                    if let Some(wrong) = names.split(' ').find(|name| !is_name(name)) {
                         return Err(format!("{wrong:?} is no name of a user. Say: {form}."));
                     }
                 }
@@ -130,7 +187,7 @@ impl Claim {
                 _ => {}
             }
         }
-        Ok(Self { kind, fields, is_negated })
+        Ok(Self { kind, fields, key_conditions, is_negated })
     }
 
     fn holds(&self, fields: &Fields, world: &World) -> Result<bool, String> {
@@ -145,7 +202,17 @@ impl Claim {
         for user_type in types {
             let fields = user_type.map_or_else(|| fields.clone(), |word| with(fields, "type", word));
             let fact = Fact::read(self.kind.name, &fields).map_err(|why| why + ".")?;
-            holds |= fact.holds(&Scene { world, session: None });
+            holds |= match &fact {
+                // A lesson's `key` fact splits its conditions at every space and comma.
+                Fact::KeyWith { on, .. } => {
+                    let conditions = as_strs(&self.key_conditions);
+                    let nodes = world.cluster.nodes().iter();
+                    let verdicts =
+                        nodes.map(|node| (node.eni_ip.as_str(), keys::has_key_with(node.hsm(), &conditions)));
+                    on.is_met(&verdicts.collect::<Vec<_>>())
+                }
+                _ => fact.holds(&Scene { world, session: None }),
+            };
         }
         Ok(holds != self.is_negated)
     }
@@ -168,6 +235,10 @@ impl Claim {
             false => String::new(),
         }
     }
+}
+
+fn as_strs(texts: &[String]) -> Vec<&str> {
+    texts.iter().map(String::as_str).collect()
 }
 
 fn field_of<'a>(fields: &'a Fields, name: &str) -> Option<&'a str> {

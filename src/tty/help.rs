@@ -105,9 +105,10 @@ fn about(command: Subcommand) -> (String, &'static str) {
         Subcommand::Init => (INIT.to_owned(), "hsm-dojo init world.json --preset new-client --trust-anchor ourCA.crt"),
         Subcommand::Install => (INSTALL.to_owned(), "hsm-dojo install bin --state world.json --strict"),
         Subcommand::Certificate => (CERTIFICATE.to_owned(), "hsm-dojo certificate world.json > etc/customerCA.crt"),
-        Subcommand::Check => {
-            (CHECK.to_owned() + &columns(check::FORMS), "hsm-dojo check world.json 'state ACTIVE' 'user admin on all'")
-        }
+        Subcommand::Check => (
+            CHECK.to_owned() + &columns(check::FORMS),
+            "hsm-dojo check world.json all-simulated 'state ACTIVE' 'user admin on all'",
+        ),
         Subcommand::Verify => (VERIFY.to_owned(), "hsm-dojo verify results/*.json --csv > class.csv"),
         Subcommand::Lesson => (LESSON.to_owned() + &columns(lesson::FORMS), "hsm-dojo lesson check runbook.toml"),
         Subcommand::Audit => (AUDIT.to_owned(), "hsm-dojo audit world.json --json"),
@@ -216,7 +217,9 @@ const USERS: &str = "\
 
 const CHECK: &str = "\
 'hsm-dojo check' prints the facts that do not hold, and then ends with status 1. Each fact is one argument. WHERE is all
-(usual), any or an address. 'not' before a fact denies it, and then it must hold on no HSM:
+(usual), any or an address. 'not' before a fact denies it, and then it must hold on no HSM. Put quotes around a value
+that contains spaces or commas: 'key label=\"card data\"'. Calls that weren't simulated are always listed on stderr.
+The facts are:
 ";
 
 const VERIFY: &str = "\

@@ -32,6 +32,7 @@ fn each_fact_holds_where_it_is_so_and_only_there() {
         ("configured", "not configured"),
         ("cli-configured", "not cli-configured"),
         ("certificate-right", "not certificate-right"),
+        ("all-simulated", "not all-simulated"),
     ] {
         let checked = run(native.dojo(&["check", "w.json", holds, fails]), "");
         let lines: Vec<_> = checked.out.lines().map(|line| line.split(" (").next().unwrap()).collect();
@@ -78,9 +79,77 @@ fn what_is_no_fact_never_passes() {
         ("'not user admin on'", "say: user NAME"),
         ("'not m-value 7 is 2'", "there is no service"),
         ("'not logged-in'", "there is no fact"),
+        ("'not key label=card data'", "needs its own quotes"),
+        ("'not key label=a,b'", "put quotes around it"),
+        ("'not key label=\"card data'", "a closing quote is missing"),
+        ("'not key label=\"card data\"x'", "must be followed by"),
         ("'officers many'", "a number from 1"),
     ] {
         let refused = native.bash(&format!("hsm-dojo check w.json {facts}"));
         assert!(refused.status == Some(2) && refused.words.contains(cause), "{facts}: {}", refused.words);
     }
+}
+
+const ALICE: [(&str, &str); 2] = [("CLOUDHSM_ROLE", "crypto-user"), ("CLOUDHSM_PIN", "alice:password1")];
+const ADMIN: [(&str, &str); 2] = [("CLOUDHSM_ROLE", "admin"), ("CLOUDHSM_PIN", "admin:co12345")];
+
+fn cli(native: &Native, login: [(&str, &str); 2], arguments: &[&str]) {
+    let mut command = native.command(native.path("bin/cloudhsm-cli"), arguments);
+    command.envs(login);
+    let outcome = run(command, "");
+    assert_eq!(outcome.status, Some(0), "{arguments:?}: {}{}", outcome.out, outcome.words);
+}
+
+fn generate_key(native: &Native, label: &str) {
+    cli(native, ALICE, &["key", "generate-symmetric", "aes", "--label", label, "--key-length-bytes", "32"]);
+}
+
+#[track_caller]
+fn assert_holds(native: &Native, fact: &str, expected: bool) {
+    let checked = run(native.dojo(&["check", "w.json", fact]), "");
+    assert_eq!(checked.status, Some(i32::from(!expected)), "{fact}: {}{}", checked.out, checked.words);
+}
+
+#[test]
+fn any_key_label_can_be_named() {
+    let native = Native::installed("--preset active-cluster");
+    for label in
+        ["card data", " a  b ", "a,count=2", "a=b on all", r#"it's "x" \"#, "clé\u{3000}鍵", "a\tb\nc", "plain"]
+    {
+        let fact = format!("key label=\"{}\",owner=alice on all", label.replace('\\', r"\\").replace('"', "\\\""));
+        assert_holds(&native, &fact, false);
+        generate_key(&native, label);
+        assert_holds(&native, &fact, true);
+        assert_holds(&native, &format!("not {fact}"), false);
+    }
+    assert_holds(&native, "key label='card data'", true);
+    assert_holds(&native, "key label='card data',count=2", false);
+    assert_holds(&native, "key label='card  data'", false);
+}
+
+#[test]
+fn quotes_that_are_part_of_a_label_stay_literal() {
+    let native = Native::installed("--preset active-cluster");
+    for label in [r#""x""#, "'open", "bob's"] {
+        generate_key(&native, label);
+        assert_holds(&native, &format!("key label={label}"), true);
+    }
+    generate_key(&native, "x");
+    generate_key(&native, "x");
+    assert_holds(&native, r#"key label="x",count=2"#, false);
+    assert_holds(&native, "key label='x',count=2", true);
+}
+
+#[test]
+fn any_password_and_user_name_can_be_named() {
+    let native = Native::installed("--preset single");
+    for (name, password) in [("on", "one,two=3"), ("bob", r#""in-quotes""#)] {
+        cli(&native, ADMIN, &["user", "create", "--username", name, "--role", "crypto-user", "--password", password]);
+    }
+    assert_holds(&native, "user 'on' on all", true);
+    assert_holds(&native, "password 'on' is 'one,two=3'", true);
+    assert_holds(&native, "password 'on' is 'one,two'", false);
+    assert_holds(&native, r#"password bob is "in-quotes""#, true);
+    assert_holds(&native, "password bob is in-quotes", false);
+    assert_holds(&native, "password admin is 'co12345'", false);
 }

@@ -123,3 +123,75 @@ fn replicate_copies_a_user_to_the_hsms_that_lack_it() {
     assert_eq!(answer, format!("{:#}\n", serde_json::json!({"error_code": 0, "data": data})));
     native.ok("hsm-dojo check w.json 'password example_user is password1 on all'");
 }
+
+#[test]
+fn every_kind_of_unsupported_call_is_recorded() {
+    for (call, listed) in [
+        ("hsm-dojo aws s3 ls", "aws s3"),
+        ("hsm-dojo cli interactive <<<'user list --config other.cfg'", "user list --config"),
+        ("hsm-dojo kmu singlecmd importPrivateKey", "importPrivateKey"),
+        ("configure --ssl --pkey k --cert c", "configure --ssl"),
+        ("configure-cli --endpoint x", "configure-cli --endpoint"),
+        ("hsm-dojo <<<'man ls 2>/dev/null | cat'", "manual page about ls"),
+    ] {
+        for strict in [0, 1] {
+            let native = Native::installed("--preset keys");
+            native.ok(&format!("export HSM_DOJO_STATE=w.json; HSM_DOJO_STRICT={strict} {call} 2>/dev/null || true"));
+            let checked = native.bash("hsm-dojo check w.json all-simulated");
+            assert_eq!(checked.out, "does not hold: all-simulated\n", "{call}");
+            assert_eq!(checked.status, Some(1), "{call}");
+            assert!(checked.words.starts_with("hsm-dojo: 1 call wasn't simulated"), "{call}: {}", checked.words);
+            assert!(checked.words.contains(listed), "{call}: {}", checked.words);
+        }
+    }
+}
+
+#[test]
+fn check_lists_unsupported_calls_even_when_it_passes() {
+    let native = Native::installed("--preset single");
+    native.ok("hsm-dojo --state w.json <<<'man ls; man ls; man cat'");
+    let checked = native.bash("hsm-dojo check w.json 'state ACTIVE'");
+    assert_eq!((checked.out.as_str(), checked.status), ("", Some(0)));
+    assert_eq!(
+        checked.words,
+        "hsm-dojo: 3 calls weren't simulated, so the real tools may give a different result:\n\
+         hsm-dojo:     A real machine has a manual page about ls. (2 times)\n\
+         hsm-dojo:     A real machine has a manual page about cat.\n"
+    );
+}
+
+#[test]
+fn calls_beyond_the_list_are_still_counted() {
+    let native = Native::installed("--preset single");
+    native.ok("hsm-dojo --state w.json <<<'for n in $(seq 50); do date -d day$n; done; true'");
+    let words = native.bash("hsm-dojo check w.json healthy").words;
+    assert!(words.starts_with("hsm-dojo: 50 calls"), "{words}");
+    assert!(words.ends_with("and 30 more\n"), "{words}");
+}
+
+#[test]
+fn a_lab_keeps_its_unsupported_calls_until_they_are_undone() {
+    let native = Native::new();
+    native.ok("hsm-dojo --lesson users --state lab.json <<<$':connect\\nman ls\\n:undo'");
+    native.ok("hsm-dojo check lab.json all-simulated");
+    native.ok("hsm-dojo --state lab.json <<<'man ls'; hsm-dojo aws --state lab.json s3 ls || true");
+    let checked = native.bash("hsm-dojo check lab.json all-simulated");
+    assert_eq!(checked.status, Some(1));
+    assert!(checked.words.starts_with("hsm-dojo: 2 calls"), "{}", checked.words);
+}
+
+#[test]
+fn the_record_holds_no_password() {
+    let native = Native::installed("--preset single");
+    native.ok(&format!("{ADMIN}; cloudhsm-cli user create --username ann --role crypto-user --password swordfish"));
+    native.ok("export HSM_DOJO_STATE=w.json
+        hsm-dojo aws configure swordfish || true
+        hsm-dojo aws configure Kiyomizu7 || true
+        hsm-dojo aws secretsmanager create-secret --secret-string opensesame || true
+        hsm-dojo <<<'curl https://ann:opensesame@example.invalid/' || true");
+    assert!(native.bash("hsm-dojo check w.json healthy").words.starts_with("hsm-dojo: 4 calls"));
+    let saved = fs::read_to_string(native.path("w.json")).unwrap();
+    for password in ["swordfish", "Kiyomizu7", "opensesame"] {
+        assert!(!saved.contains(password), "{password}");
+    }
+}

@@ -46,7 +46,11 @@ impl SharedWorld {
         command.env("CMU", self.native.path("cloudhsm_mgmt_util")).env("CLI", self.native.path("cloudhsm-cli"));
         command.env("HSM_DOJO_STATE", "world").env("HSM_DOJO_PRESET", self.preset);
         command.envs(settings.iter().copied());
-        run(command, "")
+        let outcome = run(command, "");
+        if self.native.path("world").exists() {
+            self.native.ok("hsm-dojo check world all-simulated");
+        }
+        outcome
     }
 
     /// Runs a script that must print these lines and end with this status.
@@ -83,6 +87,17 @@ fn every_script_has_a_test_and_takes_its_tool_from_a_variable() {
         assert!(text.contains(variable) && text.contains(&format!("/opt/cloudhsm/bin/{tool}")), "{name}");
         assert!(!text.to_lowercase().contains("dojo"), "{name} knows of the simulator");
     }
+}
+
+#[test]
+fn the_commands_in_the_examples_readme_pass() {
+    machine::need("jq");
+    let readme = fs::read_to_string(root().join("examples/README.md")).unwrap();
+    let commands: Vec<_> = readme.lines().filter_map(|line| line.strip_prefix("    ")).collect();
+    assert!(commands.last().unwrap().contains("all-simulated"));
+    let native = Native::new();
+    std::os::unix::fs::symlink(root().join("examples/scripts"), native.path("scripts")).unwrap();
+    native.ok(&commands.join("\n"));
 }
 
 #[test]
@@ -256,4 +271,15 @@ fn python_logs_in_with_a_second_factor() {
         &[("CO_NAME", "kim"), ("CO_PASSWORD", "password1"), ("NEW_PASSWORD", "password1")],
     );
     assert_eq!(refused.words, "loginHSM failed: HSM Error: RET_USER_LOGIN_FAILURE\n", "without the second factor");
+}
+
+#[test]
+fn a_script_can_select_by_date_with_query() {
+    let native = Native::installed("--preset active-cluster");
+    let count = |condition: &str| {
+        let query = format!("length(Clusters[?CreateTimestamp{condition}])");
+        native.ok(&format!("hsm-dojo aws --state w.json cloudhsmv2 describe-clusters --query \"{query}\""))
+    };
+    assert_eq!(count(">='2020-01-01'"), "1\n");
+    assert_eq!(count("<'2020-01-01'"), "0\n");
 }

@@ -18,11 +18,20 @@ pub(super) use self::{presets::furnish, staging::stage};
 /// Returns true if a device has a key that fits all words: `NAME=VALUE` for an attribute as CloudHSM CLI names it, or
 /// for `owner`, `shared` (one of the users) and `quorum` (to sign). `count=2` asks for two such keys.
 pub fn has_key(hsm: &Hsm, words: &str) -> bool {
-    let count = words.split([' ', ',']).find_map(|word| word.strip_prefix("count=")?.parse().ok());
-    fitting(hsm, words).len() >= count.unwrap_or(1)
+    has_key_with(hsm, &split(words))
 }
 
-fn fitting<'h>(hsm: &'h Hsm, words: &str) -> Vec<&'h Key> {
+/// Like [`has_key`], for conditions that are already separated, so their values can contain spaces and commas.
+pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
+    let count = conditions.iter().find_map(|word| word.strip_prefix("count=")?.parse().ok());
+    fitting(hsm, conditions).len() >= count.unwrap_or(1)
+}
+
+fn split(words: &str) -> Vec<&str> {
+    words.split([' ', ',']).collect()
+}
+
+fn fitting<'h>(hsm: &'h Hsm, words: &[&str]) -> Vec<&'h Key> {
     let tests = tests(words, hsm.policy().kind).ok();
     let fits = |key: &&Key| tests.as_ref().is_some_and(|tests| tests.iter().all(|test| test(key)));
     hsm.keys().iter().map(|key| &**key).filter(fits).collect()
@@ -31,7 +40,7 @@ fn fitting<'h>(hsm: &'h Hsm, words: &str) -> Vec<&'h Key> {
 /// Returns the check value of the key that is too many. Of the keys that fit the first word, that is one that does not
 /// fit the others, or else the newest.
 pub(super) fn spare(hsm: &Hsm, words: &str) -> Option<String> {
-    let (all, right) = (fitting(hsm, words.split(',').next()?), fitting(hsm, words));
+    let (all, right) = (fitting(hsm, &split(words.split(',').next()?)), fitting(hsm, &split(words)));
     let spare = all.iter().find(|key| !right.contains(key)).or(all.last())?;
     Some(format!("0x{}", to_hex(&spare.material.check.0)))
 }
@@ -41,11 +50,19 @@ pub(super) fn spare(hsm: &Hsm, words: &str) -> Option<String> {
 /// # Errors
 /// What is wrong with one of them.
 pub fn check(words: &str) -> Result<(), String> {
-    tests(words, DeviceKind::default()).map(drop)
+    check_conditions(&split(words))
 }
 
-fn tests(words: &str, kind: DeviceKind) -> Result<Vec<Test<'_>>, String> {
-    words.split([' ', ',']).map(|word| test(word, kind)).collect()
+/// Checks the conditions for [`has_key_with`].
+///
+/// # Errors
+/// Describes the first one that's invalid.
+pub fn check_conditions(conditions: &[&str]) -> Result<(), String> {
+    tests(conditions, DeviceKind::default()).map(drop)
+}
+
+fn tests<'a>(words: &[&'a str], kind: DeviceKind) -> Result<Vec<Test<'a>>, String> {
+    words.iter().map(|word| test(word, kind)).collect()
 }
 
 type Test<'a> = Box<dyn Fn(&Key) -> bool + 'a>;
