@@ -104,13 +104,14 @@ use std::{
     sync::Arc,
 };
 
+use exchange::Exchange;
 use failure::Failure;
 use installation::Installation;
 use options::{Request, Subcommand, TOOLS, Task, WorldOptions};
 use screen::Screen;
 use settings::Settings;
 
-use crate::host::Tool;
+use crate::host::{Flavour, Tool};
 
 /// Runs the program and returns its exit status.
 pub fn run() -> ExitCode {
@@ -137,6 +138,9 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
             return run_tool(tool, settings, &args.collect::<Vec<_>>());
         }
         Name::Other(other) => {
+            if let Err(failure) = record_unsupported_link(name, &other) {
+                screen::say(&failure.to_string());
+            }
             return Err(Failure::NotSimulated(format!(
                 "{other} is a link to hsm-dojo. HSM Dojo simulates only {}. Nothing was run.",
                 TOOLS.map(|(.., name)| name).join(", ")
@@ -153,6 +157,18 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         Task::Command(command, request) => run_command(command, request),
         Task::Shell(options) => shell::run(options),
     }
+}
+
+/// Records in the state file, if there is one, that a script ran a tool that isn't simulated.
+fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
+    let settings = Settings::new(WorldOptions::default(), Installation::find(Path::new(path))?)?;
+    let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
+    exchange.change(&mut lab, |lab| {
+        let mut world = lab.world().clone();
+        world.record_unsupported(&format!("HSM Dojo doesn't simulate {tool}."));
+        lab.set_world(world);
+        Ok(())
+    })
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {

@@ -195,3 +195,12 @@ fn the_record_holds_no_password() {
         assert!(!saved.contains(password), "{password}");
     }
 }
+
+#[test]
+fn a_link_to_an_unsupported_tool_is_recorded() {
+    let native = Native::installed("--preset single");
+    assert_eq!(native.bash("ln -s \"$(command -v hsm-dojo)\" bin/pkpspeed; bin/pkpspeed").status, Some(69));
+    let checked = native.bash("hsm-dojo check w.json all-simulated");
+    assert_eq!(checked.status, Some(1));
+    assert!(checked.words.contains("doesn't simulate pkpspeed."), "{}", checked.words);
+}

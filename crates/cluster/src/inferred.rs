@@ -405,10 +405,6 @@ texts! {
     AWS_BYTES = "Invalid type for parameter {member}, type: <class 'bytes'>, valid types: <class 'str'>";
     /// `docs/reference/lifecycle.md` 10.3: JSON of another form.
     AWS_TYPE = "Invalid type for parameter {member}";
-    /// `docs/reference/lifecycle.md` 10.3: a malformed query.
-    AWS_QUERY_WRONG = "Invalid jmespath expression: Parse error at column {column}, for expression:";
-    /// `docs/reference/lifecycle.md` 10.3: a function with a wrong argument.
-    AWS_QUERY_FAILED = "The query has failed: {why}";
     /// `docs/reference/lifecycle.md` 10.3: `--version` on Windows.
     AWS_VERSION_ON_WINDOWS = "aws-cli/2.36.7 Python/3.13.11 Windows/2019Server exe/AMD64";
 }
