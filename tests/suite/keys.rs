@@ -474,7 +474,8 @@ fn the_kms_keeps_the_password_of_its_user_to_itself() {
     assert!(shell.refused(&create.replace("name s", "name t")).starts_with("CloudHsmClusterInUseException"));
     let call = |name: &str| format!("aws kms {name}-custom-key-store --custom-key-store-id {{store}}");
     let connect = |shell: &mut Shell| {
-        assert_eq!(shell.ok(&format!("{}; {}", call("disconnect"), call("connect"))), "");
+        // Disconnecting fails if the key store is already disconnected.
+        assert_eq!(shell.ok(&format!("{} 2>/dev/null; {}", call("disconnect"), call("connect"))), "");
         shell.ok("aws kms describe-custom-key-stores --output text --query 'CustomKeyStores[].[ConnectionState,ConnectionErrorCode]'")
     };
     assert_eq!(connect(&mut shell), "FAILED\tUSER_NOT_FOUND\n");

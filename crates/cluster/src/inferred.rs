@@ -393,6 +393,38 @@ texts! {
     API_ENUM = "Member must satisfy enum value set: [{set}]";
     /// `docs/reference/lifecycle.md` 10.3: a text that is too long.
     API_LENGTH = "Member must have length less than or equal to {limit}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a string or list that is too short.
+    API_MIN_LENGTH = "Member must have length greater than or equal to {limit}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a number that is too small.
+    API_MIN_VALUE = "Member must have value greater than or equal to {limit}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a number that is too large.
+    API_MAX_VALUE = "Member must have value less than or equal to {limit}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a value of the wrong type.
+    API_TYPE = "Member must have the type that the API defines";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a page token that the service didn't issue.
+    API_TOKEN = "The pagination token is not valid.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a filter that EC2 doesn't have.
+    EC2_FILTER = "The filter '{name}' is invalid";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a rule without a security group.
+    EC2_NO_GROUP = "The request must contain the parameter groupName or groupId";
+    /// `docs/reference/road-from-an-empty-account.md` 13: parameters that exclude each other.
+    EC2_COMBINATION = "The parameter {first} cannot be combined with {second}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a key store described by both ID and name.
+    KMS_ID_AND_NAME = "Specify either CustomKeyStoreId or CustomKeyStoreName, but not both.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a move to an unrelated cluster.
+    KMS_NOT_RELATED = "The cluster certificate of {id} differs from the certificate of the original cluster.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: any other type of key.
+    KMS_KEY_TYPE = "A custom key store supports only single-Region symmetric encryption keys.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a tag key that is given twice.
+    KMS_DUPLICATE_TAG = "Duplicate tag key: {id}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: an unknown KMS key.
+    KMS_NO_KEY = "Key '{id}' is not found.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a change to a key that is pending deletion.
+    KMS_PENDING = "{id} is pending deletion.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a cancellation with nothing to cancel.
+    KMS_NOT_PENDING = "{id} is not pending deletion.";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a waiting period that is out of range.
+    KMS_WAITING_PERIOD = "PendingWindowInDays must be between 7 and 30.";
     /// `docs/reference/lifecycle.md` 10.3: an unknown identifier of EC2. Only that of a subnet is attested.
     EC2_MISSING = "The {what} '{id}' does not exist";
     /// `docs/reference/lifecycle.md` 10.3: a wrong value for EC2.
@@ -401,10 +433,6 @@ texts! {
     EC2_DUPLICATE = "the specified rule \"{rule}, ALLOW\" already exists";
     /// `docs/reference/lifecycle.md` 10.3: a rule that is not there.
     EC2_NO_RULE = "The specified rule does not exist in this security group.";
-    /// `docs/reference/lifecycle.md` 10.3: `fileb://` for a text.
-    AWS_BYTES = "Invalid type for parameter {member}, type: <class 'bytes'>, valid types: <class 'str'>";
-    /// `docs/reference/lifecycle.md` 10.3: JSON of another form.
-    AWS_TYPE = "Invalid type for parameter {member}";
     /// `docs/reference/lifecycle.md` 10.3: `--version` on Windows.
     AWS_VERSION_ON_WINDOWS = "aws-cli/2.36.7 Python/3.13.11 Windows/2019Server exe/AMD64";
 }

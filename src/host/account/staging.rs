@@ -20,9 +20,9 @@ fn part(world: &mut World, name: &str) -> Option<()> {
     match name {
         "cluster" => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
-            call(world, "create-cluster", &json!({ "hsm-type": "hsm2m.medium", "mode": "FIPS", "subnet-ids": subnets }))
+            call(world, "CreateCluster", &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }))
         }
-        "hsm" => call(world, "create-hsm", &json!({ "cluster-id": id, "availability-zone": ZONES[0] })),
+        "hsm" => call(world, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] })),
         "failed-hsm" => {
             part(world, "hsm")?;
             world.change_account(|account| account.clusters.get_mut(account.at_hand)?.fail_hsm())?
@@ -30,7 +30,7 @@ fn part(world: &mut World, name: &str) -> Option<()> {
         "replaced-hsm" => {
             let slots = &world.account.as_ref()?.record_at_hand()?.slots;
             let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
-            call(world, "delete-hsm", &json!({ "cluster-id": id, "eni-ip": address }))?;
+            call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
             part(world, "hsm")
         }
         "request" => {
@@ -62,26 +62,26 @@ fn part(world: &mut World, name: &str) -> Option<()> {
         }
         "ports" => call(
             world,
-            "modify-instance-attribute",
-            &json!({ "instance-id": INSTANCE, "groups": [DEFAULT_GROUP, group?] }),
+            "ModifyInstanceAttribute",
+            &json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group?] }),
         ),
         "one-hsm" => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
-            call(world, "delete-hsm", &json!({ "cluster-id": id, "eni-ip": address }))?;
+            call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
             part(world, "configured")
         }
         "key-store" => {
             let request = json!({
-                "custom-key-store-name": "payments",
-                "cloud-hsm-cluster-id": id,
-                "trust-anchor-certificate": world.cluster.trust_anchor(),
-                "key-store-password": "password1",
+                "CustomKeyStoreName": "payments",
+                "CloudHsmClusterId": id,
+                "TrustAnchorCertificate": world.cluster.trust_anchor(),
+                "KeyStorePassword": "password1",
             });
-            call(world, "create-custom-key-store", &request)
+            call(world, "CreateCustomKeyStore", &request)
         }
         "key-store-connected" => {
             let store = world.account.as_ref()?.key_stores.first()?.id.clone();
-            call(world, "connect-custom-key-store", &json!({ "custom-key-store-id": store }))
+            call(world, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
         }
         _ => None,
     }
@@ -97,7 +97,7 @@ fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
     let (mut clock, salt) = (world.clock, world.salt.clone());
     let job = &mut |job| Err(Need::Job(job));
     let answer = world.change_account(|account| {
-        (operation.run)(&mut Call {
+        operation.invoke(&mut Call {
             account,
             clock: &mut clock,
             salt: &salt,

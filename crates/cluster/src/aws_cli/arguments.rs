@@ -1,60 +1,63 @@
-//! Divides a command line into global options, the command, and the options of an operation. As in the real program,
-//! the beginning of an option is enough, and a global option may stand anywhere.
-
-use dojo_base::clock::Era;
+//! Divides a command line into global options, the command, and the options of an operation
+//! (`docs/reference/road-from-an-empty-account.md` 11.2).
+//!
+//! Like the real program, it makes three passes. The first takes the global options and the service name, the second
+//! takes the operation name, and the third parses what's left. So any option may come before the operation, as long as
+//! its value can't be mistaken for a name.
 
 use super::{
     Version,
     failure::{Failure, near},
-    paging,
-    values::invalid,
+    options::{self, Options, help},
+    output::Format,
+    scan::{Arity, Parsed, Spec, scan, take_positional},
 };
-use crate::service::table::{Member, OPERATIONS, Operation, Shape, optional, title};
+use crate::service::table::{OPERATIONS, Operation};
 
 /// A command line.
 pub(super) struct Line {
-    globals: Given,
+    globals: Vec<Parsed<Support>>,
     pub command: Command,
 }
 
 /// What a command line asks for.
 pub(super) enum Command {
     Version,
-    /// `configure`, with the words behind it.
+    /// `configure`, with the words after it.
     Configure(Vec<String>),
-    Operation(&'static Operation, Given),
+    Operation(&'static Operation, Options),
 }
 
-/// Options with their words, in their order. The word of a switch is `true` or `false`.
-pub(super) type Given = Vec<(Member, Vec<String>)>;
+/// What the simulator does with a global option.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Support {
+    /// It works, or it can't change the result of a call that never leaves the lab.
+    Accepted,
+    /// The same, and its value must be one of these.
+    OneOf(&'static [&'static str]),
+    NotSimulated,
+}
 
-const GLOBALS: &[Member] = &[
-    optional("output", Shape::Text),
-    optional("query", Shape::Text),
-    optional("region", Shape::Text),
-    optional("profile", Shape::Text),
-    optional("color", Shape::Text),
-    optional("cli-read-timeout", Shape::Number),
-    optional("cli-connect-timeout", Shape::Number),
-    optional("cli-binary-format", Shape::Text),
-    optional("no-cli-pager", Shape::Switch),
-    optional("no-cli-auto-prompt", Shape::Switch),
-    optional("no-paginate", Shape::Switch),
-    optional("no-verify-ssl", Shape::Switch),
-    optional("version", Shape::Switch),
-];
-
-/// Options that only the real program has.
-const OTHERS: [&str; 9] = [
-    "--ca-bundle",
-    "--cli-auto-prompt",
-    "--cli-error-format",
-    "--cli-input-json",
-    "--cli-input-yaml",
-    "--debug",
-    "--dry-run",
-    "--endpoint-url",
-    "--generate-cli-skeleton",
+const GLOBALS: [(&str, Arity, Support); 19] = [
+    ("debug", Arity::Zero, Support::NotSimulated),
+    ("endpoint-url", Arity::One, Support::NotSimulated),
+    ("no-verify-ssl", Arity::Zero, Support::Accepted),
+    ("no-paginate", Arity::Zero, Support::Accepted),
+    ("output", Arity::One, Support::Accepted),
+    ("query", Arity::One, Support::Accepted),
+    ("profile", Arity::One, Support::Accepted),
+    ("region", Arity::One, Support::Accepted),
+    ("version", Arity::Zero, Support::Accepted),
+    ("color", Arity::One, Support::OneOf(&["on", "off", "auto"])),
+    ("no-sign-request", Arity::Zero, Support::NotSimulated),
+    ("ca-bundle", Arity::One, Support::NotSimulated),
+    ("cli-read-timeout", Arity::Integer, Support::Accepted),
+    ("cli-connect-timeout", Arity::Integer, Support::Accepted),
+    ("cli-binary-format", Arity::One, Support::OneOf(&["base64", "raw-in-base64-out"])),
+    ("no-cli-pager", Arity::Zero, Support::Accepted),
+    ("cli-auto-prompt", Arity::Zero, Support::NotSimulated),
+    ("no-cli-auto-prompt", Arity::Zero, Support::Accepted),
+    ("cli-error-format", Arity::One, Support::NotSimulated),
 ];
 
 /// The services that are simulated, and the classic one, whose name is easily typed by mistake.
@@ -66,139 +69,80 @@ const ALL: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 impl Line {
     /// Returns the last value of a global option.
     pub fn global(&self, name: &str) -> Option<&str> {
-        self.globals.iter().rfind(|(member, _)| member.name == name)?.1.first().map(String::as_str)
+        self.globals.iter().rfind(|option| option.name == name).map(Parsed::value)
     }
 
     pub fn has(&self, name: &str) -> bool {
         self.global(name).is_some()
     }
+
+    /// Returns the output format, given the `output` setting from the command line or the user's configuration.
+    pub fn format(&self, setting: Option<&str>, version: Version) -> Result<Format, Failure> {
+        let format = Format::find(setting, version)?;
+        if format == Format::Table && self.global("color") == Some("on") {
+            return Err(Failure::NotSimulated("colored tables (--color on)".to_owned()));
+        }
+        Ok(format)
+    }
 }
 
 /// Reads a command line.
 pub(super) fn read(arguments: &[String], version: Version) -> Result<Line, Failure> {
-    let (globals, words) = take(arguments, GLOBALS)?;
+    let specs = GLOBALS.map(|(name, arity, meaning)| Spec { name: name.to_owned(), arity, meaning });
+    let (globals, words) = scan(arguments, &specs)?;
     let mut line = Line { globals, command: Command::Version };
-    if line.has("version") {
-        return Ok(line);
+    if !line.has("version") {
+        line.globals.iter().try_for_each(check_global)?;
+        line.command = command(words, version)?;
     }
-    if let Some(other) = words.iter().find_map(|word| OTHERS.iter().find(|other| word.split('=').next() == Some(other)))
-    {
-        return Err(Failure::NotSimulated(format!("the option {other} of the AWS CLI")));
-    }
-    let missing = |what| Failure::Usage(format!("the following arguments are required: {what}"));
-    let (service, words) =
-        words.split_first().filter(|(word, _)| !word.starts_with('-')).ok_or_else(|| missing("command"))?;
-    let operations = || OPERATIONS.iter().filter(|one| one.service == service && is_known(one.since, version));
-    line.command = match (service.as_str(), words.split_first().filter(|(word, _)| !word.starts_with('-'))) {
-        _ if service == "help" || words.iter().take(2).any(|word| word == "help") => return Err(help(service, words)),
-        ("configure", _) => Command::Configure(words.to_vec()),
-        _ if !SERVICES.contains(&service.as_str()) && !near(service, &SERVICES).is_empty() => {
-            return Err(Failure::Choice { argument: "command", given: service.clone(), valid: SERVICES.into() });
-        }
-        _ if operations().next().is_none() => {
-            return Err(Failure::NotSimulated(format!("aws {service}. It has {ALL}")));
-        }
-        (_, None) => return Err(missing("operation")),
-        (_, Some((name, words))) => match operations().find(|operation| operation.name == name) {
-            Some(operation) => Command::Operation(operation, options(operation, words, version)?),
-            None if service == "cloudhsmv2" => {
-                let valid = operations().map(|operation| operation.name).chain(["help"]).collect();
-                return Err(Failure::Choice { argument: "operation", given: name.clone(), valid });
-            }
-            None => return Err(Failure::NotSimulated(format!("aws {service} {name}. It has {}", names(service)))),
-        },
-    };
     Ok(line)
 }
 
-fn is_known(since: Era, version: Version) -> bool {
-    since == Era::Y2023 || version != Version::V2_11
-}
-
-fn names(service: &str) -> String {
-    OPERATIONS.iter().filter(|one| one.service == service).map(|one| one.name).collect::<Vec<_>>().join(", ")
-}
-
-/// The help pages are sentences of others. So the simulator lists what it has.
-fn help(service: &str, words: &[String]) -> Failure {
-    let operation =
-        OPERATIONS.iter().find(|one| one.service == service && words.first().is_some_and(|word| word == one.name));
-    let option = |member: &Member| {
-        if member.is_required { format!("--{}", member.name) } else { format!("[--{}]", member.name) }
-    };
-    let list = match operation {
-        Some(operation) => {
-            format!("{} {}", operation.name, operation.members.iter().map(option).collect::<Vec<_>>().join(" "))
+fn check_global(option: &Parsed<Support>) -> Result<(), Failure> {
+    match option.meaning {
+        Support::NotSimulated => Err(options::not_simulated(&option.name)),
+        Support::OneOf(valid) if !valid.contains(&option.value()) => {
+            Err(Failure::choice(&format!("--{}", option.name), option.value(), valid))
         }
-        None => Some(names(service)).filter(|names| !names.is_empty()).unwrap_or_else(|| ALL.to_owned()),
-    };
-    Failure::NotSimulated(format!("the help pages of the AWS CLI. It has {}", list.trim_end()))
-}
-
-fn options(operation: &Operation, words: &[String], version: Version) -> Result<Given, Failure> {
-    let own = operation.members.iter().filter(|member| is_known(member.since, version));
-    let members: Vec<Member> = own.chain(operation.paged.iter().flat_map(|_| paging::MEMBERS)).copied().collect();
-    let (given, unknown) = take(words, &members)?;
-    let is_missing = |member: &&Member| member.is_required && given.iter().all(|(other, _)| other.name != member.name);
-    let (switches, missing): (Vec<_>, Vec<_>) =
-        members.iter().filter(is_missing).partition(|one| one.shape == Shape::Switch);
-    if !missing.is_empty() {
-        let names: Vec<_> = missing.iter().map(|member: &&Member| format!("--{}", member.name)).collect();
-        return Err(Failure::Usage(format!("the following arguments are required: {}", names.join(", "))));
-    }
-    if !unknown.is_empty() {
-        return Err(Failure::Unknown(unknown));
-    }
-    match switches.first() {
-        Some(switch) => Err(invalid(&format!("Missing required parameter in input: \"{}\"", title(switch.name)))),
-        None => Ok(given),
+        Support::OneOf(_) | Support::Accepted => Ok(()),
     }
 }
 
-/// Takes these options out of some words. Returns them, and the other words.
-fn take(words: &[String], members: &[Member]) -> Result<(Given, Vec<String>), Failure> {
-    let is_option =
-        |word: &str| word.starts_with('-') && word.len() > 1 && !word.contains(' ') && word.parse::<i64>().is_err();
-    let (mut given, mut others, mut words) = (Given::new(), Vec::new(), words.iter().peekable());
-    while let Some(word) = words.next() {
-        let (name, joined) = word.split_once('=').map_or((word.as_str(), None), |(name, value)| (name, Some(value)));
-        let Some((member, truth)) = name.strip_prefix("--").map(|name| find(name, members)).transpose()?.flatten()
-        else {
-            others.push(word.clone());
-            continue;
-        };
-        let mut next = || words.next_if(|word| !is_option(word)).cloned();
-        let values: Vec<String> = match (member.shape, joined) {
-            (Shape::Switch, _) => vec![truth.to_string()],
-            (_, Some(value)) => vec![value.to_owned()],
-            (Shape::List | Shape::Structures(_), None) => std::iter::from_fn(next).collect(),
-            (_, None) => vec![
-                next().ok_or_else(|| Failure::Usage(format!("argument --{}: expected one argument", member.name)))?,
-            ],
-        };
-        if let Some(wrong) = values.iter().find(|value| member.shape == Shape::Number && value.parse::<i64>().is_err())
-        {
-            return Err(Failure::Usage(format!("argument --{}: invalid int value: '{wrong}'", member.name)));
+fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure> {
+    let missing = |what| Failure::Usage(format!("the following arguments are required: {what}"));
+    let service = take_positional(&mut words).ok_or_else(|| missing("command"))?;
+    if service == "help" || service == "configure" && words.iter().take(2).any(|word| word == "help") {
+        return Err(help(ALL));
+    }
+    if service == "configure" {
+        return Ok(Command::Configure(words));
+    }
+    if !SERVICES.contains(&service.as_str()) && (!is_name(&service) || !near(&service, &SERVICES).is_empty()) {
+        return Err(Failure::choice("command", &service, &SERVICES));
+    }
+    let operations: Vec<&Operation> = OPERATIONS
+        .iter()
+        .filter(|operation| operation.service.name() == service && operation.exists_in(version.era()))
+        .collect();
+    if operations.is_empty() {
+        return Err(Failure::NotSimulated(format!("aws {service}. It has {ALL}")));
+    }
+
+    let name = take_positional(&mut words).ok_or_else(|| missing("operation"))?;
+    let names: Vec<String> = operations.iter().map(|operation| operation.command()).collect();
+    match names.iter().position(|known| *known == name).map(|index| operations[index]) {
+        Some(operation) => Ok(Command::Operation(operation, options::parse(operation, &words, version)?)),
+        None if name == "help" => Err(help(&names.join(", "))),
+        // The table has every CloudHSM operation, but only some of the other services'.
+        None if service == "cloudhsmv2" || !is_name(&name) => {
+            let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
+            Err(Failure::choice("operation", &name, &valid))
         }
-        given.push((member, values));
+        None => Err(Failure::NotSimulated(format!("aws {service} {name}. It has {}", names.join(", ")))),
     }
-    Ok((given, others))
 }
 
-/// Finds the option that begins with a name. Returns it with false for a switch after `no-`.
-fn find(name: &str, members: &[Member]) -> Result<Option<(Member, bool)>, Failure> {
-    let spellings = members.iter().flat_map(|member| {
-        let has_opposite = member.shape == Shape::Switch && !GLOBALS.iter().any(|global| global.name == member.name);
-        let opposite = has_opposite.then(|| (format!("no-{}", member.name), *member, false));
-        [(member.name.to_owned(), *member, true)].into_iter().chain(opposite)
-    });
-    let found: Vec<_> = spellings.filter(|(spelled, ..)| !name.is_empty() && spelled.starts_with(name)).collect();
-    match (found.iter().find(|(spelled, ..)| spelled == name), &found[..]) {
-        (Some((_, member, truth)), _) | (None, [(_, member, truth)]) => Ok(Some((*member, *truth))),
-        (None, []) => Ok(None),
-        (None, several) => {
-            let names: Vec<_> = several.iter().map(|(spelled, ..)| format!("--{spelled}")).collect();
-            Err(Failure::Usage(format!("ambiguous option: --{name} could match {}", names.join(", "))))
-        }
-    }
+/// Returns `true` if `word` could be the name of a real service or operation.
+fn is_name(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }

@@ -1,7 +1,7 @@
 //! The versions of the program, and how each words a failure (`docs/reference/host.md` 6.1,
 //! `docs/reference/road-from-an-empty-account.md` 4).
 
-use dojo_base::{SIMULATOR, event::ToolEvent};
+use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent};
 
 use super::{Context, End, PROGRAM};
 use crate::service::ApiError;
@@ -18,6 +18,11 @@ pub enum Version {
 }
 
 impl Version {
+    /// Returns the era of the service models that this version ships with.
+    pub(super) fn era(self) -> Era {
+        if self == Self::V2_11 { Era::Y2023 } else { Era::Y2026 }
+    }
+
     /// Returns what `aws --version` prints.
     pub(super) fn text(self) -> &'static str {
         match self {
@@ -48,9 +53,9 @@ pub(super) enum Failure {
     Usage(String),
     /// An argument is none of the words that it can be.
     Choice {
-        argument: &'static str,
+        argument: String,
         given: String,
-        valid: Vec<&'static str>,
+        valid: Vec<String>,
     },
     /// These words belong to no option.
     Unknown(Vec<String>),
@@ -69,6 +74,11 @@ pub(super) enum Failure {
 impl Failure {
     pub fn other(text: impl Into<String>) -> Self {
         Self::Other(text.into())
+    }
+
+    pub fn choice(argument: &str, given: &str, valid: &[&str]) -> Self {
+        let valid = valid.iter().map(|word| (*word).to_owned()).collect();
+        Self::Choice { argument: argument.to_owned(), given: given.to_owned(), valid }
     }
 
     /// Prints the failure of a command, and reports it.
@@ -107,7 +117,8 @@ impl Failure {
                 format!("{}\n\n{}", classed("ParamValidation", &reason), USAGE.trim_end())
             }
             (Self::Choice { argument, given, valid }, _) => {
-                Self::Usage(choice(argument, &given, &valid, version)).text(version)
+                let valid: Vec<&str> = valid.iter().map(String::as_str).collect();
+                Self::Usage(choice(&argument, &given, &valid, version)).text(version)
             }
             (Self::Unknown(words), Version::V2_36) => {
                 format!("{USAGE}\n\n{prefix}Unknown options: {}", words.join(", "))
@@ -134,7 +145,7 @@ impl Failure {
 }
 
 /// Returns the words that are near to one that was given, the nearest first.
-pub(super) fn near(given: &str, valid: &[&'static str]) -> Vec<&'static str> {
+pub(super) fn near<'a>(given: &str, valid: &[&'a str]) -> Vec<&'a str> {
     let likeness = |word: &str| (strsim::normalized_damerau_levenshtein(given, word) * 100.0) as u32;
     let mut near: Vec<_> = valid.iter().copied().filter(|word| likeness(word) >= 78).collect();
     near.sort_by_key(|word| std::cmp::Reverse(likeness(word)));
@@ -142,7 +153,7 @@ pub(super) fn near(given: &str, valid: &[&'static str]) -> Vec<&'static str> {
 }
 
 /// Returns the reason for an argument that is none of the valid words.
-fn choice(argument: &str, given: &str, valid: &[&'static str], version: Version) -> String {
+fn choice(argument: &str, given: &str, valid: &[&str], version: Version) -> String {
     let near: String = near(given, valid).iter().map(|word| format!("\n  * {word}")).collect();
     if version != Version::V2_11 {
         let advice = if near.is_empty() { near } else { format!("\nMaybe you meant:\n{near}") };

@@ -1,5 +1,7 @@
 //! The settings of a user: environment variables, and the files `config` and `credentials` in the folder `.aws`.
 
+use crate::service::network::REGION;
+
 /// The environment variables that the program reads, each with its setting. The first for a setting counts.
 pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_PROFILE", "profile"),
@@ -26,8 +28,7 @@ pub struct Home {
     pub variables: Vec<(&'static str, String)>,
     /// The machine has credentials without an access key.
     pub has_role: bool,
-    /// A learner has started it in a shell of the lab. Otherwise a script has, whose profiles are those of a real
-    /// machine.
+    /// A learner has started it in a shell of the lab. Otherwise a script has, whose credentials may be real.
     pub has_learner: bool,
 }
 
@@ -39,10 +40,7 @@ impl Home {
 
     pub(super) fn has_profile(&self, profile: &str) -> bool {
         let has = |text: &str, head: String| text.lines().any(|line| line.trim() == head);
-        profile == DEFAULT
-            || !self.has_learner
-            || has(&self.config, head(profile, false))
-            || has(&self.credentials, head(profile, true))
+        profile == DEFAULT || has(&self.config, head(profile, false)) || has(&self.credentials, head(profile, true))
     }
 
     /// Returns true if there is an access key. The service takes any.
@@ -78,6 +76,10 @@ impl Home {
     pub(super) fn store(&mut self, profile: &str, name: &str, value: &str) {
         // Anything else from a script may be a real key, under whatever name.
         if !self.has_learner && !["region", "output", "cli_pager"].contains(&name) {
+            // The value is dropped, but the script can count on the profile from now on.
+            if !self.has_profile(profile) {
+                self.store(profile, "region", REGION);
+            }
             return;
         }
         let (text, head) =

@@ -4,14 +4,19 @@
 //! A command is [replayed](dojo_base::replay): it asks for files, lines and jobs, and begins again when they have come.
 
 mod arguments;
+mod client;
 mod configure;
 mod failure;
 mod home;
+mod ingress;
+mod options;
 mod output;
 mod paging;
 mod query;
+mod scan;
 mod shorthand;
 mod table;
+mod validation;
 mod values;
 
 use dojo_base::{
@@ -20,28 +25,26 @@ use dojo_base::{
     clock::LabTime,
     console::Console,
     crypto::JobOutput,
-    event::ToolEvent,
     program::{Event, Waiting},
     replay::{self, Need, Recorded},
 };
 pub use failure::Version;
 pub use home::{Home, VARIABLES};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 pub use values::with_home;
 
 use self::{
     arguments::{Command, Line},
+    client::Client,
     failure::Failure,
+    options::Options,
+    output::Format,
+    paging::{Pages, Paginator},
     query::Query,
 };
 use crate::{
     secret::Salt,
-    service::{
-        Account, Call, Request,
-        network::REGION,
-        table::{Operation, is_region},
-    },
+    service::{Account, network::REGION, table::Operation},
 };
 
 /// The name under which events speak of this program.
@@ -124,11 +127,13 @@ impl AwsCli {
             Event::Time | Event::Bytes(_) | Event::ProgramsEnded(_) => return None,
         }
         let line = arguments::read(&self.arguments, context.version);
-        let name =
-            if let Ok(Line { command: Command::Operation(operation, _), .. }) = &line { operation.name } else { "" };
+        let name = match &line {
+            Ok(Line { command: Command::Operation(operation, _), .. }) => operation.command(),
+            _ => String::new(),
+        };
         match line.map_err(Stop::Ended).and_then(|line| run(&line, &mut Replay::new(&self.given), context)) {
             Ok(end) => Some(end),
-            Err(Stop::Ended(failure)) => Some(failure.report(name, context)),
+            Err(Stop::Ended(failure)) => Some(failure.report(&name, context)),
             Err(Stop::Waits(need)) => {
                 self.wants = Some(need);
                 None
@@ -144,75 +149,73 @@ impl AwsCli {
 
 fn run(line: &Line, replay: &mut Replay, context: &mut Context) -> Result<End, Stop> {
     let profile = context.home.profile(line.global("profile"));
-    let printed = |output| End { output, ..End::default() };
-    let (operation, given) = match &line.command {
-        Command::Version => return Ok(printed(format!("{}\n", context.version.text()))),
-        Command::Configure(words) => return configure::run(words, &profile, replay, context.home),
-        Command::Operation(operation, given) => (operation, given),
-    };
-    let query = line.global("query").map(Query::new).transpose()?;
-    if !context.home.has_profile(&profile) {
-        return Err(Failure::other(format!("The config profile ({profile}) could not be found")).into());
+    match &line.command {
+        Command::Version => Ok(End { output: format!("{}\n", context.version.text()), ..End::default() }),
+        Command::Configure(words) => configure::run(words, &profile, replay, context.home),
+        Command::Operation(operation, options) => run_operation(line, operation, options, &profile, replay, context),
     }
-    let setting = |name: &str| line.global(name).map(str::to_owned).or_else(|| context.home.setting(&profile, name));
-    let (format, region) = (output::Format::find(setting("output").as_deref(), context.version)?, setting("region"));
-    let is_paged =
-        !line.has("no-cli-pager") && context.home.setting(&profile, "cli_pager").is_none_or(|pager| !pager.is_empty());
-    let request = values::request(given, replay)?;
-    let region = region.or_else(|| (operation.service == "sts").then(|| REGION.to_owned())).ok_or(Failure::NoRegion)?;
-    let has_key = context.home.has_key(&profile);
-    if !has_key && !context.home.has_role {
-        return Err(Failure::NoCredentials.into());
-    }
-    let mut reply = call(operation, &request, &region, !has_key, replay, context)?;
-    operation.paged.into_iter().for_each(|list| paging::cut(&mut reply, list, &request));
-    let result = match &query {
-        Some(query) => query.search(&reply)?,
-        None => reply,
-    };
-    Ok(End { is_paged, ..printed(format.print(&operation.title(), &result)) })
 }
 
-fn call(
-    operation: &Operation,
-    request: &Request,
-    region: &str,
-    has_role: bool,
+fn run_operation(
+    line: &Line,
+    operation: &'static Operation,
+    options: &Options,
+    profile: &str,
     replay: &mut Replay,
     context: &mut Context,
-) -> Result<Value, Stop> {
-    if !is_region(region) {
-        let address = format!("https://{}.{region}.amazonaws.com/", operation.service);
-        return Err(Failure::other(format!("Could not connect to the endpoint URL: \"{address}\"")).into());
+) -> Result<End, Stop> {
+    let query = line.global("query").map(Query::new).transpose()?;
+    check_profile(profile, context)?;
+    let home = &*context.home;
+    let setting = |name: &str| line.global(name).map(str::to_owned).or_else(|| home.setting(profile, name));
+    let format = line.format(setting("output").as_deref(), context.version)?;
+    let is_paged =
+        !line.has("no-cli-pager") && home.setting(profile, "cli_pager").is_none_or(|pager| !pager.is_empty());
+
+    let request = values::request(options, context.version, replay)?;
+    let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
+    let mut client = Client::new(operation, setting("region"), home.has_key(profile))?;
+    let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
+    if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
+        context.console.error("warning: Non-positive values for --max-items may result in undefined behavior.\n");
     }
-    let Context { account, clock, salt, console, .. } = context;
-    let before = **clock;
-    account.settle(before, salt);
-    let (job, was_admitted) = (&mut |job| replay.job(job).cloned(), account.admits_learner());
-    let answer = (operation.run)(&mut Call { account, clock, salt, region, has_role, request, job });
-    if region != REGION && operation.service != "sts" && !operation.name.contains("backup") {
-        console.notice(format!("This call went to the Region {region}. The network of this lab is in {REGION}."));
+
+    let mut send = |request: &_| client.send(request, replay, context);
+    let responses = match paginator {
+        Some(paginator) if format == Format::Text => paginator.collect(request, &mut send).map(Pages::separate),
+        Some(paginator) => paginator.collect(request, &mut send).map(|pages| vec![pages.merged()]),
+        None => send(&request).map(|response| vec![response]),
+    };
+    if !matches!(responses, Err(Stop::Waits(_))) {
+        client.finish(responses.is_ok(), context);
     }
-    if was_admitted && !account.admits_learner() {
-        console.notice(format!(
-            "No security group of the instance lets your own computer in any more. At AWS you would be locked out. \
-             {SIMULATOR} still lets you connect."
-        ));
-    }
-    if **clock > before && context.home.has_learner {
-        let seconds = (clock.micros() - before.micros()).div_ceil(1_000_000);
-        console.notice(format!(
-            "A change was under way, so {SIMULATOR} moved lab time on by {seconds} s before this answer."
-        ));
-    }
-    match answer {
-        Ok(reply) => {
-            console.report(ToolEvent::new("service-answered").with("operation", operation.name));
-            Ok(reply)
+
+    let mut output = String::new();
+    for response in responses? {
+        let result = match &query {
+            Some(query) => query.search(&response),
+            None => Ok(response),
+        };
+        match result {
+            Ok(result) => output += &format.print(operation.name, &result),
+            // The real program has already printed the earlier pages by now.
+            Err(failure) => return Ok(End { output, ..failure.report(&operation.command(), context) }),
         }
-        Err(replay::Stop::Waits(need)) => Err(Stop::Waits(need)),
-        Err(replay::Stop::Ended(error)) => Err(Failure::Service(operation.title(), error).into()),
     }
+    Ok(End { status: 0, output, is_paged })
+}
+
+fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
+    if context.home.has_profile(profile) {
+        return Ok(());
+    }
+    if !context.home.has_learner {
+        context.console.notice(format!(
+            "{SIMULATOR} doesn't read the profiles in ~/.aws. To create this one in the state file, run: hsm-dojo aws \
+             configure set region {REGION} --profile {profile}"
+        ));
+    }
+    Err(Failure::other(format!("The config profile ({profile}) could not be found")))
 }
 
 impl From<Failure> for Stop {

@@ -26,10 +26,7 @@ impl Format {
             name @ ("yaml" | "yaml-stream") => {
                 Err(Failure::NotSimulated(format!("--output {name}. It has json, text and table")))
             }
-            other => {
-                let valid = vec!["json", "text", "table", "yaml", "yaml-stream"];
-                Err(Failure::Choice { argument: "--output", given: other.to_owned(), valid })
-            }
+            other => Err(Failure::choice("--output", other, &["json", "text", "table", "yaml", "yaml-stream"])),
         }
     }
 

@@ -1,38 +1,151 @@
-//! Replies in parts. The program asks the service for page after page, and prints them as one reply, unless it is told
-//! to stop.
+//! The CLI's side of pagination: it requests page after page until the service has no more or `--max-items` is reached
+//! (`docs/reference/road-from-an-empty-account.md` 11.4).
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use dojo_base::saved;
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::{
+    Stop,
+    failure::Failure,
+    options::{Meaning, Options, last_value},
+    scan::{Arity, parse_integer},
+};
 use crate::service::{
     Request,
-    table::{Member, Shape, optional},
+    table::{Operation, Paging},
 };
 
-/// The options of every operation with pages: those of the program, and those of the service.
-pub(super) const MEMBERS: &[Member] = &[
-    optional("starting-token", Shape::Text),
-    optional("page-size", Shape::Number),
-    optional("max-items", Shape::Number),
-    optional("next-token", Shape::Text),
-    optional("max-results", Shape::Number),
-];
+/// The field of a resume token that says how many items of its page were already printed.
+const SKIP_FIELD: &str = "boto_truncate_amount";
 
-/// Leaves of the list in a reply the part that the request asks for, and adds the token for the rest.
-pub(super) fn cut(reply: &mut Value, list: &str, request: &Request) {
-    let either = |names: [&str; 2]| names.into_iter().find_map(|name| request.get(name));
-    let number = |value: &Value| usize::try_from(value.as_u64()?).ok();
-    let start = either(["starting-token", "next-token"]).and_then(|token| {
-        let text = String::from_utf8(STANDARD.decode(token.as_str()?).ok()?).ok()?;
-        number(&saved::parse(&text).ok()?["boto_truncate_amount"])
-    });
-    let Some(items) = reply[list].as_array_mut() else { return };
-    let start = start.unwrap_or(0).min(items.len());
-    items.drain(..start);
-    if let Some(most) = either(["max-items", "max-results"]).and_then(number).filter(|most| *most < items.len()) {
-        items.truncate(most);
-        let token = format!("{{\"NextToken\": null, \"boto_truncate_amount\": {}}}", start + most);
-        reply["NextToken"] = STANDARD.encode(token).into();
+/// An option that the CLI adds to every paginated operation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum PageOption {
+    StartingToken,
+    PageSize,
+    MaxItems,
+}
+
+impl PageOption {
+    pub const ALL: [(&str, Arity, Self); 3] = [
+        ("starting-token", Arity::One, Self::StartingToken),
+        ("page-size", Arity::Integer, Self::PageSize),
+        ("max-items", Arity::Integer, Self::MaxItems),
+    ];
+}
+
+/// How to collect the pages of one command.
+pub(super) struct Paginator<'a> {
+    paging: &'static Paging,
+    starting_token: Option<&'a str>,
+    page_size: Option<i64>,
+    pub max_items: Option<i64>,
+}
+
+/// The items that a command has collected.
+pub(super) struct Pages {
+    /// The response member that holds the items.
+    key: &'static str,
+    pages: Vec<Vec<Value>>,
+    /// The `--starting-token` that continues where `--max-items` stopped.
+    resume_token: Option<String>,
+}
+
+impl<'a> Paginator<'a> {
+    /// Returns `None` if the command makes a single call: the operation has no pages, `--no-paginate` is given, or the
+    /// request sets the service's own token or limit.
+    pub fn new(
+        operation: &'static Operation,
+        options: &'a Options,
+        request: &Request,
+        no_paginate: bool,
+    ) -> Result<Option<Self>, Failure> {
+        let Some(paging) = &operation.paging else { return Ok(None) };
+        let value = |option| last_value(options, Meaning::Page(option));
+        if !no_paginate && !request.contains_key(paging.input_token) && !request.contains_key(paging.limit) {
+            return Ok(Some(Self {
+                paging,
+                starting_token: value(PageOption::StartingToken),
+                page_size: value(PageOption::PageSize).and_then(parse_integer),
+                max_items: value(PageOption::MaxItems).and_then(parse_integer),
+            }));
+        }
+        let conflicts =
+            PageOption::ALL.iter().filter(|(.., option)| value(*option).is_some_and(|text| !text.is_empty()));
+        let conflicts: Vec<String> = conflicts.map(|(name, ..)| format!("--{name}")).collect();
+        if conflicts.is_empty() {
+            return Ok(None);
+        }
+        let names = conflicts.join(", ");
+        Err(Failure::Value(format!("Cannot specify --no-paginate along with pagination arguments: {names}")))
+    }
+
+    /// Calls `send` for each page.
+    pub fn collect(
+        &self,
+        mut request: Request,
+        send: &mut dyn FnMut(&Request) -> Result<Value, Stop>,
+    ) -> Result<Pages, Stop> {
+        let Paging { items: key, input_token, output_token, limit, .. } = *self.paging;
+        let (mut token, mut skip) = self.starting_token.map_or((Value::Null, 0), |text| decode(text, input_token));
+        if let Some(size) = self.page_size {
+            request.insert(limit.to_owned(), size.into());
+        }
+        let mut remaining = self.max_items.map(|count| usize::try_from(count.max(0)).unwrap_or(usize::MAX));
+        let mut pages = Vec::new();
+        let resume_token = loop {
+            // A shell loop gets the word `None` from text output when there's no token. It means the first page.
+            if !token.is_null() && token != "None" {
+                request.insert(input_token.to_owned(), token.clone());
+            }
+            let mut response = send(&request)?;
+            let mut items = response[key].as_array_mut().map(std::mem::take).unwrap_or_default();
+            items.drain(..skip.min(items.len()));
+            if let Some(count) = remaining.filter(|count| *count < items.len()) {
+                items.truncate(count);
+                pages.push(items);
+                break Some(format!("{{\"{input_token}\": {token}, \"{SKIP_FIELD}\": {}}}", skip + count));
+            }
+            remaining = remaining.map(|count| count - items.len());
+            pages.push(items);
+            token = response[output_token].take();
+            skip = 0;
+            if token.is_null() {
+                break None;
+            }
+            if remaining == Some(0) {
+                break Some(format!("{{\"{input_token}\": {token}}}"));
+            }
+        };
+        Ok(Pages { key, pages, resume_token: resume_token.map(|text| STANDARD.encode(text)) })
+    }
+}
+
+/// Splits a `--starting-token` into the service's token and the number of items to skip. Anything that the CLI didn't
+/// issue itself is passed on for the service to judge.
+fn decode(text: &str, input_token: &str) -> (Value, usize) {
+    let split = || {
+        let fields = saved::parse(&String::from_utf8(STANDARD.decode(text).ok()?).ok()?).ok()?;
+        let skip = fields.get(SKIP_FIELD).map_or(Some(0), |count| usize::try_from(count.as_u64()?).ok())?;
+        Some((fields.get(input_token)?.clone(), skip))
+    };
+    split().unwrap_or_else(|| (text.into(), 0))
+}
+
+impl Pages {
+    /// Returns all items as one response, which is what JSON and table output show.
+    pub fn merged(self) -> Value {
+        let mut response = json!({ self.key: self.pages.into_iter().flatten().collect::<Value>() });
+        if let Some(token) = self.resume_token {
+            response["NextToken"] = token.into();
+        }
+        response
+    }
+
+    /// Returns one response for each page and one for the token. Text output queries and prints them separately.
+    pub fn separate(self) -> Vec<Value> {
+        let token = self.resume_token.map(|token| json!({ "NextToken": { "NextToken": token } }));
+        self.pages.into_iter().map(|items| json!({ self.key: items })).chain(token).collect()
     }
 }

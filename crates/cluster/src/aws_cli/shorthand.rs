@@ -1,111 +1,319 @@
-//! The shorthand for objects on a command line, such as `Name=vpc-id,Values=a,b` or `IpRanges=[{CidrIp=10.0.0.0/16}]`.
+//! The shorthand syntax for structures, such as `Name=vpc-id,Values=a,b` or `IpRanges=[{CidrIp=10.0.0.0/16}]`
+//! (`docs/reference/road-from-an-empty-account.md` 11.3).
+//!
+//! The parser knows nothing about the API, so every scalar that it returns is a string.
 
 use serde_json::{Map, Value};
 
-/// Levels to which brackets may be nested.
-const DEPTH_MAX: usize = 8;
+use super::Version;
 
-/// Reads an object. An error shows the place below the text.
-pub(super) fn parse(text: &str) -> Result<Value, String> {
-    let mut reader = Reader { rest: text };
-    let object = reader.members(0).and_then(|object| if reader.rest.is_empty() { Ok(object) } else { Err(",") });
-    object.map_err(|expected| {
-        let received = reader.rest.chars().next().map_or("EOF".to_owned(), String::from);
-        let blanks = " ".repeat(text[..text.len() - reader.rest.len()].chars().count());
-        format!("Expected: '{expected}', received: '{received}' for input:\n {text}\n{blanks}^")
+/// How deeply brackets may be nested. No request of a simulated operation needs more than three levels.
+const DEPTH_MAX: usize = 32;
+
+/// Why shorthand couldn't be parsed.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Error<E> {
+    /// The text is malformed, as this message explains.
+    Syntax(String),
+    TooDeep,
+    /// The error of the function that loads files.
+    Load(E),
+}
+
+/// Parses `text`. `load` resolves each value that follows `@=`, which may name a file.
+pub(super) fn parse<E>(
+    text: &str,
+    version: Version,
+    load: &mut dyn FnMut(String) -> Result<String, E>,
+) -> Result<Value, Error<E>> {
+    let mut parser = Parser { text, position: 0, depth: 0, loads_files: false, version, load };
+    parser.top_level().map_err(|problem| match problem {
+        Problem::Expected { expected, received, position } => {
+            let indent = if version == Version::V2_11 { "" } else { " " };
+            let location = mark(text, position);
+            Error::Syntax(format!("Expected: '{expected}', received: '{received}' for input:\n{indent}{location}"))
+        }
+        Problem::DuplicateKey { key, position } => Error::Syntax(format!(
+            "Second instance of key \"{key}\" encountered for input:\n{}\nThis is often because there is a preceding \
+             \",\" instead of a space.",
+            mark(text, position)
+        )),
+        Problem::TooDeep => Error::TooDeep,
+        Problem::Load(error) => Error::Load(error),
     })
 }
 
-struct Reader<'a> {
-    rest: &'a str,
+/// Returns `text` with a caret on a line below the byte at `position`.
+fn mark(text: &str, position: usize) -> String {
+    let (before, after) = text.split_at(position);
+    let column = before.chars().rev().take_while(|character| *character != '\n').count();
+    let (rest_of_line, later_lines) = after.split_at(after.find('\n').unwrap_or(after.len()));
+    format!("{before}{rest_of_line}\n{}^{later_lines}", " ".repeat(column))
 }
 
-/// A value, or what was expected in its place.
-type Read = Result<Value, &'static str>;
-
-fn key_length(text: &str) -> usize {
-    text.find(|letter: char| !letter.is_ascii_alphanumeric() && !"-_.#/:".contains(letter)).unwrap_or(text.len())
+/// An [`Error`] without its message, which is costly to build and is discarded when the parser backtracks.
+enum Problem<E> {
+    Expected { expected: String, received: String, position: usize },
+    DuplicateKey { key: String, position: usize },
+    TooDeep,
+    Load(E),
 }
 
-impl Reader<'_> {
-    fn skips(&mut self, sign: &str) -> bool {
-        self.rest.trim_start().strip_prefix(sign).map(|rest| self.rest = rest.trim_start()).is_some()
-    }
+/// Where an unquoted value stands. That decides which characters end it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Place {
+    /// After `=` or inside brackets. It may be empty and may contain `=`.
+    First,
+    /// After a comma in a list without brackets. It ends at `=`, which shows that it was the next key instead.
+    Later,
+}
 
-    fn expect(&mut self, sign: &'static str) -> Result<(), &'static str> {
-        if self.skips(sign) { Ok(()) } else { Err(sign) }
-    }
+struct Parser<'a, E> {
+    text: &'a str,
+    /// A byte offset into `text`.
+    position: usize,
+    depth: usize,
+    /// Whether the most recent key was followed by `@=`.
+    loads_files: bool,
+    version: Version,
+    load: &'a mut dyn FnMut(String) -> Result<String, E>,
+}
 
-    fn members(&mut self, depth: usize) -> Read {
+impl<'a, E> Parser<'a, E> {
+    fn top_level(&mut self) -> Result<Value, Problem<E>> {
         let mut object = Map::new();
+        let mut pair_start = 0;
         loop {
-            let (key, rest) = self.rest.split_at(key_length(self.rest));
-            self.rest = rest;
-            self.expect("=")?;
-            let mut values = vec![self.value(depth)?];
-            // Without brackets a list goes on until the next name with its sign.
-            while depth == 0 && self.is_before_value() && self.skips(",") {
-                values.push(self.value(depth)?);
+            let key = self.key()?;
+            let value = match self.peek() {
+                Some('[' | '{') => self.nested_value()?,
+                _ => self.comma_separated()?,
+            };
+            if object.insert(key.to_owned(), value).is_some() {
+                return Err(Problem::DuplicateKey { key: key.to_owned(), position: pair_start });
             }
-            object.insert(key.to_owned(), if values.len() == 1 { values.remove(0) } else { values.into() });
-            if !self.skips(",") {
-                return Ok(object.into());
-            }
+            let Some(next) = self.peek() else { return Ok(object.into()) };
+            pair_start = self.position + next.len_utf8();
+            self.expect_padded(',')?;
         }
     }
 
-    fn is_before_value(&self) -> bool {
-        self.rest.strip_prefix(',').map(str::trim_start).is_some_and(|next| !next[key_length(next)..].starts_with('='))
+    /// Reads a key and the `=` or `@=` after it.
+    fn key(&mut self) -> Result<&'a str, Problem<E>> {
+        let rest = self.rest();
+        let is_key_character = |character: char| character.is_ascii_alphanumeric() || "-_.#/:".contains(character);
+        let key = &rest[..rest.find(|character| !is_key_character(character)).unwrap_or(rest.len())];
+        self.position += key.len();
+        self.loads_files = self.version != Version::V2_11 && self.expect_padded('@').is_ok();
+        self.expect_padded('=')?;
+        Ok(key)
     }
 
-    fn value(&mut self, depth: usize) -> Read {
-        if depth < DEPTH_MAX && self.skips("{") {
-            let object = self.members(depth + 1)?;
-            return self.expect("}").map(|()| object);
-        }
-        if depth < DEPTH_MAX && self.skips("[") {
-            let mut list = Vec::new();
-            while !self.skips("]") {
-                if !list.is_empty() {
-                    self.expect(",")?;
+    /// Reads one scalar, or several as a list. The list ends before the comma that precedes the next key.
+    fn comma_separated(&mut self) -> Result<Value, Problem<E>> {
+        let mut values = vec![self.scalar(Place::First)?];
+        self.skip_whitespace();
+        if self.peek() == Some(',') {
+            self.expect_padded(',')?;
+            loop {
+                match self.later_item() {
+                    Ok((value, is_last)) => {
+                        values.push(value);
+                        if is_last {
+                            break;
+                        }
+                    }
+                    Err(Problem::Expected { .. }) if self.peek().is_some() => {
+                        if self.peek() != Some(',') {
+                            self.position = self.text[..self.position].rfind(',').unwrap_or_default();
+                        }
+                        break;
+                    }
+                    Err(problem) => return Err(problem),
                 }
-                list.push(self.value(depth + 1)?);
             }
-            return Ok(list.into());
         }
-        let quoted = ["\"", "'"].into_iter().find_map(|quote| self.rest.strip_prefix(quote)?.split_once(quote));
-        let ends: &[char] = if depth == 0 { &[','] } else { &[',', ']', '}'] };
-        let (text, rest) =
-            quoted.unwrap_or_else(|| self.rest.split_at(self.rest.find(ends).unwrap_or(self.rest.len())));
-        self.rest = rest;
-        Ok(text.trim_end().into())
+        Ok(if values.len() == 1 { values.remove(0) } else { values.into() })
+    }
+
+    /// Reads an item of a list without brackets and the comma after it. Also returns whether the text ends there.
+    fn later_item(&mut self) -> Result<(Value, bool), Problem<E>> {
+        let value = self.scalar(Place::Later)?;
+        self.skip_whitespace();
+        let is_last = self.peek().is_none();
+        if !is_last {
+            self.expect_padded(',')?;
+        }
+        Ok((value, is_last))
+    }
+
+    /// Reads a list in square brackets, a structure in braces, or a scalar.
+    fn nested_value(&mut self) -> Result<Value, Problem<E>> {
+        match self.peek() {
+            Some('[') => {
+                let mut list = Vec::new();
+                self.bracketed('[', ']', |parser| parser.nested_value().map(|value| list.push(value)))?;
+                Ok(list.into())
+            }
+            Some('{') => {
+                let mut object = Map::new();
+                self.bracketed('{', '}', |parser| {
+                    let key = parser.key()?;
+                    object.insert(key.to_owned(), parser.nested_value()?);
+                    Ok(())
+                })?;
+                Ok(object.into())
+            }
+            _ => self.scalar(Place::First),
+        }
+    }
+
+    fn bracketed(
+        &mut self,
+        open: char,
+        close: char,
+        mut read_item: impl FnMut(&mut Self) -> Result<(), Problem<E>>,
+    ) -> Result<(), Problem<E>> {
+        if self.depth == DEPTH_MAX {
+            return Err(Problem::TooDeep);
+        }
+        self.depth += 1;
+        self.expect_padded(open)?;
+        while self.peek() != Some(close) {
+            read_item(self)?;
+            self.skip_whitespace();
+            if self.peek() != Some(close) {
+                self.expect_padded(',')?;
+            }
+        }
+        self.position += close.len_utf8();
+        self.depth -= 1;
+        Ok(())
+    }
+
+    fn scalar(&mut self, place: Place) -> Result<Value, Problem<E>> {
+        let text = match self.peek() {
+            // "singled" is the real program's spelling.
+            Some('\'') => self.quoted('\'').ok_or_else(|| self.no_match("singled quoted"))?,
+            Some('"') => self.quoted('"').ok_or_else(|| self.no_match("double quoted"))?,
+            _ => match self.unquoted(place) {
+                "" if place == Place::Later => return Err(self.no_match("second")),
+                text => text.replace("\\,", ",").trim_end().to_owned(),
+            },
+        };
+        Ok(if self.loads_files { (self.load)(text).map_err(Problem::Load)? } else { text }.into())
+    }
+
+    /// Reads a quoted string. It ends at the first quote that doesn't follow a backslash, or else at the last quote.
+    fn quoted(&mut self, quote: char) -> Option<String> {
+        let inside = &self.rest()[1..];
+        let unescaped =
+            inside.match_indices(quote).map(|(index, _)| index).find(|index| !inside[..*index].ends_with('\\'));
+        let end = unescaped.or_else(|| inside.rfind(quote))?;
+        self.position += end + 2;
+        Some(inside[..end].replace(&format!("\\{quote}"), &quote.to_string()).replace("\\\\", "\\"))
+    }
+
+    fn unquoted(&mut self, place: Place) -> &'a str {
+        let start = self.position;
+        while let Some(character) = self.peek() {
+            let is_start = self.position == start;
+            let is_allowed = match character {
+                '"' | '\'' | ',' | '\u{10000}'.. => false,
+                ..=' ' => !is_start && character.is_whitespace(),
+                '[' | '{' => !is_start,
+                '=' => !is_start && place == Place::First,
+                ']' | '}' => is_start || place == Place::Later,
+                _ => true,
+            };
+            if !is_allowed {
+                break;
+            }
+            self.position += if self.rest().starts_with("\\,") { 2 } else { character.len_utf8() };
+        }
+        &self.text[start..self.position]
+    }
+
+    /// Reads `wanted` and any whitespace around it.
+    fn expect_padded(&mut self, wanted: char) -> Result<(), Problem<E>> {
+        self.skip_whitespace();
+        if self.peek() != Some(wanted) {
+            let received = self.peek().map_or_else(|| "EOF".to_owned(), String::from);
+            return Err(Problem::Expected { expected: wanted.into(), received, position: self.position });
+        }
+        self.position += wanted.len_utf8();
+        self.skip_whitespace();
+        Ok(())
+    }
+
+    fn no_match(&self, kind: &str) -> Problem<E> {
+        Problem::Expected { expected: format!("<{kind}>"), received: "<none>".to_owned(), position: self.position }
+    }
+
+    fn skip_whitespace(&mut self) {
+        let rest = self.rest().trim_start_matches([' ', '\t', '\n', '\r', '\x0b', '\x0c']);
+        self.position = self.text.len() - rest.len();
+    }
+
+    fn peek(&self) -> Option<char> {
+        self.rest().chars().next()
+    }
+
+    fn rest(&self) -> &'a str {
+        &self.text[self.position..]
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
-    use super::parse;
+    use super::{Error, Version};
+
+    fn parse_as(version: Version, text: &str) -> Result<Value, Error<()>> {
+        super::parse(text, version, &mut |name| Ok(format!("<{name}>")))
+    }
+
+    fn parse(text: &str) -> Result<Value, Error<()>> {
+        parse_as(Version::V2_33, text)
+    }
 
     #[test]
-    fn lists_objects_and_quotes_are_read() {
+    fn lists_structures_quotes_and_escapes_are_parsed() {
         for (text, value) in [
             ("a=b", json!({ "a": "b" })),
             ("a=", json!({ "a": "" })),
             ("a=b,c,d=e f", json!({ "a": ["b", "c"], "d": "e f" })),
             ("a=[b, c],d=[]", json!({ "a": ["b", "c"], "d": [] })),
             ("a=[{b=1/2,c='x,y'}],d=é", json!({ "a": [{ "b": "1/2", "c": "x,y" }], "d": "é" })),
+            ("Key=k,Value = v ", json!({ "Key": "k", "Value": "v" })),
+            (r"Value=a\,b", json!({ "Value": "a,b" })),
+            (r"Value='a\'b'", json!({ "Value": "a'b" })),
+            (r"Value='a\\b'", json!({ "Value": r"a\b" })),
+            (r#"Value="a\"b ""#, json!({ "Value": "a\"b " })),
+            ("token=YQ==,next={}", json!({ "token": "YQ==", "next": {} })),
         ] {
             assert_eq!(parse(text), Ok(value), "{text}");
         }
     }
 
     #[test]
-    fn an_error_shows_its_place() {
-        assert_eq!(parse("ab").unwrap_err(), "Expected: '=', received: 'EOF' for input:\n ab\n  ^");
-        for text in ["", "é", "a=[b", "a={b=c", "a=[b]c", &format!("a={}", "[".repeat(100_000))] {
-            assert!(parse(text).is_err(), "{text}");
+    fn only_values_after_an_at_sign_are_loaded() {
+        assert_eq!(parse("a@=x,b=y,c @= [z]"), Ok(json!({ "a": "<x>", "b": "y", "c": ["<z>"] })));
+        assert!(parse_as(Version::V2_11, "a@=x").is_err());
+    }
+
+    #[test]
+    fn an_error_points_at_its_cause() {
+        let syntax = |text: &str| Err(Error::Syntax(text.to_owned()));
+        assert_eq!(parse("ab"), syntax("Expected: '=', received: 'EOF' for input:\n ab\n  ^"));
+        assert_eq!(parse("a=é'"), syntax("Expected: ',', received: ''' for input:\n a=é'\n   ^"));
+        let duplicate = "Second instance of key \"a\" encountered for input:\na=1,a=2\n    ^\n\
+            This is often because there is a preceding \",\" instead of a space.";
+        assert_eq!(parse("a=1,a=2"), syntax(duplicate));
+        for text in ["", "é", "a=[b", "a={b=c", "a=[b]c", "a=b,", "a='b", "a=b,,c"] {
+            assert!(matches!(parse(text), Err(Error::Syntax(_))), "{text}");
         }
+        assert_eq!(parse(&format!("a={}", "[".repeat(100_000))), Err(Error::TooDeep));
     }
 }

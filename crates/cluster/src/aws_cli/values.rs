@@ -1,119 +1,216 @@
-//! Makes a request of the words behind its options: files after `file://`, JSON and shorthand.
+//! Builds a request from the values of its options: files named by `file://`, JSON and shorthand.
 
 use dojo_base::saved;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use super::{Replay, Stop, arguments::Given, failure::Failure, shorthand};
-use crate::{
-    inferred,
-    inferred::fill,
-    service::{
-        Request,
-        table::{Member, Shape, title},
-    },
+use super::{
+    Replay, Stop, Version,
+    failure::Failure,
+    ingress,
+    options::{Meaning, Options, last_value},
+    scan::{Parsed, parse_integer},
+    shorthand, validation,
+};
+use crate::service::{
+    Request,
+    table::{Member, Shape},
 };
 
-/// Returns the failure of a request that does not fit the model.
-pub(super) fn invalid(why: &str) -> Failure {
-    Failure::Value(format!("Parameter validation failed:\n{why}"))
-}
-
-fn unreadable(member: &Member, why: &str) -> Failure {
-    Failure::Value(format!("Error parsing parameter '--{}': {why}", member.name))
-}
-
-/// Returns the request. Of an option that is given twice the last value counts.
-pub(super) fn request(given: &Given, replay: &mut Replay) -> Result<Request, Stop> {
+/// Returns the request, not yet validated. If an option is given twice, its last value counts.
+pub(super) fn request(options: &Options, version: Version, replay: &mut Replay) -> Result<Request, Stop> {
     let mut request = Request::new();
-    for (member, words) in given {
-        let words = match &words[..] {
-            [word] => vec![loaded(member, word, replay)?],
-            words => words.to_vec(),
-        };
-        request.insert(member.name.to_owned(), value(member, words)?);
+    // Files are read in command-line order, even for overridden options, because a saved command has recorded them so.
+    for (index, option) in options.iter().enumerate() {
+        let Some(member) = option.meaning.member() else { continue };
+        let is_overridden = options[index + 1..].iter().any(|later| later.meaning.member() == Some(member));
+        match (Reader { option, member, version, replay }).value() {
+            Ok(value) => _ = request.insert(member.name.to_owned(), value),
+            Err(Stop::Ended(_)) if is_overridden => {}
+            Err(stop) => return Err(stop),
+        }
+    }
+    ingress::apply(options, &mut request)?;
+    if let Some(input) = last_value(options, Meaning::InputJson) {
+        for (name, value) in input_json(input, replay)? {
+            request.entry(name).or_insert(value);
+        }
     }
     Ok(request)
 }
 
-/// Puts the home folder in place of `~` in the names of files. A shell does not, behind `file://`.
+/// Replaces `~` with the home directory in `file://` paths, where a shell leaves it alone.
 pub fn with_home(arguments: Vec<String>, home: &str) -> Vec<String> {
-    let expanded = |word: String| match word.strip_prefix("file://~") {
-        Some(rest) if rest.starts_with(['/', '\\']) => format!("file://{home}{rest}"),
-        _ => word,
+    let expand = |word: String| {
+        let Some((before, path)) = word.split_once("file://~") else { return word };
+        let is_option_name = before.starts_with("--") && before.find('=') == Some(before.len() - 1);
+        let starts_a_value = before.is_empty() || is_option_name || before.ends_with("@=");
+        if starts_a_value && path.starts_with(['/', '\\']) { format!("{before}file://{home}{path}") } else { word }
     };
-    arguments.into_iter().map(expanded).collect()
+    arguments.into_iter().map(expand).collect()
 }
 
-/// Returns a word, or the text of the file that it names.
-fn loaded(member: &Member, word: &str, replay: &mut Replay) -> Result<String, Stop> {
-    let Some(path) = word.strip_prefix("file://").or(word.strip_prefix("fileb://")) else { return Ok(word.to_owned()) };
-    let failure = match replay.read(path)?.map(std::str::from_utf8) {
-        None => unreadable(
-            member,
-            &format!("Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'"),
-        ),
-        Some(_) if word.starts_with("fileb") => invalid(&fill(inferred::AWS_BYTES, &[("member", &title(member.name))])),
-        // Python reads text with any end of line.
-        Some(Ok(text)) => return Ok(text.replace("\r\n", "\n")),
-        Some(Err(_)) => unreadable(
-            member,
-            &format!(
-                "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a binary file, please use the fileb:// prefix instead of the file:// prefix."
-            ),
-        ),
-    };
-    Err(failure.into())
+fn unparsable(option: &str, reason: &str) -> Failure {
+    Failure::Value(format!("Error parsing parameter '{option}': {reason}"))
 }
 
-fn value(member: &Member, words: Vec<String>) -> Result<Value, Failure> {
-    let (name, first) = (title(member.name), words.first().map_or("", String::as_str));
-    let is_json = first.trim_start().starts_with(['{', '[']);
-    let json = |word: &str| {
-        saved::parse(word).map_err(|error| unreadable(member, &format!("Invalid JSON: {error}\nJSON received: {word}")))
+/// What a value on the command line stands for.
+enum Loaded<'a> {
+    /// It names no file.
+    Itself,
+    Text(String),
+    Binary(&'a [u8]),
+    /// It names a file that can't be loaded, for this reason.
+    Unreadable(String),
+}
+
+fn load<'a>(word: &str, replay: &mut Replay<'a>) -> Result<Loaded<'a>, Stop> {
+    let Some(path) = word.strip_prefix("file://").or(word.strip_prefix("fileb://")) else { return Ok(Loaded::Itself) };
+    let Some(bytes) = replay.read(path)? else {
+        let reason = format!("Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'");
+        return Ok(Loaded::Unreadable(reason));
     };
-    let object =
-        |word: &str| if is_json { json(word) } else { shorthand::parse(word).map_err(|why| unreadable(member, &why)) };
-    let value = match member.shape {
-        Shape::Text => first.into(),
-        Shape::Number => first.parse::<i64>().unwrap_or_default().into(),
-        Shape::Switch => (first == "true").into(),
-        Shape::List | Shape::Structures(_) if words.len() == 1 && first.trim_start().starts_with('[') => json(first)?,
-        Shape::List => words.iter().map(String::as_str).collect(),
-        Shape::Map | Shape::Structure(_) => object(first)?,
-        Shape::Structures(_) => words.iter().map(|word| object(word)).collect::<Result<_, _>>()?,
+    Ok(match std::str::from_utf8(bytes) {
+        _ if word.starts_with("fileb") => Loaded::Binary(bytes),
+        // Python converts every kind of line ending when it reads text.
+        Ok(text) => Loaded::Text(text.replace("\r\n", "\n").replace('\r', "\n")),
+        Err(_) => Loaded::Unreadable(format!(
+            "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a binary file, please use the fileb:// prefix instead of the file:// prefix."
+        )),
+    })
+}
+
+fn input_json(word: &str, replay: &mut Replay) -> Result<Request, Stop> {
+    let text = match load(word, replay)? {
+        Loaded::Itself => word.to_owned(),
+        Loaded::Text(text) => text,
+        Loaded::Binary(bytes) => String::from_utf8(bytes.to_vec()).unwrap_or_default(),
+        Loaded::Unreadable(reason) => return Err(Failure::Other(reason).into()),
     };
-    let items = value.as_array().map_or(&[][..], Vec::as_slice);
-    match member.shape {
-        Shape::List | Shape::Structures(_) if items.is_empty() && member.is_required => {
-            return Err(invalid(&format!("Invalid length for parameter {name}, value: 0, valid min length: 1")));
+    match saved::parse(&text) {
+        Ok(Value::Object(members)) => Ok(members),
+        Ok(other) => {
+            let reason = format!("Invalid type: expecting map, received {}", validation::python_type(&other));
+            Err(unparsable("--cli-input-json", &reason).into())
         }
-        Shape::List if !items.iter().all(Value::is_string) => return Err(wrong_type(&name)),
-        Shape::Map if !value.is_object() => return Err(wrong_type(&name)),
-        Shape::Structure(known) => check(&value, &name, known)?,
-        Shape::Structures(known) => {
-            items.iter().enumerate().try_for_each(|(index, item)| check(item, &format!("{name}[{index}]"), known))?;
+        Err(_) => Err(unparsable("cli-input-json", "Invalid JSON received.").into()),
+    }
+}
+
+/// Converts the values of one option to the shape of its member.
+struct Reader<'a, 'r> {
+    option: &'a Parsed<Meaning>,
+    member: &'a Member,
+    version: Version,
+    replay: &'a mut Replay<'r>,
+}
+
+impl Reader<'_, '_> {
+    fn value(&mut self) -> Result<Value, Stop> {
+        let shape = self.member.shape;
+        let words = &self.option.values;
+        let is_set = matches!(self.option.meaning, Meaning::Member(_));
+        let file = match &words[..] {
+            [word] => match load(word, self.replay)? {
+                Loaded::Itself => None,
+                Loaded::Text(text) => Some(text),
+                Loaded::Binary(bytes) => {
+                    return Err(validation::unexpected_bytes(self.member.name, shape, bytes).into());
+                }
+                Loaded::Unreadable(reason) => return Err(self.unparsable(&reason)),
+            },
+            _ => None,
+        };
+        let text = file.as_deref().unwrap_or(self.option.value());
+        match shape {
+            Shape::Boolean => Ok(is_set.into()),
+            Shape::Structure(_) if words.is_empty() => Ok(json!({ "Value": is_set })),
+            Shape::String { .. } | Shape::Enum(_) | Shape::Blob => Ok(text.into()),
+            Shape::Integer(_) => Ok(integer(text)?),
+            Shape::Structure(_) | Shape::Map { .. } if looks_like_json(text) => self.json_object(text),
+            Shape::Structure([Member { name: "Value", shape: Shape::String { .. }, .. }]) if !text.contains('=') => {
+                Ok(json!({ "Value": text }))
+            }
+            Shape::Structure(_) | Shape::Map { .. } => self.shorthand(text, &shape),
+            Shape::List { .. } if words.len() == 1 && text.trim_start().starts_with('[') => self.json(text),
+            // A file has to hold the whole list as JSON. Anything else fails validation because it isn't a list.
+            Shape::List { .. } if file.is_some() => Ok(text.into()),
+            Shape::List { item: Shape::Structure(_), .. } if looks_like_json(text) => {
+                words.iter().map(|word| self.json_object(word)).collect()
+            }
+            Shape::List { item: item @ Shape::Structure(_), .. } => {
+                words.iter().map(|word| self.shorthand(word, item)).collect()
+            }
+            Shape::List { .. } => Ok(words.iter().map(String::as_str).collect()),
+        }
+    }
+
+    fn json(&self, text: &str) -> Result<Value, Stop> {
+        saved::parse(text).map_err(|error| self.unparsable(&format!("Invalid JSON: {error}\nJSON received: {text}")))
+    }
+
+    fn json_object(&self, text: &str) -> Result<Value, Stop> {
+        if text.trim_start().starts_with('{') {
+            self.json(text)
+        } else {
+            Err(self.unparsable(&format!("Invalid JSON:\n{text}")))
+        }
+    }
+
+    fn shorthand(&mut self, text: &str, shape: &Shape) -> Result<Value, Stop> {
+        let parsed = shorthand::parse(text, self.version, &mut |word| match load(&word, self.replay)? {
+            Loaded::Itself => Ok(word),
+            Loaded::Text(text) => Ok(text),
+            Loaded::Binary(_) => Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into()),
+            Loaded::Unreadable(reason) => Err(Failure::Other(reason).into()),
+        });
+        let mut value = parsed.map_err(|error| match error {
+            shorthand::Error::Syntax(message) => self.unparsable(&message),
+            shorthand::Error::TooDeep => self.unparsable("brackets are nested too deeply"),
+            shorthand::Error::Load(stop) => stop,
+        })?;
+        coerce(&mut value, shape)?;
+        Ok(value)
+    }
+
+    fn unparsable(&self, reason: &str) -> Stop {
+        unparsable(&format!("--{}", self.option.name), reason).into()
+    }
+}
+
+fn looks_like_json(text: &str) -> bool {
+    text.trim_start().starts_with(['{', '['])
+}
+
+/// The real program doesn't catch Python's error for a malformed integer, so this ends with status 255.
+fn integer(text: &str) -> Result<Value, Failure> {
+    let malformed = || Failure::other(format!("invalid literal for int() with base 10: '{text}'"));
+    parse_integer(text).map(Value::from).ok_or_else(malformed)
+}
+
+/// Converts the strings of parsed shorthand to the types in `shape`. What doesn't fit is left to validation.
+fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
+    match (shape, &mut *value) {
+        (Shape::Structure(members), Value::Object(object)) => {
+            for member in *members {
+                if let Some(value) = object.get_mut(member.name) {
+                    coerce(value, &member.shape)?;
+                }
+            }
+        }
+        (Shape::Map { value: entry_shape, .. }, Value::Object(entries)) => {
+            entries.values_mut().try_for_each(|entry| coerce(entry, entry_shape))?;
+        }
+        (Shape::List { item: item_shape, .. }, Value::Array(items)) => {
+            items.iter_mut().try_for_each(|item| coerce(item, item_shape))?;
+        }
+        (Shape::List { .. }, single) => *single = Value::Array(vec![single.take()]),
+        (Shape::Integer(_), Value::String(text)) => *value = integer(text)?,
+        (Shape::Boolean, Value::String(text)) => {
+            if let Ok(boolean) = text.to_lowercase().parse::<bool>() {
+                *value = boolean.into();
+            }
         }
         _ => {}
-    }
-    Ok(value)
-}
-
-fn wrong_type(name: &str) -> Failure {
-    invalid(&fill(inferred::AWS_TYPE, &[("member", name)]))
-}
-
-/// Checks that a value is an object with known members. A tag needs both of its own.
-fn check(value: &Value, name: &str, known: &[&str]) -> Result<(), Failure> {
-    let object = value.as_object().ok_or_else(|| wrong_type(name))?;
-    if let Some(key) = object.keys().find(|key| !known.contains(&key.as_str())) {
-        return Err(invalid(&format!("Unknown parameter in {name}: \"{key}\", must be one of: {}", known.join(", "))));
-    }
-    for key in known.iter().filter(|_| known.contains(&"Key")) {
-        match object.get(*key) {
-            None => return Err(invalid(&format!("Missing required parameter in {name}: \"{key}\""))),
-            Some(value) if !value.is_string() => return Err(wrong_type(&format!("{name}.{key}"))),
-            Some(_) => {}
-        }
     }
     Ok(())
 }

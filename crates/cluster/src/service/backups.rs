@@ -47,9 +47,6 @@ impl Call<'_> {
     /// Returns the index of the backup that a member names.
     fn backup(&self, option: &str) -> Result<usize, Stop> {
         let name = self.text(option).unwrap_or_default();
-        if !name.starts_with("arn:") && option != "resource-arn" {
-            self.id(option, "backup")?;
-        }
         self.find_backup(name).ok_or_else(|| no_resource(name))
     }
 
@@ -79,7 +76,7 @@ impl Call<'_> {
 pub(super) fn describe(call: &mut Call) -> Answer {
     call.check_filters(&["backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires"])?;
     // No other account shares a backup with this one.
-    let (region, shared) = (call.region, call.get("shared") == true);
+    let (region, shared) = (call.region, call.get("Shared") == true);
     let is_here = |backup: &Backup| backup.region == region && !shared;
     call.approach(call.account.backups.iter().filter(|backup| is_here(backup)).filter_map(|backup| backup.due).min());
     let is_meant = |backup: &&Backup| {
@@ -97,7 +94,7 @@ pub(super) fn describe(call: &mut Call) -> Answer {
     };
     let mut found: Vec<Value> =
         call.account.backups.iter().filter(is_meant).map(|one| call.describe_backup(one)).collect();
-    if call.get("sort-ascending") != true {
+    if call.get("SortAscending") != true {
         found.reverse();
     }
     Ok(json!({ "Backups": found }))
@@ -105,21 +102,21 @@ pub(super) fn describe(call: &mut Call) -> Answer {
 
 pub(super) fn delete(call: &mut Call) -> Answer {
     let end = call.after(BACKUP_KEPT);
-    call.change_backup(call.ready_backup("backup-id")?, |backup| backup.ends = Some(end))
+    call.change_backup(call.ready_backup("BackupId")?, |backup| backup.ends = Some(end))
 }
 
 pub(super) fn restore(call: &mut Call) -> Answer {
-    call.change_backup(call.backup_in("backup-id", "PENDING_DELETION")?, |backup| backup.ends = None)
+    call.change_backup(call.backup_in("BackupId", "PENDING_DELETION")?, |backup| backup.ends = None)
 }
 
 pub(super) fn modify(call: &mut Call) -> Answer {
-    let never_expires = call.get("never-expires") == true;
-    call.change_backup(call.ready_backup("backup-id")?, |backup| backup.never_expires = never_expires)
+    let never_expires = call.get("NeverExpires") == true;
+    call.change_backup(call.ready_backup("BackupId")?, |backup| backup.never_expires = never_expires)
 }
 
 pub(super) fn copy(call: &mut Call) -> Answer {
-    let source = call.account.backups[call.ready_backup("backup-id")?].clone();
-    let region = call.text("destination-region").unwrap_or_default();
+    let source = call.account.backups[call.ready_backup("BackupId")?].clone();
+    let region = call.text("DestinationRegion").unwrap_or_default();
     if region == call.region || !super::table::is_region(region) {
         return Err(invalid("region", fill(inferred::API_REGION, &[("region", region)])));
     }
@@ -130,11 +127,7 @@ pub(super) fn copy(call: &mut Call) -> Answer {
         "SourceCluster": source.cluster.id(),
     });
     let copy = Backup {
-        tags: if call.request.contains_key("tag-list") {
-            tags::changed(call, Vec::new())?
-        } else {
-            source.tags.clone()
-        },
+        tags: if call.request.contains_key("TagList") { tags::changed(call, Vec::new())? } else { source.tags.clone() },
         id: call.account.new_id("backup", call.salt),
         region: region.to_owned(),
         copied: Some((*call.clock, source.region.clone(), source.id.clone())),
@@ -147,7 +140,7 @@ pub(super) fn copy(call: &mut Call) -> Answer {
 }
 
 pub(super) fn put_policy(call: &mut Call) -> Answer {
-    let (index, policy) = (call.ready_backup("resource-arn")?, call.text("policy").unwrap_or_default());
+    let (index, policy) = (call.ready_backup("ResourceArn")?, call.text("Policy").unwrap_or_default());
     if !dojo_base::saved::parse(policy).is_ok_and(|policy| policy.get("Statement").is_some()) {
         return Err(invalid("policy", inferred::API_POLICY));
     }
@@ -156,12 +149,12 @@ pub(super) fn put_policy(call: &mut Call) -> Answer {
 }
 
 pub(super) fn get_policy(call: &mut Call) -> Answer {
-    let policy = &call.account.backups[call.backup("resource-arn")?].policy;
+    let policy = &call.account.backups[call.backup("ResourceArn")?].policy;
     Ok(policy.as_ref().map_or_else(|| json!({}), |policy| json!({ "Policy": policy })))
 }
 
 pub(super) fn delete_policy(call: &mut Call) -> Answer {
-    let index = call.backup("resource-arn")?;
+    let index = call.backup("ResourceArn")?;
     let backup = &mut call.account.backups[index];
     let policy = backup.policy.take().ok_or_else(|| no_resource(&backup.arn()))?;
     Ok(json!({ "ResourceArn": backup.arn(), "Policy": policy }))

@@ -10,7 +10,7 @@ use serde_json::{Map, Value};
 use super::{Account, Record, network::REGION, progress::QUERY_MICROS};
 use crate::{inferred, inferred::fill, secret::Salt};
 
-/// The members of a request, by the names of their options, such as `cluster-id`.
+/// The members of a request, by their names in the API, such as `ClusterId`.
 pub type Request = Map<String, Value>;
 
 /// A refusal of the service.
@@ -22,6 +22,17 @@ pub struct ApiError {
     pub message: String,
     /// The cause, as events name it.
     pub reason: &'static str,
+}
+
+/// The class of an [`ApiError`] that comes from the simulator. No AWS service uses it.
+const NOT_SIMULATED: &str = "NotSimulated";
+
+impl ApiError {
+    /// Returns `true` if the real service might accept the request, but the simulator lacks a feature that it needs.
+    /// The message then names that feature, and a client must present it as a notice instead of a service error.
+    pub fn is_not_simulated(&self) -> bool {
+        self.class == NOT_SIMULATED
+    }
 }
 
 /// Why an operation has no answer: it waits for a job, or it refuses.
@@ -63,24 +74,10 @@ pub(super) fn no_resource(id: &str) -> Stop {
     not_found(format!("The resource '{id}' was not found."))
 }
 
-/// Returns the refusal of a member that breaks a rule of the model.
-pub(super) fn malformed(option: &str, value: &str, rule: &str) -> Stop {
-    let mut words = option.split('-');
-    let first = words.next().unwrap_or_default().to_owned();
-    let member = words.fold(first, |member, word| member + &capitalized(word));
-    let frame = format!("1 validation error detected: Value '{value}' at '{member}' failed to satisfy constraint");
-    invalid("malformed", format!("{frame}: {rule}"))
-}
-
-/// The same for a pattern.
-pub(super) fn no_match(option: &str, value: &str, pattern: &str) -> Stop {
-    malformed(option, value, &format!("Member must satisfy regular expression pattern: {pattern}"))
-}
-
-/// Returns a word with a capital at its start.
-pub(crate) fn capitalized(word: &str) -> String {
-    let mut letters = word.chars();
-    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+/// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "The
+/// simulator does not have ...".
+pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
+    Stop::Ended(ApiError { class: NOT_SIMULATED, message: feature.into(), reason: "not-yet" })
 }
 
 /// Returns the texts of a value that is one text, or a list of them.
@@ -92,38 +89,14 @@ pub(super) fn texts(value: &Value) -> Vec<&str> {
 
 impl<'a> Call<'a> {
     /// Returns a member; null where it is missing.
-    pub(super) fn get(&self, option: &str) -> &'a Value {
-        self.request.get(option).unwrap_or(&Value::Null)
+    pub(super) fn get(&self, member: &str) -> &'a Value {
+        debug_assert!(member.starts_with(char::is_uppercase), "{member} isn't the API name of a member");
+        self.request.get(member).unwrap_or(&Value::Null)
     }
 
     /// Returns a member that is a text.
-    pub(super) fn text(&self, option: &str) -> Option<&'a str> {
-        self.get(option).as_str()
-    }
-
-    /// Returns a member that is one of some words.
-    pub(super) fn one_of(&self, option: &str, words: &[&str]) -> Result<Option<&'a str>, Stop> {
-        match self.text(option) {
-            Some(word) if !words.contains(&word) => {
-                Err(malformed(option, word, &fill(inferred::API_ENUM, &[("set", &words.join(", "))])))
-            }
-            word => Ok(word),
-        }
-    }
-
-    /// Returns a member that is an identifier of this kind (`docs/reference/lifecycle.md` 2.1).
-    pub(super) fn id(&self, option: &str, kind: &str) -> Result<&'a str, Stop> {
-        let id = self.text(option).unwrap_or_default();
-        let is_body = |body: &str| {
-            (11..=16).contains(&body.len()) && body.chars().all(|c| matches!(c, '2'..='7' | 'a'..='z' | 'A'..='Z'))
-        };
-        // A world from outside may have any identifier for its cluster.
-        match id.strip_prefix(kind).and_then(|rest| rest.strip_prefix('-')).is_some_and(is_body)
-            || self.find_cluster(id).is_some()
-        {
-            true => Ok(id),
-            false => Err(no_match(option, id, &format!("{kind}-[2-7a-zA-Z]{{11,16}}"))),
-        }
+    pub(super) fn text(&self, member: &str) -> Option<&'a str> {
+        self.get(member).as_str()
     }
 
     /// Returns the clusters of the Region that is asked.
@@ -137,7 +110,7 @@ impl<'a> Call<'a> {
 
     /// Returns the index of the cluster that the request names.
     pub(super) fn cluster(&self) -> Result<usize, Stop> {
-        let id = self.id("cluster-id", "cluster")?;
+        let id = self.text("ClusterId").unwrap_or_default();
         self.find_cluster(id).ok_or_else(|| no_resource(id))
     }
 
@@ -153,15 +126,16 @@ impl<'a> Call<'a> {
 
     /// Moves lab time on towards a change that a query has found, so that a loop does not wait real minutes.
     pub(super) fn approach(&mut self, due: Option<LabTime>) {
-        if let Some(due) = due {
+        // The later pages of a response belong to the same query.
+        if let Some(due) = due.filter(|_| self.get("NextToken").is_null()) {
             *self.clock = due.min(self.after(QUERY_MICROS)).max(*self.clock);
             self.account.settle(*self.clock, self.salt);
         }
     }
 
-    /// Returns true if something passes `--filters`. `values` has what it is, by the names of the filters.
+    /// Returns true if something passes `Filters`. `values` has what it is, by the names of the filters.
     pub(super) fn passes(&self, values: &[(&str, &str)]) -> bool {
-        let filters = self.get("filters").as_object().into_iter().flatten();
+        let filters = self.get("Filters").as_object().into_iter().flatten();
         filters
             .into_iter()
             .all(|(name, wanted)| values.iter().any(|(own, value)| own == name && texts(wanted).contains(value)))
@@ -170,7 +144,7 @@ impl<'a> Call<'a> {
     /// Refuses a filter that has none of these names.
     pub(super) fn check_filters(&self, known: &[&str]) -> Result<(), Stop> {
         match self
-            .get("filters")
+            .get("Filters")
             .as_object()
             .into_iter()
             .flat_map(Map::keys)

@@ -5,10 +5,12 @@ use serde_json::json;
 
 use super::{
     Call, Record,
-    call::{Answer, Stop, invalid, malformed, no_match, not_found, texts},
+    call::{Answer, Stop, invalid, not_found, texts},
     network::{REGION, Subnet},
+    operation::Service,
     progress::{CREATE_CLUSTER, DELETE_CLUSTER},
     tags,
+    validation::missing_member,
 };
 use crate::{cloud::ClusterState, inferred, inferred::fill};
 
@@ -18,10 +20,10 @@ const CLUSTERS_MAX: usize = 4;
 const UNSUPPORTED_TYPE: &str = "Provided HsmType is not supported.";
 
 pub(super) fn create(call: &mut Call) -> Answer {
-    let mode = call.one_of("mode", &["FIPS", "NON_FIPS"])?;
-    let network_type = call.one_of("network-type", &["IPV4", "DUALSTACK"])?;
+    let mode = call.text("Mode");
+    let network_type = call.text("NetworkType");
     let (retention, tags) = (retention(call)?, tags::changed(call, Vec::new())?);
-    if call.text("hsm-type") != Some(call.account.hsm_type()) {
+    if call.text("HsmType") != Some(call.account.hsm_type()) {
         return Err(invalid("hsm-type", UNSUPPORTED_TYPE));
     }
     if call.account.era == Era::Y2026 && mode.is_none() {
@@ -31,7 +33,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
     if network_type == Some("DUALSTACK") {
         return Err(invalid("network-type", inferred::API_NO_IPV6));
     }
-    let source = call.text("source-backup-id").map(|_| call.ready_backup("source-backup-id")).transpose()?;
+    let source = call.text("SourceBackupId").map(|_| call.ready_backup("SourceBackupId")).transpose()?;
     let source = source.map(|index| call.account.backups[index].clone());
     if source.as_ref().zip(mode).is_some_and(|(backup, mode)| backup.mode != mode) {
         return Err(invalid("mode", inferred::API_OTHER_MODE));
@@ -69,11 +71,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
 /// Returns the subnets of a new cluster in the order of their zones. One that is named twice counts once.
 fn subnets(call: &Call) -> Result<Vec<String>, Stop> {
     let mut subnets: Vec<&Subnet> = Vec::new();
-    for id in texts(call.get("subnet-ids")) {
-        let is_body = |body: &str| (8..=17).contains(&body.len()) && body.bytes().all(|byte| byte.is_ascii_hexdigit());
-        if !id.strip_prefix("subnet-").is_some_and(is_body) {
-            return Err(no_match("subnet-ids", id, "subnet-[0-9a-fA-F]{8,17}"));
-        }
+    for id in texts(call.get("SubnetIds")) {
         let found = Subnet::find(id).filter(|_| call.region == REGION);
         let subnet =
             found.ok_or_else(|| not_found(fill(inferred::EC2_MISSING, &[("what", "subnet ID"), ("id", id)])))?;
@@ -87,14 +85,11 @@ fn subnets(call: &Call) -> Result<Vec<String>, Stop> {
     Ok(subnets.into_iter().map(|subnet| subnet.id.to_owned()).collect())
 }
 
-/// Returns the days of `--backup-retention-policy`.
+/// Returns the days of `BackupRetentionPolicy`.
 fn retention(call: &Call) -> Result<Option<u16>, Stop> {
-    let Some(policy) = call.request.get("backup-retention-policy") else { return Ok(None) };
-    let (kind, days) = (policy["Type"].as_str().unwrap_or_default(), policy["Value"].as_str().unwrap_or_default());
-    match days.parse() {
-        _ if kind != "DAYS" => {
-            Err(malformed("backup-retention-policy.type", kind, &fill(inferred::API_ENUM, &[("set", "DAYS")])))
-        }
+    let Some(policy) = call.request.get("BackupRetentionPolicy") else { return Ok(None) };
+    match policy["Value"].as_str().unwrap_or_default().parse() {
+        _ if policy["Type"].is_null() => Err(missing_member(Service::CloudHsm, "BackupRetentionPolicy.type")),
         Ok(days @ 7..=379) => Ok(Some(days)),
         _ => Err(invalid("retention", inferred::API_RETENTION)),
     }
@@ -106,7 +101,7 @@ pub(super) fn describe(call: &mut Call) -> Answer {
         call.passes(&[("clusterIds", record.cluster.id()), ("vpcIds", super::network::VPC), ("states", state)])
     };
     // A loop may wait until a cluster passes a filter for its state.
-    let states = texts(&call.get("filters")["states"]);
+    let states = texts(&call.get("Filters")["states"]);
     let watched =
         call.clusters().iter().filter(|record| is_meant(call, record, states.first().copied().unwrap_or_default()));
     let next_change = watched.filter_map(|record| record.pending(&record.cluster)).min().map(|pending| pending.due);
@@ -125,12 +120,10 @@ fn deleted<'a>(call: &'a Call) -> &'a [Record] {
 
 pub(super) fn modify(call: &mut Call) -> Answer {
     let (retention, index) = (retention(call)?, call.cluster()?);
-    match (call.text("hsm-type"), retention) {
-        // Each account has one HSM type, so there is none to migrate to.
-        (Some(_), _) => return Err(invalid("hsm-type", UNSUPPORTED_TYPE)),
-        (None, None) => return Err(invalid("no-change", inferred::API_NO_CHANGE)),
+    match retention {
+        None => return Err(invalid("no-change", inferred::API_NO_CHANGE)),
         _ if call.account.clusters[index].due.is_some() => return Err(call.wrong_state(index)),
-        (None, Some(days)) => call.account.clusters[index].retention_days = days,
+        Some(days) => call.account.clusters[index].retention_days = days,
     }
     Ok(json!({ "Cluster": call.describe_cluster(&call.account.clusters[index], true) }))
 }

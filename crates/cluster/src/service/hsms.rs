@@ -5,7 +5,7 @@ use serde_json::json;
 use super::{
     Call, Phase, Slot,
     account::derived_id,
-    call::{Answer, Stop, invalid, no_match, no_resource},
+    call::{Answer, Stop, invalid, no_resource},
     network::Subnet,
     progress::{CREATE_HSM, DELETE_HSM},
 };
@@ -14,13 +14,8 @@ use crate::{cloud::ClusterState, hsm::Card, inferred, inferred::fill};
 /// HSMs of an account at most (`docs/reference/lifecycle.md` 2.2).
 const HSMS_MAX: usize = 6;
 
-const ZONE_PATTERN: &str = r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d[a-z]";
-
 pub(super) fn create(call: &mut Call) -> Answer {
-    let zone = call.text("availability-zone").unwrap_or_default();
-    if !is_zone(zone) {
-        return Err(no_match("availability-zone", zone, ZONE_PATTERN));
-    }
+    let zone = call.text("AvailabilityZone").unwrap_or_default();
     let index = call.cluster()?;
     let record = &call.account.clusters[index];
     let id = record.cluster.id();
@@ -47,21 +42,10 @@ pub(super) fn create(call: &mut Call) -> Answer {
     Ok(json!({ "Hsm": reply }))
 }
 
-/// Returns true for a word that has the form of a zone.
-fn is_zone(word: &str) -> bool {
-    let parts: Vec<&str> = word.split('-').collect();
-    let ([country, side, number] | [country, "gov", side, number]) = parts[..] else { return false };
-    const SIDES: [&str; 5] = ["east", "west", "north", "south", "central"];
-    let is_side =
-        SIDES.iter().filter_map(|first| side.strip_prefix(first)).any(|rest| rest.is_empty() || SIDES.contains(&rest));
-    matches!((country.as_bytes(), number.as_bytes()), ([b'a'..=b'z', b'a'..=b'z'], [b'0'..=b'9', b'a'..=b'z']))
-        && is_side
-}
-
-/// Returns the address of a new HSM: that of `--ip-address`, or the next free one.
+/// Returns the address of a new HSM: that of `IpAddress`, or the next free one.
 fn address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
     let is_free = |address: &String| *address != call.account.instance_address && !call.account.has_hsm_at(address);
-    let wanted = call.text("ip-address");
+    let wanted = call.text("IpAddress");
     let found = subnet.addresses().filter(is_free).find(|address| wanted.is_none_or(|wanted| wanted == address));
     let values = [("address", wanted.unwrap_or_default()), ("subnet", subnet.id)];
     found.ok_or_else(|| invalid("address", fill(inferred::API_ADDRESS, &values)))
@@ -69,16 +53,13 @@ fn address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
 
 pub(super) fn delete(call: &mut Call) -> Answer {
     let index = call.cluster()?;
-    let given = ["hsm-id", "eni-id", "eni-ip"].into_iter().filter_map(|option| Some((option, call.text(option)?)));
-    let [(option, wanted)] = given.collect::<Vec<_>>()[..] else {
+    let given = ["HsmId", "EniId", "EniIp"].into_iter().filter_map(|member| Some((member, call.text(member)?)));
+    let [(member, wanted)] = given.collect::<Vec<_>>()[..] else {
         return Err(invalid("which-hsm", inferred::API_WHICH_HSM));
     };
-    if option == "hsm-id" {
-        call.id(option, "hsm")?;
-    }
-    let is_meant = |id: &str, address: &str| match option {
-        "hsm-id" => id == wanted,
-        "eni-id" => derived_id("eni", id, call.salt) == wanted,
+    let is_meant = |id: &str, address: &str| match member {
+        "HsmId" => id == wanted,
+        "EniId" => derived_id("eni", id, call.salt) == wanted,
         _ => address == wanted,
     };
     let (record, phase) = (&call.account.clusters[index], Phase::Deleting(call.after(DELETE_HSM)));

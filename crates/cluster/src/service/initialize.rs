@@ -12,16 +12,14 @@ use serde_json::json;
 
 use super::{
     Call, Record,
-    call::{Answer, Stop, invalid, malformed, no_match},
+    call::{Answer, Stop, invalid},
     progress::INITIALIZE,
 };
 use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fill};
 
-/// Characters of a certificate in a request at most.
-const LENGTH_MAX: usize = 20_000;
-
 pub(super) fn initialize(call: &mut Call) -> Answer {
-    let (signed, anchor) = (pem(call, "signed-cert")?, pem(call, "trust-anchor")?);
+    let signed = call.text("SignedCert").unwrap_or_default();
+    let anchor = call.text("TrustAnchor").unwrap_or_default();
     let index = call.cluster()?;
     let record = &call.account.clusters[index];
     let identity = match (record.cluster.state(), record.identity()) {
@@ -53,21 +51,6 @@ pub(super) fn initialize(call: &mut Call) -> Answer {
         "State": ClusterState::InitializeInProgress.word(),
         "StateMessage": "Cluster is initializing. State will change to INITIALIZED upon completion.",
     }))
-}
-
-/// Returns a member that has only characters of PEM (`docs/reference/road-from-an-empty-account.md` 3.4).
-fn pem<'a>(call: &Call<'a>, option: &str) -> Result<&'a str, Stop> {
-    let text = call.text(option).unwrap_or_default();
-    if text.len() > LENGTH_MAX {
-        return Err(malformed(option, text, &fill(inferred::API_LENGTH, &[("limit", &LENGTH_MAX.to_string())])));
-    }
-    match text
-        .bytes()
-        .all(|byte| byte.is_ascii_alphanumeric() || byte.is_ascii_whitespace() || b"+,-./=".contains(&byte))
-    {
-        true => Ok(text),
-        false => Err(no_match(option, text, r"[a-zA-Z0-9+-/=\s]*")),
-    }
 }
 
 fn read(call: &mut Call, text: &str, kind: Kind) -> Result<Vec<Certificate>, Stop> {

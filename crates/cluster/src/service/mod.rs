@@ -15,11 +15,16 @@ pub mod identity;
 mod image;
 mod initialize;
 mod kms;
+mod model;
 pub mod network;
+mod operation;
+mod pages;
 mod progress;
 mod retention;
+mod shapes;
 pub mod table;
 mod tags;
+pub mod validation;
 
 pub use account::{Account, Backup, Phase, Record, Slot};
 pub use call::{ApiError, Call, Request, Stop};

@@ -1,217 +1,353 @@
-//! The operations, with their members as the AWS CLI names them (`docs/reference/road-from-an-empty-account.md` 3.2).
+//! Every simulated operation, with the members and constraints that the public service models give it
+//! (`docs/reference/road-from-an-empty-account.md` 11.1).
+//!
+//! Clients derive their options and validation from this table. It knows nothing about any of them.
 
 use dojo_base::clock::Era;
 
-use self::Shape::{List, Map, Structure, Structures, Switch, Text};
 use super::{
     Call, backups,
-    call::{Answer, capitalized},
-    clusters, ec2, hsms, initialize, kms, tags,
+    call::Answer,
+    clusters, ec2, hsms, initialize, kms,
+    shapes::{self, INTEGER, STRING, STRINGS, cloudhsm, integer, string},
+    tags,
+};
+pub use super::{
+    model::{Bounds, Member, Pattern, Shape, kebab_case},
+    network::is_region,
+    operation::{Operation, Service},
+    pages::Paging,
 };
 
-/// An operation.
-pub struct Operation {
-    /// The command of its service, such as `cloudhsmv2`.
-    pub service: &'static str,
-    /// Its subcommand, such as `create-cluster`.
-    pub name: &'static str,
-    /// Its members, in the order of the model.
-    pub members: &'static [Member],
-    /// The member of the reply that comes in pages.
-    pub paged: Option<&'static str>,
-    /// The first era that has it.
-    pub since: Era,
-    /// Carries it out.
-    pub run: fn(&mut Call) -> Answer,
-}
-
-/// A member of a request.
-#[derive(Clone, Copy)]
-pub struct Member {
-    /// Its option, without the hyphens in front.
-    pub name: &'static str,
-    /// Its value.
-    pub shape: Shape,
-    /// The request needs it.
-    pub is_required: bool,
-    /// The first era that has it.
-    pub since: Era,
-}
-
-/// The value of a member.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Shape {
-    /// A text.
-    Text,
-    /// A number.
-    Number,
-    /// True, or false after `--no-`.
-    Switch,
-    /// Texts.
-    List,
-    /// An object with texts of any names.
-    Map,
-    /// An object with members of these names.
-    Structure(&'static [&'static str]),
-    /// Such objects.
-    Structures(&'static [&'static str]),
-}
-
-impl Operation {
-    /// Returns its name in the API, such as `CreateCluster`.
-    pub fn title(&self) -> String {
-        title(self.name)
-    }
-}
-
-/// Returns the name in the API for that of a subcommand or an option.
-pub fn title(name: &str) -> String {
-    name.split('-').map(capitalized).collect()
-}
-
-/// Returns true for a word that has the form of a Region.
-pub fn is_region(word: &str) -> bool {
-    let parts: Vec<&str> = word.split('-').collect();
-    let is_name = |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_lowercase());
-    matches!(&parts[..], [names @ .., number] if names.len() > 1 && names.iter().all(is_name) && number.parse::<u8>().is_ok())
-}
-
-/// Returns a member that may be left out.
+/// Returns a member that a request may leave out.
 pub const fn optional(name: &'static str, shape: Shape) -> Member {
-    Member { name, shape, is_required: false, since: Era::Y2023 }
+    Member::optional(name, shape)
 }
 
 const fn required(name: &'static str, shape: Shape) -> Member {
-    Member { is_required: true, ..optional(name, shape) }
+    Member::required(name, shape)
 }
 
-const fn newer(name: &'static str, shape: Shape) -> Member {
-    Member { since: Era::Y2026, ..optional(name, shape) }
+/// Finds an operation by its API name, such as `CreateCluster`.
+pub fn find(service: Service, name: &str) -> Option<&'static Operation> {
+    OPERATIONS.iter().find(|operation| operation.service == service && operation.name == name)
 }
 
-const fn hsm(name: &'static str, members: &'static [Member], run: fn(&mut Call) -> Answer) -> Operation {
-    Operation { service: "cloudhsmv2", name, members, paged: None, since: Era::Y2023, run }
+type Handler = fn(&mut Call) -> Answer;
+
+const fn hsm(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
+    Operation { service: Service::CloudHsm, name, members, paging: None, since: Era::Y2023, run }
 }
 
-const fn newer_hsm(name: &'static str, members: &'static [Member], run: fn(&mut Call) -> Answer) -> Operation {
-    Operation { since: Era::Y2026, ..hsm(name, members, run) }
+const fn ec2(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
+    Operation { service: Service::Ec2, ..hsm(name, members, run) }
 }
 
-const fn ec2(name: &'static str, members: &'static [Member], run: fn(&mut Call) -> Answer) -> Operation {
-    Operation { service: "ec2", ..hsm(name, members, run) }
+const fn kms(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
+    Operation { service: Service::Kms, ..hsm(name, members, run) }
 }
 
-const fn kms(name: &'static str, members: &'static [Member], run: fn(&mut Call) -> Answer) -> Operation {
-    Operation { service: "kms", ..hsm(name, members, run) }
+impl Operation {
+    const fn added_after_2023(self) -> Self {
+        Self { since: Era::Y2026, ..self }
+    }
+
+    const fn paginated(self, items: &'static str, item_id: &'static str, default_limit: Option<usize>) -> Self {
+        let (input_token, output_token, limit, more_results) = match self.service {
+            Service::Kms => ("Marker", "NextMarker", "Limit", Some("Truncated")),
+            _ => ("NextToken", "NextToken", "MaxResults", None),
+        };
+        let paging = Paging { items, input_token, output_token, limit, more_results, default_limit, item_id };
+        Self { paging: Some(paging), ..self }
+    }
 }
 
-const fn paged(list: &'static str, operation: Operation) -> Operation {
-    Operation { paged: Some(list), ..operation }
+const CLUSTER_ID: Member = required("ClusterId", cloudhsm::CLUSTER_ID);
+const BACKUP_ID: Member = required("BackupId", cloudhsm::BACKUP_ID);
+const RESOURCE_ID: Member = required("ResourceId", cloudhsm::RESOURCE_ID);
+const RESOURCE_ARN: Member = optional("ResourceArn", cloudhsm::ARN);
+const TAG_LIST: Member = optional("TagList", cloudhsm::TAGS);
+const RETENTION_POLICY: Member = optional("BackupRetentionPolicy", cloudhsm::RETENTION_POLICY);
+const FILTERS: Member = optional("Filters", cloudhsm::FILTERS);
+const NEXT_TOKEN: Member = optional("NextToken", cloudhsm::NEXT_TOKEN);
+
+const DRY_RUN: Member = optional("DryRun", Shape::Boolean);
+const EC2_FILTERS: Member = optional("Filters", shapes::ec2::FILTERS);
+const EC2_NEXT_TOKEN: Member = optional("NextToken", STRING);
+const EC2_MAX_RESULTS: Member = optional("MaxResults", integer(5, 1_000));
+
+/// Returns the members of a request that adds or removes inbound rules. The two requests differ only in `extra`.
+const fn ingress_members(extra: Member) -> [Member; 11] {
+    [
+        optional("CidrIp", STRING),
+        optional("FromPort", INTEGER),
+        optional("GroupId", STRING),
+        optional("GroupName", STRING).needs(shapes::ec2::DEFAULT_VPC),
+        optional("IpPermissions", shapes::ec2::IP_PERMISSIONS),
+        optional("IpProtocol", STRING),
+        optional("SourceSecurityGroupName", STRING).needs(shapes::ec2::DEFAULT_VPC),
+        optional("SourceSecurityGroupOwnerId", STRING).needs(shapes::ec2::DEFAULT_VPC),
+        optional("ToPort", INTEGER),
+        extra,
+        DRY_RUN,
+    ]
 }
 
-const CLUSTER: Member = required("cluster-id", Text);
-const STORE: Member = required("custom-key-store-id", Text);
-const STORE_PASSWORD: Member = optional("key-store-password", Text);
-const BACKUP: Member = required("backup-id", Text);
-const RESOURCE: Member = required("resource-id", Text);
-const ARN: Member = optional("resource-arn", Text);
-const TAGS: Member = optional("tag-list", Structures(&["Key", "Value"]));
-const RETENTION: Member = optional("backup-retention-policy", Structure(&["Type", "Value"]));
-const FILTERS: Member = optional("filters", Structures(&["Name", "Values"]));
-const RULE: &[Member] = &[
-    required("group-id", Text),
-    optional("ip-permissions", Structures(&["IpProtocol", "FromPort", "ToPort", "UserIdGroupPairs", "IpRanges"])),
-    optional("protocol", Text),
-    optional("port", Text),
-    optional("cidr", Text),
-    optional("source-group", Text),
-];
+const fn instance_attribute(name: &'static str, shape: Shape) -> Member {
+    optional(name, shape).needs("instance attributes other than Groups")
+}
 
-/// Every operation, by service and name.
+const STORE_ID: Member = required("CustomKeyStoreId", shapes::kms::STORE_ID);
+const STORE_CLUSTER: Member = optional("CloudHsmClusterId", shapes::kms::CLUSTER_ID);
+const STORE_PASSWORD: Member = optional("KeyStorePassword", shapes::kms::PASSWORD);
+const KEY_ID: Member = required("KeyId", string(1, 2_048));
+const LIMIT: Member = optional("Limit", integer(1, 1_000));
+const MARKER: Member = optional("Marker", shapes::kms::MARKER);
+const XKS_ENDPOINT: Member = external("XksProxyUriEndpoint", shapes::kms::XKS_ENDPOINT);
+const XKS_PATH: Member = external("XksProxyUriPath", shapes::kms::XKS_PATH);
+const XKS_SERVICE_NAME: Member = external("XksProxyVpcEndpointServiceName", shapes::kms::XKS_SERVICE_NAME);
+const XKS_SERVICE_OWNER: Member =
+    external("XksProxyVpcEndpointServiceOwner", shapes::kms::XKS_SERVICE_OWNER).added_after_2023();
+const XKS_CREDENTIAL: Member = external("XksProxyAuthenticationCredential", shapes::kms::XKS_CREDENTIAL);
+const XKS_CONNECTIVITY: Member = external("XksProxyConnectivity", shapes::kms::XKS_CONNECTIVITY);
+
+const fn external(name: &'static str, shape: Shape) -> Member {
+    optional(name, shape).needs(kms::EXTERNAL_KEY_STORES)
+}
+
+/// Every operation, sorted by service and name.
 pub static OPERATIONS: &[Operation] = &[
-    hsm("copy-backup-to-region", &[required("destination-region", Text), BACKUP, TAGS], backups::copy),
+    hsm("CopyBackupToRegion", &[required("DestinationRegion", cloudhsm::REGION), BACKUP_ID, TAG_LIST], backups::copy),
     hsm(
-        "create-cluster",
+        "CreateCluster",
         &[
-            RETENTION,
-            required("hsm-type", Text),
-            optional("source-backup-id", Text),
-            required("subnet-ids", List),
-            newer("network-type", Text),
-            TAGS,
-            newer("mode", Text),
+            RETENTION_POLICY,
+            required("HsmType", cloudhsm::HSM_TYPE),
+            optional("SourceBackupId", cloudhsm::BACKUP_ID_OR_ARN),
+            required("SubnetIds", cloudhsm::SUBNET_IDS),
+            optional("NetworkType", Shape::Enum(&["IPV4", "DUALSTACK"])).added_after_2023(),
+            TAG_LIST,
+            optional("Mode", Shape::Enum(&["FIPS", "NON_FIPS"])).added_after_2023(),
         ],
         clusters::create,
     ),
-    hsm("create-hsm", &[CLUSTER, required("availability-zone", Text), optional("ip-address", Text)], hsms::create),
-    hsm("delete-backup", &[BACKUP], backups::delete),
-    hsm("delete-cluster", &[CLUSTER], clusters::delete),
     hsm(
-        "delete-hsm",
-        &[CLUSTER, optional("hsm-id", Text), optional("eni-id", Text), optional("eni-ip", Text)],
+        "CreateHsm",
+        &[CLUSTER_ID, required("AvailabilityZone", cloudhsm::ZONE), optional("IpAddress", cloudhsm::IP_ADDRESS)],
+        hsms::create,
+    ),
+    hsm("DeleteBackup", &[BACKUP_ID], backups::delete),
+    hsm("DeleteCluster", &[CLUSTER_ID], clusters::delete),
+    hsm(
+        "DeleteHsm",
+        &[
+            CLUSTER_ID,
+            optional("HsmId", cloudhsm::HSM_ID),
+            optional("EniId", cloudhsm::ENI_ID),
+            optional("EniIp", cloudhsm::IP_ADDRESS),
+        ],
         hsms::delete,
     ),
-    newer_hsm("delete-resource-policy", &[ARN], backups::delete_policy),
-    paged(
-        "Backups",
-        hsm(
-            "describe-backups",
-            &[optional("filters", Map), newer("shared", Switch), optional("sort-ascending", Switch)],
-            backups::describe,
-        ),
-    ),
-    paged("Clusters", hsm("describe-clusters", &[optional("filters", Map)], clusters::describe)),
-    newer_hsm("get-resource-policy", &[ARN], backups::get_policy),
+    hsm("DeleteResourcePolicy", &[RESOURCE_ARN], backups::delete_policy).added_after_2023(),
     hsm(
-        "initialize-cluster",
-        &[CLUSTER, required("signed-cert", Text), required("trust-anchor", Text)],
+        "DescribeBackups",
+        &[
+            NEXT_TOKEN,
+            optional("MaxResults", integer(1, 50)),
+            FILTERS,
+            optional("Shared", Shape::Boolean).added_after_2023(),
+            optional("SortAscending", Shape::Boolean),
+        ],
+        backups::describe,
+    )
+    .paginated("Backups", "/BackupId", Some(50)),
+    hsm("DescribeClusters", &[FILTERS, NEXT_TOKEN, optional("MaxResults", integer(1, 25))], clusters::describe)
+        .paginated("Clusters", "/ClusterId", Some(25)),
+    hsm("GetResourcePolicy", &[RESOURCE_ARN], backups::get_policy).added_after_2023(),
+    hsm(
+        "InitializeCluster",
+        &[CLUSTER_ID, required("SignedCert", cloudhsm::CERTIFICATE), required("TrustAnchor", cloudhsm::CERTIFICATE)],
         initialize::initialize,
     ),
-    paged("TagList", hsm("list-tags", &[RESOURCE], tags::list)),
-    hsm("modify-backup-attributes", &[BACKUP, required("never-expires", Switch)], backups::modify),
-    hsm("modify-cluster", &[newer("hsm-type", Text), RETENTION, CLUSTER], clusters::modify),
-    newer_hsm("put-resource-policy", &[ARN, optional("policy", Text)], backups::put_policy),
-    hsm("restore-backup", &[BACKUP], backups::restore),
-    hsm("tag-resource", &[RESOURCE, Member { is_required: true, ..TAGS }], tags::tag),
-    hsm("untag-resource", &[RESOURCE, required("tag-key-list", List)], tags::untag),
-    ec2("authorize-security-group-ingress", RULE, ec2::authorize),
-    ec2("describe-availability-zones", &[optional("zone-names", List), FILTERS], ec2::describe_zones),
-    paged(
-        "Reservations",
-        ec2("describe-instances", &[optional("instance-ids", List), FILTERS], ec2::describe_instances),
+    hsm("ListTags", &[RESOURCE_ID, NEXT_TOKEN, optional("MaxResults", integer(1, 100))], tags::list).paginated(
+        "TagList",
+        "/Key",
+        Some(100),
     ),
-    paged(
-        "SecurityGroups",
-        ec2(
-            "describe-security-groups",
-            &[optional("group-ids", List), optional("group-names", List), FILTERS],
-            ec2::describe_groups,
-        ),
-    ),
-    paged("Subnets", ec2("describe-subnets", &[FILTERS, optional("subnet-ids", List)], ec2::describe_subnets)),
-    paged("Vpcs", ec2("describe-vpcs", &[FILTERS, optional("vpc-ids", List)], ec2::describe_vpcs)),
-    ec2("modify-instance-attribute", &[required("instance-id", Text), optional("groups", List)], ec2::modify_instance),
-    ec2("revoke-security-group-ingress", RULE, ec2::revoke),
-    kms("connect-custom-key-store", &[STORE], kms::connect),
-    kms(
-        "create-custom-key-store",
+    hsm("ModifyBackupAttributes", &[BACKUP_ID, required("NeverExpires", Shape::Boolean)], backups::modify),
+    hsm(
+        "ModifyCluster",
         &[
-            required("custom-key-store-name", Text),
-            optional("cloud-hsm-cluster-id", Text),
-            optional("trust-anchor-certificate", Text),
-            STORE_PASSWORD,
+            optional("HsmType", cloudhsm::HSM_TYPE).added_after_2023().needs("migration to another HSM type"),
+            RETENTION_POLICY,
+            CLUSTER_ID,
         ],
-        kms::create,
+        clusters::modify,
     ),
-    // Keys outside of a key store are not simulated, so it needs one here.
-    kms("create-key", &[optional("description", Text), optional("origin", Text), STORE], kms::create_key),
-    kms("delete-custom-key-store", &[STORE], kms::delete),
+    hsm("PutResourcePolicy", &[RESOURCE_ARN, optional("Policy", string(1, 20_000))], backups::put_policy)
+        .added_after_2023(),
+    hsm("RestoreBackup", &[BACKUP_ID], backups::restore),
+    hsm("TagResource", &[RESOURCE_ID, required("TagList", cloudhsm::TAGS)], tags::tag),
+    hsm("UntagResource", &[RESOURCE_ID, required("TagKeyList", cloudhsm::TAG_KEYS)], tags::untag),
+    ec2(
+        "AuthorizeSecurityGroupIngress",
+        &ingress_members(
+            optional("TagSpecifications", shapes::ec2::TAG_SPECIFICATIONS).needs("tags on security group rules"),
+        ),
+        ec2::authorize,
+    ),
+    ec2(
+        "DescribeAvailabilityZones",
+        &[
+            optional("ZoneNames", STRINGS),
+            optional("ZoneIds", STRINGS).needs("Availability Zone IDs"),
+            optional("AllAvailabilityZones", Shape::Boolean),
+            DRY_RUN,
+            EC2_FILTERS,
+        ],
+        ec2::describe_zones,
+    ),
+    ec2(
+        "DescribeInstances",
+        &[
+            optional("InstanceIds", STRINGS),
+            optional("IncludeManagedResources", Shape::Boolean).added_after_2023(),
+            DRY_RUN,
+            EC2_FILTERS,
+            EC2_NEXT_TOKEN,
+            optional("MaxResults", INTEGER),
+        ],
+        ec2::describe_instances,
+    )
+    .paginated("Reservations", "/Instances/0/InstanceId", None),
+    ec2(
+        "DescribeSecurityGroups",
+        &[
+            optional("GroupIds", STRINGS),
+            optional("GroupNames", STRINGS),
+            EC2_NEXT_TOKEN,
+            EC2_MAX_RESULTS,
+            DRY_RUN,
+            EC2_FILTERS,
+        ],
+        ec2::describe_groups,
+    )
+    .paginated("SecurityGroups", "/GroupId", None),
+    ec2(
+        "DescribeSubnets",
+        &[EC2_FILTERS, optional("SubnetIds", STRINGS), EC2_NEXT_TOKEN, EC2_MAX_RESULTS, DRY_RUN],
+        ec2::describe_subnets,
+    )
+    .paginated("Subnets", "/SubnetId", None),
+    ec2(
+        "DescribeVpcs",
+        &[EC2_FILTERS, optional("VpcIds", STRINGS), EC2_NEXT_TOKEN, EC2_MAX_RESULTS, DRY_RUN],
+        ec2::describe_vpcs,
+    )
+    .paginated("Vpcs", "/VpcId", None),
+    ec2(
+        "ModifyInstanceAttribute",
+        &[
+            instance_attribute("SourceDestCheck", shapes::ec2::BOOLEAN_ATTRIBUTE),
+            instance_attribute("EnclaveOptions", shapes::ec2::ENCLAVE_OPTIONS).added_after_2023(),
+            instance_attribute("DisableApiStop", shapes::ec2::BOOLEAN_ATTRIBUTE),
+            DRY_RUN,
+            required("InstanceId", STRING),
+            instance_attribute("Attribute", shapes::ec2::ATTRIBUTE_NAME),
+            instance_attribute("Value", STRING),
+            instance_attribute("BlockDeviceMappings", shapes::ec2::BLOCK_DEVICE_MAPPINGS),
+            instance_attribute("DisableApiTermination", shapes::ec2::BOOLEAN_ATTRIBUTE),
+            instance_attribute("InstanceType", shapes::ec2::STRING_ATTRIBUTE),
+            instance_attribute("Kernel", shapes::ec2::STRING_ATTRIBUTE),
+            instance_attribute("Ramdisk", shapes::ec2::STRING_ATTRIBUTE),
+            instance_attribute("UserData", shapes::ec2::BLOB_ATTRIBUTE),
+            instance_attribute("InstanceInitiatedShutdownBehavior", shapes::ec2::STRING_ATTRIBUTE),
+            optional("Groups", STRINGS),
+            instance_attribute("EbsOptimized", shapes::ec2::BOOLEAN_ATTRIBUTE),
+            instance_attribute("SriovNetSupport", shapes::ec2::STRING_ATTRIBUTE),
+            instance_attribute("EnaSupport", shapes::ec2::BOOLEAN_ATTRIBUTE),
+        ],
+        ec2::modify_instance,
+    ),
+    ec2("RevokeSecurityGroupIngress", &ingress_members(optional("SecurityGroupRuleIds", STRINGS)), ec2::revoke),
+    kms("CancelKeyDeletion", &[KEY_ID], kms::keys::cancel_deletion),
+    kms("ConnectCustomKeyStore", &[STORE_ID], kms::stores::connect),
     kms(
-        "describe-custom-key-stores",
-        &[Member { is_required: false, ..STORE }, optional("custom-key-store-name", Text)],
-        kms::describe,
+        "CreateCustomKeyStore",
+        &[
+            required("CustomKeyStoreName", shapes::kms::STORE_NAME),
+            STORE_CLUSTER,
+            optional("TrustAnchorCertificate", string(1, 5_000)),
+            STORE_PASSWORD,
+            optional("CustomKeyStoreType", shapes::kms::STORE_TYPE),
+            XKS_ENDPOINT,
+            XKS_PATH,
+            XKS_SERVICE_NAME,
+            XKS_SERVICE_OWNER,
+            XKS_CREDENTIAL,
+            XKS_CONNECTIVITY,
+        ],
+        kms::stores::create,
     ),
-    kms("disconnect-custom-key-store", &[STORE], kms::disconnect),
-    kms("update-custom-key-store", &[STORE, optional("new-custom-key-store-name", Text), STORE_PASSWORD], kms::update),
-    Operation { service: "sts", ..hsm("get-caller-identity", &[], ec2::caller_identity) },
+    kms(
+        "CreateKey",
+        &[
+            optional("Policy", shapes::kms::POLICY).needs("key policies"),
+            optional("Description", string(0, 8_192)),
+            optional("KeyUsage", shapes::kms::KEY_USAGE),
+            optional("CustomerMasterKeySpec", shapes::kms::CUSTOMER_MASTER_KEY_SPEC),
+            optional("KeySpec", shapes::kms::KEY_SPEC),
+            optional("Origin", shapes::kms::ORIGIN),
+            optional("CustomKeyStoreId", shapes::kms::STORE_ID),
+            optional("BypassPolicyLockoutSafetyCheck", Shape::Boolean),
+            optional("Tags", shapes::kms::TAGS),
+            optional("MultiRegion", Shape::Boolean),
+            external("XksKeyId", shapes::kms::XKS_KEY_ID),
+        ],
+        kms::keys::create,
+    ),
+    kms("DeleteCustomKeyStore", &[STORE_ID], kms::stores::delete),
+    kms(
+        "DescribeCustomKeyStores",
+        &[
+            optional("CustomKeyStoreId", shapes::kms::STORE_ID),
+            optional("CustomKeyStoreName", shapes::kms::STORE_NAME),
+            LIMIT,
+            MARKER,
+        ],
+        kms::stores::describe,
+    )
+    .paginated("CustomKeyStores", "/CustomKeyStoreId", None),
+    kms(
+        "DescribeKey",
+        &[KEY_ID, optional("GrantTokens", shapes::kms::GRANT_TOKENS).needs("grants")],
+        kms::keys::describe,
+    ),
+    kms("DisableKey", &[KEY_ID], kms::keys::disable),
+    kms("DisconnectCustomKeyStore", &[STORE_ID], kms::stores::disconnect),
+    kms("EnableKey", &[KEY_ID], kms::keys::enable),
+    kms("ListKeys", &[LIMIT, MARKER], kms::keys::list).paginated("Keys", "/KeyId", Some(100)),
+    kms("ListResourceTags", &[KEY_ID, LIMIT, MARKER], kms::keys::list_tags).paginated("Tags", "/TagKey", Some(50)),
+    kms(
+        "ScheduleKeyDeletion",
+        &[KEY_ID, optional("PendingWindowInDays", integer(1, 365))],
+        kms::keys::schedule_deletion,
+    ),
+    kms(
+        "UpdateCustomKeyStore",
+        &[
+            STORE_ID,
+            optional("NewCustomKeyStoreName", shapes::kms::STORE_NAME),
+            STORE_PASSWORD,
+            STORE_CLUSTER,
+            XKS_ENDPOINT,
+            XKS_PATH,
+            XKS_SERVICE_NAME,
+            XKS_SERVICE_OWNER,
+            XKS_CREDENTIAL,
+            XKS_CONNECTIVITY,
+        ],
+        kms::stores::update,
+    ),
+    Operation { service: Service::Sts, ..hsm("GetCallerIdentity", &[], ec2::caller_identity) },
 ];

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::{
     ApiError, Call,
     account::Tags,
-    call::{Answer, Stop, malformed, no_resource, texts},
+    call::{Answer, Stop, no_resource, texts},
     describe::tag_list,
 };
 use crate::{inferred, inferred::fill};
@@ -13,15 +13,10 @@ use crate::{inferred, inferred::fill};
 /// Tags of one resource at most.
 const TAGS_MAX: usize = 50;
 
-/// Returns tags after `--tag-list` has added to them or changed their values.
+/// Returns tags after `TagList` has added to them or changed their values.
 pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
-    for tag in call.get("tag-list").as_array().into_iter().flatten() {
+    for tag in call.get("TagList").as_array().into_iter().flatten() {
         let [key, value] = ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
-        if let Some((text, limit)) =
-            [(&key, 128), (&value, 256)].into_iter().find(|(text, limit)| text.chars().count() > *limit)
-        {
-            return Err(malformed("tag-list", text, &fill(inferred::API_LENGTH, &[("limit", &limit.to_string())])));
-        }
         match tags.iter_mut().find(|(known, _)| *known == key) {
             Some(tag) => tag.1 = value,
             None => tags.push((key, value)),
@@ -40,7 +35,7 @@ pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
 
 /// Returns the tags of the resource that the request names.
 fn of<'c>(call: &'c mut Call) -> Result<&'c mut Tags, Stop> {
-    let id = call.text("resource-id").unwrap_or_default();
+    let id = call.text("ResourceId").unwrap_or_default();
     match (call.find_cluster(id), call.find_backup(id)) {
         (Some(index), _) => Ok(&mut call.account.clusters[index].tags),
         (None, Some(index)) => Ok(&mut call.account.backups[index].tags),
@@ -59,7 +54,7 @@ pub(super) fn tag(call: &mut Call) -> Answer {
 }
 
 pub(super) fn untag(call: &mut Call) -> Answer {
-    let keys = texts(call.get("tag-key-list"));
+    let keys = texts(call.get("TagKeyList"));
     of(call)?.retain(|(key, _)| !keys.contains(&key.as_str()));
     Ok(json!({}))
 }

@@ -1,0 +1,97 @@
+//! Sends the requests of one command to the simulated service, and tells the learner about their side effects.
+
+use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent, replay};
+use serde_json::Value;
+
+use super::{Context, Replay, Stop, failure::Failure, validation};
+use crate::service::{
+    Call, Request,
+    network::REGION,
+    table::{Operation, Service, is_region},
+};
+
+/// The longest label that a host name can have.
+const HOST_LABEL_MAX: usize = 63;
+
+/// The connection of one command to the service.
+pub(super) struct Client {
+    operation: &'static Operation,
+    region: String,
+    has_access_key: bool,
+    /// The state before the first request. It's `None` until a request reaches the service.
+    before: Option<Before>,
+}
+
+struct Before {
+    clock: LabTime,
+    admitted_learner: bool,
+}
+
+impl Client {
+    pub fn new(operation: &'static Operation, region: Option<String>, has_access_key: bool) -> Result<Self, Failure> {
+        // STS has a global endpoint, so it needs no Region.
+        let is_global = operation.service == Service::Sts && region.as_deref().is_none_or(|name| name == "aws-global");
+        let region = if is_global { REGION.to_owned() } else { region.ok_or(Failure::NoRegion)? };
+        if !is_host_label(&region) {
+            return Err(Failure::other(format!("Provided region_name '{region}' doesn't match a supported format.")));
+        }
+        Ok(Self { operation, region, has_access_key, before: None })
+    }
+
+    /// Validates a request, sends it, and returns the response.
+    pub fn send(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Result<Value, Stop> {
+        let operation = self.operation;
+        let region = self.region.as_str();
+        validation::check(operation, request, context.version)?;
+        if !self.has_access_key && !context.home.has_role {
+            return Err(Failure::NoCredentials.into());
+        }
+        if !is_region(region) {
+            let url = format!("https://{}.{region}.amazonaws.com/", operation.service.name());
+            return Err(Failure::other(format!("Could not connect to the endpoint URL: \"{url}\"")).into());
+        }
+        let Context { account, clock, salt, .. } = context;
+        account.settle(**clock, salt);
+        self.before.get_or_insert(Before { clock: **clock, admitted_learner: account.admits_learner() });
+
+        let job = &mut |job| replay.job(job).cloned();
+        let mut call = Call { account, clock, salt, region, has_role: !self.has_access_key, request, job };
+        operation.invoke(&mut call).map_err(|stop| match stop {
+            replay::Stop::Waits(need) => Stop::Waits(need),
+            replay::Stop::Ended(error) if error.is_not_simulated() => Failure::NotSimulated(error.message).into(),
+            replay::Stop::Ended(error) => Failure::Service(operation.name.to_owned(), error).into(),
+        })
+    }
+
+    /// Reports what the requests did, once for the whole command.
+    pub fn finish(self, has_succeeded: bool, context: &mut Context) {
+        let Some(before) = self.before else { return };
+        let Self { operation, region, .. } = self;
+        let console = &mut *context.console;
+        if region != REGION && operation.service != Service::Sts && !operation.name.contains("Backup") {
+            console.notice(format!("This call went to the Region {region}. The network of this lab is in {REGION}."));
+        }
+        if before.admitted_learner && !context.account.admits_learner() {
+            console.notice(format!(
+                "No security group of the instance lets your own computer in any more. At AWS you would be locked out. \
+                 {SIMULATOR} still lets you connect."
+            ));
+        }
+        if *context.clock > before.clock && context.home.has_learner {
+            let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
+            console.notice(format!(
+                "A change was under way, so {SIMULATOR} moved lab time on by {seconds} s before this answer."
+            ));
+        }
+        if has_succeeded {
+            console.report(ToolEvent::new("service-answered").with("operation", operation.command()));
+        }
+    }
+}
+
+fn is_host_label(name: &str) -> bool {
+    name.len() <= HOST_LABEL_MAX
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+        && !name.bytes().all(|byte| byte.is_ascii_digit())
+        && name.trim_matches('-') == name
+}

@@ -1,0 +1,135 @@
+//! Derives the options of an operation from its row in the operation table, and parses them
+//! (`docs/reference/road-from-an-empty-account.md` 11.2).
+
+use super::{
+    Version,
+    failure::Failure,
+    ingress::{self, Shortcut},
+    paging::PageOption,
+    scan::{Arity, Parsed, Spec, scan, take_positional},
+};
+use crate::service::table::{Member, Operation, Service, Shape, kebab_case};
+
+/// The options that follow an operation, in the order of the command line.
+pub(super) type Options = Vec<Parsed<Meaning>>;
+
+/// What an option of an operation does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Meaning {
+    /// Sets a request member to the option's value. Without a value, it sets a Boolean to true.
+    Member(&'static Member),
+    /// The `--no-` form of a Boolean member.
+    Negated(&'static Member),
+    Page(PageOption),
+    Ingress(Shortcut),
+    /// `--cli-input-json`
+    InputJson,
+    NotSimulated,
+}
+
+impl Meaning {
+    pub fn member(self) -> Option<&'static Member> {
+        match self {
+            Self::Member(member) | Self::Negated(member) => Some(member),
+            _ => None,
+        }
+    }
+}
+
+/// Returns `true` for a structure that only wraps a Boolean. For EC2, the CLI offers these as `--x` and `--no-x`.
+fn is_wrapped_boolean(shape: Shape) -> bool {
+    matches!(shape, Shape::Structure([Member { name: "Value", shape: Shape::Boolean, .. }]))
+}
+
+fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
+    let mut specs = Vec::new();
+    let mut add = |name: &str, arity, meaning| specs.push(Spec { name: name.to_owned(), arity, meaning });
+    for member in operation.members.iter().filter(|member| member.exists_in(version.era())) {
+        let name = kebab_case(member.name);
+        let arity = match member.shape {
+            Shape::Boolean => Arity::Zero,
+            Shape::List { .. } => Arity::Any,
+            shape if operation.service == Service::Ec2 && is_wrapped_boolean(shape) => Arity::ZeroOrOne,
+            _ => Arity::One,
+        };
+        add(&name, arity, Meaning::Member(member));
+        if matches!(arity, Arity::Zero | Arity::ZeroOrOne) {
+            add(&format!("no-{name}"), Arity::Zero, Meaning::Negated(member));
+        }
+    }
+    if ingress::applies_to(operation) {
+        for (name, shortcut) in Shortcut::ALL {
+            add(name, Arity::One, Meaning::Ingress(shortcut));
+        }
+    }
+    add("cli-input-json", Arity::One, Meaning::InputJson);
+    add("cli-input-yaml", Arity::One, Meaning::NotSimulated);
+    if operation.paging.is_some() {
+        for (name, arity, option) in PageOption::ALL {
+            add(name, arity, Meaning::Page(option));
+        }
+    }
+    add("generate-cli-skeleton", Arity::ZeroOrOne, Meaning::NotSimulated);
+    specs
+}
+
+/// The real help pages are AWS's text, so the simulator lists what it supports instead.
+pub(super) fn help(supported: &str) -> Failure {
+    Failure::NotSimulated(format!("the help pages of the AWS CLI. It has {supported}"))
+}
+
+/// Lists the options that work in the simulator, without the `--no-` forms.
+fn synopsis(operation: &Operation, specs: &[Spec<Meaning>]) -> String {
+    let options = specs.iter().filter_map(|Spec { name, meaning, .. }| match meaning {
+        Meaning::Member(Member { missing_feature: Some(_), .. }) | Meaning::Negated(_) | Meaning::NotSimulated => None,
+        Meaning::Member(member) if member.is_required => Some(format!(" --{name}")),
+        _ => Some(format!(" [--{name}]")),
+    });
+    operation.command() + &options.collect::<String>()
+}
+
+pub(super) fn not_simulated(option: &str) -> Failure {
+    Failure::NotSimulated(format!("the option --{option} of the AWS CLI"))
+}
+
+/// Parses the words that are left after the global options and the names of the service and operation.
+pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -> Result<Options, Failure> {
+    let specs = specs(operation, version);
+    let (options, mut unknown) = scan(words, &specs)?;
+    let first_value = take_positional(&mut unknown);
+    if first_value.as_deref() == Some("help") {
+        return Err(help(&synopsis(operation, &specs)));
+    }
+    let has = |meaning| options.iter().any(|option| option.meaning == meaning);
+    if let Some(option) = options.iter().find(|option| option.meaning == Meaning::NotSimulated) {
+        return Err(not_simulated(&option.name));
+    }
+
+    // A required Boolean has two spellings, so it's left to request validation. So is everything with JSON input.
+    let is_needed = |member: &&Member| member.is_required && member.shape != Shape::Boolean && !has(Meaning::InputJson);
+    let missing = operation.members.iter().filter(is_needed).filter(|member| !has(Meaning::Member(member)));
+    let missing: Vec<String> = missing.map(|member| format!("--{}", kebab_case(member.name))).collect();
+    if !missing.is_empty() {
+        return Err(Failure::Usage(format!("the following arguments are required: {}", missing.join(", "))));
+    }
+
+    // The real parser sets the first stray value aside in case it's `help`, and so reports it last.
+    unknown.extend(first_value);
+    if !unknown.is_empty() {
+        return Err(Failure::Unknown(unknown));
+    }
+
+    for member in operation.members.iter().filter(|member| is_wrapped_boolean(member.shape)) {
+        if has(Meaning::Member(member)) && has(Meaning::Negated(member)) {
+            let name = kebab_case(member.name);
+            let text = format!("Cannot specify both the \"--{name}\" option and the \"--no-{name}\" option.");
+            return Err(Failure::Value(text));
+        }
+    }
+    Ok(options)
+}
+
+/// Returns the value of the last option with this meaning.
+pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
+    options.iter().rfind(|option| option.meaning == meaning).map(Parsed::value)
+}

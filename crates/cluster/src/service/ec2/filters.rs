@@ -1,0 +1,284 @@
+//! The filters of EC2's describe operations (`docs/reference/road-from-an-empty-account.md` 11.5).
+//!
+//! Every filter that the service model documents is listed here. It's simulated if the response has the attribute that
+//! it tests.
+
+use serde_json::Value;
+
+use super::error;
+use crate::{
+    inferred::{self, fill},
+    service::call::{Stop, not_simulated, texts},
+};
+
+/// The filters of one operation.
+pub(super) struct Filters {
+    /// Each name with the path of the attribute that it tests. A path passes through every item of a list.
+    simulated: &'static [(&'static str, &'static str)],
+    /// The other names, separated by whitespace.
+    not_simulated: &'static str,
+    /// Whether the operation has `tag:<key>`, `tag-key` and `tag-value`.
+    has_tags: bool,
+}
+
+pub(super) const ZONES: Filters = Filters {
+    simulated: &[("region-name", "RegionName"), ("state", "State"), ("zone-name", "ZoneName")],
+    not_simulated: "group-long-name group-name message opt-in-status parent-zone-id parent-zone-name parent-zoneID
+        parent-zoneName zone-id zone-type",
+    has_tags: false,
+};
+
+pub(super) const VPCS: Filters = Filters {
+    simulated: &[
+        ("cidr", "CidrBlock"),
+        ("cidr-block", "CidrBlock"),
+        ("cidrBlock", "CidrBlock"),
+        ("is-default", "IsDefault"),
+        ("isDefault", "IsDefault"),
+        ("owner-id", "OwnerId"),
+        ("state", "State"),
+        ("vpc-id", "VpcId"),
+    ],
+    not_simulated:
+        "cidr-block-association.association-id cidr-block-association.cidr-block cidr-block-association.state
+        dhcp-options-id ipv6-cidr-block-association.association-id ipv6-cidr-block-association.ipv6-cidr-block
+        ipv6-cidr-block-association.ipv6-pool ipv6-cidr-block-association.state",
+    has_tags: true,
+};
+
+pub(super) const SUBNETS: Filters = Filters {
+    simulated: &[
+        ("availability-zone", "AvailabilityZone"),
+        ("availabilityZone", "AvailabilityZone"),
+        ("cidr", "CidrBlock"),
+        ("cidr-block", "CidrBlock"),
+        ("cidrBlock", "CidrBlock"),
+        ("default-for-az", "DefaultForAz"),
+        ("defaultForAz", "DefaultForAz"),
+        ("map-public-ip-on-launch", "MapPublicIpOnLaunch"),
+        ("owner-id", "OwnerId"),
+        ("state", "State"),
+        ("subnet-id", "SubnetId"),
+        ("vpc-id", "VpcId"),
+    ],
+    not_simulated: "availability-zone-id availabilityZoneId available-ip-address-count customer-owned-ipv4-pool
+        enable-dns64 enable-lni-at-device-index ipv6-cidr-block-association.association-id
+        ipv6-cidr-block-association.ipv6-cidr-block ipv6-cidr-block-association.state ipv6-native
+        map-customer-owned-ip-on-launch outpost-arn
+        private-dns-name-options-on-launch.enable-resource-name-dns-a-record
+        private-dns-name-options-on-launch.enable-resource-name-dns-aaaa-record
+        private-dns-name-options-on-launch.hostname-type subnet-arn",
+    has_tags: true,
+};
+
+pub(super) const GROUPS: Filters = Filters {
+    simulated: &[
+        ("egress.ip-permission.cidr", "IpPermissionsEgress.IpRanges.CidrIp"),
+        ("egress.ip-permission.from-port", "IpPermissionsEgress.FromPort"),
+        ("egress.ip-permission.group-id", "IpPermissionsEgress.UserIdGroupPairs.GroupId"),
+        ("egress.ip-permission.protocol", "IpPermissionsEgress.IpProtocol"),
+        ("egress.ip-permission.to-port", "IpPermissionsEgress.ToPort"),
+        ("egress.ip-permission.user-id", "IpPermissionsEgress.UserIdGroupPairs.UserId"),
+        ("group-id", "GroupId"),
+        ("group-name", "GroupName"),
+        ("ip-permission.cidr", "IpPermissions.IpRanges.CidrIp"),
+        ("ip-permission.from-port", "IpPermissions.FromPort"),
+        ("ip-permission.group-id", "IpPermissions.UserIdGroupPairs.GroupId"),
+        ("ip-permission.protocol", "IpPermissions.IpProtocol"),
+        ("ip-permission.to-port", "IpPermissions.ToPort"),
+        ("ip-permission.user-id", "IpPermissions.UserIdGroupPairs.UserId"),
+        ("owner-id", "OwnerId"),
+        ("vpc-id", "VpcId"),
+    ],
+    not_simulated: "description egress.ip-permission.group-name egress.ip-permission.ipv6-cidr
+        egress.ip-permission.prefix-list-id ip-permission.group-name ip-permission.ipv6-cidr
+        ip-permission.prefix-list-id",
+    has_tags: true,
+};
+
+pub(super) const INSTANCES: Filters = Filters {
+    simulated: &[
+        ("availability-zone", "Placement.AvailabilityZone"),
+        ("instance-id", "InstanceId"),
+        ("instance-state-code", "State.Code"),
+        ("instance-state-name", "State.Name"),
+        ("instance-type", "InstanceType"),
+        ("instance.group-id", "SecurityGroups.GroupId"),
+        ("instance.group-name", "SecurityGroups.GroupName"),
+        ("private-ip-address", "PrivateIpAddress"),
+        ("subnet-id", "SubnetId"),
+        ("vpc-id", "VpcId"),
+    ],
+    not_simulated: "\
+        affinity architecture availability-zone-id block-device-mapping.attach-time
+        block-device-mapping.delete-on-termination block-device-mapping.device-name block-device-mapping.status
+        block-device-mapping.volume-id boot-mode capacity-reservation-id
+        capacity-reservation-specification.capacity-reservation-preference
+        capacity-reservation-specification.capacity-reservation-target.capacity-reservation-id
+        capacity-reservation-specification.capacity-reservation-target.capacity-reservation-resource-group-arn
+        client-token current-instance-boot-mode dns-name ebs-optimized ena-support enclave-options.enabled group-id
+        group-name hibernation-options.configured host-id hypervisor iam-instance-profile.arn
+        iam-instance-profile.id image-id instance-lifecycle ip-address ipv6-address kernel-id key-name launch-index
+        launch-time maintenance-options.auto-recovery metadata-options.http-endpoint
+        metadata-options.http-protocol-ipv4 metadata-options.http-protocol-ipv6
+        metadata-options.http-put-response-hop-limit metadata-options.http-tokens
+        metadata-options.instance-metadata-tags metadata-options.state monitoring-state
+        network-interface.addresses.association.allocation-id network-interface.addresses.association.association-id
+        network-interface.addresses.association.carrier-ip network-interface.addresses.association.customer-owned-ip
+        network-interface.addresses.association.ip-owner-id network-interface.addresses.association.public-dns-name
+        network-interface.addresses.association.public-ip network-interface.addresses.primary
+        network-interface.addresses.private-dns-name network-interface.addresses.private-ip-address
+        network-interface.association.allocation-id network-interface.association.association-id
+        network-interface.association.carrier-ip network-interface.association.customer-owned-ip
+        network-interface.association.ip-owner-id network-interface.association.public-dns-name
+        network-interface.association.public-ip network-interface.attachment.attach-time
+        network-interface.attachment.attachment-id network-interface.attachment.delete-on-termination
+        network-interface.attachment.device-index network-interface.attachment.instance-id
+        network-interface.attachment.instance-owner-id network-interface.attachment.network-card-index
+        network-interface.attachment.status network-interface.availability-zone
+        network-interface.deny-all-igw-traffic network-interface.description network-interface.group-id
+        network-interface.group-name network-interface.ipv4-prefixes.ipv4-prefix network-interface.ipv6-address
+        network-interface.ipv6-addresses.ipv6-address network-interface.ipv6-addresses.is-primary-ipv6
+        network-interface.ipv6-native network-interface.ipv6-prefixes.ipv6-prefix network-interface.mac-address
+        network-interface.network-interface-id network-interface.operator.managed
+        network-interface.operator.principal network-interface.outpost-arn network-interface.owner-id
+        network-interface.private-dns-name network-interface.private-ip-address network-interface.public-dns-name
+        network-interface.requester-id network-interface.requester-managed network-interface.source-dest-check
+        network-interface.status network-interface.subnet-id network-interface.tag-key network-interface.tag-value
+        network-interface.vpc-id network-performance-options.bandwidth-weighting operator.managed operator.principal
+        outpost-arn owner-id placement-group-name placement-partition-number platform platform-details
+        private-dns-name private-dns-name-options.enable-resource-name-dns-a-record
+        private-dns-name-options.enable-resource-name-dns-aaaa-record private-dns-name-options.hostname-type
+        product-code product-code.type ramdisk-id reason requester-id reservation-id root-device-name
+        root-device-type source-dest-check spot-instance-request-id state-reason-code state-reason-message tenancy
+        tpm-support usage-operation usage-operation-update-time virtualization-type",
+    has_tags: true,
+};
+
+impl Filters {
+    /// Keeps the resources that match `filter`, an object with `Name` and `Values`.
+    pub fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
+        let name = filter["Name"].as_str().unwrap_or("null");
+        let attribute = self.attribute(name)?;
+        let patterns: Vec<Vec<Token>> = texts(&filter["Values"]).into_iter().map(tokenize).collect();
+        if patterns.is_empty() {
+            return Err(not_simulated("EC2 filters without values"));
+        }
+        resources.retain(|resource| {
+            attribute.values(resource).into_iter().any(|value| {
+                let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                patterns.iter().any(|pattern| matches(pattern, &text))
+            })
+        });
+        Ok(())
+    }
+
+    fn attribute<'a>(&self, name: &'a str) -> Result<Attribute<'a>, Stop> {
+        if let Some((_, path)) = self.simulated.iter().find(|(known, _)| *known == name) {
+            return Ok(Attribute::Path(path));
+        }
+        match (name, name.strip_prefix("tag:")) {
+            ("tag-key", _) if self.has_tags => Ok(Attribute::Path("Tags.Key")),
+            ("tag-value", _) if self.has_tags => Ok(Attribute::Path("Tags.Value")),
+            (_, Some(key)) if self.has_tags => Ok(Attribute::Tag(key)),
+            // The model lists the `tag:<key>` filters under the bare name `tag`.
+            ("tag", _) if self.has_tags => Err(not_simulated("the EC2 filter tag without a key. Use tag:<key>")),
+            _ if self.not_simulated.split_whitespace().any(|known| known == name) => {
+                Err(not_simulated(format!("the EC2 filter {name}")))
+            }
+            _ => Err(error("InvalidParameterValue", fill(inferred::EC2_FILTER, &[("name", name)]))),
+        }
+    }
+}
+
+/// The part of a resource that a filter tests.
+enum Attribute<'a> {
+    Path(&'static str),
+    /// The value of the tag with this key.
+    Tag(&'a str),
+}
+
+impl Attribute<'_> {
+    fn values<'v>(&self, resource: &'v Value) -> Vec<&'v Value> {
+        match self {
+            Self::Path(path) => path.split('.').fold(vec![resource], |values, member| {
+                let members = values.into_iter().filter_map(|value| value.get(member));
+                members.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)).collect()
+            }),
+            Self::Tag(key) => {
+                let tags = resource["Tags"].as_array().into_iter().flatten();
+                tags.filter(|tag| tag["Key"] == *key).map(|tag| &tag["Value"]).collect()
+            }
+        }
+    }
+}
+
+enum Token {
+    Literal(char),
+    /// `?`
+    ZeroOrOne,
+    /// `*`
+    ZeroOrMore,
+}
+
+fn tokenize(pattern: &str) -> Vec<Token> {
+    let mut tokens = Vec::new();
+    let mut characters = pattern.chars();
+    while let Some(character) = characters.next() {
+        tokens.push(match character {
+            '?' => Token::ZeroOrOne,
+            '*' => Token::ZeroOrMore,
+            '\\' => Token::Literal(characters.next().unwrap_or('\\')),
+            other => Token::Literal(other),
+        });
+    }
+    tokens
+}
+
+fn matches(pattern: &[Token], text: &str) -> bool {
+    let text: Vec<char> = text.chars().collect();
+    // `reached[n]` says whether the tokens so far can match exactly the first `n` characters.
+    let mut reached = vec![false; text.len() + 1];
+    reached[0] = true;
+    for token in pattern {
+        let mut next = vec![false; reached.len()];
+        for end in 0..reached.len() {
+            let previous = end.checked_sub(1);
+            next[end] = match token {
+                Token::Literal(wanted) => previous.is_some_and(|index| reached[index] && text[index] == *wanted),
+                Token::ZeroOrOne => reached[end] || previous.is_some_and(|index| reached[index]),
+                Token::ZeroOrMore => reached[end] || previous.is_some_and(|index| next[index]),
+            };
+        }
+        reached = next;
+    }
+    reached[text.len()]
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn wildcards_match_as_in_ec2() {
+        for pattern in ["private-a", "*", "priv*", "*-a", "p*v*e*a", "**", "private-?", "private-a?", r"privat\e-a"] {
+            assert!(matches(&tokenize(pattern), "private-a"), "{pattern}");
+        }
+        for pattern in ["", "private", "*-b", "p*e*v*a", "private-a*a", "private?", r"private-\?", r"priv\*", "PRIV*"] {
+            assert!(!matches(&tokenize(pattern), "private-a"), "{pattern}");
+        }
+        assert!(matches(&tokenize(r"\*a\?\\"), r"*a?\"));
+    }
+
+    #[test]
+    fn every_filter_that_is_not_simulated_gets_a_notice() {
+        for filters in [ZONES, VPCS, SUBNETS, GROUPS, INSTANCES] {
+            for name in filters.not_simulated.split_whitespace() {
+                let result = filters.apply(&json!({ "Name": name, "Values": ["x"] }), &mut Vec::new());
+                assert!(matches!(result, Err(Stop::Ended(error)) if error.is_not_simulated()), "{name}");
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+//! The calls of EC2 and STS that the guides make: they show the network, and open the ports of a cluster
+//! (`docs/reference/lifecycle.md` 8). A reply has the members that guides and scripts read, not all of the real one.
+
+mod filters;
+mod rules;
+
+use serde_json::{Value, json};
+
+pub(super) use self::rules::{authorize, revoke};
+use self::{filters::Filters, rules::describe_rule};
+use super::{
+    ApiError, Call,
+    call::{Answer, Stop, not_simulated, texts},
+    network::{ACCOUNT, Group, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, VPC, VPC_RANGE, ZONES},
+};
+use crate::{inferred, inferred::fill};
+
+/// The most security groups that an instance can have.
+const GROUPS_MAX: usize = 5;
+
+fn error(class: &'static str, message: String) -> Stop {
+    Stop::Ended(ApiError { class, message, reason: "ec2" })
+}
+
+/// Returns the error with which EC2 reports that the caller of a dry run has the necessary permissions.
+pub(super) fn dry_run() -> Stop {
+    error("DryRunOperation", "Request would have succeeded, but DryRun flag is set.".to_owned())
+}
+
+fn conflict(first: &str, second: &str) -> Stop {
+    error("InvalidParameterCombination", fill(inferred::EC2_COMBINATION, &[("first", first), ("second", second)]))
+}
+
+fn missing(class: &'static str, what: &str, id: &str) -> Stop {
+    error(class, fill(inferred::EC2_MISSING, &[("what", what), ("id", id)]))
+}
+
+fn wrong_value(value: &str) -> Stop {
+    error("InvalidParameterValue", fill(inferred::EC2_VALUE, &[("value", value)]))
+}
+
+/// A kind of resource that can be listed.
+struct Listing {
+    /// The request members that select resources by name, each with the response member that it's compared with.
+    named: &'static [(&'static str, &'static str)],
+    /// The class of the refusal for a name that none has, and what that calls a name.
+    missing: (&'static str, &'static str),
+    filters: Filters,
+}
+
+impl Listing {
+    /// Returns those of all resources that the request asks for.
+    fn select(&self, call: &Call, mut all: Vec<Value>) -> Result<Vec<Value>, Stop> {
+        all.retain(|_| call.region == REGION);
+        for (selector, member) in self.named {
+            let names = texts(call.get(selector));
+            if let Some(name) = names.iter().find(|name| all.iter().all(|one| one[member] != **name)) {
+                return Err(missing(self.missing.0, self.missing.1, name));
+            }
+            all.retain(|one| names.is_empty() || names.iter().any(|name| one[member] == *name));
+        }
+        for filter in call.get("Filters").as_array().into_iter().flatten() {
+            self.filters.apply(filter, &mut all)?;
+        }
+        Ok(all)
+    }
+}
+
+fn named(name: &str) -> Value {
+    json!([{ "Key": "Name", "Value": name }])
+}
+
+pub(super) fn describe_subnets(call: &mut Call) -> Answer {
+    let all = SUBNETS.iter().map(|subnet| {
+        json!({
+            "AvailabilityZone": subnet.zone,
+            "CidrBlock": subnet.range(),
+            "DefaultForAz": false,
+            "MapPublicIpOnLaunch": subnet.number == 0,
+            "State": "available",
+            "SubnetId": subnet.id,
+            "VpcId": VPC,
+            "OwnerId": ACCOUNT,
+            "Tags": named(subnet.name),
+        })
+    });
+    let listing = Listing {
+        named: &[("SubnetIds", "SubnetId")],
+        missing: ("InvalidSubnetID.NotFound", "subnet ID"),
+        filters: filters::SUBNETS,
+    };
+    Ok(json!({ "Subnets": listing.select(call, all.collect())? }))
+}
+
+pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
+    let vpc = json!({ "CidrBlock": VPC_RANGE, "State": "available", "VpcId": VPC, "OwnerId": ACCOUNT, "IsDefault": false, "Tags": named("cloudhsm") });
+    let listing =
+        Listing { named: &[("VpcIds", "VpcId")], missing: ("InvalidVpcID.NotFound", "vpc ID"), filters: filters::VPCS };
+    Ok(json!({ "Vpcs": listing.select(call, vec![vpc])? }))
+}
+
+pub(super) fn describe_zones(call: &mut Call) -> Answer {
+    if call.get("AllAvailabilityZones") == true {
+        return Err(not_simulated(
+            "Local Zones or Wavelength Zones, so it can't handle the AllAvailabilityZones parameter",
+        ));
+    }
+    let all = ZONES.map(|zone| json!({ "State": "available", "RegionName": REGION, "ZoneName": zone }));
+    let listing = Listing {
+        named: &[("ZoneNames", "ZoneName")],
+        missing: ("InvalidParameterValue", "zone"),
+        filters: filters::ZONES,
+    };
+    Ok(json!({ "AvailabilityZones": listing.select(call, all.into())? }))
+}
+
+pub(super) fn describe_groups(call: &mut Call) -> Answer {
+    let all = call.account.groups.iter().map(|Group { id, name, rules }| {
+        let anywhere =
+            Rule { protocol: "-1".to_owned(), ports: (0, 0), source: "0.0.0.0/0".to_owned(), description: None };
+        let outbound = if name == "default" { anywhere } else { Rule::tcp(HSM_PORTS, id) };
+        json!({
+            "GroupId": id,
+            "IpPermissionsEgress": [describe_rule(&outbound)],
+            "VpcId": VPC,
+            "OwnerId": ACCOUNT,
+            "GroupName": name,
+            "IpPermissions": rules.iter().map(describe_rule).collect::<Vec<_>>(),
+        })
+    });
+    let listing = Listing {
+        named: &[("GroupIds", "GroupId"), ("GroupNames", "GroupName")],
+        missing: ("InvalidGroup.NotFound", "security group"),
+        filters: filters::GROUPS,
+    };
+    Ok(json!({ "SecurityGroups": listing.select(call, all.collect())? }))
+}
+
+pub(super) fn describe_instances(call: &mut Call) -> Answer {
+    match call.get("MaxResults").as_i64() {
+        Some(_) if !texts(call.get("InstanceIds")).is_empty() => return Err(conflict("InstanceIds", "MaxResults")),
+        Some(limit @ ..=0) => return Err(wrong_value(&limit.to_string())),
+        _ => {}
+    }
+    let account = &call.account;
+    let groups = account.instance_groups.iter().filter_map(|id| account.groups.iter().find(|group| group.id == *id));
+    let instance = json!({
+        "InstanceId": INSTANCE,
+        "InstanceType": "t2.micro",
+        "Placement": { "AvailabilityZone": ZONES[0] },
+        "PrivateIpAddress": account.instance_address,
+        "State": { "Code": 16, "Name": "running" },
+        "SubnetId": SUBNETS[3].id,
+        "VpcId": VPC,
+        "SecurityGroups": groups.map(|group| json!({ "GroupId": group.id, "GroupName": group.name })).collect::<Vec<_>>(),
+        "Tags": named("cloudhsm-client"),
+    });
+    let listing = Listing {
+        named: &[("InstanceIds", "InstanceId")],
+        missing: ("InvalidInstanceID.NotFound", "instance ID"),
+        filters: filters::INSTANCES,
+    };
+    let found = listing.select(call, vec![instance])?.into_iter();
+    Ok(
+        json!({ "Reservations": found.map(|one| json!({ "OwnerId": ACCOUNT, "Instances": [one] })).collect::<Vec<_>>() }),
+    )
+}
+
+/// Returns the index of a security group.
+fn group(call: &Call, id: &str) -> Result<usize, Stop> {
+    let found = call.account.groups.iter().position(|group| group.id == id).filter(|_| call.region == REGION);
+    found.ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
+}
+
+/// `Groups` replaces all security groups of the instance.
+pub(super) fn modify_instance(call: &mut Call) -> Answer {
+    let (id, mut groups) = (call.text("InstanceId").unwrap_or_default(), Vec::new());
+    if id != INSTANCE || call.region != REGION {
+        return Err(missing("InvalidInstanceID.NotFound", "instance ID", id));
+    }
+    for id in texts(call.get("Groups")) {
+        group(call, id)?;
+        groups.extend((!groups.iter().any(|other| other == id)).then(|| id.to_owned()));
+    }
+    if !(1..=GROUPS_MAX).contains(&groups.len()) {
+        return Err(wrong_value("groups"));
+    }
+    call.account.instance_groups = groups;
+    call.account.apply_groups();
+    Ok(json!({}))
+}
+
+pub(super) fn caller_identity(call: &mut Call) -> Answer {
+    let (user, arn) = match call.has_role {
+        true => (
+            format!("AROAEXAMPLEROLEID1234:{INSTANCE}"),
+            format!("sts::{ACCOUNT}:assumed-role/cloudhsm-client/{INSTANCE}"),
+        ),
+        false => ("AIDAEXAMPLEUSERID1234".to_owned(), format!("iam::{ACCOUNT}:user/learner")),
+    };
+    Ok(json!({ "UserId": user, "Account": ACCOUNT, "Arn": format!("arn:aws:{arn}") }))
+}

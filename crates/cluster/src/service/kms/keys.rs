@@ -1,0 +1,315 @@
+//! KMS keys in a CloudHSM key store, from creation to scheduled deletion
+//! (`docs/reference/road-from-an-empty-account.md` 12).
+
+use std::{collections::BTreeMap, ops::RangeInclusive, rc::Rc};
+
+use dojo_base::{
+    bytes::{Bytes, to_hex},
+    clock::LabTime,
+    crypto::keys::{self, Algorithm, Task},
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{EXTERNAL_KEY_STORES, KeyStore, check_zones, error, invalid_request, is_logged_in};
+use crate::{
+    cloud::Cluster,
+    hsm::{Class, Flag, Key, KeyOperation, Operation, Source},
+    inferred::{self, fill},
+    secret::Salt,
+    service::{
+        Call,
+        account::Tags,
+        call::{Answer, Stop, not_simulated},
+        describe::{present, timestamp},
+        network::{ACCOUNT, REGION},
+        operation::Service,
+        validation::missing_member,
+    },
+};
+
+const DAY_MICROS: u64 = 86_400 * 1_000_000;
+const WAITING_PERIOD_DAYS: RangeInclusive<u64> = 7..=30;
+const TAGS_MAX: usize = 50;
+const KEY_BYTES: usize = 32;
+
+/// More keys than any HSM holds. It bounds the work that a damaged key counter in a save can cause.
+const RESTORED_KEYS_MAX: u32 = 20_000;
+
+/// What KMS knows about a key. The key material is in the cluster, labeled with the key's ARN.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct KmsKey {
+    id: String,
+    created: LabTime,
+    description: String,
+    tags: Tags,
+    state: KeyState,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum KeyState {
+    Enabled,
+    Disabled,
+    /// The key will be deleted at this time.
+    PendingDeletion(LabTime),
+}
+
+impl KmsKey {
+    fn new(id: String, created: LabTime) -> Self {
+        Self { id, created, description: String::new(), tags: Tags::new(), state: KeyState::Enabled }
+    }
+
+    fn arn(&self) -> String {
+        format!("arn:aws:kms:{REGION}:{ACCOUNT}:key/{}", self.id)
+    }
+
+    fn deletion_time(&self) -> Option<LabTime> {
+        match self.state {
+            KeyState::PendingDeletion(time) => Some(time),
+            KeyState::Enabled | KeyState::Disabled => None,
+        }
+    }
+
+    /// Moves the key to `state`, unless it's pending deletion.
+    fn change_state(&mut self, state: KeyState) -> Result<(), Stop> {
+        if self.deletion_time().is_some() {
+            return Err(error("KMSInvalidStateException", "wrong-state", inferred::KMS_PENDING, &self.arn()));
+        }
+        self.state = state;
+        Ok(())
+    }
+}
+
+impl KeyStore {
+    /// Derives the random bytes that the key with this number uses for `purpose`.
+    fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
+        salt.chance(&format!("{purpose} {number} of {}", self.id)).to_vec()
+    }
+
+    fn key_id(&self, number: u32, salt: &Salt) -> String {
+        let digits = to_hex(&self.random_bytes("id", number, salt));
+        [0..8, 8..12, 12..16, 16..20, 20..32].map(|range| &digits[range]).join("-")
+    }
+
+    /// Rebuilds the key list of a key store that was saved with only a counter.
+    pub(super) fn restore_key_list(&mut self, cluster: Option<&Cluster>, salt: &Salt) {
+        if self.kms_keys.is_some() {
+            return;
+        }
+        let material = cluster.and_then(|cluster| cluster.nodes().first()).map_or(&[][..], |node| node.hsm().keys());
+        let creation_times: BTreeMap<&str, LabTime> =
+            material.iter().map(|key| (key.label.as_str(), key.created)).collect();
+        let keys = (0..self.keys_created.min(RESTORED_KEYS_MAX)).map(|number| {
+            let mut key = KmsKey::new(self.key_id(number, salt), self.created);
+            key.created = creation_times.get(key.arn().as_str()).copied().unwrap_or(self.created);
+            key
+        });
+        self.kms_keys = Some(keys.collect());
+    }
+
+    /// Deletes the keys whose waiting period is over. KMS can only delete their key material while it's logged in, so a
+    /// disconnected key store leaves that behind in the cluster.
+    pub(super) fn delete_due_keys(&mut self, cluster: Option<&mut Cluster>, now: LabTime) {
+        let is_due = |key: &KmsKey| key.deletion_time().is_some_and(|time| time <= now);
+        let labels: Vec<String> = self.keys().iter().filter(|key| is_due(key)).map(KmsKey::arn).collect();
+        if labels.is_empty() {
+            return;
+        }
+        self.keys_mut().retain(|key| !is_due(key));
+        let cluster = cluster.filter(|_| self.is_connected());
+        for hsm in cluster.into_iter().flat_map(Cluster::devices_mut).filter(|hsm| is_logged_in(hsm)) {
+            let material = hsm.keys().iter().filter(|key| labels.contains(&key.label));
+            let handles: Vec<u32> = material.map(|key| key.handle).collect();
+            for handle in handles {
+                // The HSM rejects this for a key that only copies the label and belongs to another user.
+                _ = hsm.perform_elsewhere(now, &Operation::Key(KeyOperation::Delete(handle)));
+            }
+        }
+    }
+
+    fn key_metadata(&self, key: &KmsKey) -> Value {
+        let state = match key.state {
+            KeyState::PendingDeletion(_) => "PendingDeletion",
+            _ if !self.is_connected() => "Unavailable",
+            KeyState::Enabled => "Enabled",
+            KeyState::Disabled => "Disabled",
+        };
+        let metadata = present(json!({
+            "AWSAccountId": ACCOUNT,
+            "KeyId": key.id,
+            "Arn": key.arn(),
+            "CreationDate": timestamp(key.created),
+            "Enabled": state == "Enabled",
+            "Description": key.description,
+            "KeyUsage": "ENCRYPT_DECRYPT",
+            "KeyState": state,
+            "DeletionDate": key.deletion_time().map(timestamp),
+            "Origin": "AWS_CLOUDHSM",
+            "CustomKeyStoreId": self.id,
+            "CloudHsmClusterId": self.cluster,
+            "KeyManager": "CUSTOMER",
+            "CustomerMasterKeySpec": "SYMMETRIC_DEFAULT",
+            "KeySpec": "SYMMETRIC_DEFAULT",
+            "EncryptionAlgorithms": ["SYMMETRIC_DEFAULT"],
+            "MultiRegion": false,
+        }));
+        json!({ "KeyMetadata": metadata })
+    }
+}
+
+/// Rejects a request for anything but a single-Region symmetric encryption key in a CloudHSM key store.
+fn check_key_type(call: &Call) -> Result<(), Stop> {
+    match (call.text("Origin"), call.text("CustomKeyStoreId")) {
+        (Some("AWS_CLOUDHSM"), Some(_)) => {}
+        (Some("AWS_CLOUDHSM"), None) => return Err(missing_member(Service::Kms, "CustomKeyStoreId")),
+        (Some("EXTERNAL_KEY_STORE"), _) => return Err(not_simulated(EXTERNAL_KEY_STORES)),
+        (_, Some(_)) => return Err(invalid_request(inferred::KMS_ORIGIN)),
+        (_, None) => return Err(not_simulated("KMS keys outside a CloudHSM key store")),
+    }
+    let differs = |member, supported| call.text(member).is_some_and(|value| value != supported);
+    let is_unsupported = differs("KeySpec", "SYMMETRIC_DEFAULT")
+        || differs("CustomerMasterKeySpec", "SYMMETRIC_DEFAULT")
+        || differs("KeyUsage", "ENCRYPT_DECRYPT")
+        || call.get("MultiRegion") == true;
+    if is_unsupported {
+        return Err(error("UnsupportedOperationException", "key-type", inferred::KMS_KEY_TYPE, ""));
+    }
+    Ok(())
+}
+
+fn requested_tags(call: &Call) -> Result<Tags, Stop> {
+    let requested = call.get("Tags").as_array().map_or(&[][..], Vec::as_slice);
+    if requested.len() > TAGS_MAX {
+        let message = fill(inferred::API_QUOTA, &[("what", "tags"), ("limit", &TAGS_MAX.to_string())]);
+        return Err(error("LimitExceededException", "quota", &message, ""));
+    }
+    let mut tags = Tags::new();
+    for tag in requested {
+        let key = tag["TagKey"].as_str().unwrap_or_default();
+        if tags.iter().any(|(other, _)| other == key) {
+            return Err(error("TagException", "malformed", inferred::KMS_DUPLICATE_TAG, key));
+        }
+        tags.push((key.to_owned(), tag["TagValue"].as_str().unwrap_or_default().to_owned()));
+    }
+    Ok(tags)
+}
+
+pub fn create(call: &mut Call) -> Answer {
+    check_key_type(call)?;
+    let tags = requested_tags(call)?;
+    let index = call.store()?;
+    let store = &call.account.key_stores[index];
+    if !store.is_connected() {
+        return Err(store.wrong_state());
+    }
+    let now = *call.clock;
+    let number = store.keys_created;
+    let description = call.text("Description").unwrap_or_default().to_owned();
+    let key = KmsKey { description, tags, ..KmsKey::new(store.key_id(number, call.salt), now) };
+    let backing_key_id = Bytes(store.random_bytes("backing key", number, call.salt));
+    let seed = Bytes(store.random_bytes("key", number, call.salt));
+    let wrong_state = store.wrong_state();
+
+    let output = (call.job)((&Task::Generate(Algorithm::Aes, KEY_BYTES, seed)).into())?;
+    let (keys::Answer::Key(material), Some(cluster)) = ((&output).into(), call.cluster_of(index)) else {
+        return Err(wrong_state);
+    };
+    check_zones(cluster)?;
+    let backing_key = Key { id: backing_key_id, ..Key::new(Class::Secret, material, &key.arn()) };
+    store_backing_key(cluster, backing_key, now).ok_or(wrong_state)?;
+
+    let store = &mut call.account.key_stores[index];
+    let response = store.key_metadata(&key);
+    store.keys_created = number.saturating_add(1);
+    store.keys_mut().push(key);
+    Ok(response)
+}
+
+/// Creates the key on one HSM as `kmsuser` and copies it to the others. Returns `None` if that HSM rejects it.
+fn store_backing_key(cluster: &mut Cluster, mut key: Key, now: LabTime) -> Option<()> {
+    key.handle = cluster.next_key();
+    for flag in [Flag::Encrypt, Flag::Decrypt, Flag::Wrap, Flag::Unwrap] {
+        key.flags.set(flag, true);
+    }
+    for flag in [Flag::Sign, Flag::Verify, Flag::Extractable] {
+        key.flags.set(flag, false);
+    }
+    let first = cluster.devices_mut().find(|hsm| is_logged_in(hsm))?;
+    let create = KeyOperation::Create(std::slice::from_ref(&key), Source::Generated);
+    first.perform_elsewhere(now, &Operation::Key(create)).ok()?;
+    let stored = Rc::clone(first.key(key.handle)?);
+    for hsm in cluster.devices_mut() {
+        hsm.put_key(&stored);
+    }
+    Some(())
+}
+
+/// Finds the key that the request names by ID or ARN. Returns the index of its key store and its index in that store.
+fn find_key(call: &Call) -> Result<(usize, usize), Stop> {
+    let name = call.text("KeyId").unwrap_or_default();
+    if name.starts_with("alias/") || name.contains(":alias/") {
+        return Err(not_simulated("KMS aliases"));
+    }
+    let found = call.stores().iter().enumerate().find_map(|(store_index, store)| {
+        Some((store_index, store.keys().iter().position(|key| key.id == name || key.arn() == name)?))
+    });
+    found.ok_or_else(|| error("NotFoundException", "not-found", inferred::KMS_NO_KEY, name))
+}
+
+fn key_mut<'a>(call: &'a mut Call) -> Result<&'a mut KmsKey, Stop> {
+    let (store, key) = find_key(call)?;
+    Ok(&mut call.account.key_stores[store].keys_mut()[key])
+}
+
+pub fn describe(call: &mut Call) -> Answer {
+    let (store, key) = find_key(call)?;
+    let store = &call.account.key_stores[store];
+    Ok(store.key_metadata(&store.keys()[key]))
+}
+
+pub fn list(call: &mut Call) -> Answer {
+    let keys = call.stores().iter().flat_map(KeyStore::keys);
+    Ok(json!({ "Keys": keys.map(|key| json!({ "KeyId": key.id, "KeyArn": key.arn() })).collect::<Value>() }))
+}
+
+pub fn list_tags(call: &mut Call) -> Answer {
+    let tags = key_mut(call)?.tags.iter();
+    Ok(json!({ "Tags": tags.map(|(key, value)| json!({ "TagKey": key, "TagValue": value })).collect::<Value>() }))
+}
+
+pub fn enable(call: &mut Call) -> Answer {
+    key_mut(call)?.change_state(KeyState::Enabled)?;
+    Ok(json!({}))
+}
+
+pub fn disable(call: &mut Call) -> Answer {
+    key_mut(call)?.change_state(KeyState::Disabled)?;
+    Ok(json!({}))
+}
+
+pub fn schedule_deletion(call: &mut Call) -> Answer {
+    let days = call.get("PendingWindowInDays").as_u64().unwrap_or(*WAITING_PERIOD_DAYS.end());
+    if !WAITING_PERIOD_DAYS.contains(&days) {
+        return Err(invalid_request(inferred::KMS_WAITING_PERIOD));
+    }
+    let time = call.after(days * DAY_MICROS);
+    let key = key_mut(call)?;
+    key.change_state(KeyState::PendingDeletion(time))?;
+    Ok(json!({
+        "KeyId": key.arn(),
+        "DeletionDate": timestamp(time),
+        "KeyState": "PendingDeletion",
+        "PendingWindowInDays": days,
+    }))
+}
+
+/// A key whose deletion is canceled stays disabled until it's enabled again.
+pub fn cancel_deletion(call: &mut Call) -> Answer {
+    let key = key_mut(call)?;
+    if key.deletion_time().is_none() {
+        return Err(error("KMSInvalidStateException", "wrong-state", inferred::KMS_NOT_PENDING, &key.arn()));
+    }
+    key.state = KeyState::Disabled;
+    Ok(json!({ "KeyId": key.arn() }))
+}

@@ -1,0 +1,159 @@
+//! AWS KMS, as far as it uses a cluster as a CloudHSM key store (`docs/reference/cloudhsm-cli-keys.md` 10,
+//! `docs/reference/road-from-an-empty-account.md` 12).
+
+pub(super) mod keys;
+pub(super) mod stores;
+
+use dojo_base::{bytes::to_hex, clock::LabTime};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use self::keys::KmsKey;
+use super::{Account, ApiError, Call, call::Stop, network::REGION};
+use crate::{
+    cloud::{Cluster, ClusterState},
+    hsm::{Hsm, UserType},
+    inferred::{self, fill},
+    secret::{Salt, Secret},
+};
+
+/// The crypto user that KMS logs in as.
+pub const KMS_USER: &str = "kmsuser";
+
+pub(super) const EXTERNAL_KEY_STORES: &str = "external key stores";
+
+/// A CloudHSM key store.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyStore {
+    /// The ID, such as `cks-09e99146541774f22`.
+    pub id: String,
+    state: Connection,
+    name: String,
+    /// The ID of its cluster, which may have been deleted since.
+    cluster: String,
+    /// What KMS believes the password of `kmsuser` to be.
+    password: Secret,
+    created: LabTime,
+    /// How many keys were ever created in it. Key IDs are derived from this counter.
+    #[serde(rename = "keys")]
+    keys_created: u32,
+    /// Its keys. Older saves have only the counter, and [`Account::settle_key_stores`] fills this in from it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    kms_keys: Option<Vec<KmsKey>>,
+    /// The [`lineage`] of its cluster, kept so that the key store can be moved after the cluster is deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    lineage: Option<String>,
+}
+
+/// The connection state of a key store. Every variant after the first two is `FAILED`, with that error code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+enum Connection {
+    Connected,
+    Disconnected,
+    ClusterNotFound,
+    InsufficientCloudhsmHsms,
+    InvalidCredentials,
+    NetworkErrors,
+    UserLockedOut,
+    UserLoggedIn,
+    UserNotFound,
+}
+
+impl KeyStore {
+    /// Returns `true` while KMS is logged in to the cluster.
+    pub fn is_connected(&self) -> bool {
+        self.state == Connection::Connected
+    }
+
+    /// Returns `true` from a failed connection attempt until the key store is disconnected.
+    pub fn has_failed(&self) -> bool {
+        !matches!(self.state, Connection::Connected | Connection::Disconnected)
+    }
+
+    fn keys(&self) -> &[KmsKey] {
+        self.kms_keys.as_deref().unwrap_or_default()
+    }
+
+    fn keys_mut(&mut self) -> &mut Vec<KmsKey> {
+        self.kms_keys.get_or_insert_default()
+    }
+
+    fn wrong_state(&self) -> Stop {
+        error("CustomKeyStoreInvalidStateException", "wrong-state", inferred::KMS_STATE, &self.id)
+    }
+}
+
+impl Account {
+    /// Deletes the KMS keys whose waiting period is over, and completes key stores that were loaded from an older save.
+    /// Call it within [`Account::with`].
+    pub(super) fn settle_key_stores(&mut self, now: LabTime, salt: &Salt) {
+        for store in &mut self.key_stores {
+            let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
+            let cluster = clusters.find(|cluster| cluster.id() == store.cluster);
+            if store.lineage.is_none() {
+                let from_backup = || {
+                    let backup = self.backups.iter().find(|backup| backup.cluster.id() == store.cluster)?;
+                    Some(lineage(&backup.cluster.restore()))
+                };
+                store.lineage = cluster.as_deref().map(lineage).or_else(from_backup);
+            }
+            store.restore_key_list(cluster.as_deref(), salt);
+            store.delete_due_keys(cluster, now);
+        }
+    }
+}
+
+/// Returns a value that two clusters share exactly if they share a backup history: a digest of the cluster certificate.
+fn lineage(cluster: &Cluster) -> String {
+    to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
+}
+
+/// Returns an error of KMS. `id` replaces `{id}` in `text`.
+fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
+    Stop::Ended(ApiError { class, message: fill(text, &[("id", id)]), reason })
+}
+
+fn invalid_request(text: &str) -> Stop {
+    error("ValidationException", "malformed", text, "")
+}
+
+fn store_not_found(id: &str) -> Stop {
+    error("CustomKeyStoreNotFoundException", "not-found", inferred::KMS_NO_STORE, id)
+}
+
+fn is_logged_in(hsm: &Hsm) -> bool {
+    hsm.logged_in_elsewhere().is_some_and(|user| user.is(UserType::Cu, KMS_USER))
+}
+
+/// Rejects a cluster that doesn't have HSMs in two Availability Zones.
+fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
+    if cluster.nodes().windows(2).any(|pair| pair[0].availability_zone != pair[1].availability_zone) {
+        return Ok(());
+    }
+    let text = "CloudHSM cluster must contain active HSMs in at least two Availability Zones";
+    Err(error("CloudHsmClusterInvalidConfigurationException", "one-zone", text, ""))
+}
+
+impl Call<'_> {
+    /// Returns the key stores in the Region of the request.
+    fn stores(&self) -> &[KeyStore] {
+        if self.region == REGION { &self.account.key_stores } else { &[] }
+    }
+
+    /// Returns the index of the key store that the request names.
+    fn store(&self) -> Result<usize, Stop> {
+        let id = self.text("CustomKeyStoreId").unwrap_or_default();
+        self.stores().iter().position(|store| store.id == id).ok_or_else(|| store_not_found(id))
+    }
+
+    /// Returns the index of a cluster, unless it has been deleted.
+    fn existing_cluster(&self, id: &str) -> Option<usize> {
+        self.find_cluster(id).filter(|index| self.account.clusters[*index].cluster.state() != ClusterState::Deleted)
+    }
+
+    fn cluster_of(&mut self, store: usize) -> Option<&mut Cluster> {
+        let index = self.existing_cluster(&self.account.key_stores[store].cluster)?;
+        Some(&mut self.account.clusters[index].cluster)
+    }
+}

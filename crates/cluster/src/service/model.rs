@@ -1,0 +1,174 @@
+//! The vocabulary of the operation table: members, shapes and constraints, as the public service models define them
+//! (`docs/reference/road-from-an-empty-account.md` 11.1).
+
+use dojo_base::clock::Era;
+use regex_lite::Regex;
+
+/// A named field of a request, or of a structure inside one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Member {
+    /// The name in the API, such as `ClusterId`.
+    pub name: &'static str,
+    /// The type and constraints of its value.
+    pub shape: Shape,
+    /// Whether a request without it is invalid.
+    pub is_required: bool,
+    /// The first era whose service model has it.
+    pub since: Era,
+    /// The feature that it belongs to, if the simulator lacks that feature. A request that sets it gets a notice.
+    pub missing_feature: Option<&'static str>,
+}
+
+/// The type of a value, with its constraints.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shape {
+    /// A string.
+    String {
+        /// The allowed number of characters.
+        length: Bounds,
+        /// The pattern that the whole string must match.
+        pattern: Option<Pattern>,
+        /// Whether the service leaves the value out of its error messages.
+        is_sensitive: bool,
+    },
+    /// One of these strings.
+    Enum(&'static [&'static str]),
+    /// An integer within these bounds.
+    Integer(Bounds),
+    /// `true` or `false`.
+    Boolean,
+    /// Binary data, encoded as a Base64 string.
+    Blob,
+    /// A list.
+    List {
+        /// The shape of each item.
+        item: &'static Shape,
+        /// The allowed number of items.
+        length: Bounds,
+    },
+    /// An object whose keys the caller chooses.
+    Map {
+        /// The shape of each key.
+        key: &'static Shape,
+        /// The shape of each value.
+        value: &'static Shape,
+        /// The allowed number of entries.
+        length: Bounds,
+    },
+    /// An object with these members.
+    Structure(&'static [Member]),
+}
+
+/// Inclusive limits on a number or a length.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bounds {
+    /// The lower limit, if there is one.
+    pub min: Option<i64>,
+    /// The upper limit, if there is one.
+    pub max: Option<i64>,
+}
+
+/// A constraint on the characters of a string.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pattern {
+    /// A regular expression.
+    Regex(&'static str),
+    /// The characters of a CloudHSM tag. The model's expression uses Unicode categories, which `regex_lite` lacks.
+    Tag,
+}
+
+impl Member {
+    /// Returns an optional member that every era has.
+    pub const fn optional(name: &'static str, shape: Shape) -> Self {
+        Self { name, shape, is_required: false, since: Era::Y2023, missing_feature: None }
+    }
+
+    /// Returns a required member that every era has.
+    pub const fn required(name: &'static str, shape: Shape) -> Self {
+        Self { is_required: true, ..Self::optional(name, shape) }
+    }
+
+    pub(super) const fn added_after_2023(self) -> Self {
+        Self { since: Era::Y2026, ..self }
+    }
+
+    /// Marks the member as not simulated. `feature` completes the sentence "The simulator does not have ...".
+    pub(super) const fn needs(self, feature: &'static str) -> Self {
+        Self { missing_feature: Some(feature), ..self }
+    }
+
+    /// Returns `true` if the service model of `era` has this member.
+    pub fn exists_in(&self, era: Era) -> bool {
+        self.since == Era::Y2023 || era == Era::Y2026
+    }
+}
+
+impl Bounds {
+    /// No limits.
+    pub const ANY: Self = Self { min: None, max: None };
+
+    pub(super) const fn between(min: i64, max: i64) -> Self {
+        Self { min: Some(min), max: Some(max) }
+    }
+
+    pub(super) const fn at_most(max: i64) -> Self {
+        Self { min: None, max: Some(max) }
+    }
+}
+
+impl Pattern {
+    /// Returns the regular expression as the service model spells it.
+    pub fn source(self) -> &'static str {
+        match self {
+            Self::Regex(source) => source,
+            Self::Tag => r"^([\p{L}\p{Z}\p{N}_.:/=+\-@]*)$",
+        }
+    }
+
+    /// Returns `true` if all of `text` matches.
+    pub fn matches(self, text: &str) -> bool {
+        match self {
+            Self::Regex(source) => Regex::new(&format!("^(?:{source})$")).is_ok_and(|regex| regex.is_match(text)),
+            Self::Tag => text.chars().all(|character| {
+                let is_separator = character.is_whitespace() && !character.is_control();
+                character.is_alphanumeric() || is_separator || "_.:/=+-@".contains(character)
+            }),
+        }
+    }
+}
+
+/// Converts an API name such as `CreateCluster` to the form that commands and events use: `create-cluster`.
+pub fn kebab_case(name: &str) -> String {
+    let mut result = String::new();
+    for character in name.chars() {
+        if character.is_ascii_uppercase() && !result.is_empty() {
+            result.push('-');
+        }
+        result.push(character.to_ascii_lowercase());
+    }
+    result
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pattern_must_match_the_whole_string() {
+        let pattern = Pattern::Regex("a|[0-9]+");
+        assert!(pattern.matches("30"));
+        for text in ["+30", "30 ", "30\n", "ab", ""] {
+            assert!(!pattern.matches(text), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn tags_allow_letters_of_any_script_but_few_symbols() {
+        for text in ["", "cost center", "部門", "a_.:/=+-@9"] {
+            assert!(Pattern::Tag.matches(text), "{text:?}");
+        }
+        for text in ["a&b!", "a,b", "a\tb", "€"] {
+            assert!(!Pattern::Tag.matches(text), "{text:?}");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! An operation of the API, and the steps that every call goes through, whichever client sent it.
+
+use dojo_base::clock::Era;
+
+use super::{
+    Call,
+    call::{Answer, not_simulated},
+    ec2,
+    model::{Member, kebab_case},
+    pages::Paging,
+    validation,
+};
+
+/// An AWS service that has simulated operations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Service {
+    /// AWS CloudHSM.
+    CloudHsm,
+    /// Amazon EC2.
+    Ec2,
+    /// AWS Key Management Service.
+    Kms,
+    /// AWS Security Token Service.
+    Sts,
+}
+
+impl Service {
+    /// Returns the name that the service has in endpoints, SDKs and the AWS CLI.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::CloudHsm => "cloudhsmv2",
+            Self::Ec2 => "ec2",
+            Self::Kms => "kms",
+            Self::Sts => "sts",
+        }
+    }
+}
+
+/// One row of the [operation table](super::table::OPERATIONS).
+pub struct Operation {
+    /// The service that it belongs to.
+    pub service: Service,
+    /// The name in the API, such as `CreateCluster`.
+    pub name: &'static str,
+    /// The members of its request, in the order of the service model.
+    pub members: &'static [Member],
+    /// How its response is divided into pages, if it is.
+    pub paging: Option<Paging>,
+    /// The first era whose service model has it.
+    pub since: Era,
+    /// Handles a request that has passed validation. A paginated operation returns all of its items.
+    pub(super) run: fn(&mut Call) -> Answer,
+}
+
+impl Operation {
+    /// Returns the name that commands and events use, such as `create-cluster`.
+    pub fn command(&self) -> String {
+        kebab_case(self.name)
+    }
+
+    /// Returns `true` if the service model of `era` has this operation.
+    pub fn exists_in(&self, era: Era) -> bool {
+        self.since == Era::Y2023 || era == Era::Y2026
+    }
+
+    /// Validates the request, runs the operation, and returns one page of the response.
+    ///
+    /// # Errors
+    /// The service rejects the request, the request needs something that isn't simulated, or the call has to wait for a
+    /// job.
+    pub fn invoke(&self, call: &mut Call) -> Answer {
+        validation::check(self, call)?;
+        if let Some((member, feature)) = validation::missing_feature(self.members, call.request) {
+            return Err(not_simulated(format!("{feature}, so it can't handle the {member} parameter")));
+        }
+        call.account.settle_key_stores(*call.clock, call.salt);
+        if self.service == Service::Ec2 && call.get("DryRun") == true {
+            return Err(ec2::dry_run());
+        }
+        match &self.paging {
+            Some(paging) => paging.run(self, call),
+            None => (self.run)(call),
+        }
+    }
+}

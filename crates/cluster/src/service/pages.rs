@@ -1,0 +1,96 @@
+//! The service's side of pagination: page sizes and continuation tokens
+//! (`docs/reference/road-from-an-empty-account.md` 11.4).
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use dojo_base::bytes::to_hex;
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+
+use super::{
+    ApiError, Call,
+    call::{Answer, Stop},
+    operation::{Operation, Service},
+};
+use crate::inferred;
+
+/// How an operation divides its response into pages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Paging {
+    /// The response member that holds the list of items.
+    pub items: &'static str,
+    /// The request member that holds the token of the page to return.
+    pub input_token: &'static str,
+    /// The response member that holds the token of the next page.
+    pub output_token: &'static str,
+    /// The request member that sets the page size.
+    pub limit: &'static str,
+    /// The response member that says whether more pages follow, if the service has one.
+    pub more_results: Option<&'static str>,
+    /// The page size if the request sets none. `None` returns everything.
+    pub(super) default_limit: Option<usize>,
+    /// A JSON pointer to the value that identifies an item.
+    pub(super) item_id: &'static str,
+}
+
+/// The first item of a page. Finding it by ID keeps a script from skipping items when it deletes them as it goes.
+struct Position {
+    id_digest: String,
+    /// Where to continue if the item itself no longer exists.
+    index: usize,
+}
+
+impl Paging {
+    /// Runs `operation` and returns the page that the request asks for.
+    pub(super) fn run(&self, operation: &Operation, call: &mut Call) -> Answer {
+        let token = call.text(self.input_token).filter(|token| !token.is_empty());
+        let position =
+            token.map(|token| decode(operation, token).ok_or_else(|| invalid_token(operation))).transpose()?;
+        let limit = call.get(self.limit).as_u64().map(|limit| usize::try_from(limit).unwrap_or(usize::MAX));
+        let limit = limit.or(self.default_limit).unwrap_or(usize::MAX);
+
+        let mut response = (operation.run)(call)?;
+        let Some(items) = response[self.items].as_array_mut() else { return Ok(response) };
+        let start = position.map_or(0, |position| {
+            // Trying the old index first guarantees progress even if a damaged save has duplicate IDs.
+            let mut candidates = std::iter::once(position.index).chain(0..items.len());
+            let is_first = |item: &Value| self.id_digest(item) == position.id_digest;
+            let found = candidates.find(|index| items.get(*index).is_some_and(is_first));
+            found.unwrap_or(position.index.min(items.len()))
+        });
+        items.drain(..start);
+        let next = items.get(limit).map(|item| Position { id_digest: self.id_digest(item), index: start + limit });
+        items.truncate(limit);
+
+        if let Some(next) = &next {
+            response[self.output_token] = encode(operation, next).into();
+        }
+        if let Some(member) = self.more_results {
+            response[member] = next.is_some().into();
+        }
+        Ok(response)
+    }
+
+    fn id_digest(&self, item: &Value) -> String {
+        let id = item.pointer(self.item_id).and_then(Value::as_str).unwrap_or_default();
+        to_hex(&Sha256::digest(id)[..8])
+    }
+}
+
+fn encode(operation: &Operation, position: &Position) -> String {
+    STANDARD.encode(format!("{}:{}:{}", operation.name, position.id_digest, position.index))
+}
+
+fn decode(operation: &Operation, token: &str) -> Option<Position> {
+    let text = String::from_utf8(STANDARD.decode(token).ok()?).ok()?;
+    let (id_digest, index) = text.strip_prefix(operation.name)?.strip_prefix(':')?.split_once(':')?;
+    Some(Position { id_digest: id_digest.to_owned(), index: index.parse().ok()? })
+}
+
+fn invalid_token(operation: &Operation) -> Stop {
+    let class = match operation.service {
+        Service::CloudHsm => "CloudHsmInvalidRequestException",
+        Service::Kms => "InvalidMarkerException",
+        Service::Ec2 | Service::Sts => "InvalidPaginationToken",
+    };
+    Stop::Ended(ApiError { class, message: inferred::API_TOKEN.to_owned(), reason: "malformed" })
+}

@@ -1,0 +1,255 @@
+//! Checks a request against the operation table (`docs/reference/road-from-an-empty-account.md` 11.1).
+//!
+//! [`violations`] finds every broken constraint. A client reports the kinds that AWS SDKs check before sending a
+//! request, and the service reports whatever still reaches it.
+
+use dojo_base::clock::Era;
+use serde_json::{Map, Value};
+
+use super::{
+    ApiError, Call, Request,
+    call::Stop,
+    model::{Bounds, Member, Pattern, Shape},
+    operation::{Operation, Service},
+};
+use crate::inferred::{self, fill};
+
+/// A value that breaks a constraint of the service model.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Violation {
+    /// Where the value is in the request. For a missing or unknown member, this leads to the enclosing structure.
+    pub path: Vec<Step>,
+    /// The value itself. It's null for a missing or unknown member.
+    pub value: Value,
+    /// The constraint that it breaks.
+    pub constraint: Constraint,
+    /// Whether the service leaves the value out of its message.
+    pub is_sensitive: bool,
+}
+
+/// One step on the path from a request to a value inside it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// A member of a structure.
+    Member(&'static str),
+    /// An item of a list, counted from zero.
+    Item(usize),
+    /// A key of a map.
+    Key(String),
+    /// The value that a map has for this key.
+    Entry(String),
+}
+
+/// A rule of the service model.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Constraint {
+    /// The structure must have this member.
+    Required(&'static str),
+    /// The structure may only have the members in `known`.
+    KnownMembers {
+        /// The member that it has instead.
+        unknown: String,
+        /// The members of its shape.
+        known: Vec<&'static str>,
+    },
+    /// The value must have the type of this shape.
+    Type(Shape),
+    /// The minimum length of a string or list.
+    MinLength(i64),
+    /// The maximum length of a string, list or map.
+    MaxLength(i64),
+    /// The minimum of an integer.
+    MinValue(i64),
+    /// The maximum of an integer.
+    MaxValue(i64),
+    /// The string must match this pattern.
+    Pattern(Pattern),
+    /// The string must be one of these.
+    Enum(&'static [&'static str]),
+}
+
+/// Returns every constraint that `request` breaks, according to the service model of `era`.
+pub fn violations(members: &'static [Member], request: &Request, era: Era) -> Vec<Violation> {
+    let mut validator = Validator { era, path: Vec::new(), found: Vec::new() };
+    validator.structure(members, request);
+    validator.found
+}
+
+struct Validator {
+    era: Era,
+    path: Vec<Step>,
+    found: Vec<Violation>,
+}
+
+impl Validator {
+    fn structure(&mut self, members: &'static [Member], object: &Map<String, Value>) {
+        let members: Vec<&Member> = members.iter().filter(|member| member.exists_in(self.era)).collect();
+        let find = |name: &str| members.iter().find(|member| member.name == name);
+        let mut broken = Vec::new();
+        for member in members.iter().filter(|member| member.is_required && !object.contains_key(member.name)) {
+            broken.push(Constraint::Required(member.name));
+        }
+        for name in object.keys().filter(|name| find(name).is_none()) {
+            let known = members.iter().map(|member| member.name).collect();
+            broken.push(Constraint::KnownMembers { unknown: name.clone(), known });
+        }
+        self.report(broken, &Value::Null, false);
+        for (name, value) in object {
+            if let Some(member) = find(name) {
+                self.visit(Step::Member(member.name), &member.shape, value);
+            }
+        }
+    }
+
+    fn visit(&mut self, step: Step, shape: &Shape, value: &Value) {
+        self.path.push(step);
+        let is_sensitive = matches!(shape, Shape::String { is_sensitive: true, .. });
+        self.report(broken_constraint(shape, value), value, is_sensitive);
+        match (shape, value) {
+            (Shape::Structure(members), Value::Object(object)) => self.structure(members, object),
+            (Shape::List { item: item_shape, .. }, Value::Array(items)) => {
+                for (index, item) in items.iter().enumerate() {
+                    self.visit(Step::Item(index), item_shape, item);
+                }
+            }
+            (Shape::Map { key: key_shape, value: value_shape, .. }, Value::Object(entries)) => {
+                for (key, entry) in entries {
+                    self.visit(Step::Key(key.clone()), key_shape, &key.as_str().into());
+                    self.visit(Step::Entry(key.clone()), value_shape, entry);
+                }
+            }
+            _ => {}
+        }
+        self.path.pop();
+    }
+
+    fn report(&mut self, broken: impl IntoIterator<Item = Constraint>, value: &Value, is_sensitive: bool) {
+        for constraint in broken {
+            self.found.push(Violation { path: self.path.clone(), value: value.clone(), constraint, is_sensitive });
+        }
+    }
+}
+
+/// Returns the constraint that `value` itself breaks, without looking at the values inside it.
+fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
+    match (*shape, value) {
+        (Shape::String { length, pattern, .. }, Value::String(text)) => {
+            // Matching is skipped for a string of the wrong length, so that oversized input is rejected quickly.
+            check_length(length, text.chars().count())
+                .or_else(|| pattern.filter(|pattern| !pattern.matches(text)).map(Constraint::Pattern))
+        }
+        (Shape::Enum(values), Value::String(text)) => {
+            (!values.contains(&text.as_str())).then_some(Constraint::Enum(values))
+        }
+        (Shape::Integer(bounds), Value::Number(number)) if !number.is_f64() => {
+            check_bounds(bounds, number.as_i64().unwrap_or(i64::MAX), Constraint::MinValue, Constraint::MaxValue)
+        }
+        (Shape::List { length, .. }, Value::Array(items)) => check_length(length, items.len()),
+        (Shape::Map { length, .. }, Value::Object(entries)) => check_length(length, entries.len()),
+        (Shape::Boolean, Value::Bool(_))
+        | (Shape::Blob, Value::String(_))
+        | (Shape::Structure(_), Value::Object(_)) => None,
+        _ => Some(Constraint::Type(*shape)),
+    }
+}
+
+fn check_length(bounds: Bounds, length: usize) -> Option<Constraint> {
+    check_bounds(bounds, i64::try_from(length).unwrap_or(i64::MAX), Constraint::MinLength, Constraint::MaxLength)
+}
+
+fn check_bounds(
+    bounds: Bounds,
+    number: i64,
+    too_small: fn(i64) -> Constraint,
+    too_large: fn(i64) -> Constraint,
+) -> Option<Constraint> {
+    let below = bounds.min.filter(|min| number < *min).map(too_small);
+    below.or_else(|| bounds.max.filter(|max| number > *max).map(too_large))
+}
+
+/// Rejects a request that breaks a constraint, in the words of the operation's service.
+pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
+    // A state file may give its cluster any ID, and that cluster has to stay reachable.
+    let names_a_cluster = |violation: &Violation| {
+        let is_cluster_member = matches!(violation.path[..], [Step::Member("ClusterId" | "ResourceId")]);
+        is_cluster_member && violation.value.as_str().is_some_and(|id| call.find_cluster(id).is_some())
+    };
+    let sentences: Vec<String> = violations(operation.members, call.request, Era::Y2026)
+        .iter()
+        .filter(|violation| !names_a_cluster(violation))
+        .filter_map(describe)
+        .collect();
+    if sentences.is_empty() { Ok(()) } else { Err(rejection(operation.service, &sentences)) }
+}
+
+/// Returns the error for a member that the service needs, although the model marks it as optional.
+pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
+    let constraint = Constraint::Required(name);
+    let violation = Violation { path: Vec::new(), value: Value::Null, constraint, is_sensitive: false };
+    rejection(service, describe(&violation).as_slice())
+}
+
+fn rejection(service: Service, sentences: &[String]) -> Stop {
+    let (class, reason) = match service {
+        Service::CloudHsm => ("CloudHsmInvalidRequestException", "malformed"),
+        Service::Kms | Service::Sts => ("ValidationException", "malformed"),
+        Service::Ec2 => ("InvalidParameterValue", "ec2"),
+    };
+    let noun = if sentences.len() == 1 { "error" } else { "errors" };
+    let message = format!("{} validation {noun} detected: {}", sentences.len(), sentences.join("; "));
+    Stop::Ended(ApiError { class, message, reason })
+}
+
+/// Words a violation as the services do. They ignore unknown members, so those yield `None`.
+fn describe(violation: &Violation) -> Option<String> {
+    let with_limit = |text, limit: &i64| fill(text, &[("limit", &limit.to_string())]);
+    let mut path = violation.path.clone();
+    let rule = match &violation.constraint {
+        Constraint::KnownMembers { .. } => return None,
+        Constraint::Required(name) => {
+            path.push(Step::Member(name));
+            "Member must not be null".to_owned()
+        }
+        Constraint::Type(_) => inferred::API_TYPE.to_owned(),
+        Constraint::MinLength(limit) => with_limit(inferred::API_MIN_LENGTH, limit),
+        Constraint::MaxLength(limit) => with_limit(inferred::API_LENGTH, limit),
+        Constraint::MinValue(limit) => with_limit(inferred::API_MIN_VALUE, limit),
+        Constraint::MaxValue(limit) => with_limit(inferred::API_MAX_VALUE, limit),
+        Constraint::Pattern(pattern) => format!("Member must satisfy regular expression pattern: {}", pattern.source()),
+        Constraint::Enum(values) => fill(inferred::API_ENUM, &[("set", &values.join(", "))]),
+    };
+    let value = match &violation.value {
+        _ if violation.is_sensitive => String::new(),
+        Value::Null => " null".to_owned(),
+        Value::String(text) => format!(" '{text}'"),
+        other => format!(" '{other}'"),
+    };
+    Some(format!("Value{value} at '{}' failed to satisfy constraint: {rule}", service_path(&path)))
+}
+
+/// Formats a path as the services do, such as `tagList.1.member.key`. A plain item is reported at its list.
+fn service_path(path: &[Step]) -> String {
+    let last_member = path.iter().rposition(|step| matches!(step, Step::Member(_))).map_or(0, |index| index + 1);
+    let parts = path[..last_member].iter().map(|step| match step {
+        Step::Member(name) => name[..1].to_ascii_lowercase() + &name[1..],
+        Step::Item(index) => format!("{}.member", index + 1),
+        Step::Key(key) | Step::Entry(key) => key.clone(),
+    });
+    parts.collect::<Vec<_>>().join(".")
+}
+
+/// Returns the first member in `object` that isn't simulated, with the feature that it needs.
+pub(super) fn missing_feature(members: &[Member], object: &Map<String, Value>) -> Option<(&'static str, &'static str)> {
+    members.iter().find_map(|member| {
+        // An empty list asks for nothing. Scripts pass them when they feed a response back into a request.
+        let value = object.get(member.name).filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;
+        match (member.missing_feature, member.shape) {
+            (Some(feature), _) => Some((member.name, feature)),
+            (None, Shape::Structure(inner)) => missing_feature(inner, value.as_object()?),
+            (None, Shape::List { item: Shape::Structure(inner), .. }) => {
+                value.as_array()?.iter().find_map(|item| missing_feature(inner, item.as_object()?))
+            }
+            (None, _) => None,
+        }
+    })
+}
