@@ -1,5 +1,10 @@
 //! The AWS CLI and the service behind it, against `docs/reference/road-from-an-empty-account.md`.
 
+mod command_line;
+mod constraints;
+mod ec2;
+mod key_store;
+
 use dojo_cluster::service::table::{OPERATIONS, Service, Shape, kebab_case};
 use hsm_dojo::{
     host::{Flavour, Preset},

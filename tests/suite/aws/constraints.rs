@@ -1,0 +1,256 @@
+//! Walks the operation table and violates each constraint once, through the AWS CLI and directly at the service.
+
+use dojo_base::{
+    clock::{Era, LabTime},
+    console::{Console, Effect},
+    program::Event,
+    replay::{Need, Stop},
+};
+use dojo_cluster::{
+    aws_cli::{AwsCli, Context, Home, Version},
+    secret::Salt,
+    service::{
+        Account, ApiError, Call, Request,
+        network::REGION,
+        table::{Bounds, Member, OPERATIONS, Operation, Pattern, Shape, kebab_case},
+    },
+};
+use hsm_dojo::host::{Flavour, Preset};
+use serde_json::{Value, json};
+
+use crate::account::Shell;
+
+/// Every pattern in the table matches at least one of these.
+const SAMPLES: [&str; 19] = [
+    "a",
+    "7",
+    "cluster-aaaaaaaaaaa",
+    "backup-aaaaaaaaaaa",
+    "hsm-aaaaaaaaaaa",
+    "eni-0123abcd",
+    "subnet-0123abcd",
+    "arn:aws:cloudhsm:us-west-2:111122223333:backup/backup-aaaaaaaaaaa",
+    "us-east-1",
+    "us-west-2a",
+    "10.0.1.12",
+    "hsm2m.medium",
+    "https://example.com",
+    "/kms/xks/v1",
+    "com.amazonaws.vpce.us-west-2.vpce-svc-0",
+    "111122223333",
+    "AAAAAAAAAAAAAAAAAAAA",
+    "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa",
+    "password1",
+];
+
+/// A value that breaks exactly one constraint.
+struct Case {
+    value: Value,
+    /// Part of the CLI's error, or `None` if the CLI sends the value on.
+    client_error: Option<String>,
+    /// Part of the service's error, or `None` if the service ignores the mistake.
+    service_error: Option<String>,
+}
+
+impl Case {
+    fn for_client(value: Value, client_error: &str, service_error: &str) -> Self {
+        Self { value, client_error: Some(client_error.to_owned()), service_error: Some(service_error.to_owned()) }
+    }
+
+    fn for_service(value: Value, service_error: &str) -> Self {
+        Self { value, client_error: None, service_error: Some(service_error.to_owned()) }
+    }
+
+    fn inside(self, wrap: impl FnOnce(Value) -> Value) -> Self {
+        Self { value: wrap(self.value), ..self }
+    }
+}
+
+fn valid(shape: &Shape) -> Value {
+    match *shape {
+        Shape::String { length, pattern, .. } => {
+            let allowed = length.min.unwrap_or(0)..=length.max.unwrap_or(i64::MAX);
+            let fits = |text: &&str| allowed.contains(&(text.len() as i64)) && pattern.is_none_or(|p| p.matches(text));
+            SAMPLES.into_iter().find(fits).unwrap_or_else(|| panic!("no sample fits {shape:?}")).into()
+        }
+        Shape::Enum(values) => values[0].into(),
+        Shape::Integer(bounds) => bounds.min.unwrap_or(1).into(),
+        Shape::Boolean => true.into(),
+        Shape::Blob => "YQ==".into(),
+        Shape::List { item, .. } => json!([valid(item)]),
+        Shape::Map { value, .. } => json!({ "states": valid(value) }),
+        Shape::Structure(members) => smallest_structure(members).into(),
+    }
+}
+
+fn smallest_structure(members: &[Member]) -> Request {
+    let required = members.iter().filter(|member| member.is_required);
+    required.map(|member| (member.name.to_owned(), valid(&member.shape))).collect()
+}
+
+fn length_cases(bounds: Bounds, of_length: impl Fn(usize) -> Value) -> Vec<Case> {
+    let too_short = bounds.min.filter(|min| *min > 0).map(|min| {
+        let service_error = format!("length greater than or equal to {min}");
+        Case::for_client(of_length(min as usize - 1), &format!("valid min length: {min}"), &service_error)
+    });
+    let too_long = bounds
+        .max
+        .map(|max| Case::for_service(of_length(max as usize + 1), &format!("length less than or equal to {max}")));
+    too_short.into_iter().chain(too_long).collect()
+}
+
+fn pattern_case(length: Bounds, pattern: Pattern) -> Case {
+    let text = "€".repeat(length.min.unwrap_or(0).max(2) as usize - 1) + "\n";
+    Case::for_service(text.into(), &format!("pattern: {}", pattern.source()))
+}
+
+/// Returns one case for each constraint of `shape` and of the shapes inside it.
+fn cases(shape: &Shape) -> Vec<Case> {
+    let mut found = vec![Case::for_client(json!(1.5), "Invalid type for parameter", "must have the type")];
+    match *shape {
+        Shape::String { length, pattern, .. } => {
+            found.extend(length_cases(length, |count| "a".repeat(count).into()));
+            found.extend(pattern.map(|pattern| pattern_case(length, pattern)));
+        }
+        Shape::Enum(_) => found.push(Case::for_service("other".into(), "enum value set")),
+        Shape::Integer(Bounds { min, max }) => {
+            if let Some(min) = min {
+                let service_error = format!("value greater than or equal to {min}");
+                found.push(Case::for_client((min - 1).into(), &format!("valid min value: {min}"), &service_error));
+            }
+            if let Some(max) = max {
+                found.push(Case::for_service((max + 1).into(), &format!("value less than or equal to {max}")));
+            }
+        }
+        Shape::Boolean | Shape::Blob => {}
+        Shape::List { item, length } => {
+            found.extend(length_cases(length, |count| vec![valid(item); count].into()));
+            found.extend(cases(item).into_iter().map(|case| case.inside(|value| json!([value]))));
+        }
+        Shape::Map { key, value, length } => {
+            found.extend(length_cases(length, |count| (0..count).map(|n| (format!("k{n}"), valid(value))).collect()));
+            let key_cases = cases(key).into_iter().filter(|case| case.value.is_string());
+            found.extend(key_cases.map(|case| case.inside(|key| json!({ key.as_str().unwrap(): valid(value) }))));
+            found.extend(cases(value).into_iter().map(|case| case.inside(|value| json!({ "states": value }))));
+        }
+        Shape::Structure(members) => found.extend(structure_cases(members)),
+    }
+    found
+}
+
+fn structure_cases(members: &[Member]) -> Vec<Case> {
+    let with = |name: &str, value| {
+        let mut structure = smallest_structure(members);
+        structure.insert(name.to_owned(), value);
+        Value::from(structure)
+    };
+    let client_error = Some("\"Bogus\", must be one of".to_owned());
+    let mut found = vec![Case { value: with("Bogus", json!(1)), client_error, service_error: None }];
+    for member in members {
+        if member.is_required {
+            let mut structure = smallest_structure(members);
+            structure.remove(member.name);
+            found.push(Case::for_client(structure.into(), &format!(": \"{}\"", member.name), "must not be null"));
+        }
+        found.extend(cases(&member.shape).into_iter().map(|case| case.inside(|value| with(member.name, value))));
+    }
+    found
+}
+
+/// An empty account that the CLI and the service can be called on without a shell.
+struct Bench {
+    account: Account,
+    clock: LabTime,
+    salt: Salt,
+}
+
+impl Bench {
+    fn new() -> Self {
+        let salt = Shell::new(Preset::EmptyAccount, Flavour::Linux).0.lab.world().salt.clone();
+        Self { account: Account::empty(Era::Y2026, "10.0.0.10"), clock: Era::Y2026.beginning(), salt }
+    }
+
+    /// Returns the exit status and what the command wrote to standard error.
+    fn cli(&mut self, operation: &Operation, options: &[String]) -> (i32, String) {
+        let command = [operation.service.name().to_owned(), operation.command(), format!("--region={REGION}")];
+        let mut home = Home { has_role: true, ..Home::default() };
+        let mut console = Console::default();
+        let Self { account, clock, salt } = self;
+        let mut context =
+            Context { account, clock, salt, version: Version::V2_36, home: &mut home, console: &mut console };
+        let end = AwsCli::default().handle(Event::Started([&command, options].concat()), &mut context).unwrap();
+        let errors = console.into_effects().into_iter().filter_map(|effect| match effect {
+            Effect::PrintError(text) => Some(text.0.into_iter().map(|span| span.text).collect::<String>()),
+            _ => None,
+        });
+        (end.status, errors.collect())
+    }
+
+    fn service_error(&mut self, operation: &Operation, request: &Request) -> Option<ApiError> {
+        let Self { account, clock, salt } = self;
+        let job = &mut |job| Err(Need::Job(job));
+        match operation.invoke(&mut Call { account, clock, salt, region: REGION, has_role: true, request, job }) {
+            Err(Stop::Ended(error)) => Some(error),
+            _ => None,
+        }
+    }
+}
+
+/// Spells a request as one option for each member.
+fn as_options(request: &Request) -> Vec<String> {
+    let option = |(name, value): (&String, &Value)| match value {
+        Value::Bool(true) => format!("--{}", kebab_case(name)),
+        Value::String(text) => format!("--{}={text}", kebab_case(name)),
+        other => format!("--{}={other}", kebab_case(name)),
+    };
+    request.iter().map(option).collect()
+}
+
+#[test]
+fn each_constraint_is_enforced_by_the_client_or_the_service() {
+    let mut bench = Bench::new();
+    let untouched = bench.account.clone();
+    let mut count = 0;
+    for operation in OPERATIONS {
+        for case in structure_cases(operation.members) {
+            let request = case.value.as_object().unwrap();
+            let expected = case.client_error.as_ref().or(case.service_error.as_ref()).unwrap();
+            let label = format!("{}: {expected}", operation.name);
+            let expected_status = if case.client_error.is_some() { 252 } else { 254 };
+
+            let (status, error) = bench.cli(operation, &[format!("--cli-input-json={}", case.value)]);
+            assert_eq!(status, expected_status, "{label}\n{error}");
+            assert!(error.contains(expected), "{label}\n{error}");
+
+            // An option can't give its member a value of another type.
+            if !request.values().any(Value::is_f64) {
+                let (status, error) = bench.cli(operation, &as_options(request));
+                assert_eq!(status, expected_status, "{label}\n{error}");
+            }
+            if let Some(expected) = &case.service_error {
+                let message = bench.service_error(operation, request).expect(&label).message;
+                assert!(message.starts_with("1 validation error detected"), "{label}\n{message}");
+                assert!(message.contains(expected), "{label}\n{message}");
+            }
+            count += 1;
+        }
+    }
+    assert_eq!(bench.account, untouched);
+    assert!(count > 600, "only {count} constraints");
+}
+
+#[test]
+fn each_member_has_an_option_that_works_or_gets_a_notice() {
+    let mut bench = Bench::new();
+    for operation in OPERATIONS {
+        for member in operation.members {
+            let mut request = smallest_structure(operation.members);
+            request.insert(member.name.to_owned(), valid(&member.shape));
+            let (status, error) = bench.cli(operation, &as_options(&request));
+            let label = format!("{} {}: status {status}\n{error}", operation.name, member.name);
+            let allowed: &[i32] = if member.missing_feature.is_some() { &[127] } else { &[0, 127, 254] };
+            assert!(allowed.contains(&status), "{label}");
+            assert!(!error.contains("Member must satisfy"), "{label}");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! EC2's filters, dry runs and security group rules.
+
+use crate::{account::Shell, support};
+
+const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
+const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";
+
+/// Returns the rules that were added to the default group, one on each line.
+fn added_rules(shell: &mut Shell) -> String {
+    let columns = "[IpProtocol, FromPort, ToPort, IpRanges[0].CidrIp, IpRanges[0].Description]";
+    shell.ok(&format!(
+        "aws ec2 describe-security-groups --output text --query 'SecurityGroups[0].IpPermissions[2:].{columns}'"
+    ))
+}
+
+#[test]
+fn filters_select_by_attribute_tag_and_wildcard() {
+    let mut shell = Shell::empty();
+    for (operation, filters, count) in [
+        ("subnets", "'Name=tag:Name,Values=private-?'", 3),
+        ("subnets", "'Name=tag:Name,Values=private-?' Name=availabilityZone,Values=us-west-2a,us-west-2b", 2),
+        ("subnets", "Name=tag-key,Values=Name", 4),
+        ("subnets", "'Name=tag:Other,Values=*'", 0),
+        ("vpcs", "Name=owner-id,Values=111122223333 Name=state,Values=available", 1),
+        ("instances", "Name=instance.group-name,Values=default Name=instance-state-code,Values=16", 1),
+        ("instances", "Name=instance-type,Values=m5.large", 0),
+        ("security-groups", "Name=ip-permission.from-port,Values=3389", 1),
+        ("security-groups", "Name=ip-permission.from-port,Values=443", 0),
+        ("security-groups", "Name=egress.ip-permission.cidr,Values=0.0.0.0/0", 1),
+    ] {
+        let printed = shell.ok(&format!("aws ec2 describe-{operation} --filters {filters} --query 'length(*[])'"));
+        assert_eq!(printed, format!("{count}\n"), "{filters}");
+    }
+    let error = shell.refused("aws ec2 describe-vpcs --filters Name=color,Values=red");
+    assert_eq!(error, "InvalidParameterValue: The filter 'color' is invalid");
+}
+
+#[test]
+fn a_dry_run_changes_nothing() {
+    let mut shell = Shell::empty();
+    let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
+    assert!(shell.refused(&format!("{rule} --dry-run")).starts_with("DryRunOperation"));
+    shell.ok(&format!("{rule} --no-dry-run"));
+    assert_eq!(added_rules(&mut shell), "tcp\t443\t443\t10.0.0.0/8\tNone\n");
+}
+
+#[test]
+fn rules_can_be_written_in_every_form() {
+    let mut shell = Shell::empty();
+    shell.ok(&format!("{AUTHORIZE} --protocol icmp --port -1 --cidr 10.0.0.0/8"));
+    shell.ok(&format!("{AUTHORIZE} --protocol 50 --cidr 10.1.2.3/16"));
+    shell.ok(&format!("{AUTHORIZE} --ip-protocol udp --from-port 53 --to-port 54 --cidr-ip 10.0.0.0/8"));
+    let described = "IpProtocol=tcp,FromPort=80,ToPort=80,IpRanges=[{CidrIp=10.0.0.0/8,Description=web}]";
+    shell.ok(&format!("{AUTHORIZE} --ip-permissions '{described}'"));
+    let expected = [
+        "icmp\t-1\t-1\t10.0.0.0/8\tNone\n",
+        "50\tNone\tNone\t10.1.0.0/16\tNone\n",
+        "udp\t53\t54\t10.0.0.0/8\tNone\n",
+        "tcp\t80\t80\t10.0.0.0/8\tweb\n",
+    ];
+    assert_eq!(added_rules(&mut shell), expected.concat());
+    let reopened = support::load(&shell.0.lab.save()).unwrap();
+    assert_eq!(reopened.world().account, shell.0.lab.world().account);
+
+    let without_description = "--protocol tcp --port 80 --cidr 10.0.0.0/8";
+    assert!(shell.refused(&format!("{AUTHORIZE} {without_description}")).starts_with("InvalidPermission.Duplicate"));
+    shell.ok(&format!("{REVOKE} {without_description}"));
+    assert_eq!(added_rules(&mut shell), expected[..3].concat());
+}
+
+#[test]
+fn a_rule_can_be_revoked_by_its_id() {
+    let mut shell = Shell::empty();
+    let query = "--query SecurityGroupRules[0].SecurityGroupRuleId --output text";
+    shell.ok(&format!("id=$({AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8 {query})"));
+    let revoke = format!("{REVOKE} --security-group-rule-ids $id");
+    shell.ok(&revoke);
+    assert_eq!(added_rules(&mut shell), "");
+    assert!(shell.refused(&revoke).starts_with("InvalidSecurityGroupRuleId.NotFound"));
+}
+
+#[test]
+fn incomplete_and_conflicting_rules_are_rejected() {
+    let mut shell = Shell::empty();
+    for (options, status) in [
+        ("--protocol gre --cidr 10.0.0.0/8", 252),
+        ("--protocol 256 --cidr 10.0.0.0/8", 252),
+        ("--protocol tcp --port ssh --cidr 10.0.0.0/8", 252),
+        ("--protocol tcp --ip-permissions IpProtocol=tcp", 252),
+        ("--protocol tcp --cidr 10.0.0.0/8", 254),
+        ("--protocol tcp --port 65536 --cidr 10.0.0.0/8", 254),
+        ("--protocol tcp --port 22", 254),
+        ("--protocol all --cidr 10.0.0.0/8 --cidr-ip 10.0.0.0/8", 254),
+        ("--ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=10.0.0.0/8}],Ipv6Ranges=[{CidrIpv6=::/0}]'", 127),
+        ("--protocol all --source-group sg-1a7d3e58 --group-owner 444455556666", 127),
+    ] {
+        assert_eq!(shell.answer(&format!("{AUTHORIZE} {options}")).1, status, "{options}");
+    }
+    assert_eq!(added_rules(&mut shell), "");
+}

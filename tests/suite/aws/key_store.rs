@@ -1,0 +1,209 @@
+//! The life of a CloudHSM key store: creating, connecting, moving and deleting it, and the KMS keys inside it.
+
+use hsm_dojo::host::{Flavour, Preset};
+
+use crate::{
+    account::{INITIALIZE, SIGN, SUBNETS, Shell},
+    pipe::Native,
+};
+
+const CREATE_KEY: &str = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id {store}";
+const CREATE_KMS_USER: &str = "CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:co12345 /opt/cloudhsm/bin/cloudhsm-cli user create \
+    --username kmsuser --role crypto-user --password password1";
+
+fn create_store(name: &str, cluster: &str) -> String {
+    format!(
+        "aws kms create-custom-key-store --custom-key-store-name {name} --cloud-hsm-cluster-id {cluster} \
+        --key-store-password password1 --trust-anchor-certificate file:///opt/cloudhsm/etc/customerCA.crt"
+    )
+}
+
+/// Returns the command that applies a verb such as `connect` to the key store.
+fn store(verb: &str) -> String {
+    format!("aws kms {verb}-custom-key-store --custom-key-store-id {{store}}")
+}
+
+/// Returns a shell with a connected key store. `$key` is the ID of its only key, and `$old` the ID of its cluster.
+fn with_key() -> Shell {
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    shell.ok(&format!("old={{cluster}}; {CREATE_KMS_USER}"));
+    shell.ok(&create_store("payments", "$old"));
+    shell.ok(&store("connect"));
+    shell.ok(&format!("key=$({CREATE_KEY} --output text --query KeyMetadata.KeyId)"));
+    shell
+}
+
+/// Creates the cluster `$new` from a backup of `$old`, with HSMs in two Availability Zones.
+fn restore_cluster(shell: &mut Shell) {
+    shell.ok("aws cloudhsmv2 create-hsm --cluster-id $old --availability-zone us-west-2a; sleep 600");
+    shell.ok("backup=$(aws cloudhsmv2 describe-backups --output text --query Backups[0].BackupId)");
+    let create = format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}");
+    shell.ok(&format!("new=$({create} --source-backup-id $backup --output text --query Cluster.ClusterId); sleep 600"));
+    for zone in ["us-west-2a", "us-west-2b"] {
+        shell.ok(&format!("aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone {zone}; sleep 600"));
+    }
+}
+
+#[track_caller]
+fn assert_rejected(shell: &mut Shell, line: &str, class: &str) {
+    let error = shell.refused(line);
+    assert!(error.starts_with(&format!("{class}:")), "{line}\n{error}");
+}
+
+fn key_state(shell: &mut Shell) -> String {
+    shell.ok("aws kms describe-key --key-id $key --output text --query KeyMetadata.[KeyState,Enabled]")
+}
+
+fn backing_keys(shell: &Shell) -> Vec<usize> {
+    let nodes = shell.0.lab.world().cluster.nodes().iter();
+    nodes.map(|node| node.hsm().keys().iter().filter(|key| key.label.starts_with("arn:aws:kms")).count()).collect()
+}
+
+#[test]
+fn connecting_twice_is_valid_but_disconnecting_twice_is_not() {
+    let mut shell = with_key();
+    shell.ok(&store("connect"));
+    assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
+    shell.ok(&store("disconnect"));
+    assert_eq!(key_state(&mut shell), "Unavailable\tFalse\n");
+    assert_rejected(&mut shell, &store("disconnect"), "CustomKeyStoreInvalidStateException");
+}
+
+#[test]
+fn a_key_store_is_described_by_id_or_by_name() {
+    let both = "aws kms describe-custom-key-stores --custom-key-store-id {store} --custom-key-store-name payments";
+    assert_rejected(&mut with_key(), both, "ValidationException");
+}
+
+#[test]
+fn an_update_needs_a_disconnected_key_store_and_two_hsms() {
+    let mut shell = with_key();
+    let set_password = format!("{} --key-store-password password2", store("update"));
+    assert_rejected(&mut shell, &set_password, "CustomKeyStoreInvalidStateException");
+    shell.ok(&format!("{} --new-custom-key-store-name cards", store("update")));
+    shell.ok("aws kms describe-custom-key-stores --custom-key-store-name cards");
+    shell.ok(&store("disconnect"));
+    shell.ok("aws cloudhsmv2 delete-hsm --cluster-id $old --eni-ip {address}");
+    assert_rejected(&mut shell, &set_password, "CloudHsmClusterInvalidConfigurationException");
+}
+
+#[test]
+fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
+    let mut shell = with_key();
+    shell.ok(&store("disconnect"));
+    restore_cluster(&mut shell);
+    assert_rejected(&mut shell, &create_store("second", "$new"), "CloudHsmClusterInUseException");
+
+    let hsms =
+        "aws cloudhsmv2 describe-clusters --filters clusterIds=$old --output text --query Clusters[].Hsms[].HsmId";
+    shell.ok(&format!("for id in $({hsms}); do aws cloudhsmv2 delete-hsm --cluster-id $old --hsm-id $id; done"));
+    shell.ok("sleep 600; aws cloudhsmv2 delete-cluster --cluster-id $old; sleep 600");
+    shell.ok(&format!("{} --cloud-hsm-cluster-id $new", store("update")));
+    shell.ok(&store("connect"));
+    assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
+    assert_eq!(
+        shell.ok(&format!("{CREATE_KEY} --output text --query KeyMetadata.CloudHsmClusterId")),
+        shell.ok("echo $new")
+    );
+}
+
+#[test]
+fn a_key_store_does_not_move_to_an_unrelated_cluster() {
+    let mut shell = with_key();
+    shell.ok(&store("disconnect"));
+    let create = format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}");
+    shell.ok(&format!("new=$({create} --output text --query Cluster.ClusterId); sleep 600"));
+    let update = format!("{} --cloud-hsm-cluster-id $new", store("update"));
+    assert_rejected(&mut shell, &update, "CloudHsmClusterNotActiveException");
+
+    shell.ok("aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600");
+    shell.ok("aws cloudhsmv2 describe-clusters --output text --query Clusters[].Certificates.ClusterCsr >cluster.csr");
+    shell.ok(SIGN);
+    shell.ok(INITIALIZE);
+    shell.wait("State", "INITIALIZED");
+    shell.ok("aws ec2 authorize-security-group-ingress --group-id {group} --protocol all --cidr 10.0.0.0/16");
+    shell.ok("sudo cp ca.crt /opt/cloudhsm/etc/customerCA.crt; sudo /opt/cloudhsm/bin/configure-cli --cluster-id $new");
+    shell.ok("/opt/cloudhsm/bin/cloudhsm-cli cluster activate --password Kiyomizu7");
+    assert_rejected(&mut shell, &update, "CloudHsmClusterNotRelatedException");
+}
+
+#[test]
+fn a_key_and_its_material_are_deleted_when_the_waiting_period_is_over() {
+    let mut shell = with_key();
+    let schedule = "aws kms schedule-key-deletion --key-id $key --output text --query [KeyState,PendingWindowInDays]";
+    for days in [6, 31] {
+        assert_rejected(&mut shell, &format!("{schedule} --pending-window-in-days {days}"), "ValidationException");
+    }
+    assert_eq!(shell.ok(&format!("{schedule} --pending-window-in-days 7")), "PendingDeletion\t7\n");
+    assert_rejected(&mut shell, schedule, "KMSInvalidStateException");
+
+    shell.ok("sleep 167h");
+    assert_eq!(key_state(&mut shell), "PendingDeletion\tFalse\n");
+    assert_eq!(backing_keys(&shell), [1, 1]);
+    shell.ok("sleep 1h");
+    assert_eq!(shell.ok("aws kms list-keys --query Keys"), "[]\n");
+    assert_eq!(backing_keys(&shell), [0, 0]);
+    assert_rejected(&mut shell, "aws kms describe-key --key-id $key", "NotFoundException");
+    assert_ne!(shell.ok(&format!("{CREATE_KEY} --output text --query KeyMetadata.KeyId")), shell.ok("echo $key"));
+}
+
+#[test]
+fn a_disconnected_key_store_leaves_its_key_material_behind() {
+    let mut shell = with_key();
+    shell.ok(&store("disconnect"));
+    assert_eq!(shell.ok("aws kms schedule-key-deletion --key-id $key --query PendingWindowInDays"), "30\n");
+    assert_rejected(&mut shell, &store("delete"), "CustomKeyStoreHasCMKsException");
+    shell.ok(&format!("sleep 30d; {}", store("delete")));
+    assert_eq!(shell.ok("aws kms describe-custom-key-stores --query CustomKeyStores"), "[]\n");
+    assert_eq!(backing_keys(&shell), [1, 1]);
+}
+
+#[test]
+fn a_canceled_deletion_leaves_the_key_disabled() {
+    let mut shell = with_key();
+    assert_rejected(&mut shell, "aws kms cancel-key-deletion --key-id $key", "KMSInvalidStateException");
+    shell.ok("arn=$(aws kms schedule-key-deletion --key-id $key --output text --query KeyId)");
+    assert_rejected(&mut shell, "aws kms enable-key --key-id $key", "KMSInvalidStateException");
+    shell.ok("aws kms cancel-key-deletion --key-id $arn; sleep 31d");
+    assert_eq!(key_state(&mut shell), "Disabled\tFalse\n");
+    shell.ok("aws kms enable-key --key-id $key");
+    assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
+    shell.ok("aws kms disable-key --key-id $key");
+    assert_eq!(key_state(&mut shell), "Disabled\tFalse\n");
+}
+
+#[test]
+fn a_key_store_holds_only_symmetric_encryption_keys() {
+    let mut shell = with_key();
+    for option in
+        ["--key-spec RSA_2048", "--customer-master-key-spec HMAC_256", "--key-usage SIGN_VERIFY", "--multi-region"]
+    {
+        assert_rejected(&mut shell, &format!("{CREATE_KEY} {option}"), "UnsupportedOperationException");
+    }
+    assert_rejected(
+        &mut shell,
+        &format!("{CREATE_KEY} --tags TagKey=a,TagValue=1 TagKey=a,TagValue=2"),
+        "TagException",
+    );
+    let options = "--key-spec SYMMETRIC_DEFAULT --no-multi-region --description cards --tags TagKey=team,TagValue=pay";
+    shell.ok(&format!("key=$({CREATE_KEY} {options} --output text --query KeyMetadata.KeyId)"));
+    assert_eq!(shell.ok("aws kms list-resource-tags --key-id $key --output text"), "TAGS\tteam\tpay\n");
+    assert_eq!(shell.ok("aws kms describe-key --key-id $key --output text --query KeyMetadata.Description"), "cards\n");
+}
+
+#[test]
+fn the_keys_of_a_state_file_without_a_key_list_can_be_deleted() {
+    let native = Native::new();
+    native.put("w.json", include_str!("key_store_without_key_list.json"));
+    let kms = "hsm-dojo aws --state w.json kms --output text";
+    // These are the IDs that `create-key` printed when the file was written.
+    let ids = "a48c4d65-25db-2823-419c-9266d74f0cdd\t234ae993-096a-720e-d4e5-f2ced3aad800\n";
+    assert_eq!(native.ok(&format!("{kms} list-keys --query Keys[].KeyId")), ids);
+    for id in ids.split_whitespace() {
+        native.ok(&format!("{kms} schedule-key-deletion --key-id {id}"));
+    }
+    native.ok("echo 'sleep 30d' | hsm-dojo --state w.json");
+    for verb in ["disconnect", "update", "delete"] {
+        native.ok(&format!("{kms} {verb}-custom-key-store --custom-key-store-id cks-029226c699f819d51"));
+    }
+}
