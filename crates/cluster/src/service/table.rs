@@ -28,9 +28,14 @@ const fn required(name: &'static str, shape: Shape) -> Member {
     Member::required(name, shape)
 }
 
-/// Finds an operation by its API name, such as `CreateCluster`.
-pub fn find(service: Service, name: &str) -> Option<&'static Operation> {
-    OPERATIONS.iter().find(|operation| operation.service == service && operation.name == name)
+/// Converts the name of a command or option, such as `create-cluster`, to its name in the API.
+#[deprecated = "operations and members have their API names; `kebab_case` converts the other way"]
+pub fn title(name: &str) -> String {
+    let capitalized = |word: &str| {
+        let mut characters = word.chars();
+        characters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(characters).collect::<String>()
+    };
+    name.split('-').map(capitalized).collect()
 }
 
 type Handler = fn(&mut Call) -> Answer;
@@ -48,6 +53,12 @@ const fn kms(name: &'static str, members: &'static [Member], run: Handler) -> Op
 }
 
 impl Operation {
+    /// Returns the name in the API, such as `CreateCluster`.
+    #[deprecated = "use the `name` field"]
+    pub fn title(&self) -> String {
+        self.name.to_owned()
+    }
+
     const fn added_after_2023(self) -> Self {
         Self { since: Era::Y2026, ..self }
     }
