@@ -1,5 +1,7 @@
 //! What can happen to a lab.
 
+use std::fmt;
+
 use dojo_base::{
     clock::LabTime,
     crypto::{Job, JobOutput},
@@ -10,6 +12,37 @@ use crate::{
     course::Cause,
     host::{MachineId, NodeChange},
 };
+
+/// The most characters that a line can have, as in a Linux terminal. A longer line is rejected.
+pub const LINE_MAX: usize = 4095;
+
+/// Why a line can't be passed to a program in full. Running only part of it would do something else than was asked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LineError {
+    /// The line has this many characters, which is more than [`LINE_MAX`].
+    TooLong(usize),
+    /// The line contains a NUL character, which arguments, paths and passwords can't hold.
+    Nul,
+}
+
+impl LineError {
+    /// Returns what's wrong with a line, if anything.
+    pub fn of(line: &str) -> Option<Self> {
+        let length = line.chars().count();
+        if length > LINE_MAX { Some(Self::TooLong(length)) } else { line.contains('\0').then_some(Self::Nul) }
+    }
+}
+
+impl fmt::Display for LineError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::TooLong(length) => {
+                write!(f, "That line has {length} characters and the limit is {LINE_MAX}, so it wasn't run.")
+            }
+            Self::Nul => f.write_str("That line contains a NUL character, so it wasn't run."),
+        }
+    }
+}
 
 /// Something that happens to a lab.
 #[derive(Clone, Debug)]
@@ -44,7 +77,7 @@ pub enum Input {
         /// The text.
         text: Option<String>,
     },
-    /// The result of the file request of an effect: the bytes of the file, none for one that was written.
+    /// The result of the file request of an effect: the file's bytes or digest, or no bytes if it was written.
     File(Result<Vec<u8>, FileFailure>),
     /// The answer to the job of an effect. It counts for the program that waits for such a job now, if there is one.
     Job(Job, JobOutput),

@@ -29,13 +29,12 @@ use dojo_base::{
 use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
-pub use input::Input;
+pub use input::{Input, LINE_MAX, LineError};
 pub use own::{OWN_PREFIX, Own, Preparation};
 pub use parts::{SavedParts, is_in_parts, named_chunks};
 pub use recording::{Attempt, Done, Outcome, Recorded};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
-pub use terminals::LINE_MAX;
 
 use self::{staging::Apply, state::State, undo::UndoHistory};
 pub use crate::host::NodeChange;
@@ -138,8 +137,14 @@ impl Lab {
         effects
     }
 
-    /// Returns the input, or an empty one in place of what an examination does not have.
+    /// Returns the input, or one that does nothing if it's an invalid line or help that an exam doesn't allow.
     fn permitted(&self, input: Input, console: &mut Console) -> Input {
+        if let Input::Line(line) | Input::Show(line) = &input
+            && let Some(error) = LineError::of(terminals::first_line(line))
+        {
+            console.notice(error.to_string());
+            return Input::WaitUntil(LabTime::default());
+        }
         let is_help = matches!(input, Input::Show(_) | Input::Hint | Input::Undo | Input::Redo | Input::Reset);
         if !(is_help && self.is_exam()) {
             return input;

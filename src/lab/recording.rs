@@ -7,7 +7,6 @@ use std::{collections::BTreeSet, rc::Rc};
 use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
-    console::Console,
     crypto::{Job, JobOutput},
     program::{FileFailure, Waiting},
     saved::is_default,
@@ -15,7 +14,7 @@ use dojo_base::{
 use dojo_cluster::{assets::Certificates, hsm::Client};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, Input, Lab, NodeChange, Start, TerminalId, terminals::cut};
+use super::{FIRST_TERMINAL, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line};
 use crate::{
     course::Tally,
     host::{MachineId, Session},
@@ -228,10 +227,10 @@ impl Lab {
         }
         let waiting = self.session(terminal).and_then(|session| session.waiting(self.world()));
         let line = |line: &str| {
-            let line = cut(line, &mut Console::default());
+            let line = first_line(line);
             // Nobody reads a line while a program is busy, and it may be a password.
             let reader = self.session(terminal).filter(|_| matches!(waiting, Some(Waiting::Line(_))));
-            reader.map(|session| session.recorded(&line, self.world())).unwrap_or_default()
+            reader.map(|session| session.recorded(line, self.world())).unwrap_or_default()
         };
         let within = |is_undo, done| {
             self.history.stays_in_attempt(is_undo).map_or(WAIT, |stays| if stays { done } else { Done::Leave })

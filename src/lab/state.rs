@@ -118,6 +118,7 @@ impl State {
             Waiting::Line(prompt) => Some(Effect::Prompt(prompt)),
             Waiting::Time(due) => Some(Effect::WakeAt(due)),
             Waiting::File(FileRequest::Read { path }) => Some(Effect::ReadFile(path)),
+            Waiting::File(FileRequest::Digest { path, hash }) => Some(Effect::DigestFile { path, hash }),
             Waiting::File(FileRequest::Write { path, bytes }) => Some(Effect::WriteFile { path, bytes }),
             Waiting::Code => Some(Effect::AwaitCode),
             Waiting::Job(job) => Some(Effect::RunJob(job)),

@@ -15,9 +15,6 @@ use crate::{
     host::{MachineId, Session, Tool, World},
 };
 
-/// Characters of a line that a terminal driver passes on. The rest is cut off.
-pub const LINE_MAX: usize = 4095;
-
 /// Characters of a label of a command.
 const LABEL_MAX: usize = 80;
 
@@ -148,13 +145,13 @@ impl Lab {
                 console.notice("The program is still working. What you typed was not passed on.");
             }
             Input::Line(line) | Input::Show(line) => {
-                let line = cut(&line, console);
+                let line = first_line(&line);
                 let newline = prompt.is_some_and(|prompt| prompt.echoes());
-                console.ask(Effect::Typed { text: visible(session.echo(&line, world)), newline });
+                console.ask(Effect::Typed { text: visible(session.echo(line, world)), newline });
                 if self.lesson.is_some() {
-                    typing_mistakes(&line, session, world).into_iter().for_each(|slip| console.report(slip));
+                    typing_mistakes(line, session, world).into_iter().for_each(|slip| console.report(slip));
                 }
-                session.line(&line, world, console);
+                session.line(line, world, console);
             }
             Input::Interrupt => {
                 console.ask(Effect::Typed { text: Text::of(Meaning::Typed, "^C"), newline: true });
@@ -223,17 +220,9 @@ fn has_token(session: &Session, world: &World) -> bool {
     world.cluster.nodes().iter().any(|node| node.hsm().tokens_of(session.client()).next().is_some())
 }
 
-/// Cuts a line as a terminal driver does, and says so.
-pub(super) fn cut(line: &str, console: &mut Console) -> String {
-    // A submitted line ends at its first line break, even if a front end passes on more.
-    let line = line.split(['\n', '\0']).next().unwrap_or_default();
-    let length = line.chars().count();
-    if length > LINE_MAX {
-        console.notice(format!(
-            "That line had {length} characters. A terminal passes on only the first {LINE_MAX} characters of a line."
-        ));
-    }
-    line.chars().take(LINE_MAX).collect()
+/// Returns the text before the first line break. A submitted line ends there, even if a front end passes on more.
+pub(super) fn first_line(line: &str) -> &str {
+    line.split('\n').next().unwrap_or_default()
 }
 
 /// Makes the control characters of echoed text visible.

@@ -209,6 +209,8 @@ impl ClientFolder {
         let after = shared_files_of(world);
         let names = after.keys().chain(before.keys().filter(|name| !after.contains_key(*name)));
         let changed: Vec<_> = names.filter(|name| before.get(*name) != after.get(*name)).collect();
+        // The lab never saw an oversized file, so writing its own version would discard the real one's contents.
+        changed.iter().try_for_each(|name| self.check_size(name))?;
         // Where a real client is, a file that has come later is its own, too.
         let has_come =
             |name| !self.etc.foreign.is_empty() && !self.etc.made.contains_key(name) && before.contains_key(name);
@@ -218,6 +220,16 @@ impl ClientFolder {
             return Err(failure(&self.path().join(name), why));
         }
         changed.into_iter().try_for_each(|name| self.write(name, after.get(name)))
+    }
+
+    /// Fails if a file in the directory is too large for the lab to import.
+    pub fn check_size(&self, name: &str) -> Result<(), Failure> {
+        let path = self.path().join(name);
+        if fs::metadata(&path).is_ok_and(|metadata| metadata.len() > FILE_MAX as u64) {
+            let why = format!("this file is larger than the limit of {} KiB. Nothing was changed", FILE_MAX >> 10);
+            return Err(failure(&path, &why));
+        }
+        Ok(())
     }
 
     fn names(&self) -> Vec<String> {

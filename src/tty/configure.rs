@@ -48,6 +48,7 @@ pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
     };
     // `configure --cmu` asks an HSM, and says of a wrong certificate only that it cannot connect.
     if status != 0 && args.iter().any(|arg| arg == "--cmu") {
+        exchange.folder().map_or(Ok(()), |folder| folder.check_size(TRUST_ANCHOR))?;
         let (path, world) = (flavour.customer_ca(), lab.world());
         let shown = exchange.folder().map_or_else(|| path.into(), |folder| folder.path().join(TRUST_ANCHOR));
         certificate::explain(&shown, world.instance.bytes(path), &world.cluster).inspect(|words| screen::say(words));

@@ -147,6 +147,14 @@ impl LineEditor {
                     drawing.screen.print(CLEAR)?;
                     drawing.at = Position::default();
                 }
+                Key::OversizedPaste => {
+                    drawing.finish("\n")?;
+                    let limit = key::PASTE_BYTES_MAX >> 20;
+                    super::screen::say(&format!(
+                        "That paste is larger than the limit of {limit} MiB, so it was discarded."
+                    ));
+                    drawing.at = Position::default();
+                }
                 Key::Complete => self.complete(drawing)?,
                 Key::Character(character) if drawing.can_append(character) => {
                     drawing.append(character)?;

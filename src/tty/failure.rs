@@ -32,6 +32,8 @@ pub(super) enum Failure {
     },
     /// Strict mode: something of the real tools is not simulated. The text says what.
     NotSimulated(String),
+    /// Input was rejected, for example because it's over a size limit. The text names the input and the cause.
+    Input(String),
     /// Standard input or signals cannot be used.
     Terminal(io::Error),
     /// Standard output cannot be written.
@@ -89,7 +91,7 @@ impl Failure {
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => BROKEN_PIPE,
             Self::State { error: StateError::OtherLab(_), .. } => 2,
             Self::NotSimulated(_) => NOT_SIMULATED,
-            Self::State { .. } | Self::Installation { .. } | Self::Terminal(_) | Self::Output(_) => 1,
+            Self::State { .. } | Self::Installation { .. } | Self::Input(_) | Self::Terminal(_) | Self::Output(_) => 1,
         }
     }
 
@@ -110,7 +112,7 @@ impl fmt::Display for Failure {
             Self::Usage(words) => write!(f, "{words}\nTry hsm-dojo --help."),
             Self::State { path, error } => write!(f, "{}: {error}", path.display()),
             Self::Installation { path, why } => write!(f, "{}: {why}.", path.display()),
-            Self::NotSimulated(words) => f.write_str(words),
+            Self::NotSimulated(words) | Self::Input(words) => f.write_str(words),
             Self::Terminal(error) => write!(f, "the terminal cannot be used: {error}."),
             Self::Output(error) => write!(f, "standard output cannot be written: {error}."),
         }

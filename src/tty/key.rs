@@ -20,8 +20,8 @@ impl Bytes for Keyboard {
     }
 }
 
-/// Maximum number of bytes of a paste; the rest is dropped.
-const PASTE_BYTES_MAX: usize = 4 << 20;
+/// The largest paste that's accepted, in bytes.
+pub(super) const PASTE_BYTES_MAX: usize = 4 << 20;
 /// End of a paste that the terminal marks.
 const PASTE_END: &[u8] = b"\x1b[201~";
 
@@ -31,6 +31,8 @@ pub(super) enum Key {
     Character(char),
     /// Pasted text, which may hold several lines.
     Paste(String),
+    /// A paste over [`PASTE_BYTES_MAX`], which is discarded as a whole.
+    OversizedPaste,
     Enter,
     Complete,
     Backspace,
@@ -122,7 +124,7 @@ fn control_sequence(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
         }
     };
     Ok(match (parameters.as_slice(), last) {
-        (b"200", b'~') => Key::Paste(paste(bytes)?),
+        (b"200", b'~') => paste(bytes)?,
         (b"1" | b"7", b'~') => Key::Home,
         (b"4" | b"8", b'~') => Key::End,
         (b"3", b'~') => Key::Delete,
@@ -149,17 +151,22 @@ fn arrow(last: u8, modified: bool) -> Key {
 }
 
 /// Reads pasted text up to its end mark. Line breaks become `\n`.
-fn paste(bytes: &mut impl Bytes) -> Result<String, KeyboardInput> {
+fn paste(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
     let mut text = Vec::new();
+    let mut is_oversized = false;
     while !text.ends_with(PASTE_END) {
-        text.push(bytes.next()?);
-        if text.len() > PASTE_BYTES_MAX {
-            // Keeps room for the end mark.
-            text.remove(PASTE_BYTES_MAX - PASTE_END.len());
+        if text.len() == PASTE_BYTES_MAX + PASTE_END.len() {
+            // Read on to the end mark, so that the rest isn't taken for typed keys.
+            is_oversized = true;
+            text.drain(..PASTE_BYTES_MAX);
         }
+        text.push(bytes.next()?);
+    }
+    if is_oversized {
+        return Ok(Key::OversizedPaste);
     }
     text.truncate(text.len() - PASTE_END.len());
-    Ok(String::from_utf8_lossy(&text).replace("\r\n", "\n").replace('\r', "\n"))
+    Ok(Key::Paste(String::from_utf8_lossy(&text).replace("\r\n", "\n").replace('\r', "\n")))
 }
 
 /// Reads the rest of a character. Bytes that are no UTF-8 become U+FFFD, and what follows them is another key.
@@ -212,6 +219,13 @@ mod tests {
         assert_eq!(keys(b"\x1b[99~\x1b[I\x1bz\x1d"), [const { Key::Unknown }; 4]);
         assert_eq!(keys(b"\x1b[200~a\r\nb\rc\x1b[201~\x04"), [Key::Paste("a\nb\nc".to_owned()), Key::EndOfInput]);
         assert_eq!(keys(b"\x1b[200~never ends"), []);
+    }
+
+    #[test]
+    fn a_paste_is_taken_whole_or_not_at_all() {
+        let pasted = |length| keys(&[b"\x1b[200~", &*vec![b'x'; length], PASTE_END, b"\r"].concat());
+        assert!(pasted(PASTE_BYTES_MAX) == [Key::Paste("x".repeat(PASTE_BYTES_MAX)), Key::Enter]);
+        assert!(pasted(PASTE_BYTES_MAX + 1) == [Key::OversizedPaste, Key::Enter]);
     }
 
     #[test]

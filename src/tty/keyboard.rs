@@ -36,11 +36,17 @@ use signal_hook::{
     low_level,
 };
 
-use super::{failure::Failure, screen::Screen};
-use crate::lab::Prompt;
+use super::{
+    failure::Failure,
+    screen::{self, Screen},
+};
+use crate::lab::{LINE_MAX, LineError, Prompt};
 
-/// Maximum length of a line in bytes. The lab has a smaller limit and reports it.
+/// The most bytes of a line that are buffered. A line that reaches this is far over [`LINE_MAX`], so it's rejected.
 const LINE_BYTES_MAX: usize = 4 << 20;
+
+/// The most bytes of a line that Linux's terminal driver delivers. It silently drops the rest.
+const DRIVER_BYTES_MAX: usize = 4095;
 
 /// Number of bytes that are read at once where all of them are for this program.
 const BYTES: usize = 1 << 16;
@@ -75,6 +81,16 @@ struct Shared {
     pending: AtomicBool,
     /// Settings of the terminal driver while they are changed.
     settings: Mutex<Option<Settings>>,
+}
+
+/// Tells long-running work whether a signal is waiting for [`Keyboard::signal`].
+#[derive(Debug, Default)]
+pub(super) struct SignalFlag(Arc<Shared>);
+
+impl SignalFlag {
+    pub fn is_set(&self) -> bool {
+        self.0.pending.load(SeqCst)
+    }
 }
 
 /// Settings of the terminal driver.
@@ -294,6 +310,10 @@ impl Keyboard {
         if self.is_terminal { self.lines.pop_front() } else { None }
     }
 
+    pub fn signal_flag(&self) -> SignalFlag {
+        SignalFlag(Arc::clone(&self.shared))
+    }
+
     /// Returns the signal received since the last call.
     pub fn signal(&mut self) -> Option<KeyboardInput> {
         if !self.shared.pending.load(SeqCst) {
@@ -316,7 +336,31 @@ impl Keyboard {
     }
 
     /// Prints a prompt and waits for a line or a signal. Echo is off during a hidden entry.
+    ///
+    /// If a line can't be passed on whole, a person is prompted again. A script fails instead, because its next line
+    /// would otherwise answer the wrong prompt.
     pub fn ask(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
+        loop {
+            let answer = self.ask_once(screen, prompt)?;
+            let KeyboardInput::Line(line) = &answer else { return Ok(answer) };
+            if !self.is_terminal {
+                let message = match LineError::of(line) {
+                    None => return Ok(answer),
+                    Some(LineError::TooLong(_)) => format!("is longer than the limit of {LINE_MAX} characters"),
+                    Some(LineError::Nul) => "contains a NUL character (is the input in UTF-16?)".to_owned(),
+                };
+                return Err(Failure::Input(format!("A line on standard input {message}, so it wasn't run.")));
+            }
+            if line.len() < DRIVER_BYTES_MAX {
+                return Ok(answer);
+            }
+            screen::say(&format!(
+                "That line reached the terminal's limit of {DRIVER_BYTES_MAX} bytes, so it wasn't run."
+            ));
+        }
+    }
+
+    fn ask_once(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         self.read_lines();
         let _hidden = (!prompt.echoes()).then(|| self.hide());
         screen.ask(prompt)?;
@@ -393,7 +437,9 @@ impl Keyboard {
             if let Some(line) = self.lines.pop_front() {
                 return KeyboardInput::Line(line);
             }
-            if self.wait() && !self.fill() {
+            // A stream without line breaks may never end, so don't wait for the rest of a line that's too long anyway.
+            let is_overlong = !self.is_terminal && self.partial.len() == LINE_BYTES_MAX;
+            if is_overlong || self.wait() && !self.fill() {
                 return match std::mem::take(&mut self.partial) {
                     last if last.is_empty() => KeyboardInput::EndOfInput,
                     last => KeyboardInput::Line(text(&last)),

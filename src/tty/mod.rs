@@ -172,7 +172,12 @@ fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
 }
 
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
-    let args: Vec<String> = args.iter().map(|arg| arg.to_string_lossy().into_owned()).collect();
+    // The error names the position and not the argument, which may be a password.
+    let decode = |(index, arg): (usize, &OsString)| {
+        let invalid = || Failure::Usage(format!("Argument {} of the tool isn't valid UTF-8.", index + 1));
+        arg.to_str().map(str::to_owned).ok_or_else(invalid)
+    };
+    let args = args.iter().enumerate().map(decode).collect::<Result<Vec<_>, _>>()?;
     match tool {
         Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
         Tool::Cmu | Tool::Cli | Tool::Kmu => tool::run(tool, settings, &args),

@@ -2,9 +2,9 @@
 //!
 //! With a state file separate processes share a world. Notices of the simulator go to standard error.
 
-use std::{rc::Rc, time::Duration};
+use std::{fs::File, rc::Rc, time::Duration};
 
-use dojo_base::clock::LabTime;
+use dojo_base::{clock::LabTime, crypto::keys::Hash, program::FileFailure};
 use dojo_cluster::assets::Certificates;
 
 use super::{
@@ -13,7 +13,7 @@ use super::{
     environment,
     exchange::Exchange,
     failure::Failure,
-    keyboard::{Keyboard, KeyboardInput},
+    keyboard::{Keyboard, KeyboardInput, SignalFlag},
     lab_clock::{LabClock, Pace, passed, run_until_idle},
     local_file::{self, LocalFile},
     screen::{Screen, Waiting},
@@ -24,10 +24,14 @@ use crate::{
     lab::{Effect, FIRST_TERMINAL, Input, Lab},
 };
 
+/// Invalid bytes are replaced when a line is decoded, so a label or a path in it would no longer be the one meant.
+const NOT_UTF_8: &str = "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
+
 /// Runs a tool with its arguments and returns its exit status.
 pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
     let mut process = Process::new(tool, settings, args)?;
     let mut keyboard = Keyboard::open()?;
+    process.signal = keyboard.signal_flag();
     let config = ConfigFile::read(tool, args, process.lab.world(), process.exchange.folder());
     let effects = process.start(tool, args, config.as_ref())?;
     let outcome = run_until_exit(&mut process, &mut keyboard, effects);
@@ -35,7 +39,11 @@ pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         // The user has gone, or the run ends at what is not simulated: close the open sessions of the tool.
         let _ = process.apply(process.clock.now(), Input::Interrupt);
     }
-    outcome
+    match outcome {
+        // An interactive tool exits with 0 even if a command failed, which would hide the lost input from a script.
+        Ok(0) if process.has_oversized_file && !keyboard.is_terminal() => Ok(1),
+        outcome => outcome,
+    }
 }
 
 /// Prints effects and passes answers on until the tool has ended.
@@ -55,11 +63,16 @@ fn run_until_exit(process: &mut Process, keyboard: &mut Keyboard, mut effects: V
             (None, Waiting::Time(due)) => {
                 let left = due.micros().saturating_sub(now.micros());
                 now = now.max(due);
-                keyboard.pause(process.clock.pace().real(left))
+                keyboard.signal().or_else(|| keyboard.pause(process.clock.pace().real(left)))
             }
         };
         let (input, status) = match answer {
             None => (Input::Tick, None),
+            Some(KeyboardInput::Line(line))
+                if line.contains(char::REPLACEMENT_CHARACTER) && !keyboard.is_terminal() =>
+            {
+                return Err(Failure::Input(NOT_UTF_8.to_owned()));
+            }
             Some(KeyboardInput::Line(line)) => (Input::Line(line), None),
             Some(KeyboardInput::EndOfInput) => (Input::EndOfInput, None),
             Some(KeyboardInput::Interrupt) => (Input::Interrupt, None),
@@ -82,12 +95,16 @@ fn run_until_exit(process: &mut Process, keyboard: &mut Keyboard, mut effects: V
 
 /// The tool with its world, which other processes may share.
 struct Process {
+    tool: Tool,
     lab: Lab,
     exchange: Exchange,
     clock: LabClock,
     /// Lab time that the last input has taken.
     passed: u64,
     screen: Screen,
+    signal: SignalFlag,
+    /// The tool asked for a file that's over the size limit.
+    has_oversized_file: bool,
 }
 
 impl Process {
@@ -101,7 +118,16 @@ impl Process {
         }
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
-        Ok(Self { lab, exchange, clock, passed: 0, screen })
+        Ok(Self {
+            tool,
+            lab,
+            exchange,
+            clock,
+            passed: 0,
+            screen,
+            signal: SignalFlag::default(),
+            has_oversized_file: false,
+        })
     }
 
     /// Starts the tool, in the shared world if there is one. A new world takes the addresses of the configuration.
@@ -155,20 +181,48 @@ impl Process {
         mut config: Option<&ConfigFile>,
     ) -> Result<Vec<Effect>, Failure> {
         loop {
-            let world = self.lab.world();
-            let file = match effects.last() {
-                Some(Effect::ReadFile(path)) => match config.take_if(|config| config.path == *path) {
-                    Some(config) => config.file.or_in_lab(world, path),
-                    None => LocalFile::read(local_file::locate(path, self.exchange.folder()).as_deref())
-                        .or_in_lab(world, path),
+            let now = self.lab.world().clock;
+            let file = match effects.pop() {
+                Some(Effect::ReadFile(path)) => match config.take_if(|config| config.path == path) {
+                    Some(config) => config.file.or_in_lab(self.lab.world(), &path),
+                    None => {
+                        let file = LocalFile::read(local_file::locate(&path, self.exchange.folder()).as_deref());
+                        if let Some(message) = file.size_error(&path) {
+                            // The AWS CLI would go on to say that the file doesn't exist.
+                            if self.tool == Tool::Aws {
+                                return Err(Failure::Input(message));
+                            }
+                            self.has_oversized_file = true;
+                            effects.push(Effect::Notice(message));
+                        }
+                        file.or_in_lab(self.lab.world(), &path)
+                    }
                 },
-                Some(Effect::WriteFile { path, bytes }) => local_file::write(path, bytes),
-                _ => return Ok(effects),
+                Some(Effect::DigestFile { path, hash }) => {
+                    let Some(digest) = self.digest(&path, hash) else {
+                        // Return to the main loop, which handles the signal.
+                        effects.push(Effect::WakeAt(now));
+                        return Ok(effects);
+                    };
+                    digest
+                }
+                Some(Effect::WriteFile { path, bytes }) => local_file::write(&path, &bytes),
+                other => {
+                    effects.extend(other);
+                    return Ok(effects);
+                }
             };
-            effects.pop();
-            let now = world.clock;
             effects.extend(self.step(now, Input::File(file))?);
         }
+    }
+
+    /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal arrives first.
+    fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
+        let Some(found) = local_file::locate(path, self.exchange.folder()) else {
+            return Some(LocalFile::Missing.or_in_lab(self.lab.world(), path).map(|bytes| hash.digest(&bytes)));
+        };
+        let digest = File::open(found).and_then(|file| local_file::digest(file, hash, || self.signal.is_set()));
+        digest.map_err(|_| FileFailure).transpose()
     }
 
     /// Returns the real time of the lab time that the last input has taken.

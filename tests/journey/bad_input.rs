@@ -11,9 +11,6 @@ use crate::{
     transcript::END,
 };
 
-/// Characters of a line that a terminal passes on.
-const LINE_MAX: usize = 4095;
-
 #[test]
 fn an_unknown_address_shows_a_page_with_a_link_home() {
     let page = Page::open("#/");
@@ -131,7 +128,7 @@ fn control_d_is_answered_at_every_prompt() {
 }
 
 #[test]
-fn a_line_of_a_hundred_thousand_characters_is_cut_with_a_notice() {
+fn a_line_of_a_hundred_thousand_characters_is_rejected_with_a_notice() {
     let page = started();
     let line = "x".repeat(100_000);
     page.set_entry(&line);
@@ -141,12 +138,9 @@ fn a_line_of_a_hundred_thousand_characters_is_cut_with_a_notice() {
     page.paste(&line);
     page.wait_for("the pasted line", || (page.entry().value.len() == line.len()).then_some(()));
     page.press(Key::Enter);
-    let echoes = page.wait_for("both echoes", || {
-        let output = page.output();
-        let echo = |line: &&str| line.starts_with(LINUX.laptop);
-        Some(output.lines().filter(echo).map(str::len).collect::<Vec<_>>()).filter(|echoes| echoes.len() == 2)
-    });
-    assert_eq!(echoes, [LINUX.laptop.len() + LINE_MAX; 2]);
+    page.wait_for("the empty entry", || page.entry().value.is_empty().then_some(()));
+    page.await_prompt(LINUX.laptop);
+    assert!(!page.output().contains("xxx"), "{}", page.output());
     page.run("pwd", LINUX.laptop);
     page.assert_quiet();
 }

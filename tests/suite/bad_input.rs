@@ -2,6 +2,8 @@
 //! as it has a record: each argument missing, extra, too long, of the wrong kind and out of range, in both modes; every
 //! answer at every prompt; and a fault at every point of a command.
 
+mod limits;
+
 use std::rc::Rc;
 
 use hsm_dojo::{

@@ -196,13 +196,17 @@ fn the_file_of_a_lab_may_contain_its_screens() {
 }
 
 #[test]
-fn a_line_that_is_too_long_is_cut_with_a_notice() {
+fn a_line_that_cannot_be_passed_on_whole_is_not_run() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    terminal.screen.clear();
-    terminal.play(&[&"x".repeat(1 << 20)]);
-    let word = "x".repeat(LINE_MAX);
-    assert_eq!(terminal.screen, format!("{word}\n-bash: {word}: command not found\n[ec2-user@ip-10-0-0-10 ~]$ "));
-    assert!(terminal.notices[0].contains("1048576"), "{:?}", terminal.notices);
+    let padded = |length: usize| format!("{:<length$}", "echo ran");
+    for (line, cause) in [(padded(LINE_MAX + 1), "4096 characters"), ("echo ran\0 more".to_owned(), "NUL")] {
+        terminal.screen.clear();
+        terminal.apply(Input::Line(line));
+        assert!(!terminal.screen.contains("ran"), "{}", terminal.screen);
+        assert!(terminal.notices.last().unwrap().contains(cause), "{:?}", terminal.notices);
+    }
+    terminal.apply(Input::Line(padded(LINE_MAX)));
+    assert!(terminal.screen.contains("\nran\n"), "{}", terminal.screen);
 }
 
 #[test]

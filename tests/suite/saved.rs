@@ -326,6 +326,7 @@ fn serve(terminal: &mut Terminal) {
     while let Some(Waiting::File(request)) = waiting(&terminal.lab, FIRST_TERMINAL) {
         let served = match request {
             FileRequest::Read { path } => file(terminal.lab.world(), &path),
+            FileRequest::Digest { path, hash } => file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes)),
             FileRequest::Write { .. } => Ok(Vec::new()),
         };
         terminal.apply(Input::File(served));

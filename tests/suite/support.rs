@@ -352,6 +352,10 @@ impl Utility {
                     let file = file(world, &path);
                     self.session.file(file, world, &mut console);
                 }
+                Some(Waiting::File(FileRequest::Digest { path, hash })) => {
+                    let digest = file(world, &path).map(|bytes| hash.digest(&bytes));
+                    self.session.file(digest, world, &mut console);
+                }
                 Some(Waiting::File(FileRequest::Write { path, bytes })) => {
                     let (place, clock) = (world.instance.files.style().path(&path), world.clock);
                     let written = match path.starts_with('/') {

@@ -5,7 +5,7 @@
 
 use crate::{
     clock::LabTime,
-    crypto::Job,
+    crypto::{Job, keys::Hash},
     event::ToolEvent,
     text::{Meaning, Text, visible},
 };
@@ -37,6 +37,14 @@ pub enum Effect {
     WakeAt(LabTime),
     /// A program without a shell asks for the bytes of a file, at a path as typed. The result is an input.
     ReadFile(String),
+    /// A program without a shell asks for the digest of a file. The front end answers with a file input that holds the
+    /// digest instead of the contents.
+    DigestFile {
+        /// Path as typed.
+        path: String,
+        /// The hash function.
+        hash: Hash,
+    },
     /// A program without a shell asks for a file to be written. The result is an input.
     WriteFile {
         /// Path as typed.
@@ -147,6 +155,11 @@ impl Console {
     /// Shows a notice of the simulator itself.
     pub fn notice(&mut self, text: impl Into<String>) {
         self.effects.push(Effect::Notice(text.into()));
+    }
+
+    /// Shows a notice that explains a tool's error, if the cause is known.
+    pub fn explain(&mut self, cause: Option<String>) {
+        self.effects.extend(cause.map(Effect::Notice));
     }
 
     /// Says that something of the real tools is not simulated.

@@ -9,7 +9,7 @@
 use crate::{
     clock::LabTime,
     console::Prompt,
-    crypto::{Job, JobOutput},
+    crypto::{Job, JobOutput, keys::Hash},
 };
 
 /// Something that happens to a program.
@@ -29,7 +29,7 @@ pub enum Event {
     Time,
     /// The programs that it has started have ended, the last of them with this status.
     ProgramsEnded(i32),
-    /// The file that it asked for: its bytes, none for a file that was written.
+    /// The file that it asked for: its bytes or its digest, or no bytes for a file that was written.
     File(Result<Vec<u8>, FileFailure>),
     /// What the job has given that it asked for.
     Job(JobOutput),
@@ -67,6 +67,13 @@ pub enum FileRequest {
     Read {
         /// Path as typed.
         path: String,
+    },
+    /// The digest of a file. Whoever serves the request reads the file as a stream, so it can have any size.
+    Digest {
+        /// Path as typed.
+        path: String,
+        /// The hash function.
+        hash: Hash,
     },
     /// A file is to hold these bytes.
     Write {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     bytes::Bytes,
     console::Prompt,
-    crypto::{Job, JobOutput},
+    crypto::{Job, JobOutput, keys::Hash},
     program::{FileRequest, Waiting},
 };
 
@@ -24,6 +24,13 @@ pub enum Need {
     Line(String),
     /// The bytes of a file.
     Read(String),
+    /// The digest of a file.
+    Digest {
+        /// Path as typed.
+        path: String,
+        /// The hash function.
+        hash: Hash,
+    },
     /// The write of a file.
     Write {
         /// Path as typed.
@@ -40,6 +47,7 @@ impl From<Need> for Waiting {
         match need {
             Need::Line(prompt) => Self::Line(Prompt::answer(prompt)),
             Need::Read(path) => Self::File(FileRequest::Read { path }),
+            Need::Digest { path, hash } => Self::File(FileRequest::Digest { path, hash }),
             Need::Write { path, bytes } => Self::File(FileRequest::Write { path, bytes: bytes.0 }),
             Need::Job(job) => Self::Job(job),
         }

@@ -5,7 +5,7 @@ use std::{collections::VecDeque, rc::Rc};
 use dojo_base::{clock::LabTime, crypto::Job};
 
 use crate::{
-    lab::{Effect, LINE_MAX, PromptKind, TerminalId},
+    lab::{Effect, LineError, PromptKind, TerminalId},
     view::{History, Screen},
 };
 
@@ -124,9 +124,8 @@ impl Terminal {
     pub fn next_line(&mut self) -> Option<String> {
         let kind = self.screen.prompt()?.kind;
         let line = self.waiting.pop_front()?;
-        if kind == PromptKind::Command {
-            // The history has a long line as the terminal driver cuts it.
-            self.history_mut().submit(&line.chars().take(LINE_MAX).collect::<String>());
+        if kind == PromptKind::Command && LineError::of(&line).is_none() {
+            self.history_mut().submit(&line);
         }
         self.entered += 1;
         Some(line)

@@ -107,6 +107,18 @@ pub enum Scheme {
     MlDsa,
 }
 
+impl Scheme {
+    /// Returns the hash function that reduces a message to a digest before it's signed, or `None` if the scheme needs
+    /// the whole message.
+    pub fn prehash(self) -> Option<Hash> {
+        match self {
+            Self::Ecdsa(hash) | Self::RsaPkcs(hash) | Self::RsaPss(hash, _) => Some(hash),
+            Self::Ed25519ph => Some(Hash::Sha512),
+            Self::Ed25519 | Self::MlDsa => None,
+        }
+    }
+}
+
 /// What is signed, and how.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
@@ -116,6 +128,17 @@ pub struct Message {
     pub data: Bytes,
     /// The data is hashed already.
     pub is_digest: bool,
+}
+
+impl Message {
+    /// Creates a message from a digest that was computed with the scheme's [`Scheme::prehash`] function.
+    pub fn from_digest(scheme: Scheme, digest: Vec<u8>) -> Self {
+        let data = match scheme {
+            Scheme::RsaPkcs(hash) => hash.digest_info(&digest),
+            _ => digest,
+        };
+        Self { scheme, data: Bytes(data), is_digest: true }
+    }
 }
 
 /// How a key is encrypted under another one.

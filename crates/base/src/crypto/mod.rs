@@ -4,11 +4,13 @@
 //! A [`Job`] is a plain value, and its [`JobOutput`] depends on nothing else: chance comes with it as a seed. A program
 //! waits for a job as it waits for a file. The crate `dojo-jobs` runs it, so the page has only these types.
 
+mod digest;
 mod job;
 pub mod keys;
 mod search;
 pub mod x509;
 
+pub use digest::Hasher;
 pub use job::{Encryption, Form, Job, JobOutput, KeyKind, Refusal};
 pub use search::Search;
 

@@ -2,8 +2,8 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::JobOutput,
-    replay::{self, Recorded},
+    crypto::{JobOutput, keys::Hash},
+    replay::{self, Need, Recorded},
 };
 use serde::{Deserialize, Serialize};
 
@@ -23,6 +23,8 @@ pub(super) enum Given {
     Line(String),
     /// A file: its bytes, none for a file that was written, and `None` where that failed.
     File(Option<Bytes>),
+    /// The digest of a file, or `None` if the file couldn't be read.
+    Digest(Option<Bytes>),
     /// What a job has given.
     Job(JobOutput),
     /// What the command has kept: bytes of each server, by its index.
@@ -65,6 +67,18 @@ pub(super) fn read<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], 
     replay.read(path)?.ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
 }
 
+/// Returns the digest of a file, or fails the command if the file can't be read.
+pub(super) fn digest(replay: &mut Replay, path: &str, hash: Hash) -> Result<Vec<u8>, Stop> {
+    let answer = replay.take(|given| match given {
+        Given::Digest(digest) => Some(digest.clone().map(|digest| digest.0)),
+        // A lab that an older release saved in the middle of the command has the file itself.
+        Given::File(file) => Some(file.as_ref().map(|file| hash.digest(&file.0))),
+        _ => None,
+    });
+    let digest = answer.ok_or_else(|| Need::Digest { path: path.to_owned(), hash })?;
+    digest.ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
+}
+
 /// Writes a file, or refuses the command.
 pub(super) fn write(replay: &mut Replay, path: &str, bytes: impl Into<Vec<u8>>) -> Result<(), Stop> {
     replay
@@ -98,4 +112,16 @@ pub(super) fn once(replay: &mut Replay, act: impl FnOnce() -> Result<String, Ref
 
 fn failed(id: &'static str, text: &str, path: &str) -> Stop {
     Refusal::new(id, fill(text, &[("path", path)])).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_saved_command_that_holds_the_whole_file_continues_with_its_digest() {
+        let given: Vec<Given> = dojo_base::saved::read(r#"[{"file":{"text":"abc"}}]"#).unwrap();
+        let digest = digest(&mut Replay::new(&given), "data", Hash::Sha256).unwrap();
+        assert_eq!(digest, Hash::Sha256.digest(b"abc"));
+    }
 }

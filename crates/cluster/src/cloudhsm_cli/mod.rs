@@ -267,11 +267,14 @@ impl CloudhsmCli {
     /// Prints the answer to a command. A tool for one command ends.
     fn finish(&mut self, request: &Request, outcome: Result<String, Refusal>, context: &mut Context) -> Outcome {
         let status = i32::from(outcome.is_err());
-        let answer = outcome.unwrap_or_else(|refusal| {
-            context.console.report(request.refused(PROGRAM, &refusal, context.network.cluster));
-            reply::failure(&refusal)
-        });
-        context.console.line(&answer);
+        match outcome {
+            Ok(answer) => context.console.line(&answer),
+            Err(refusal) => {
+                context.console.report(request.refused(PROGRAM, &refusal, context.network.cluster));
+                context.console.line(&reply::failure(&refusal));
+                context.console.explain(refusal.notice);
+            }
+        }
         if !self.others.is_empty() {
             // It stays with the cluster of this command where none was named at the start.
             _ = self.choose(None, context);
@@ -315,6 +318,9 @@ impl CloudhsmCli {
             }
             State::Replaying { request, given, wants: Need::Read(_) | Need::Write { .. } } => {
                 self.carry_on(request, given, Given::File(file.map(Bytes)), context)
+            }
+            State::Replaying { request, given, wants: Need::Digest { .. } } => {
+                self.carry_on(request, given, Given::Digest(file.map(Bytes)), context)
             }
             other => self.stay(other),
         }

@@ -14,11 +14,18 @@ pub(super) struct Refusal {
     /// The stable id of the situation, for events.
     pub id: &'static str,
     pub text: String,
+    /// The simulator's explanation, for errors whose real wording doesn't name the cause.
+    pub notice: Option<String>,
 }
 
 impl Refusal {
     pub fn new(id: &'static str, text: impl Into<String>) -> Self {
-        Self { id, text: text.into() }
+        Self { id, text: text.into(), notice: None }
+    }
+
+    /// Attaches a notice, which is shown after the tool's own error.
+    pub fn explained(self, notice: impl Into<Option<String>>) -> Self {
+        Self { notice: notice.into(), ..self }
     }
 
     /// Returns the refusal of two entries that differ.

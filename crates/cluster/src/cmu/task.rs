@@ -99,6 +99,7 @@ impl From<Need> for WaitsFor {
         match need {
             Need::Line(prompt) => Self::Line { prompt, hidden: false },
             Need::Read(path) => Self::Read { path },
+            Need::Digest { .. } => unreachable!("no CMU command asks for the digest of a file"),
             Need::Write { path, bytes } => Self::Write { path, bytes: Bytes(bytes.0) },
             Need::Job(job) => Self::Job(Box::new(job)),
         }

@@ -143,7 +143,9 @@ impl Kmu {
             (State::Replaying { request, mut given, wants }, event) => {
                 given.push(match (&wants, event) {
                     (Need::Line(_), Event::Line(line)) => Given::Line(line),
-                    (Need::Read(_) | Need::Write { .. }, Event::File(file)) => Given::File(file.ok().map(Bytes)),
+                    (Need::Read(_) | Need::Digest { .. } | Need::Write { .. }, Event::File(file)) => {
+                        Given::File(file.ok().map(Bytes))
+                    }
                     (Need::Job(_), Event::Job(output)) => match output.next_job() {
                         Some(job) => return self.stay(State::Replaying { request, given, wants: Need::Job(job) }),
                         None => Given::Job(output),

@@ -319,7 +319,15 @@ impl ProgramContext<'_> {
         match sink {
             Sink::Terminal => self.console.print(&String::from_utf8_lossy(bytes)),
             Sink::Errors => self.console.error(&String::from_utf8_lossy(bytes)),
-            Sink::Pipe(pipe) => self.broken_pipe |= !self.pipes.write(*pipe, bytes),
+            Sink::Pipe(pipe) => {
+                if self.pipes.is_full(*pipe) && !self.broken_pipe {
+                    let limit = super::streams::PIPE_MAX >> 20;
+                    self.console.notice(format!(
+                        "A program was stopped because its unread output exceeded the limit of {limit} MiB."
+                    ));
+                }
+                self.broken_pipe |= !self.pipes.write(*pipe, bytes);
+            }
             Sink::Nothing => {}
             Sink::File(path) => {
                 let (now, user) = (self.now(), self.user.clone());

@@ -105,7 +105,7 @@ impl Pipe {
 }
 
 /// Bytes that a pipe can hold while nobody reads it, as when the output of `yes` is to become a variable.
-const PIPE_MAX: usize = 8 << 20;
+pub(super) const PIPE_MAX: usize = 8 << 20;
 
 /// Blocks of 32 random bytes in a refill.
 const RANDOM_BLOCKS: usize = 64;
@@ -155,6 +155,11 @@ impl Pipes {
     pub fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
         let open = self.open.get_mut(&pipe).filter(|open| open.bytes.len() <= PIPE_MAX);
         open.map(|open| open.bytes.extend_from_slice(bytes)).is_some()
+    }
+
+    /// Returns true if a pipe still has a reader but can't hold any more bytes.
+    pub fn is_full(&self, pipe: PipeId) -> bool {
+        self.open.get(&pipe).is_some_and(|open| open.bytes.len() > PIPE_MAX)
     }
 
     /// Returns the bytes that nobody has read yet.

@@ -50,10 +50,13 @@ impl Filter for Nl {
         self.separator = options.get('s').unwrap_or("\t").to_owned();
         self.format = options.get('n').unwrap_or("rn").to_owned();
         let result = match (options.get('b').unwrap_or("t"), number('i', 1), number('v', 1), number('w', 6)) {
+            (.., Some(width)) if width > WIDTH_MAX as i64 => {
+                return Err(context.report_unsupported(&format!("nl -w with a width over {WIDTH_MAX}")));
+            }
             (style @ ("a" | "t" | "n"), Some(step), Some(next), Some(width @ 1..)) => {
                 (self.step, self.next) = (step, next);
                 self.style = char::from(style.as_bytes()[0]);
-                self.width = usize::try_from(width).map_or(WIDTH_MAX, |width| width.min(WIDTH_MAX));
+                self.width = width as usize;
                 let is_known = matches!(&*self.format, "ln" | "rn" | "rz");
                 if is_known { Ok(()) } else { Err(wrong("line numbering format", 'n')) }
             }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     kernel::{context::ProgramContext, run::SimpleProgram},
     support::{
-        conversion::Conversion,
+        conversion::{Conversion, TOO_WIDE},
         decimal,
         escapes::{Reader, unescape},
     },
@@ -47,6 +47,7 @@ impl SimpleProgram for Printf {
         context.write(&output);
         match end {
             Err(End::Unsupported(letter)) => context.report_unsupported(&format!("printf %{letter}")),
+            Err(End::TooWide) => context.report_unsupported(TOO_WIDE),
             Err(End::Wrong) => 1,
             _ => i32::from(complaints.iter().any(|words| !words.starts_with("warning"))),
         }
@@ -61,6 +62,8 @@ enum End {
     Wrong,
     /// A real `printf` has this conversion.
     Unsupported(char),
+    /// A width or precision is over the limit.
+    TooWide,
 }
 
 struct Printing<'a> {
@@ -89,6 +92,9 @@ impl Printing<'_> {
                 continue;
             }
             let (conversion, after) = Conversion::read(&written[1..], || self.integer());
+            if conversion.is_too_wide() {
+                return Err(End::TooWide);
+            }
             rest = after;
             let shown = match conversion.letter {
                 's' => conversion.text(self.argument().unwrap_or_default()),

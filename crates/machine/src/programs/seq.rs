@@ -9,7 +9,7 @@ use crate::{
         run::{INTERRUPTED, Interactive, Run, View},
     },
     support::{
-        conversion::Conversion,
+        conversion::{Conversion, TOO_WIDE},
         decimal,
         decimal::Decimal,
         options::{flag, parse, value},
@@ -107,6 +107,7 @@ impl Seq {
         };
         let (conversion, after) = Conversion::read(rest, || 0);
         match conversion.letter {
+            _ if conversion.is_too_wide() => return Err(format!("{TOO_WIDE} are not supported")),
             'f' | 'g' => {}
             '\0' => return Err(format!("format ‘{format}’ ends in %")),
             letter => return Err(format!("format ‘{format}’ has unknown %{letter} directive")),

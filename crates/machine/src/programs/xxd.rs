@@ -52,13 +52,17 @@ impl Filter for Xxd {
                 "-p" | "-ps" | "-plain" | "-postscript" => self.is_plain = true,
                 "-r" | "-revert" => self.reverts = true,
                 "-u" => self.is_upper = true,
-                option if option.starts_with("-c") => self.columns = number(2).map(|columns| columns.min(COLUMNS_MAX)),
+                option if option.starts_with("-c") => self.columns = number(2),
                 option if option.starts_with("-g") => self.group = number(2),
                 option if option.starts_with("-l") => self.length = number(2),
                 option if option.starts_with("-s") => self.start = number(2).unwrap_or(0),
                 option if option.starts_with('-') => return Err(context.report_unsupported(&format!("xxd {option}"))),
                 file => files.push(file.to_owned()),
             }
+        }
+        if !self.is_plain && !self.reverts && self.columns.is_some_and(|columns| columns > COLUMNS_MAX) {
+            context.error_line(&format!("xxd: invalid number of columns (max. {COLUMNS_MAX})."));
+            return Err(1);
         }
         self.output = files.get(1).cloned();
         files.truncate(1);

@@ -23,6 +23,9 @@ use crate::{
 /// Bytes that the words of one command may have. A real machine has such a limit, too.
 pub const BYTES_MAX: usize = 2 << 20;
 
+/// The most words that brace expansion can produce from one word.
+const BRACE_WORDS_MAX: usize = BYTES_MAX / 8;
+
 /// Why a word cannot be expanded now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
@@ -394,41 +397,61 @@ fn is_arguments(expression: &ParameterExpr) -> bool {
 /// Returns the words that `{a,b}` and `{1..3}` make of a word.
 fn braces(written: &str) -> Result<Vec<String>, Halt> {
     use brush_parser::word::{BraceExpression, BraceExpressionMember, BraceExpressionOrText};
-    fn members(expression: &BraceExpression) -> Vec<String> {
-        let member = |member: &BraceExpressionMember| match member {
-            BraceExpressionMember::Child(inner) => all(inner),
-            BraceExpressionMember::NumberSequence { start, end, increment } => {
-                let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
-                match start <= end {
-                    true => (*start..=*end).step_by(step).take(BYTES_MAX / 8).map(|n| n.to_string()).collect(),
-                    false => (*end..=*start).rev().step_by(step).take(BYTES_MAX / 8).map(|n| n.to_string()).collect(),
-                }
+    /// Collects words, or fails as soon as there are too many or they're too long in total.
+    fn limited(words: impl Iterator<Item = String>) -> Result<Vec<String>, Halt> {
+        let mut collected = Vec::new();
+        let mut bytes = 0;
+        for word in words {
+            bytes += word.len() + 1;
+            if bytes > BYTES_MAX || collected.len() == BRACE_WORDS_MAX {
+                return Err(Halt::Refused("Argument list too long".to_owned()));
             }
-            BraceExpressionMember::CharSequence { start, end, increment } => {
-                let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
-                match start <= end {
-                    true => (*start..=*end).step_by(step).map(String::from).collect(),
-                    false => (*end..=*start).rev().step_by(step).map(String::from).collect(),
-                }
-            }
-        };
-        expression.iter().flat_map(member).collect()
+            collected.push(word);
+        }
+        Ok(collected)
     }
-    fn all(parts: &[BraceExpressionOrText]) -> Vec<String> {
-        parts.iter().fold(vec![String::new()], |before, part| {
+    fn sequence<T: ToString>(
+        ascending: impl DoubleEndedIterator<Item = T>,
+        is_reversed: bool,
+        increment: i64,
+    ) -> Result<Vec<String>, Halt> {
+        let step = usize::try_from(increment.unsigned_abs().max(1)).unwrap_or(usize::MAX);
+        if is_reversed {
+            limited(ascending.rev().step_by(step).map(|item| item.to_string()))
+        } else {
+            limited(ascending.step_by(step).map(|item| item.to_string()))
+        }
+    }
+    fn members(expression: &BraceExpression) -> Result<Vec<String>, Halt> {
+        let mut words = Vec::new();
+        for member in expression {
+            let more = match *member {
+                BraceExpressionMember::Child(ref inner) => all(inner)?,
+                BraceExpressionMember::NumberSequence { start, end, increment } => {
+                    sequence(start.min(end)..=start.max(end), start > end, increment)?
+                }
+                BraceExpressionMember::CharSequence { start, end, increment } => {
+                    sequence(start.min(end)..=start.max(end), start > end, increment)?
+                }
+            };
+            words = limited(words.into_iter().chain(more))?;
+        }
+        Ok(words)
+    }
+    fn all(parts: &[BraceExpressionOrText]) -> Result<Vec<String>, Halt> {
+        parts.iter().try_fold(vec![String::new()], |before, part| {
             let next = match part {
                 BraceExpressionOrText::Text(text) => vec![text.clone()],
-                BraceExpressionOrText::Expr(expression) => members(expression),
+                BraceExpressionOrText::Expr(expression) => members(expression)?,
             };
-            let joined = before.iter().flat_map(|before| next.iter().map(move |next| format!("{before}{next}")));
-            joined.take(BYTES_MAX / 8).collect()
+            limited(before.iter().flat_map(|before| next.iter().map(move |next| format!("{before}{next}"))))
         })
     }
     if !written.contains('{') {
         return Ok(vec![written.to_owned()]);
     }
     let parsed = word::parse_brace_expansions(written, &ParserOptions::default()).map_err(|_| substitution(written))?;
-    Ok(parsed.map_or_else(|| vec![written.to_owned()], |parts| all(&parts)))
+    parsed.map_or_else(|| Ok(vec![written.to_owned()]), |parts| all(&parts))
 }
 
 fn parse(written: &str) -> Result<Vec<WordPieceWithSource>, Halt> {

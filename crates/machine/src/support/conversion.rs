@@ -2,8 +2,11 @@
 
 use super::decimal::{self, Decimal};
 
-/// Characters that a value can be filled up to.
+/// The largest supported width or precision.
 const WIDTH_MAX: usize = 4096;
+
+/// Names a conversion that [`Conversion::is_too_wide`] in a "not simulated" notice.
+pub const TOO_WIDE: &str = "formats with a width or precision over 4096";
 
 /// What follows a `%`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,7 +37,7 @@ impl Conversion {
             *rest = after;
             digits.parse().unwrap_or(if digits.is_empty() { 0 } else { i64::MAX })
         };
-        let limited = |number: i64| usize::try_from(number.unsigned_abs()).unwrap_or(WIDTH_MAX).min(WIDTH_MAX);
+        let limited = |number: i64| usize::try_from(number.unsigned_abs()).unwrap_or(usize::MAX).min(WIDTH_MAX + 1);
         let width = number(&mut rest);
         if width < 0 {
             flags.push('-');
@@ -48,6 +51,12 @@ impl Conversion {
         let precision = precision.filter(|precision| *precision >= 0).map(limited);
         let conversion = Self { flags, width: limited(width), precision, letter: letter.unwrap_or_default() };
         (conversion, &rest[letter.map_or(0, char::len_utf8)..])
+    }
+
+    /// Returns true if the width or precision is over the limit. Callers must reject such a conversion, because its
+    /// output would be too short.
+    pub fn is_too_wide(&self) -> bool {
+        self.width.max(self.precision.unwrap_or(0)) > WIDTH_MAX
     }
 
     /// Returns a text as `%s` has it.

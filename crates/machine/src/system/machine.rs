@@ -148,6 +148,9 @@ impl Machine {
         let files = &mut self.files;
         let served = match request {
             FileRequest::Read { path } => files.read(&files.style().resolve(folder, &path), user).map(<[u8]>::to_vec),
+            FileRequest::Digest { path, hash } => {
+                files.read(&files.style().resolve(folder, &path), user).map(|bytes| hash.digest(bytes))
+            }
             FileRequest::Write { path, bytes } => {
                 files.write_as(&files.style().resolve(folder, &path), bytes, user, now).map(|()| Vec::new())
             }

@@ -12,7 +12,7 @@ use crate::{
     client::event_about,
     cloudhsm_cli::{
         CloudhsmCli, Context,
-        given::{Replay, Stop},
+        given::{self, Replay, Stop},
         reply::{Refusal, message, success},
         request::Request,
     },
@@ -33,11 +33,21 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
         "ed25519ph" => Scheme::Ed25519ph,
         _ => Scheme::MlDsa,
     };
+    let is_digest = request.option("data-type").is_some_and(|kind| kind != "raw");
+    let path = request.option("data-path");
+    if !is_digest && let (Some(path), Some(hash)) = (path, scheme.prehash()) {
+        return Ok(Message::from_digest(scheme, given::digest(replay, path, hash)?));
+    }
     let data = bytes_of(request, "data", replay)?;
     if scheme == Scheme::Ed25519 && data.0.len() > ED25519_MAX {
-        return Err(HsmError::InvalidInput.into());
+        let notice = format!(
+            "{} has {} bytes, and ed25519 accepts at most {ED25519_MAX}. Use ed25519ph for larger messages.",
+            path.unwrap_or("The data"),
+            data.0.len()
+        );
+        return Err(Refusal::from(HsmError::InvalidInput).explained(notice).into());
     }
-    Ok(Message { scheme, data, is_digest: request.option("data-type").is_some_and(|kind| kind != "raw") })
+    Ok(Message { scheme, data, is_digest })
 }
 
 /// Returns true for ECDSA with a hash function that has fewer bits of security than its key

@@ -653,6 +653,9 @@ impl Awk {
             }
             let (mut conversion, next) =
                 Conversion::read(after, || values.next().map_or(0, |value| value.number() as i64));
+            if conversion.is_too_wide() {
+                return Err(NO_MEMORY);
+            }
             rest = next;
             if !"cdeEfFgGiosuxX".contains(conversion.letter) {
                 text += &format!("%{}", &after[..after.len() - next.len()]);

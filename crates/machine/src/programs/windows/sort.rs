@@ -17,6 +17,9 @@ const KEPT_MAX: usize = 16 << 20;
 pub struct Sort {
     is_reversed: bool,
     kept: Bytes,
+    /// The input was over the limit.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_failed: bool,
 }
 
 impl Filter for Sort {
@@ -33,6 +36,7 @@ impl Filter for Sort {
         if self.kept.0.len() + bytes.len() > KEPT_MAX {
             context.error_line("Not enough storage is available to process this command.");
             self.kept.0.clear();
+            self.has_failed = true;
             return Wants::Nothing;
         }
         self.kept.0.extend_from_slice(bytes);
@@ -41,7 +45,7 @@ impl Filter for Sort {
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
         if self.kept.0.is_empty() {
-            return 0;
+            return i32::from(self.has_failed);
         }
         let mut sorted: Vec<String> = lines(&self.kept.0).collect();
         sorted.sort_by_key(|line| line.to_lowercase());
