@@ -1,5 +1,7 @@
 //! Keys with CloudHSM CLI: who may do what, quorum, availability, bad input, the largest number, and the key store.
 
+mod restrictions;
+
 use std::{collections::BTreeMap, rc::Rc};
 
 use hsm_dojo::{

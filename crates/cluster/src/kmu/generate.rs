@@ -135,6 +135,11 @@ impl Kmu {
         let event =
             self.device(maker, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &self.origin(maker)));
         if let Err(error) = self.connections.perform(maker, &Operation::Key(operation), &mut context.network) {
+            if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
+                context.console.notice(
+                    "Clusters in FIPS mode haven't generated Triple DES keys since January 1, 2024. Use AES (-t 31).",
+                );
+            }
             return Err(self.refused_everywhere(function, error, context).into());
         }
         let mut answers = vec![(maker, Ok(()))];

@@ -85,7 +85,7 @@ fn at_creation(setting: &Setting, class: Class) -> Result<Change, Refusal> {
         }
         Attribute::Flag(Flag::AlwaysSensitive | Flag::NeverExtractable | Flag::Local | Flag::Trusted) => false,
         Attribute::Flag(Flag::Sensitive) => class == Class::Private || is_on == (class == Class::Secret),
-        Attribute::Flag(flag) => !is_on || class.can(flag),
+        Attribute::Flag(flag) => !is_on || flag.applies_to(class),
         other => other == Attribute::Id,
     };
     if is_possible {

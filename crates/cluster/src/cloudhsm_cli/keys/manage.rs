@@ -1,7 +1,7 @@
 //! `key delete`, `share`, `unshare`, `set-attribute` and `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to
 //! 4.10).
 
-use dojo_base::crypto::keys::{Answer, KeyFile, Task};
+use dojo_base::crypto::keys::{Algorithm, Answer, KeyFile, Task};
 
 use super::{attributes::Setting, compute, refusal, unavailable};
 use crate::{
@@ -67,8 +67,9 @@ impl CloudhsmCli {
         let setting = setting.map_err(|why| Refusal::new(HsmError::BadAttribute.id(), why))?;
         let found = self.select(request, "filter", replay, context)?;
         let (key, mut change) = (found.key(), setting.change());
-        // CMU sets it on the older device, and this tool does not.
-        if matches!(change, Change::Flag(Flag::Derive, _)) && self.kind(context) == DeviceKind::Hsm1 {
+        // This restriction is documented only for CloudHSM CLI (`docs/reference/cloudhsm-cli-keys.md` 9).
+        let is_hsm1_rsa = self.kind(context) == DeviceKind::Hsm1 && key.material.algorithm == Algorithm::Rsa;
+        if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
             change = Change::Impossible;
         }
         let persists = change == Change::Persist && !key.is_token();
@@ -104,7 +105,16 @@ impl CloudhsmCli {
         let Answer::Made(file) = compute(&Task::Write(key.material.public_half(), form), replay)? else {
             return Err(unfit());
         };
-        given::write(replay, request.option("path").unwrap_or_default(), file.0)?;
+        let path = request.option("path").unwrap_or_default();
+        given::write(replay, path, file.0)?;
+        if form != KeyFile::Public {
+            context.console.notice(format!(
+                "{path} only refers to the key in the HSM and doesn't contain the private key. Using it requires AWS \
+                 CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. Plain OpenSSL either rejects \
+                 the file or signs with its placeholder values, producing invalid signatures and certificates. Use \
+                 crypto sign instead."
+            ));
+        }
         context.console.report(event_about("key-saved", key, &self.origin(found.servers()[0], context)));
         Ok(message("Successfully generated key file"))
     }

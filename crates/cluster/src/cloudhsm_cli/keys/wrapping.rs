@@ -32,6 +32,9 @@ const TAG_BITS: [usize; 7] = [32, 64, 96, 104, 112, 120, 128];
 /// The mechanism that has its initialization vector in front of the wrapped key.
 const WITH_IV: &str = "cloudhsm-aes-gcm";
 
+const RSA_PKCS_DEPRECATED: &str = "Clusters in FIPS mode haven't allowed key wrapping with PKCS #1 v1.5 padding \
+                                   (rsa-pkcs) since January 1, 2024. Use rsa-oaep or rsa-aes instead.";
+
 /// Returns the mechanism of a request. `iv` is for GCM.
 fn mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, Refusal> {
     Ok(match &*request.kind {
@@ -54,6 +57,13 @@ fn in_hex(request: &Request, option: &str) -> Vec<u8> {
 }
 
 impl CloudhsmCli {
+    /// Fails if the cluster's FIPS mode doesn't allow a mechanism.
+    fn check_mechanism(&self, mechanism: &Wrapping, context: &Context) -> Result<(), Refusal> {
+        let mut hsms = self.connections.connected().into_iter().filter_map(|index| self.hsm(index, context));
+        hsms.try_for_each(|hsm| hsm.offers_wrapping(*context.network.clock, mechanism))
+            .map_err(|error| Refusal::from(error).explained(RSA_PKCS_DEPRECATED.to_owned()))
+    }
+
     pub(in crate::cloudhsm_cli) fn wrap(
         &mut self,
         request: &Request,
@@ -65,6 +75,7 @@ impl CloudhsmCli {
         let (key, with, seed) = (payload.key(), wrapping.key(), seed(replay, context)?);
         let operation = KeyOperation::Wrap { payload: key.handle, with: with.handle };
         let (iv, how) = (&seed[..IV], mechanism(request, &seed[..IV])?);
+        self.check_mechanism(&how, context)?;
         let task = Task::Wrap((*with.material).clone(), how, key.material.secret.clone(), Bytes(seed.to_vec()));
         let Answer::Made(Bytes(mut wrapped)) = compute(&task, replay)? else {
             return Err(self.unfit(&payload, operation, context));
@@ -115,7 +126,9 @@ impl CloudhsmCli {
         } else {
             in_hex(request, "iv")
         };
-        let task = Task::Unwrap((*with.material).clone(), mechanism(request, &iv)?, Bytes(wrapped), reading);
+        let how = mechanism(request, &iv)?;
+        self.check_mechanism(&how, context)?;
+        let task = Task::Unwrap((*with.material).clone(), how, Bytes(wrapped), reading);
         let Answer::Key(material) = compute(&task, replay)? else {
             return Err(self.unfit(&found, KeyOperation::Use(with.handle, Flag::Unwrap), context));
         };

@@ -44,6 +44,13 @@ pub enum Flag {
     WrapWithTrusted,
 }
 
+impl Flag {
+    /// Returns false if the flag can never be true for a key of this class (`docs/reference/cloudhsm-cli-keys.md` 9).
+    pub fn applies_to(self, class: Class) -> bool {
+        class.can(self) && (self, class) != (Self::Derive, Class::Public)
+    }
+}
+
 /// The flags that are true.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flags(u32);

@@ -2,7 +2,7 @@
 
 use dojo_base::{
     clock::LabTime,
-    crypto::keys::{Algorithm, Curve},
+    crypto::keys::{Algorithm, Curve, Wrapping},
 };
 
 use super::{Change, Class, Flag, Key, KeyOperation, Lifetime, MaskedKey, Source};
@@ -16,6 +16,10 @@ const SHARES_MAX: usize = 7;
 
 /// Bytes of a generic secret at most (`docs/reference/kmu.md` 6.9).
 const SECRET_MAX: usize = 3_583;
+
+/// January 1, 2024, when clusters in FIPS mode dropped Triple DES key generation and PKCS #1 v1.5 key wrapping
+/// (`docs/reference/cloudhsm-cli-keys.md` 4.15).
+const FIPS_DEPRECATION: LabTime = LabTime::from_unix_seconds(1_704_067_200);
 
 type Verdict = Result<(), HsmError>;
 
@@ -43,6 +47,19 @@ impl Hsm {
         }
     }
 
+    /// Checks that the HSM wraps and unwraps keys with this mechanism at the given time.
+    ///
+    /// # Errors
+    /// [`HsmError::PolicyViolation`] if FIPS mode no longer allows the mechanism.
+    pub fn offers_wrapping(&self, at: LabTime, mechanism: &Wrapping) -> Verdict {
+        require(*mechanism != Wrapping::RsaPkcs || self.allows_deprecated(at), HsmError::PolicyViolation)
+    }
+
+    /// Returns true if the mechanisms that NIST disallowed after 2023 are available at the given time.
+    pub fn allows_deprecated(&self, at: LabTime) -> bool {
+        self.policy.kind == DeviceKind::Hsm2mNonFips || at < FIPS_DEPRECATION
+    }
+
     pub(in crate::hsm) fn authorise_key(
         &self,
         at: LabTime,
@@ -56,6 +73,9 @@ impl Hsm {
                 self.check_room_for(keys.len())?;
                 match source {
                     Source::Unwrapped(with) => self.check_use(session, with, Flag::Unwrap, Service::KeyManagement),
+                    Source::Generated if keys.iter().any(|key| key.material.algorithm == Algorithm::Des3) => {
+                        require(self.allows_deprecated(at), HsmError::PolicyViolation)
+                    }
                     Source::Generated | Source::Imported => Ok(()),
                 }
             }
@@ -125,9 +145,9 @@ impl Hsm {
         self.offers(algorithm, if algorithm == Algorithm::Rsa { key.modulus_bits() } else { key.length() })?;
         require(self.key(key.handle).is_none(), HsmError::ObjectExists)?;
         require(key.label.len() <= LABEL_MAX && key.id.0.len() <= LABEL_MAX, HsmError::InvalidInput)?;
-        let is_wrong = |flag| key.has(flag) && !key.class.can(flag);
+        let is_wrong = |flag: Flag| key.has(flag) && !flag.applies_to(key.class);
         require(
-            ![Flag::Wrap, Flag::Unwrap].into_iter().any(is_wrong) && !key.has(Flag::Trusted),
+            ![Flag::Wrap, Flag::Unwrap, Flag::Derive].into_iter().any(is_wrong) && !key.has(Flag::Trusted),
             HsmError::BadAttribute,
         )?;
         for (index, name) in key.shared.iter().enumerate() {
@@ -148,11 +168,10 @@ impl Hsm {
             Change::Id(ref id) if id.0.len() > LABEL_MAX => return Err(HsmError::InvalidInput),
             Change::Label(_) | Change::Persist => true,
             Change::Id(_) => is_newer,
-            Change::Flag(flag @ (Flag::Wrap | Flag::Unwrap), is_on) => !is_on || key.class.can(flag),
-            Change::Flag(
-                Flag::Encrypt | Flag::Decrypt | Flag::Sign | Flag::Verify | Flag::Derive | Flag::Destroyable,
-                _,
-            ) => true,
+            Change::Flag(flag @ (Flag::Wrap | Flag::Unwrap | Flag::Derive), is_on) => {
+                !is_on || flag.applies_to(key.class)
+            }
+            Change::Flag(Flag::Encrypt | Flag::Decrypt | Flag::Sign | Flag::Verify | Flag::Destroyable, _) => true,
             Change::Flag(Flag::Extractable, is_on) => is_newer && !is_on,
             Change::Flag(Flag::Modifiable, is_on) => !is_on,
             Change::Flag(Flag::WrapWithTrusted, is_on) => is_on,
