@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use dojo_base::text::encoding_flaw;
+use dojo_base::diagnosis::{Expected, diagnose};
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{Verdict, first_certificate},
@@ -16,6 +16,8 @@ use super::{
     screen::Screen,
     target::Target,
 };
+
+const NO_CERTIFICATE: &str = "has no complete certificate in PEM format";
 
 /// Runs `hsm-dojo certificate` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
@@ -43,46 +45,43 @@ pub(super) fn read(path: &Path) -> Result<String, Failure> {
     let blocks = pem::parse_many(&bytes).unwrap_or_default();
     let certificates: Vec<_> = blocks.into_iter().filter(|block| block.tag() == "CERTIFICATE").collect();
     let text = pem::encode_many_config(&certificates, pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF));
-    subject(&text).map(|_| text).ok_or_else(|| wrong(&no_certificate(&bytes)))
+    if subject(&text).is_some() {
+        return Ok(text);
+    }
+    Err(match diagnose(&bytes, Expected::Certificate) {
+        Some(diagnosis) => Failure::Usage(format!("--trust-anchor: {} {diagnosis}", path.display())),
+        None => wrong(NO_CERTIFICATE),
+    })
 }
 
 /// Says what is wrong with the file that a tool takes for the trust anchor, and which certificate the lab has.
 pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Option<String> {
     let (path, hsm) = (path.display(), cluster.nodes().first()?.hsm());
     let own = subject(cluster.trust_anchor()).unwrap_or_default();
+    let advice = format!(
+        "The cluster of this lab trusts one certificate, of {own}. hsm-dojo certificate prints it, and hsm-dojo init \
+         --trust-anchor makes a cluster that trusts yours."
+    );
     let cause = match file.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
         None => format!("There is no {path} that can be read"),
         Some((_, Verdict::Right)) => return None,
+        // The tool has already explained what's wrong with the format.
+        Some((bytes, Verdict::NotACertificate)) if diagnose(bytes, Expected::Certificate).is_some() => {
+            return Some(advice);
+        }
         Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
             Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
                 format!("Only the first certificate in {path} counts, and that is one of {subject}")
             }
             Some(subject) if subject == own => format!("{path} is another certificate with the same subject"),
             Some(subject) => format!("{path} is the certificate of {subject}"),
-            None => format!("{path} {}", no_certificate(bytes)),
+            None => format!("{path} {NO_CERTIFICATE}"),
         },
     };
-    Some(format!(
-        "{cause}. The cluster of this lab trusts one certificate, of {own}. hsm-dojo certificate prints it, and hsm-dojo \
-         init --trust-anchor makes a cluster that trusts yours."
-    ))
+    Some(format!("{cause}. {advice}"))
 }
 
 /// Returns the subject of the first certificate in a text.
 fn subject(text: &str) -> Option<String> {
     Some(Certificate::from_der(&first_certificate(text)?).ok()?.tbs_certificate().subject().to_string())
-}
-
-/// Says why a file has no certificate.
-fn no_certificate(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(bytes);
-    match encoding_flaw(bytes) {
-        Some(flaw) => format!("{flaw}; save it as UTF-8 without a byte-order mark"),
-        None if Certificate::from_der(bytes).is_ok() => {
-            "is in DER; openssl x509 -inform DER converts it to PEM".to_owned()
-        }
-        None if text.contains("PRIVATE KEY-----") => "is a private key, and not its certificate".to_owned(),
-        None if text.contains("CERTIFICATE REQUEST-----") => "is a request for a certificate".to_owned(),
-        None => "has no complete certificate in PEM".to_owned(),
-    }
 }

@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use dojo_base::text::encoding_flaw;
+use dojo_base::diagnosis::{Expected, diagnose};
 use dojo_cluster::{
     client::{PORT, SDK_PORT},
     cloudhsm_cli, cmu,
@@ -102,7 +102,7 @@ impl ConfigFile {
                 "There is no {path} that lists servers, neither on this machine nor in the lab.{other}"
             ));
         };
-        if encoding_flaw(&bytes).is_some() {
+        if diagnose(&bytes, Expected::Text).is_some() {
             // The lab has said so.
             return None;
         }

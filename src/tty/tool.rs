@@ -327,11 +327,13 @@ mod tests {
     fn a_configuration_that_is_broken_foreign_or_missing_is_explained() {
         let path = Flavour::Linux.cli_config();
         let unreadable = format!("Could not read configuration file at location {path}\n");
-        for text in ["servers: none", r#"{"servers": []}"#, ""] {
+        for text in ["servers: none", r#"{"servers": []}"#] {
             let (shown, _) = list_users(file(text), |_| {});
             let why = format!("{unreadable}{path} on this machine is no configuration that lists servers: ");
             assert!(shown.starts_with(&why), "{text}: {shown}");
         }
+        let (shown, _) = list_users(file(""), |_| {});
+        assert!(shown.contains(&format!("{path} is empty.")), "{shown}");
         let as_installed = Config::new("", "", &["%%HSM_IP_ADDRESS%%"]).text();
         let (shown, _) = list_users(file(&as_installed), |_| {});
         assert_eq!(shown, "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n");

@@ -3,6 +3,7 @@
 //! answer at every prompt; and a fault at every point of a command.
 
 mod limits;
+mod rejected_files;
 
 use std::rc::Rc;
 

@@ -6,6 +6,7 @@ pub mod bytes;
 pub mod clock;
 pub mod console;
 pub mod crypto;
+pub mod diagnosis;
 pub mod event;
 pub mod program;
 pub mod replay;

@@ -123,12 +123,12 @@ impl Text {
 }
 
 /// Returns what keeps a program that expects plain UTF-8 from reading a text file, as editors of Windows save it.
+#[deprecated(note = "use `diagnosis::diagnose` with `Expected::Text`")]
 pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
-    match bytes {
-        [0xef, 0xbb, 0xbf, ..] => Some("begins with a byte-order mark"),
-        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=255, 0, 1..=255, 0, ..] | [0, 1..=255, 0, 1..=255, ..] => {
-            Some("is in UTF-16")
-        }
+    use crate::diagnosis::{Cause, Expected, diagnose};
+    match diagnose(bytes, Expected::Text)?.cause {
+        Cause::ByteOrderMark => Some("begins with a byte-order mark"),
+        Cause::Utf16 => Some("is in UTF-16"),
         _ => None,
     }
 }

@@ -5,7 +5,7 @@ use dojo_cluster::{client::PORT, inferred, inferred::fill};
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
-use super::lab_world_mut;
+use super::{explain_trust_anchor, lab_world_mut};
 use crate::host::ClientFiles;
 
 /// `configure`.
@@ -86,6 +86,7 @@ fn list_cluster(address: &str, context: &mut ProgramContext) -> Result<(), Strin
     world.clock = world.clock.plus_micros(world.cluster.opening_delay(address, PORT));
     let asked = world.cluster.nodes().iter().position(|node| node.eni_ip == address);
     let Some(first) = asked.filter(|_| world.cluster.is_reached(address, PORT) && world.has_right_certificate()) else {
+        context.console.explain(explain_trust_anchor(world));
         context.refuse("configure", "no-hsm");
         return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
     };

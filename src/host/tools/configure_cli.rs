@@ -3,8 +3,8 @@
 use dojo_base::{
     arguments,
     arguments::{CommandSpec, EarlyExit, Matches, Name, Opt, Value},
+    diagnosis::{self, Expected},
     saved,
-    text::encoding_flaw,
 };
 use dojo_cluster::{
     cloudhsm_cli::{CLIENT_FILES, Config, NO_ADDRESS, SEVERAL_CLUSTERS, other_cluster},
@@ -143,10 +143,10 @@ impl SimpleProgram for ConfigureCli {
         if let Some(cause) = flaw(context) {
             // A learner mends the file in this way. That of a script may be the only copy of its settings.
             if context.has_no_shell() {
-                context.console.notice(format!("{cause}. Nothing was changed. Mend the file, or remove it."));
+                context.console.notice(format!("{cause} Nothing was changed. Fix the file or remove it."));
                 return 1;
             }
-            context.console.notice(format!("{cause}, so a new file takes its place."));
+            context.console.notice(format!("{cause} A new file takes its place."));
         }
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,
@@ -218,10 +218,7 @@ fn flaw(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
     let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
-    Some(match encoding_flaw(bytes) {
-        Some(flaw) => format!("{path} {flaw}"),
-        None => format!("{path} is no configuration ({error})"),
-    })
+    diagnosis::explain(path, bytes, Expected::Text).or_else(|| Some(format!("{path} is no configuration ({error}).")))
 }
 
 /// Changes what the options name, and leaves all other members of the file as they are. No HSM is asked.

@@ -15,7 +15,7 @@ use dojo_cluster::{
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-use super::{lab_world, lab_world_mut};
+use super::{explain_trust_anchor, lab_world, lab_world_mut};
 use crate::host::client::daemon;
 
 /// The utility.
@@ -31,9 +31,13 @@ impl Run for KeyMgmtUtil {
         let world = lab_world_mut(context.world);
         // The machine of a script is taken to run the daemon.
         let daemon = daemon::turn_to(world, has_no_shell, self.kmu.servers());
+        let cannot_start = matches!(event, Event::Started(_)) && daemon == kmu::Daemon::Lost;
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let outcome =
             self.kmu.handle(event, &mut kmu::Context { network, daemon, salt: &world.salt, console: &mut console });
+        if cannot_start {
+            console.explain(explain_trust_anchor(world));
+        }
         context.pass_on(console);
         outcome
     }

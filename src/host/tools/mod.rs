@@ -11,6 +11,7 @@ use std::any::Any;
 
 use dojo_base::{
     clock::Era,
+    diagnosis::{self, Expected},
     program::{Event, Waiting},
     saved::{self, Value},
 };
@@ -24,7 +25,7 @@ use dojo_cluster::{
 use dojo_machine::{Code, Installed, Interactive, ProgramContext, View};
 
 pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil};
-use super::World;
+use super::{ClientPaths, World};
 
 const CMU: Installed = Installed::file("cmu", cmu::PROGRAM);
 const CONFIGURE: Installed = Installed::file("configure", "configure");
@@ -118,6 +119,13 @@ fn turn_to_servers(world: &mut World, servers: &[Server], event: &Event, configu
             _ => servers.iter().map(|server| server.hostname.clone()).collect(),
         });
     }
+}
+
+/// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the cluster doesn't accept it.
+fn explain_trust_anchor(world: &World) -> Option<String> {
+    let path = world.instance.flavour.customer_ca();
+    let file = world.instance.bytes(path).filter(|_| !world.has_right_certificate())?;
+    diagnosis::explain(path, file, Expected::Certificate)
 }
 
 /// Answers `--version` for a program of the Client SDK 5 of 2026. Returns false for any other arguments or machine.

@@ -52,10 +52,3 @@ impl Network<'_> {
         server.forget_session();
     }
 }
-
-/// Says why a configuration cannot be read, where its encoding is the reason. The tool's own error does not show that.
-pub(crate) fn explain_encoding(path: &str, file: Option<&[u8]>, console: &mut dojo_base::console::Console) {
-    if let Some(flaw) = file.and_then(dojo_base::text::encoding_flaw) {
-        console.notice(format!("{path} {flaw}. Save it as UTF-8 without a byte-order mark."));
-    }
-}

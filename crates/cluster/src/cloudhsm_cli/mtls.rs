@@ -7,6 +7,7 @@ use dojo_base::{
         Form, Job, JobOutput, KeyKind,
         x509::{Answer, Certificate, Flaw, Kind, Task},
     },
+    diagnosis::{self, Expected},
     replay::Need,
     saved::{self, Value},
 };
@@ -76,9 +77,13 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         self.require_officer(context)?;
-        let file = given::read(replay, request.option("path").unwrap_or_default())?;
+        let path = request.option("path").unwrap_or_default();
+        let file = given::read(replay, path)?;
+        let explain = || diagnosis::explain(path, file, Expected::Certificate);
         if file.len() > ANCHOR_MAX {
-            return Err(Refusal::new("long-anchor", "Oversized Certificate: Certificate is too long").into());
+            let too_long = || format!("{path} has {} bytes, and the limit is {ANCHOR_MAX}.", file.len());
+            let refusal = Refusal::new("long-anchor", "Oversized Certificate: Certificate is too long");
+            return Err(refusal.explained(explain().unwrap_or_else(too_long)).into());
         }
         let chain = certificates(file, replay)?;
         let is_taken = |one: &Certificate| {
@@ -88,7 +93,7 @@ impl CloudhsmCli {
             context.console.not_simulated("HSM Dojo reads certificates with keys of RSA, P-256 and P-384 only.");
         }
         if chain.is_empty() || !chain.iter().all(is_taken) {
-            return Err(Refusal::new("bad-anchor", inferred::CLI_BAD_ANCHOR).into());
+            return Err(Refusal::new("bad-anchor", inferred::CLI_BAD_ANCHOR).explained(explain()).into());
         }
         self.approve(request, replay, context)?;
         let (pem, all) = (chain.iter().map(in_pem).collect::<String>(), self.known(context));

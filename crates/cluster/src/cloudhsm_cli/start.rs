@@ -4,7 +4,13 @@
 //! The configuration may list one HSM: the tool finds the others through it. An HSM that does not answer is left out,
 //! as long as another one does.
 
-use dojo_base::{arguments::Name, event::ToolEvent, program::Outcome, saved};
+use dojo_base::{
+    arguments::Name,
+    diagnosis::{self, Expected},
+    event::ToolEvent,
+    program::Outcome,
+    saved,
+};
 
 use super::{
     CloudhsmCli, Config, Context, PROGRAM, State, config,
@@ -17,7 +23,7 @@ use super::{
     table,
 };
 use crate::{
-    client::{Connections, Encryption, SDK_PORT, Server, explain_encoding},
+    client::{Connections, Encryption, SDK_PORT, Server},
     hsm::{Closing, MtlsOperation, Operation},
     inferred::fill,
 };
@@ -37,6 +43,8 @@ struct Credentials<'a> {
     trust_anchor: &'a [u8],
     /// The trust anchors of the HSMs that have issued the certificate of the client.
     issuers: Vec<String>,
+    /// What's wrong with the format of the client's certificate or key, if no trust anchor accepts them.
+    client_notice: Option<String>,
 }
 
 impl CloudhsmCli {
@@ -62,7 +70,7 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Outcome {
         let tree = file.as_ref().and_then(|file| saved::parse(&String::from_utf8_lossy(file)).ok()).unwrap_or_default();
-        explain_encoding(path, file.as_deref(), context.console);
+        context.console.explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
         let servers = saved::read_tree(&tree).map_err(|_| config::unreadable(path)).and_then(Config::all_servers);
         let link = |(index, servers)| (Link::new(&tree["clusters"][index]["cluster"]), Connections::new(servers));
         self.others = match servers {
@@ -99,7 +107,9 @@ impl CloudhsmCli {
             Err(Stop::Waits(wants)) => self.stay(State::Starting { then, given, wants }),
             Err(Stop::Ended(refusal)) => {
                 self.close(Closing::Quit, context);
-                fail(refusal.id, &refusal.text, context)
+                let outcome = fail(refusal.id, &refusal.text, context);
+                context.console.explain(refusal.notice);
+                outcome
             }
             Ok(()) => {
                 context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
@@ -141,11 +151,19 @@ impl CloudhsmCli {
             replay.read(path)?.ok_or_else(|| Stop::from(missing()))
         };
         let trust_anchor = read("hsm_ca_file", &self.link.trust_anchor)?;
-        let Some([certificate, key]) = &self.link.client else {
-            return Ok(Credentials { trust_anchor, issuers: Vec::new() });
+        let Some([certificate_path, key_path]) = &self.link.client else {
+            return Ok(Credentials { trust_anchor, issuers: Vec::new(), client_notice: None });
         };
-        let (certificate, key) = (read(CLIENT_FILES[0], certificate)?, read(CLIENT_FILES[1], key)?);
-        Ok(Credentials { trust_anchor, issuers: mtls::issuers(certificate, key, replay, context)? })
+        let certificate = read(CLIENT_FILES[0], certificate_path)?;
+        let key = read(CLIENT_FILES[1], key_path)?;
+        let issuers = mtls::issuers(certificate, key, replay, context)?;
+        let client_notice = if issuers.is_empty() {
+            diagnosis::explain(certificate_path, certificate, Expected::Certificate)
+                .or_else(|| diagnosis::explain(key_path, key, Expected::PrivateKey))
+        } else {
+            None
+        };
+        Ok(Credentials { trust_anchor, issuers, client_notice })
     }
 
     /// Opens and encrypts a session on each HSM of the present cluster.
@@ -165,8 +183,15 @@ impl CloudhsmCli {
             }
             match self.connections.encrypt(index, Some(credentials.trust_anchor), network) {
                 Ok(Encryption::Done) => {}
-                Ok(_) => failure = Some(Refusal::new("wrong-certificate", UNREACHABLE)),
-                Err(_) => failure = Some(Refusal::new("not-mutual", NOT_ADMITTED)),
+                Ok(_) => {
+                    let path = &self.link.trust_anchor;
+                    let notice = diagnosis::explain(path, credentials.trust_anchor, Expected::Certificate);
+                    failure = Some(Refusal::new("wrong-certificate", UNREACHABLE).explained(notice));
+                }
+                Err(_) => {
+                    failure =
+                        Some(Refusal::new("not-mutual", NOT_ADMITTED).explained(credentials.client_notice.clone()));
+                }
             }
         }
         let nobody = self.connections.connected().is_empty().then(|| Refusal::new("no-hsm", UNREACHABLE));

@@ -3,7 +3,11 @@
 use std::collections::BTreeMap;
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use dojo_base::{event::ToolEvent, saved};
+use dojo_base::{
+    diagnosis::{self, Expected},
+    event::ToolEvent,
+    saved,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -90,9 +94,16 @@ fn text_of(file: &impl Serialize) -> String {
     saved::write_indented(file) + "\n"
 }
 
-fn read_file<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Refusal> {
-    let file = saved::read(&String::from_utf8_lossy(bytes));
-    file.map_err(|_| Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE))
+fn bad_token_file(notice: String) -> Stop {
+    Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE).explained(notice).into()
+}
+
+fn read_token_file<T: serde::de::DeserializeOwned>(replay: &mut Replay, path: &str) -> Result<T, Stop> {
+    let bytes = given::read(replay, path)?;
+    saved::read(&String::from_utf8_lossy(bytes)).map_err(|error| {
+        let wrong_shape = || format!("{path} is valid JSON, but not the token file that this command needs: {error}.");
+        bad_token_file(diagnosis::explain(path, bytes, Expected::Json).unwrap_or_else(wrong_shape))
+    })
 }
 
 /// Returns the service that an option names.
@@ -154,15 +165,15 @@ impl CloudhsmCli {
         let file = TokenFile { version: VERSION.to_owned(), tokens: records.iter().map(unsigned).collect() };
         given::write(replay, path, text_of(&file))?;
         let answer = replay.line(SIGNED_PATH)?;
-        let signed: TokenFile =
-            read_file(given::read(replay, if answer.trim().is_empty() { path } else { answer.trim() })?)?;
-        let new_key = match registers {
-            true => {
-                let path = replay.line(KEY_PATH)?;
-                Some(String::from_utf8_lossy(given::read(replay, path.trim())?).into_owned())
-            }
-            false => None,
+        let signed: TokenFile = read_token_file(replay, if answer.trim().is_empty() { path } else { answer.trim() })?;
+        let key_file = if registers {
+            let path = replay.line(KEY_PATH)?.trim();
+            Some((path, given::read(replay, path)?))
+        } else {
+            None
         };
+        let new_key = key_file.map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned());
+        let mut notice = None;
         let mut factors = Factors::new();
         for (server, record) in records {
             let Some(key) = new_key.clone().or_else(|| self.factor_key(server, request, context)) else { continue };
@@ -171,7 +182,12 @@ impl CloudhsmCli {
             let signature =
                 signed.tokens.iter().find(|token| token.unsigned == own).map(|token| Proof::decoded(&token.signed));
             let answer = replay.job(Proof::job(&key, digest.clone(), signature.unwrap_or_default()))?;
+            notice = key_file.and_then(|(path, bytes)| Proof::explain_key(path, bytes, answer));
             factors.insert(server, Proof::new(&key, digest, answer));
+        }
+        // The command may be replayed again for its approvals, and the notice should appear only once.
+        if replay.is_caught_up() {
+            context.console.explain(notice);
         }
         Ok(factors)
     }
@@ -202,7 +218,7 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &Context,
     ) -> Result<Approvals, Stop> {
-        let file: QuorumFile = read_file(given::read(replay, path)?)?;
+        let file: QuorumFile = read_token_file(replay, path)?;
         if file.signatures.is_empty() {
             return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
         }
@@ -318,16 +334,20 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<(String, UserType), Stop> {
         let path = |name| request.option(name).unwrap_or_default();
-        let key = String::from_utf8_lossy(given::read(replay, path("public-key"))?).into_owned();
-        let file: TokenFile = read_file(given::read(replay, path("signed-token"))?)?;
-        let token = file.tokens.first().ok_or_else(|| Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE))?;
+        let key_file = given::read(replay, path("public-key"))?;
+        let key = String::from_utf8_lossy(key_file);
+        let file: TokenFile = read_token_file(replay, path("signed-token"))?;
+        let no_tokens = || bad_token_file(format!("The list of tokens in {} is empty.", path("signed-token")));
+        let token = file.tokens.first().ok_or_else(no_tokens)?;
         let digest = Proof::decoded(&token.unsigned);
         let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(&token.signed)))?;
         let proof = &Proof::new(&key, digest, answer);
         let user = self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
         let (name, user_type) = (user.name().to_owned(), user.user_type());
         let operation = Operation::RegisterQuorumKey { user_type, name: &name, proof };
-        succeeded(&self.perform(&operation, context))?;
+        succeeded(&self.perform(&operation, context)).map_err(|error| {
+            Refusal::from(error).explained(Proof::explain_key(path("public-key"), key_file, answer))
+        })?;
         Ok((name, user_type))
     }
 

@@ -4,7 +4,11 @@
 //! A server that does not answer ends the utility. A server whose cluster certificate cannot be verified does not: the
 //! utility continues in limited commands mode, until `enable_e2e` succeeds.
 
-use dojo_base::{event::ToolEvent, program::Outcome};
+use dojo_base::{
+    diagnosis::{self, Expected},
+    event::ToolEvent,
+    program::Outcome,
+};
 
 use super::{
     Cmu, Context, PROGRAM, Request, State,
@@ -12,7 +16,7 @@ use super::{
     config, wording,
 };
 use crate::{
-    client::{Connections, OpenError, PORT, explain_encoding},
+    client::{Connections, OpenError, PORT},
     hsm::Closing,
     inferred,
 };
@@ -33,7 +37,7 @@ impl Cmu {
     pub(super) fn configured(&mut self, path: &str, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
         let Some(servers) = file.as_ref().and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok()) else {
             context.console.line(&inferred::fill(inferred::CONFIG_UNREADABLE, &[("path", path)]));
-            explain_encoding(path, file.as_deref(), context.console);
+            context.console.explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
             commands::report_start("config-file", context);
             return Outcome::Ended(1);
         };

@@ -321,6 +321,11 @@ impl Target<'_> {
         &self.connections.servers()[self.index]
     }
 
+    /// Returns true for the first server that a command runs on, where a notice about the whole command belongs.
+    pub fn is_first(&self) -> bool {
+        self.server_mode || self.index == 0
+    }
+
     pub fn perform(&mut self, operation: &Operation, context: &mut Context) -> Result<Reply, HsmError> {
         self.connections.perform(self.index, operation, &mut context.network)
     }

@@ -4,6 +4,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::Bytes,
     crypto::{Job, JobOutput, KeyKind},
+    diagnosis::{self, Expected},
 };
 use serde::{Deserialize, Serialize};
 
@@ -43,6 +44,20 @@ impl Proof {
     /// Returns the job that checks a signature.
     pub fn job(key: &str, digest: Vec<u8>, signature: Vec<u8>) -> Job {
         Job::Verify { key: Bytes(key.as_bytes().to_vec()), digest: Bytes(digest), signature: Bytes(signature) }
+    }
+
+    /// Explains why an HSM won't register the public key in a file. `answer` is the output of [`Self::job`] for it.
+    pub fn explain_key(path: &str, file: &[u8], answer: &JobOutput) -> Option<String> {
+        let found = match answer {
+            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), .. } => return None,
+            JobOutput::Verified { kind: KeyKind::Rsa(bits), .. } => format!("is a {bits}-bit RSA key"),
+            JobOutput::Verified { .. } => "is an EC key".to_owned(),
+            _ => match diagnosis::diagnose(file, Expected::PublicKey) {
+                Some(diagnosis) => return Some(format!("{path} {diagnosis}")),
+                None => "isn't a supported key".to_owned(),
+            },
+        };
+        Some(format!("{path} {found}. The HSM only accepts {KEY_BITS}-bit RSA keys for signing tokens."))
     }
 
     /// Returns what the answer to that job proves.

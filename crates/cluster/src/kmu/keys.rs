@@ -1,6 +1,10 @@
 //! The commands about keys that exist (`docs/reference/kmu.md` 6.12 to 6.18).
 
-use dojo_base::{bytes::to_hex, event::ToolEvent};
+use dojo_base::{
+    bytes::to_hex,
+    diagnosis::{self, Cause, Expected},
+    event::ToolEvent,
+};
 
 use super::{
     Answer, Context, Kmu, PROGRAM, Replay,
@@ -90,6 +94,9 @@ impl Kmu {
         let mut found = self.connections.keys(context.network.cluster);
         found.retain(|found| self.device(found.servers()[0], context).is_ok_and(|(hsm, _)| fits(hsm, found.key())));
         let handles: Vec<_> = found.iter().map(|found| found.key().handle).collect();
+        if let Some(file) = modulus.filter(|_| handles.is_empty()) {
+            context.console.explain(explain_modulus(request.text("-m"), file));
+        }
         context.console.report(ToolEvent::new("keys-listed").with("program", PROGRAM).with("verbose", false));
         Ok(wording::found(&handles, &self.nodes(&answers, context)))
     }
@@ -185,6 +192,17 @@ impl Kmu {
 
 fn unopened(reason: &'static str, path: &str) -> Failure {
     Failure { reason, text: format!("\n{}\n", fill(inferred::FILE_NOT_OPENED, &[("path", path)])) }
+}
+
+/// Explains why the file passed to `findKey -m` can't match any key.
+fn explain_modulus(path: &str, file: &[u8]) -> Option<String> {
+    match diagnosis::diagnose(file, Expected::PublicKey).map(|diagnosis| diagnosis.cause) {
+        Some(Cause::NotPem) => None,
+        Some(Cause::Empty | Cause::Utf16) => diagnosis::explain(path, file, Expected::Text),
+        _ => Some(format!(
+            "{path} is a key or certificate file, but -m needs only the modulus, as getAttribute writes it."
+        )),
+    }
 }
 
 /// Returns true if a file has the modulus of a key: as bytes, or as `getAttribute` writes it.

@@ -4,6 +4,7 @@
 use dojo_base::{
     bytes::Bytes,
     crypto::keys::{Algorithm, Answer, Material, Reading, Task},
+    diagnosis::{self, Expected},
     saved::Value,
 };
 use serde_json::json;
@@ -140,11 +141,16 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         self.check_new_key(request, context)?;
         let template = Template::new(request, Class::Public, "")?;
-        let file = Bytes(given::read(replay, request.option("path").unwrap_or_default())?.to_vec());
+        let path = request.option("path").unwrap_or_default();
+        let file = given::read(replay, path)?;
         let reading =
             if request.option("key-type-class") == Some("ec-public") { Reading::EcPublic } else { Reading::RsaPublic };
-        let Answer::Key(material) = compute(&Task::Read(reading, file), replay)? else {
-            return Err(HsmError::BadPublicKey.into());
+        let Answer::Key(material) = compute(&Task::Read(reading, Bytes(file.to_vec())), replay)? else {
+            let notice = diagnosis::explain(path, file, Expected::PublicKey).unwrap_or_else(|| {
+                let algorithm = if reading == Reading::EcPublic { "EC" } else { "RSA" };
+                format!("{path} doesn't contain a supported {algorithm} public key. Check --key-type-class.")
+            });
+            return Err(Refusal::from(HsmError::BadPublicKey).explained(notice).into());
         };
         let servers = self.connections.connected();
         let objects = self.store(vec![template.key(material)], Source::Imported, &servers, &[], context)?;

@@ -1,6 +1,9 @@
 //! `enable_e2e` (`docs/reference/cmu.md` 9.6), and what it shares with the start of the utility.
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{
+    diagnosis::{self, Expected},
+    event::ToolEvent,
+};
 
 use super::refused;
 use crate::{
@@ -43,6 +46,12 @@ pub fn encrypt(target: &mut Target, file: Option<&[u8]>, context: &mut Context) 
         Encryption::NoFile => wording::unencrypted(index, server, &wording::missing_certificate(server), true),
     };
     context.console.print(&lines);
+    let path = &server.owner_cert_path;
+    let is_repeat =
+        !target.is_first() && target.connections.servers()[..index].iter().any(|other| other.owner_cert_path == *path);
+    if encryption == Encryption::NotACertificate && !is_repeat {
+        context.console.explain(file.and_then(|file| diagnosis::explain(path, file, Expected::Certificate)));
+    }
     Ok(encryption == Encryption::Done)
 }
 

@@ -1,7 +1,10 @@
 //! Quorum authentication: `registerQuorumPubKey`, `getToken`, `approveToken`, `listTokens`, `delToken`, `getMValue`,
 //! `setMValue` (`docs/reference/cmu.md` 9.23 to 9.29).
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{
+    diagnosis::{self, Expected},
+    event::ToolEvent,
+};
 use sha2::{Digest, Sha256};
 
 use super::{param, read_file, users, write_file};
@@ -107,15 +110,20 @@ fn read_registration(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Ne
 
 fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (user_type, name) = (users::user_type(task.request.word(0))?, task.request.word(1));
-    let [token, signature, key] = task.files()[..] else { return Err(HsmError::InvalidInput.into()) };
-    let (key, digest) = (String::from_utf8_lossy(key), Sha256::digest(token).to_vec());
+    let [token, signature, key_file] = task.files()[..] else { return Err(HsmError::InvalidInput.into()) };
+    let (key, digest) = (String::from_utf8_lossy(key_file), Sha256::digest(token).to_vec());
     let answer = task.replay().job(Proof::job(&key, digest.clone(), signature.to_vec()))?;
     let proof = &Proof::new(&key, digest, answer);
     // A device takes the key of a crypto user, too. This utility is documented for officers only.
     if target.server().logged_in(context.network.cluster).is_some_and(|user| !user.user_type().is_officer()) {
         return Err(HsmError::NotPermitted.into());
     }
-    target.perform(&Operation::RegisterQuorumKey { user_type, name, proof }, context)?;
+    let registered = target.perform(&Operation::RegisterQuorumKey { user_type, name, proof }, context);
+    if registered.is_err() && target.is_first() {
+        context.console.explain(diagnosis::explain(task.request.word(3), signature, Expected::Binary));
+        context.console.explain(Proof::explain_key(task.request.word(4), key_file, answer));
+    }
+    registered?;
     let (user, origin) = (name.to_owned(), target.origin(context));
     context.console.report(ToolEvent::new("quorum-key-registered").with("user", user).with_all(origin.fields()));
     Ok(Next::Done)
@@ -157,11 +165,14 @@ fn write_tokens(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, S
 }
 
 /// Reads the approval file, and the files that it names.
-fn read_approvals(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
+fn read_approvals(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let mut replay = task.replay();
-    read_file(&mut replay, task.request.word(0))?;
-    let damaged = || Refusal { id: "approval-file", reason: inferred::BAD_APPROVAL_FILE.to_owned() };
-    let file = approval_file(task).ok_or_else(damaged)?;
+    let path = task.request.word(0);
+    let bytes = read_file(&mut replay, path)?;
+    let Some(file) = approval_file(task) else {
+        context.console.explain(diagnosis::explain(path, bytes, Expected::Text));
+        return Err(Refusal { id: "approval-file", reason: inferred::BAD_APPROVAL_FILE.to_owned() }.into());
+    };
     read_file(&mut replay, &file.token)?;
     for approver in &file.approvers {
         read_file(&mut replay, &approver.signature)?;
@@ -182,15 +193,21 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
     let digest = Sha256::digest(records).to_vec();
     let mut replay = task.replay();
     let mut approvals = Vec::new();
-    for (approver, signature) in file.approvers.into_iter().zip(signatures) {
+    for (approver, signature) in file.approvers.iter().zip(signatures) {
         let user = target.known_user(approver.user_type, &approver.name, context);
         // The server refuses an approver without a key.
         let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default();
         let answer = replay.job(Proof::job(key, digest.clone(), signature.to_vec()))?;
         let proof = Proof::new(key, digest.clone(), answer);
-        approvals.push(Approval { user_type: approver.user_type, name: approver.name, proof });
+        approvals.push(Approval { user_type: approver.user_type, name: approver.name.clone(), proof });
     }
     let answer = target.perform(&Operation::ApproveToken { records, approvals: &approvals }, context);
+    if answer.is_err() && target.is_first() {
+        context.console.explain(diagnosis::explain(&file.token, records, Expected::Binary));
+        for (approver, signature) in file.approvers.iter().zip(signatures) {
+            context.console.explain(diagnosis::explain(&approver.signature, signature, Expected::Binary));
+        }
+    }
     answer.map_err(|error| match error {
         HsmError::NoSuchUser => Refusal::from(error).called("approver-unknown"),
         HsmError::QuorumMissing => Refusal::from(error).called("approval-too-few"),

@@ -5,7 +5,10 @@
 //! server then checks its own signature.
 
 use base64::{Engine, prelude::BASE64_STANDARD};
-use dojo_base::saved;
+use dojo_base::{
+    diagnosis::{self, Expected},
+    saved,
+};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
@@ -58,8 +61,11 @@ pub fn exchange_file(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> R
         context.console.print(&wording::authentication_data(&path));
     }
     let answer = replay.line(wording::ENTER_FILENAME)?;
-    read_file(&mut replay, chosen(answer, &path))?;
+    let signed_path = chosen(answer, &path);
+    let signed = read_file(&mut replay, signed_path)?;
     context.console.print("\n");
+    // Every server rejects a file that can't be parsed, and their error only mentions the signature.
+    context.console.explain(diagnosis::explain(signed_path, signed, Expected::Json));
     Ok(Next::Done)
 }
 
