@@ -182,3 +182,31 @@ fn a_full_pipe_is_reported() {
     assert_ne!(status, 0);
     assert!(shell.0.notices.iter().any(|notice| notice.contains("limit of 8 MiB")), "{:?}", shell.0.notices);
 }
+
+#[test]
+fn text_programs_report_bytes_that_they_cannot_preserve() {
+    let mut shell = Shell::new(Preset::Single, Flavour::Linux);
+    shell.ok(r"printf 'caf\xe9\n' >latin1; echo café >utf8");
+    for line in [
+        "sed s/a/b/ FILE FILE",
+        "awk 1 FILE",
+        "rev FILE",
+        "paste FILE",
+        "column -t FILE",
+        "cut -c 1-4 FILE",
+        "xargs echo <FILE",
+        "x=$(cat FILE)",
+        "read x <FILE",
+        "cat FILE | read x",
+    ] {
+        shell.0.notices.clear();
+        shell.run(&line.replace("FILE", "utf8"));
+        assert_eq!(shell.0.notices, [""; 0], "{line}");
+        shell.run(&line.replace("FILE", "latin1"));
+        assert_eq!(shell.0.notices.len(), 1, "{line}");
+        assert!(shell.0.notices[0].contains("only handles UTF-8"), "{line}");
+    }
+    shell.0.notices.clear();
+    assert_eq!(shell.ok("cut -b 4 latin1 | xxd -p"), "e90a\n");
+    assert_eq!(shell.0.notices, [""; 0]);
+}

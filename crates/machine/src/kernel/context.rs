@@ -379,6 +379,19 @@ impl ProgramContext<'_> {
         127
     }
 
+    /// Reports input that `reader` is about to decode as UTF-8 but that isn't valid, since the real program would keep
+    /// the original bytes. Returns true if there was anything to report.
+    pub fn report_invalid_utf_8(&mut self, reader: &str, bytes: &[u8]) -> bool {
+        let is_invalid = str::from_utf8(bytes).is_err();
+        if is_invalid {
+            self.console.not_simulated(format!(
+                "In {SIMULATOR}, {reader} only handles UTF-8 text, so other bytes in its input were replaced with U+FFFD. \
+                 Encode binary data with base64 or xxd first."
+            ));
+        }
+        is_invalid
+    }
+
     /// Says that only the learner's own computer has this program. Returns the exit status.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(

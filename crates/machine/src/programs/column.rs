@@ -31,6 +31,10 @@ impl Filter for Column {
         Ok(options.operands)
     }
 
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.kept.add(bytes, Self::NAME, context)
     }

@@ -75,6 +75,10 @@ impl Filter for Cut {
         Ok(options.operands)
     }
 
+    fn decodes_input(&self) -> bool {
+        self.unit != 'b'
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut cut = Vec::with_capacity(bytes.len());
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {

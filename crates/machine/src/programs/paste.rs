@@ -52,6 +52,10 @@ impl Filter for Paste {
         self.inputs.push(BufferedInput::default());
     }
 
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         self.inputs.last_mut().map_or(Wants::More, |input| input.add(bytes, Self::NAME, context))
     }

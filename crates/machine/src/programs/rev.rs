@@ -23,6 +23,10 @@ impl Filter for Rev {
         Ok(parse(Self::NAME, arguments, &[], "hV", context)?.operands)
     }
 
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         for line in String::from_utf8_lossy(bytes).split_inclusive('\n') {
             let (text, end) = line.strip_suffix('\n').map_or((line, ""), |text| (text, "\n"));

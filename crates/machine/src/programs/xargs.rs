@@ -61,6 +61,7 @@ impl Run for Xargs {
             },
             Event::Line(line) => self.handle(Event::Bytes((line + "\n").into_bytes()), context),
             Event::EndOfInput => {
+                context.report_invalid_utf_8("xargs", &self.input.bytes.0);
                 if let Err(kind) = self.divide() {
                     context.error_line(&format!(
                         "xargs: unmatched {kind} quote; by default quotes are special to xargs unless you use the -0 option"

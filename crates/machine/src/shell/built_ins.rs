@@ -295,6 +295,7 @@ impl Shell {
             return Started::Waits;
         }
         let line = context.pipes.take_line(pipe);
+        context.report_invalid_utf_8("read", &line);
         let text = String::from_utf8_lossy(&line).into_owned();
         let whole = text.strip_suffix('\n');
         self.status = i32::from(whole.is_none());

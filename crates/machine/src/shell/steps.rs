@@ -227,6 +227,7 @@ impl Shell {
         self.status = status;
         if let Some(pipe) = self.bash.capture.take() {
             let output = context.pipes.take(pipe);
+            context.report_invalid_utf_8("command substitution", &output);
             self.bash.outputs.push(String::from_utf8_lossy(&output).trim_end_matches('\n').replace('\0', ""));
         }
         if status == INTERRUPTED {

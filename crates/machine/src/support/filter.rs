@@ -89,6 +89,11 @@ pub trait Filter {
     /// The exit status, after the program has said what is wrong.
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32>;
 
+    /// Returns true if the program decodes its input as UTF-8, so that other bytes don't survive in its output.
+    fn decodes_input(&self) -> bool {
+        false
+    }
+
     /// Learns that the next input begins: a file, or standard input (`None`).
     fn begin(&mut self, _file: Option<&str>, _context: &mut ProgramContext) {}
 
@@ -126,6 +131,9 @@ pub struct FilterProgram<F> {
     rest: BufferedInput,
     /// Exit status of a file that could not be read.
     failure: i32,
+    /// Input that isn't UTF-8 has already been reported.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_reported_encoding: bool,
 }
 
 impl<F: Filter> Interactive for FilterProgram<F> {}
@@ -149,7 +157,7 @@ impl<F: Filter> Run for FilterProgram<F> {
                 if whole.is_empty() {
                     return Outcome::Running;
                 }
-                match self.filter.take(&whole, context) {
+                match self.take(&whole, context) {
                     Wants::More => return Outcome::Running,
                     Wants::Next => self.filter.end(context),
                     Wants::Nothing => return self.finish(context),
@@ -158,7 +166,7 @@ impl<F: Filter> Run for FilterProgram<F> {
             }
             Event::EndOfInput => {
                 let rest = std::mem::take(&mut self.rest).bytes.0;
-                if !rest.is_empty() && self.filter.take(&rest, context) == Wants::Nothing {
+                if !rest.is_empty() && self.take(&rest, context) == Wants::Nothing {
                     return self.finish(context);
                 }
                 self.filter.end(context);
@@ -173,6 +181,13 @@ impl<F: Filter> Run for FilterProgram<F> {
 }
 
 impl<F: Filter> FilterProgram<F> {
+    fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
+        if self.filter.decodes_input() && !self.has_reported_encoding {
+            self.has_reported_encoding = context.report_invalid_utf_8(F::NAME, bytes);
+        }
+        self.filter.take(bytes, context)
+    }
+
     /// Goes through the files up to standard input, or to the end.
     fn read_files(&mut self, context: &mut ProgramContext) -> Outcome {
         while let Some(file) = self.files.pop_front() {
@@ -207,7 +222,7 @@ impl<F: Filter> FilterProgram<F> {
                 }
             };
             self.filter.begin(Some(&file), context);
-            if !bytes.is_empty() && self.filter.take(&bytes, context) == Wants::Nothing {
+            if !bytes.is_empty() && self.take(&bytes, context) == Wants::Nothing {
                 return self.finish(context);
             }
             self.filter.end(context);

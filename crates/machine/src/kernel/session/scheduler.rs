@@ -134,6 +134,7 @@ impl Session {
                     self.with(id, world, console, |_, context| context.print(&prompt.text));
                 }
                 let line = self.pipes.take_line(pipe);
+                self.with(id, world, console, |program, context| context.report_invalid_utf_8(program.name(), &line));
                 match line.strip_suffix(b"\n") {
                     // For a shell, a line without its end is none.
                     None if self.processes.0[index].program.as_shell().is_some() => Event::Bytes(line),

@@ -120,6 +120,10 @@ impl Filter for Awk {
         self.variables.insert("FNR".into(), Datum::Number(0.0));
     }
 
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         if &*self.variable("RS").text() == "\n" {

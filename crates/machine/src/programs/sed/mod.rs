@@ -128,6 +128,10 @@ impl Filter for Sed {
         }
     }
 
+    fn decodes_input(&self) -> bool {
+        true
+    }
+
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
         self.lines.extend(text.split_inclusive('\n').map(String::from));
