@@ -7,7 +7,13 @@
 
 #![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "build script")]
 
-use std::{env, error::Error, fmt::Write, fs, path::Path};
+use std::{
+    env,
+    error::Error,
+    fmt::Write,
+    fs, io,
+    path::{Path, PathBuf},
+};
 
 use dojo_lesson::{Lesson, loader};
 use serde_json::json;
@@ -69,12 +75,21 @@ const LESSONS: &[&str] = &[
 /// What several lessons share.
 const SHARED: &str = "static/courses/shared.toml";
 
-/// The sources of the simulation.
-const SIMULATION: [&str; 8] =
-    ["Cargo.lock", "crates", "src/course", "src/host", "src/lab", "src/results", "static/assets.pem", "static/courses"];
+/// Everything that is compiled into the program. A test checks that every included file is in here.
+const SOURCES: [&str; 9] = [
+    "Cargo.lock",
+    "Cargo.toml",
+    "build.rs",
+    "crates",
+    "src",
+    "static/assets.pem",
+    "static/courses",
+    "static/lesson-template.toml",
+    "static/lesson.schema.json",
+];
 
 fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rustc-env=HSM_DOJO_BUILD={}", build()?);
+    println!("cargo::rustc-env=HSM_DOJO_BUILD={}", source_digest()?);
     let out = env::var("OUT_DIR")?;
     let out = Path::new(&out);
     let texts = out.join("lessons");
@@ -109,33 +124,40 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Returns a digest of all that decides what inputs lead to. A result names it, because a replay needs the same.
-fn build() -> Result<String, Box<dyn Error>> {
-    let mut digest = Sha256::new();
-    for path in SIMULATION {
+/// Returns a digest of the sources. A result records it, because only the same program is sure to replay it.
+fn source_digest() -> io::Result<String> {
+    for path in SOURCES {
         println!("cargo::rerun-if-changed={path}");
-        add_files(Path::new(path), &mut digest)?;
+    }
+    let mut digest = Sha256::new();
+    for file in source_files(Path::new(""))? {
+        let mut bytes = fs::read(file)?;
+        // A checkout with Windows line endings is the same version.
+        bytes.retain(|byte| *byte != b'\r');
+        digest.update(bytes);
     }
     Ok(digest.finalize()[..4].iter().map(|byte| format!("{byte:02x}")).collect())
 }
 
-fn add_files(path: &Path, digest: &mut Sha256) -> Result<(), Box<dyn Error>> {
-    if path.is_dir() {
-        let mut paths =
-            fs::read_dir(path)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>, std::io::Error>>()?;
-        paths.sort();
-        return paths.iter().try_for_each(|path| add_files(path, digest));
+/// Lists the files in [`SOURCES`], in a fixed order and without the temporary files that editors leave behind.
+pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    let mut queue = SOURCES.map(|path| root.join(path)).to_vec();
+    while let Some(path) = queue.pop() {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name.starts_with(['.', '#']) || ["~", ".bak", ".orig", ".rej"].iter().any(|end| name.ends_with(end)) {
+            continue;
+        }
+        if path.is_dir() {
+            for entry in fs::read_dir(&path)? {
+                queue.push(entry?.path());
+            }
+        } else {
+            files.push(path);
+        }
     }
-    // Neither the files of an editor nor the line ends of a checkout make another version.
-    let is_hidden = path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."));
-    if !is_hidden
-        && path
-            .extension()
-            .is_some_and(|end| ["rs", "toml", "json", "pem", "txt", "lock"].iter().any(|own| end == *own))
-    {
-        digest.update(fs::read_to_string(path)?.replace('\r', ""));
-    }
-    Ok(())
+    files.sort();
+    Ok(files)
 }
 
 fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {

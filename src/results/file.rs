@@ -14,7 +14,7 @@ use crate::{
     view,
 };
 
-/// This program: its release, and a digest of the sources of the simulation (`build.rs`).
+/// This program: its release, and a digest of its sources (`build.rs`).
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+", env!("HSM_DOJO_BUILD"));
 
 /// Characters of a name.

@@ -81,6 +81,7 @@ mod tasks;
 mod tidy;
 mod transcript_files;
 mod transcripts;
+mod version_digest;
 mod view;
 mod waiting_programs;
 mod walk_through;
