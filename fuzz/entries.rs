@@ -246,6 +246,7 @@ fn run_until_idle(lab: &mut Lab, terminal: TerminalId, mut effects: Vec<Effect>)
                 continue;
             }
             Some(Effect::ReadFile(path)) => Input::File(configuration(lab.world(), path)),
+            Some(Effect::DigestFile { .. }) => Input::File(Err(FileFailure)),
             Some(Effect::WriteFile { .. }) => Input::File(Ok(Vec::new())),
             _ => return,
         };
