@@ -274,6 +274,7 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         instance: install::instance(flavour, &names, software),
         account: None,
         certificates: None,
+        real_time: None,
         salt,
         whole: true,
         unsupported: Default::default(),
@@ -293,6 +294,7 @@ fn empty(flavour: Flavour, era: Era, seed: u64, software: Software) -> World {
         whole: true,
         unsupported: Default::default(),
         certificates: None,
+        real_time: None,
     };
     world.begin_at(era.beginning());
     world

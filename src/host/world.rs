@@ -45,6 +45,10 @@ pub struct World {
     /// The texts of the devices' certificates. A lab lends them while programs run; they are no part of the state.
     #[serde(skip)]
     pub certificates: Option<Rc<Certificates>>,
+    /// What [`Lab::set_real_time`](crate::lab::Lab::set_real_time) was given. Like the certificates, it's only set
+    /// while programs run.
+    #[serde(skip)]
+    pub real_time: Option<u64>,
 }
 
 /// Reads a machine, which has saved only the names of its certificates and keys.

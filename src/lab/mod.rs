@@ -70,6 +70,8 @@ pub struct Lab {
     /// The texts of the devices' certificates. The front end sets them. They are not saved, and undo and reset keep
     /// them.
     certificates: Option<Rc<Certificates>>,
+    /// See [`Lab::set_real_time`]. It isn't saved.
+    real_time: Option<u64>,
     /// Runs the cryptographic jobs of programs. Without it the front end does.
     run_job: Option<fn(&Job) -> JobOutput>,
 }
@@ -100,7 +102,24 @@ impl Lab {
 
     fn in_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
         let (history, tally, attempts) = (UndoHistory::default(), Tally::default(), Vec::new());
-        Self { start, lesson, own: None, state, history, tally, attempts, certificates: None, run_job: RUN_JOB }
+        Self {
+            start,
+            lesson,
+            own: None,
+            state,
+            history,
+            tally,
+            attempts,
+            certificates: None,
+            real_time: None,
+            run_job: RUN_JOB,
+        }
+    }
+
+    /// Tells the lab the real Unix time, in seconds. A front end that serves real files calls this, because the dates
+    /// in real certificates come from the real clock, which can be months away from lab time.
+    pub fn set_real_time(&mut self, unix_seconds: u64) {
+        self.real_time = Some(unix_seconds);
     }
 
     /// Hands the lab the texts of the devices' certificates. Without them `getCert` asks the learner to try again.

@@ -139,6 +139,7 @@ impl Lab {
         let Some(session) = sessions.get_mut(&id) else { return };
         let prompt = session.prompt(world);
         world.certificates.clone_from(&self.certificates);
+        world.real_time = self.real_time;
         let had_token = has_token(session, world);
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
@@ -175,6 +176,7 @@ impl Lab {
             _ => {}
         }
         world.certificates = None;
+        world.real_time = None;
         if had_token && !has_token(session, world) {
             console.report(ToolEvent::new("token-gone"));
         }

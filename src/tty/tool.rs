@@ -5,7 +5,7 @@
 use std::{fs::File, rc::Rc, time::Duration};
 
 use dojo_base::{clock::LabTime, crypto::keys::Hash, program::FileFailure};
-use dojo_cluster::assets::Certificates;
+use dojo_cluster::{assets::Certificates, aws_cli};
 
 use super::{
     client_folder::ClientFolder,
@@ -14,7 +14,7 @@ use super::{
     exchange::Exchange,
     failure::Failure,
     keyboard::{Keyboard, KeyboardInput, SignalFlag},
-    lab_clock::{LabClock, Pace, passed, run_until_idle},
+    lab_clock::{LabClock, Pace, passed, run_until_idle, today},
     local_file::{self, LocalFile},
     screen::{Screen, Waiting},
     settings::Settings,
@@ -112,11 +112,11 @@ impl Process {
         let screen = Screen::new().strict(settings.strict).for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
         let config = args.first().filter(|_| tool != Tool::Aws).map_or("", String::as_str);
         let (mut exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
-        // Creating a cluster is the only way to restore a backup.
-        if tool == Tool::Aws && args.iter().any(|arg| arg == "create-cluster") {
+        if tool == Tool::Aws && aws_cli::may_read_backups(args) {
             exchange = exchange.with_backup_contents();
         }
         lab.set_certificates(Rc::new(Certificates::built_in()));
+        lab.set_real_time(today());
         let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
         Ok(Self {
             tool,

@@ -29,6 +29,7 @@ mod encryption;
 mod errors;
 mod faults;
 mod get_cert;
+mod initialize_checks;
 mod key_tools;
 mod keys;
 mod keys_openssl;

@@ -89,6 +89,12 @@ pub fn strftime(date: OffsetDateTime, format: &str) -> Option<String> {
     date.format(&parse_strftime_borrowed(format).ok()?).ok()
 }
 
+/// Formats a Unix time as a UTC date, such as `2026-09-14`. Unlike [`LabTime`], it may be before any lab begins.
+pub fn unix_date(seconds: u64) -> String {
+    let time = i64::try_from(seconds).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
+    time.map_or(time::Date::MAX, OffsetDateTime::date).to_string()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -12,7 +12,7 @@ use dojo_base::{
     bytes::Bytes,
     crypto::{
         KeyKind,
-        x509::{ATTRIBUTES, Certificate, Extension, Issuance, Kind, Name, Template},
+        x509::{ATTRIBUTES, CERTIFICATES_MAX, Certificate, Extension, Issuance, Kind, Name, Template},
     },
 };
 use rsa::sha2::Digest;
@@ -33,9 +33,6 @@ use crate::{
     keys::{PrivateKey, PublicKey},
     signature_algorithm::{self, Scheme, SignatureAlgorithm},
 };
-
-/// Certificates that are read of one file. Each costs the check of a signature.
-const BLOCKS_MAX: usize = 200;
 
 /// A certificate or a request. The body stays as it was encoded, because the signature is over these bytes.
 #[derive(Sequence)]
@@ -60,14 +57,17 @@ struct Body {
     extensions: Option<Vec<ext::Extension>>,
 }
 
-/// Reads all certificates or requests of a file; `None` where one is damaged.
+/// Reads all certificates or requests of a file; `None` if one is damaged or there are too many.
 pub(super) fn read(file: &[u8], kind: Kind, is_pem: bool) -> Option<Vec<Certificate>> {
     if !is_pem {
         return Some(vec![describe(file, kind)?]);
     }
     let blocks = pem::parse_many(file).ok()?;
     let blocks = blocks.iter().filter(|block| block.tag().trim_start_matches("NEW ") == kind.label());
-    blocks.take(BLOCKS_MAX).map(|block| describe(block.contents(), kind)).collect()
+    if blocks.clone().count() > CERTIFICATES_MAX {
+        return None;
+    }
+    blocks.map(|block| describe(block.contents(), kind)).collect()
 }
 
 fn describe(der: &[u8], kind: Kind) -> Option<Certificate> {

@@ -16,7 +16,9 @@ pub(super) fn check(certificate: &Certificate, trusted: &[Certificate], untruste
         (false, _) => Some(Flaw::NoLocalIssuer),
     };
     let flaws = broken.map_or_else(|| flaws(&chain, now), |flaw| vec![(depth, flaw)]);
-    Chain { subjects: chain.iter().map(|link| link.subject.clone()).collect(), flaws }
+    let unsupported = flaws.iter().find(|(depth, flaw)| *flaw == Flaw::Signature && chain[*depth].digest.0.is_empty());
+    let unsupported_algorithm = unsupported.map(|(depth, _)| chain[*depth].algorithm.clone());
+    Chain { subjects: chain.iter().map(|link| link.subject.clone()).collect(), flaws, unsupported_algorithm }
 }
 
 fn build<'a>(first: &'a Certificate, trusted: &'a [Certificate], untrusted: &'a [Certificate]) -> Vec<&'a Certificate> {

@@ -100,6 +100,7 @@ fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
         operation.invoke(&mut Call {
             account,
             clock: &mut clock,
+            real_time: None,
             salt: &salt,
             region: REGION,
             has_role: true,

@@ -54,12 +54,15 @@ impl Run for Aws {
         let (mut home, mut console) = (before.clone(), Console::default());
         let world = lab_world_mut(context.world);
         let around = || Account::around(&world.cluster, &world.instance.address, &world.salt);
+        let real_time = world.real_time;
         let had_account = world.account.is_some();
         let mut account = world.account.take().map_or_else(around, Rc::unwrap_or_clone);
         let end = account.with(&mut world.cluster, |account| {
             let (clock, salt) = (&mut world.clock, &world.salt);
-            self.cli
-                .handle(event, &mut Context { account, clock, salt, version, home: &mut home, console: &mut console })
+            self.cli.handle(
+                event,
+                &mut Context { account, clock, real_time, salt, version, home: &mut home, console: &mut console },
+            )
         });
         // A world that began with a cluster keeps its account from the first answer on.
         let has_answer = console.events().iter().any(|event| event.name() == "service-answered");

@@ -176,8 +176,15 @@ impl Bench {
         let mut home = Home { has_role: true, ..Home::default() };
         let mut console = Console::default();
         let Self { account, clock, salt } = self;
-        let mut context =
-            Context { account, clock, salt, version: Version::V2_36, home: &mut home, console: &mut console };
+        let mut context = Context {
+            account,
+            clock,
+            real_time: None,
+            salt,
+            version: Version::V2_36,
+            home: &mut home,
+            console: &mut console,
+        };
         let end = AwsCli::default().handle(Event::Started([&command, options].concat()), &mut context).unwrap();
         let errors = console.into_effects().into_iter().filter_map(|effect| match effect {
             Effect::PrintError(text) => Some(text.0.into_iter().map(|span| span.text).collect::<String>()),
@@ -189,7 +196,16 @@ impl Bench {
     fn service_error(&mut self, operation: &Operation, request: &Request) -> Option<ApiError> {
         let Self { account, clock, salt } = self;
         let job = &mut |job| Err(Need::Job(job));
-        match operation.invoke(&mut Call { account, clock, salt, region: REGION, has_role: true, request, job }) {
+        match operation.invoke(&mut Call {
+            account,
+            clock,
+            real_time: None,
+            salt,
+            region: REGION,
+            has_role: true,
+            request,
+            job,
+        }) {
             Err(Stop::Ended(error)) => Some(error),
             _ => None,
         }

@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::{Job, JobOutput, KeyKind};
 use crate::{bytes::Bytes, saved};
 
+/// The most certificates that are read from one file. Each one costs a signature check.
+pub const CERTIFICATES_MAX: usize = 200;
+
 /// Something to compute with certificates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -67,7 +70,11 @@ impl Answer {
     pub fn chain(output: &JobOutput) -> Chain {
         match Self::of(output) {
             Some(Self::Checked(chain)) => chain,
-            _ => Chain { subjects: vec![Name::default()], flaws: vec![(0, Flaw::NoLocalIssuer)] },
+            _ => Chain {
+                subjects: vec![Name::default()],
+                flaws: vec![(0, Flaw::NoLocalIssuer)],
+                unsupported_algorithm: None,
+            },
         }
     }
 }
@@ -243,6 +250,9 @@ pub struct Chain {
     pub subjects: Vec<Name>,
     /// What is wrong, each after its depth, in the order in which OpenSSL finds it.
     pub flaws: Vec<(usize, Flaw)>,
+    /// The algorithm of a signature that couldn't be checked because it isn't simulated. `flaws` means nothing then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unsupported_algorithm: Option<String>,
 }
 
 /// What is wrong with a chain, with the numbers of OpenSSL.

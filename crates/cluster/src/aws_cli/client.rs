@@ -50,12 +50,13 @@ impl Client {
             let url = format!("https://{}.{region}.amazonaws.com/", operation.service.name());
             return Err(Failure::other(format!("Could not connect to the endpoint URL: \"{url}\"")).into());
         }
+        let real_time = context.real_time;
         let Context { account, clock, salt, .. } = context;
         account.settle(**clock, salt);
         self.before.get_or_insert(Before { clock: **clock, admitted_learner: account.admits_learner() });
 
         let job = &mut |job| replay.job(job).cloned();
-        let mut call = Call { account, clock, salt, region, has_role: !self.has_access_key, request, job };
+        let mut call = Call { account, clock, real_time, salt, region, has_role: !self.has_access_key, request, job };
         operation.invoke(&mut call).map_err(|stop| match stop {
             replay::Stop::Waits(need) => Stop::Waits(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => Failure::NotSimulated(error.message).into(),

@@ -69,6 +69,8 @@ pub(super) enum Failure {
     Other(String),
     /// Only the real program has this.
     NotSimulated(String),
+    /// Like `NotSimulated`, but found in `--query` after the operation has run.
+    NotSimulatedInQuery(String),
 }
 
 impl Failure {
@@ -91,13 +93,20 @@ impl Failure {
             Self::NoCredentials => (253, "no-credentials"),
             Self::Service(_, error) => (254, error.reason),
             Self::Other(_) => (255, "other"),
-            Self::NotSimulated(_) => (127, "not-yet"),
+            Self::NotSimulated(_) | Self::NotSimulatedInQuery(_) => (127, "not-yet"),
         };
         match self {
             Self::NotSimulated(what) => {
                 context.console.not_simulated(format!("{SIMULATOR} does not have {what}. Nothing was sent."));
             }
-            failure => context.console.error(&format!("\n{}\n", failure.text(context.version))),
+            Self::NotSimulatedInQuery(what) => context.console.not_simulated(format!(
+                "{SIMULATOR} does not have {what}. The operation ran, but its response isn't shown."
+            )),
+            failure => {
+                let notice = if let Self::Service(_, error) = &failure { error.notice.clone() } else { None };
+                context.console.error(&format!("\n{}\n", failure.text(context.version)));
+                context.console.explain(notice);
+            }
         }
         context.console.report(ToolEvent::refused(PROGRAM, command, reason));
         End { status, ..End::default() }
@@ -139,7 +148,9 @@ impl Failure {
             (Self::Service(operation, ApiError { class, message, .. }), _) => {
                 format!("{prefix}An error occurred ({class}) when calling the {operation} operation: {message}")
             }
-            (Self::Other(text) | Self::NotSimulated(text), _) => format!("{prefix}{text}"),
+            (Self::Other(text) | Self::NotSimulated(text) | Self::NotSimulatedInQuery(text), _) => {
+                format!("{prefix}{text}")
+            }
         }
     }
 }

@@ -59,6 +59,8 @@ pub struct Context<'a> {
     pub account: &'a mut Account,
     /// Lab time.
     pub clock: &'a mut LabTime,
+    /// The Unix time, in seconds, if the program runs on a real computer instead of one in the lab.
+    pub real_time: Option<u64>,
     /// Salt of the lab.
     pub salt: &'a Salt,
     /// The version that the machine has.
@@ -131,9 +133,19 @@ impl AwsCli {
             Ok(Line { command: Command::Operation(operation, _), .. }) => operation.command(),
             _ => String::new(),
         };
-        match line.map_err(Stop::Ended).and_then(|line| run(&line, &mut Replay::new(&self.given), context)) {
+        let mut file_flaws = Vec::new();
+        let outcome = line
+            .map_err(Stop::Ended)
+            .and_then(|line| run(&line, &mut Replay::new(&self.given), &mut file_flaws, context));
+        match outcome {
             Ok(end) => Some(end),
-            Err(Stop::Ended(failure)) => Some(failure.report(&name, context)),
+            Err(Stop::Ended(failure)) => {
+                let end = failure.report(&name, context);
+                for flaw in file_flaws {
+                    context.console.notice(flaw);
+                }
+                Some(end)
+            }
             Err(Stop::Waits(need)) => {
                 self.wants = Some(need);
                 None
@@ -147,12 +159,20 @@ impl AwsCli {
     }
 }
 
-fn run(line: &Line, replay: &mut Replay, context: &mut Context) -> Result<End, Stop> {
+/// Returns `true` if a command line may look inside a backup, so that a front end can avoid loading backups otherwise.
+pub fn may_read_backups(arguments: &[String]) -> bool {
+    arguments.iter().any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
+}
+
+/// Runs a command. `file_flaws` collects notices about its input files, which are shown only if it fails.
+fn run(line: &Line, replay: &mut Replay, file_flaws: &mut Vec<String>, context: &mut Context) -> Result<End, Stop> {
     let profile = context.home.profile(line.global("profile"));
     match &line.command {
         Command::Version => Ok(End { output: format!("{}\n", context.version.text()), ..End::default() }),
         Command::Configure(words) => configure::run(words, &profile, replay, context.home),
-        Command::Operation(operation, options) => run_operation(line, operation, options, &profile, replay, context),
+        Command::Operation(operation, options) => {
+            run_operation(line, operation, options, &profile, replay, file_flaws, context)
+        }
     }
 }
 
@@ -162,6 +182,7 @@ fn run_operation(
     options: &Options,
     profile: &str,
     replay: &mut Replay,
+    file_flaws: &mut Vec<String>,
     context: &mut Context,
 ) -> Result<End, Stop> {
     let query = line.global("query").map(Query::new).transpose()?;
@@ -172,7 +193,7 @@ fn run_operation(
     let is_paged =
         !line.has("no-cli-pager") && home.setting(profile, "cli_pager").is_none_or(|pager| !pager.is_empty());
 
-    let request = values::request(options, context.version, replay)?;
+    let request = values::request(options, context.version, replay, file_flaws)?;
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, setting("region"), home.has_key(profile))?;
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
@@ -198,6 +219,9 @@ fn run_operation(
         };
         match result {
             Ok(result) => output += &format.print(operation.name, &result),
+            Err(Failure::NotSimulated(what)) => {
+                return Ok(End { output, ..Failure::NotSimulatedInQuery(what).report(&operation.command(), context) });
+            }
             // The real program has already printed the earlier pages by now.
             Err(failure) => return Ok(End { output, ..failure.report(&operation.command(), context) }),
         }

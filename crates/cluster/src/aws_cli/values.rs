@@ -1,6 +1,9 @@
 //! Builds a request from the values of its options: files named by `file://`, JSON and shorthand.
 
-use dojo_base::saved;
+use dojo_base::{
+    diagnosis::{self, Expected},
+    saved,
+};
 use serde_json::{Value, json};
 
 use super::{
@@ -17,13 +20,20 @@ use crate::service::{
 };
 
 /// Returns the request, not yet validated. If an option is given twice, its last value counts.
-pub(super) fn request(options: &Options, version: Version, replay: &mut Replay) -> Result<Request, Stop> {
+///
+/// A file in the wrong encoding or format adds an explanation to `file_flaws`.
+pub(super) fn request(
+    options: &Options,
+    version: Version,
+    replay: &mut Replay,
+    file_flaws: &mut Vec<String>,
+) -> Result<Request, Stop> {
     let mut request = Request::new();
     // Files are read in command-line order, even for overridden options, because a saved command has recorded them so.
     for (index, option) in options.iter().enumerate() {
         let Some(member) = option.meaning.member() else { continue };
         let is_overridden = options[index + 1..].iter().any(|later| later.meaning.member() == Some(member));
-        match (Reader { option, member, version, replay }).value() {
+        match (Reader { option, member, version, replay, file_flaws }).value() {
             Ok(value) => _ = request.insert(member.name.to_owned(), value),
             Err(Stop::Ended(_)) if is_overridden => {}
             Err(stop) => return Err(stop),
@@ -31,7 +41,7 @@ pub(super) fn request(options: &Options, version: Version, replay: &mut Replay) 
     }
     ingress::apply(options, &mut request)?;
     if let Some(input) = last_value(options, Meaning::InputJson) {
-        for (name, value) in input_json(input, replay)? {
+        for (name, value) in input_json(input, replay, file_flaws)? {
             request.entry(name).or_insert(value);
         }
     }
@@ -63,12 +73,18 @@ enum Loaded<'a> {
     Unreadable(String),
 }
 
-fn load<'a>(word: &str, replay: &mut Replay<'a>) -> Result<Loaded<'a>, Stop> {
+fn load<'a>(
+    word: &str,
+    expected: Expected,
+    replay: &mut Replay<'a>,
+    file_flaws: &mut Vec<String>,
+) -> Result<Loaded<'a>, Stop> {
     let Some(path) = word.strip_prefix("file://").or(word.strip_prefix("fileb://")) else { return Ok(Loaded::Itself) };
     let Some(bytes) = replay.read(path)? else {
         let reason = format!("Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'");
         return Ok(Loaded::Unreadable(reason));
     };
+    file_flaws.extend(diagnosis::explain(path, bytes, expected));
     Ok(match std::str::from_utf8(bytes) {
         _ if word.starts_with("fileb") => Loaded::Binary(bytes),
         // Python converts every kind of line ending when it reads text.
@@ -79,8 +95,8 @@ fn load<'a>(word: &str, replay: &mut Replay<'a>) -> Result<Loaded<'a>, Stop> {
     })
 }
 
-fn input_json(word: &str, replay: &mut Replay) -> Result<Request, Stop> {
-    let text = match load(word, replay)? {
+fn input_json(word: &str, replay: &mut Replay, file_flaws: &mut Vec<String>) -> Result<Request, Stop> {
+    let text = match load(word, Expected::Json, replay, file_flaws)? {
         Loaded::Itself => word.to_owned(),
         Loaded::Text(text) => text,
         Loaded::Binary(bytes) => String::from_utf8(bytes.to_vec()).unwrap_or_default(),
@@ -102,6 +118,7 @@ struct Reader<'a, 'r> {
     member: &'a Member,
     version: Version,
     replay: &'a mut Replay<'r>,
+    file_flaws: &'a mut Vec<String>,
 }
 
 impl Reader<'_, '_> {
@@ -110,7 +127,7 @@ impl Reader<'_, '_> {
         let words = &self.option.values;
         let is_set = matches!(self.option.meaning, Meaning::Member(_));
         let file = match &words[..] {
-            [word] => match load(word, self.replay)? {
+            [word] => match load(word, expected_in_file(self.member), self.replay, self.file_flaws)? {
                 Loaded::Itself => None,
                 Loaded::Text(text) => Some(text),
                 Loaded::Binary(bytes) => {
@@ -157,7 +174,12 @@ impl Reader<'_, '_> {
     }
 
     fn shorthand(&mut self, text: &str, shape: &Shape) -> Result<Value, Stop> {
-        let parsed = shorthand::parse(text, self.version, &mut |word| match load(&word, self.replay)? {
+        let parsed = shorthand::parse(text, self.version, &mut |word| match load(
+            &word,
+            Expected::Text,
+            self.replay,
+            self.file_flaws,
+        )? {
             Loaded::Itself => Ok(word),
             Loaded::Text(text) => Ok(text),
             Loaded::Binary(_) => Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into()),
@@ -174,6 +196,14 @@ impl Reader<'_, '_> {
 
     fn unparsable(&self, reason: &str) -> Stop {
         unparsable(&format!("--{}", self.option.name), reason).into()
+    }
+}
+
+fn expected_in_file(member: &Member) -> Expected {
+    match member.name {
+        "SignedCert" | "TrustAnchor" | "TrustAnchorCertificate" => Expected::Certificate,
+        "Policy" => Expected::Json,
+        _ => Expected::Text,
     }
 }
 

@@ -22,7 +22,11 @@ pub struct ApiError {
     pub message: String,
     /// The cause, as events name it.
     pub reason: &'static str,
+    /// The simulator's own explanation, for when the service's message doesn't give the cause.
+    pub notice: Option<String>,
 }
+
+const INVALID_REQUEST: &str = "CloudHsmInvalidRequestException";
 
 /// The class of an [`ApiError`] that comes from the simulator. No AWS service uses it.
 const NOT_SIMULATED: &str = "NotSimulated";
@@ -47,6 +51,8 @@ pub struct Call<'a> {
     pub account: &'a mut Account,
     /// Lab time. A query may move it on.
     pub clock: &'a mut LabTime,
+    /// The Unix time, in seconds, on the real computer that sent the request. `None` for a request from the lab.
+    pub real_time: Option<u64>,
     /// Salt of the lab.
     pub salt: &'a Salt,
     /// The Region that is asked.
@@ -61,12 +67,17 @@ pub struct Call<'a> {
 
 /// Returns the refusal of a request that is well formed, and cannot be done.
 pub(super) fn invalid(reason: &'static str, message: impl Into<String>) -> Stop {
-    Stop::Ended(ApiError { class: "CloudHsmInvalidRequestException", message: message.into(), reason })
+    Stop::Ended(ApiError { class: INVALID_REQUEST, message: message.into(), reason, notice: None })
+}
+
+/// Like [`invalid`], with a notice that gives the cause.
+pub(super) fn invalid_because(reason: &'static str, message: &str, notice: String) -> Stop {
+    Stop::Ended(ApiError { class: INVALID_REQUEST, message: message.to_owned(), reason, notice: Some(notice) })
 }
 
 /// Returns the refusal of a request about something that does not exist.
 pub(super) fn not_found(message: String) -> Stop {
-    Stop::Ended(ApiError { class: "CloudHsmResourceNotFoundException", message, reason: "not-found" })
+    Stop::Ended(ApiError { class: "CloudHsmResourceNotFoundException", message, reason: "not-found", notice: None })
 }
 
 /// The same for an identifier of this service.
@@ -77,7 +88,7 @@ pub(super) fn no_resource(id: &str) -> Stop {
 /// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "The
 /// simulator does not have ...".
 pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
-    Stop::Ended(ApiError { class: NOT_SIMULATED, message: feature.into(), reason: "not-yet" })
+    Stop::Ended(ApiError { class: NOT_SIMULATED, message: feature.into(), reason: "not-yet", notice: None })
 }
 
 /// Returns the texts of a value that is one text, or a list of them.

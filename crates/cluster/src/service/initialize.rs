@@ -2,7 +2,7 @@
 
 use dojo_base::{
     bytes::Bytes,
-    clock::LabTime,
+    clock::{LabTime, unix_date},
     crypto::{
         KeyKind,
         x509::{self, Certificate, Flaw, Kind, Task},
@@ -12,10 +12,13 @@ use serde_json::json;
 
 use super::{
     Call, Record,
-    call::{Answer, Stop, invalid},
+    call::{Answer, Stop, invalid, invalid_because, not_simulated},
     progress::INITIALIZE,
 };
 use crate::{cloud::ClusterState, hsm::only_certificates, inferred, inferred::fill};
+
+/// How far ahead the clock of the computer that signed a certificate may be.
+const CLOCK_SKEW_SECONDS: u64 = 300;
 
 pub(super) fn initialize(call: &mut Call) -> Answer {
     let signed = call.text("SignedCert").unwrap_or_default();
@@ -42,8 +45,8 @@ pub(super) fn initialize(call: &mut Call) -> Answer {
     if !anchors.iter().all(|anchor| anchor.is_ca() && is_strong(anchor)) {
         return Err(invalid("trust-anchor", inferred::API_TRUST_ANCHOR));
     }
-    let now = call.clock.unix_micros() / 1_000_000;
-    check_chain(call, certificate, anchors, now)?;
+    check_chain(call, &certificate, &anchors)?;
+    check_dates(call, &certificate, &anchors)?;
     let now = *call.clock;
     call.account.clusters[index].claim(signed, anchor, now);
     call.account.at_hand = index;
@@ -58,17 +61,48 @@ fn read(call: &mut Call, text: &str, kind: Kind) -> Result<Vec<Certificate>, Sto
     Ok(x509::Answer::certificates(&output))
 }
 
-/// Checks that the trust anchor has issued the certificate. Dates in the future pass, because the certificates of a
-/// script have the time of a real machine, which may be ahead of the lab.
-fn check_chain(call: &mut Call, certificate: Certificate, trusted: Vec<Certificate>, now: u64) -> Result<(), Stop> {
-    let task = Task::Check { certificate: Box::new(certificate), trusted, untrusted: Vec::new(), now };
+/// Checks that the trust anchor issued the certificate. Dates are left to [`check_dates`].
+fn check_chain(call: &mut Call, certificate: &Certificate, anchors: &[Certificate]) -> Result<(), Stop> {
+    let certificate = Box::new(certificate.clone());
+    let task = Task::Check { certificate, trusted: anchors.to_vec(), untrusted: Vec::new(), now: lab_seconds(call) };
     let chain = x509::Answer::chain(&(call.job)(task.job())?);
-    match chain.flaws.into_iter().find(|(_, flaw)| *flaw != Flaw::NotYetValid) {
+    if let Some(algorithm) = chain.unsupported_algorithm {
+        return Err(not_simulated(format!("the signature algorithm of this certificate ({algorithm})")));
+    }
+    match chain.flaws.into_iter().find(|(_, flaw)| !matches!(flaw, Flaw::NotYetValid | Flaw::Expired)) {
         None => Ok(()),
-        Some((0, Flaw::Expired)) => Err(invalid("expired", inferred::API_NO_CERTIFICATE)),
         Some((0, _)) => Err(invalid("other-ca", inferred::API_OTHER_CA)),
         Some(_) => Err(invalid("trust-anchor", inferred::API_TRUST_ANCHOR)),
     }
+}
+
+/// Checks that all the certificates are valid now.
+///
+/// A request from a real computer is checked against that computer's clock. Within a lab, a certificate that starts in
+/// the future must have been uploaded from a real computer whose time is unknown, so "now" moves up to its start.
+fn check_dates(call: &Call, certificate: &Certificate, anchors: &[Certificate]) -> Result<(), Stop> {
+    let anchors = anchors.iter().map(|anchor| (anchor, "trust anchor", "trust-anchor", inferred::API_TRUST_ANCHOR));
+    let all = anchors.chain([(certificate, "signed certificate", "expired", inferred::API_NO_CERTIFICATE)]);
+    let latest_start =
+        all.clone().filter_map(|(certificate, ..)| Some(certificate.issuance.as_ref()?.not_before)).max();
+    let now = call.real_time.unwrap_or_else(|| lab_seconds(call).max(latest_start.unwrap_or_default()));
+    // The lab's own OpenSSL dates certificates by lab time, which skips ahead of real time whenever a script waits.
+    let latest_valid_start = now.max(lab_seconds(call)).saturating_add(CLOCK_SKEW_SECONDS);
+    for (certificate, name, reason, message) in all {
+        let problem = match &certificate.issuance {
+            Some(dates) if dates.not_after <= now => format!("expired on {}", unix_date(dates.not_after)),
+            Some(dates) if dates.not_before > latest_valid_start => {
+                format!("isn't valid until {}", unix_date(dates.not_before))
+            }
+            _ => continue,
+        };
+        return Err(invalid_because(reason, message, format!("The {name} {problem} (UTC).")));
+    }
+    Ok(())
+}
+
+fn lab_seconds(call: &Call) -> u64 {
+    call.clock.unix_micros() / 1_000_000
 }
 
 impl Record {

@@ -92,5 +92,5 @@ fn invalid_token(operation: &Operation) -> Stop {
         Service::Kms => "InvalidMarkerException",
         Service::Ec2 | Service::Sts => "InvalidPaginationToken",
     };
-    Stop::Ended(ApiError { class, message: inferred::API_TOKEN.to_owned(), reason: "malformed" })
+    Stop::Ended(ApiError { class, message: inferred::API_TOKEN.to_owned(), reason: "malformed", notice: None })
 }

@@ -28,6 +28,7 @@ pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
             class: "CloudHsmResourceLimitExceededException",
             message,
             reason: "quota",
+            notice: None,
         }));
     }
     Ok(tags)

@@ -197,7 +197,7 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     };
     let noun = if sentences.len() == 1 { "error" } else { "errors" };
     let message = format!("{} validation {noun} detected: {}", sentences.len(), sentences.join("; "));
-    Stop::Ended(ApiError { class, message, reason })
+    Stop::Ended(ApiError { class, message, reason, notice: None })
 }
 
 /// Words a violation as the services do. They ignore unknown members, so those yield `None`.

@@ -19,7 +19,7 @@ use crate::{inferred, inferred::fill};
 const GROUPS_MAX: usize = 5;
 
 fn error(class: &'static str, message: String) -> Stop {
-    Stop::Ended(ApiError { class, message, reason: "ec2" })
+    Stop::Ended(ApiError { class, message, reason: "ec2", notice: None })
 }
 
 /// Returns the error with which EC2 reports that the caller of a dry run has the necessary permissions.

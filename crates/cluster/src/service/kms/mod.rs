@@ -92,11 +92,7 @@ impl Account {
             let mut clusters = self.clusters.iter_mut().map(|record| &mut record.cluster);
             let cluster = clusters.find(|cluster| cluster.id() == store.cluster);
             if store.lineage.is_none() {
-                let from_backup = || {
-                    let backup = self.backups.iter().find(|backup| backup.cluster.id() == store.cluster)?;
-                    Some(lineage(&backup.cluster.restore()))
-                };
-                store.lineage = cluster.as_deref().map(lineage).or_else(from_backup);
+                store.lineage = cluster.as_deref().map(lineage);
             }
             store.restore_key_list(cluster.as_deref(), salt);
             store.delete_due_keys(cluster, now);
@@ -111,7 +107,7 @@ fn lineage(cluster: &Cluster) -> String {
 
 /// Returns an error of KMS. `id` replaces `{id}` in `text`.
 fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
-    Stop::Ended(ApiError { class, message: fill(text, &[("id", id)]), reason })
+    Stop::Ended(ApiError { class, message: fill(text, &[("id", id)]), reason, notice: None })
 }
 
 fn invalid_request(text: &str) -> Stop {

@@ -208,7 +208,12 @@ pub fn update(call: &mut Call) -> Answer {
     }
     let cluster_id = new_cluster.unwrap_or(&store.cluster).to_owned();
     let cluster = active_cluster(call, &cluster_id)?;
-    if store.lineage != Some(lineage(cluster)) {
+    // An older save has no lineage for a key store whose cluster was already deleted.
+    let from_backup = || {
+        let backup = call.account.backups.iter().find(|backup| backup.cluster.id() == store.cluster)?;
+        Some(lineage(&backup.cluster.restore()))
+    };
+    if store.lineage.clone().or_else(from_backup) != Some(lineage(cluster)) {
         return Err(error("CloudHsmClusterNotRelatedException", "not-related", inferred::KMS_NOT_RELATED, &cluster_id));
     }
     check_zones(cluster)?;

@@ -1,8 +1,11 @@
 //! What `req`, `x509` and `verify` share: they read, sign and write certificates and requests.
 
 use dojo_base::{
+    SIMULATOR,
     bytes::Bytes,
-    crypto::x509::{Answer, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task, Template},
+    crypto::x509::{
+        Answer, CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task, Template,
+    },
     event::ToolEvent,
 };
 
@@ -34,12 +37,19 @@ impl Call<'_, '_> {
         kind: Kind,
         is_pem: bool,
     ) -> Result<Result<Vec<Certificate>, FileError>, Stop> {
+        let name = file.unwrap_or("standard input");
         let file = match file.map(|file| self.read(file)) {
             None => self.input()?,
             Some(Ok(bytes)) => bytes,
             Some(Err(FileError::IsAFolder)) => Vec::new(),
             Some(Err(error)) => return Ok(Err(error)),
         };
+        if String::from_utf8_lossy(&file).matches("-----BEGIN CERTIFICATE").count() > CERTIFICATES_MAX {
+            self.context.console.not_simulated(format!(
+                "{SIMULATOR} reads at most {CERTIFICATES_MAX} certificates from one file, and {name} has more."
+            ));
+            return Err(Stop::Ended(1));
+        }
         Ok(Ok(Answer::certificates(&self.job(Task::Read { file: Bytes(file), kind, is_pem }.job())?)))
     }
 
