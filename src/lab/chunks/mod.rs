@@ -11,6 +11,7 @@
 //! | key page | up to 64 keys | nothing |
 //! | key index | nothing else | one HSM's key pages |
 //! | backup | a cluster without its chunks | that cluster's chunks |
+//! | backup list | the ID, dates and tags of every backup | the backups |
 //!
 //! A [`ChunkWriter`] detaches this data from a world and returns references to it. A [`ChunkSource`], such as a
 //! [`ChunkReader`], attaches it again. A chunk's name covers the names it refers to, so references can't form a cycle.
@@ -21,7 +22,10 @@ mod writer;
 use std::{collections::BTreeSet, rc::Rc};
 
 use dojo_base::{bytes::to_hex, saved};
-use dojo_cluster::hsm::{AuditChunk, KeyCounts};
+use dojo_cluster::{
+    hsm::{AuditChunk, KeyCounts},
+    service::BackupSummary,
+};
 pub use reader::{ChunkReader, ChunkSource};
 use serde::{
     Deserialize, Serialize,
@@ -94,15 +98,20 @@ pub struct AccountChunks {
     /// What each HSM that is still being created will be restored from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<DeviceChunks>,
-    /// The contents of each backup, oldest first.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub backups: Vec<ChunkKey>,
+    /// The backup list, if there are any backups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backups: Option<(ChunkKey, BackupSummary)>,
 }
 
 impl AccountChunks {
+    /// Returns the name of the backup list.
+    pub fn backup_list(&self) -> Option<&ChunkKey> {
+        self.backups.as_ref().map(|(list, _)| list)
+    }
+
     /// Returns every chunk that this refers to directly.
     pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
-        self.pending.iter().flat_map(DeviceChunks::roots).chain(&self.backups)
+        self.pending.iter().flat_map(DeviceChunks::roots).chain(self.backup_list())
     }
 }
 
@@ -135,6 +144,13 @@ struct BackupChunk<C> {
     cluster: C,
 }
 
+#[derive(Serialize, Deserialize)]
+struct BackupListChunk<D> {
+    /// The contents of each backup in `details`.
+    backups: Vec<ChunkKey>,
+    details: D,
+}
+
 /// A parsed log chunk.
 #[derive(Clone, Debug)]
 struct Linked {
@@ -165,7 +181,7 @@ pub fn is_log_chunk(text: &str) -> bool {
 /// Returns the chunks that a chunk refers to directly. Pages and audit records aren't parsed to find out.
 ///
 /// # Errors
-/// The chunk is a key index or a backup, and it's damaged.
+/// The chunk has references, and it's damaged.
 pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError> {
     if let Some(rest) = text.strip_prefix(r#"{"previous":""#) {
         let (previous, _) = rest.split_once('"').ok_or_else(damaged)?;
@@ -175,6 +191,8 @@ pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError
     } else if text.starts_with(r#"{"devices":"#) {
         let backup: BackupChunk<IgnoredAny> = parse(key, text)?;
         Ok(backup.devices.iter().flat_map(DeviceChunks::roots).cloned().collect())
+    } else if text.starts_with(r#"{"backups":"#) {
+        Ok(parse::<BackupListChunk<IgnoredAny>>(key, text)?.backups)
     } else {
         Ok(Vec::new())
     }

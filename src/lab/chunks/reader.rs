@@ -6,12 +6,13 @@ use dojo_base::saved::Lazy;
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{AuditChunk, Hsm, Key, KeyCounts, KeyList, User},
-    service::Account,
+    service::{Account, Backup, BackupList, BackupSummary},
 };
 use serde::de::DeserializeOwned;
 
 use super::{
-    AccountChunks, BackupChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, damaged, parse, references,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, damaged,
+    parse, references,
 };
 use crate::lab::LoadError;
 
@@ -28,8 +29,8 @@ pub trait ChunkSource {
     /// Returns the keys of a key index, which must match `counts`.
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError>;
 
-    /// Returns the contents of a backup.
-    fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError>;
+    /// Returns a backup list, which must match `summary`.
+    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError>;
 
     /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in the same order.
     fn attach_devices<'a>(
@@ -52,11 +53,11 @@ pub trait ChunkSource {
     /// Reverses [`ChunkWriter::detach_account`](super::ChunkWriter::detach_account).
     fn attach_account(&mut self, account: Option<&mut Account>, chunks: &AccountChunks) -> Result<(), LoadError> {
         let Some(account) = account else {
-            return if chunks.pending.is_empty() && chunks.backups.is_empty() { Ok(()) } else { Err(damaged()) };
+            return if *chunks == AccountChunks::default() { Ok(()) } else { Err(damaged()) };
         };
         self.attach_devices(account.pending_devices_mut(), &chunks.pending)?;
-        for (image, key) in pair_up(account.backup_images_mut(), &chunks.backups)? {
-            image.attach(self.backup(key)?);
+        if let Some((key, summary)) = &chunks.backups {
+            account.backups = self.backup_list(key, *summary)?;
         }
         Ok(())
     }
@@ -119,6 +120,38 @@ impl<'a> ChunkReader<'a> {
         Ok(keys)
     }
 
+    /// Returns the backups in a backup list, getting the contents of each from `contents`.
+    ///
+    /// # Errors
+    /// The list is missing, damaged or doesn't match `summary`, or `contents` fails.
+    pub fn backups(
+        &mut self,
+        list: &ChunkKey,
+        summary: BackupSummary,
+        contents: impl Fn(&mut Self, &ChunkKey) -> Result<Lazy<Cluster>, LoadError>,
+    ) -> Result<Vec<Backup>, LoadError> {
+        let BackupListChunk { backups, mut details } = self.read::<BackupListChunk<Vec<Backup>>>(list)?;
+        for (backup, key) in pair_up(details.iter_mut(), &backups)? {
+            backup.image_mut().attach(contents(self, key)?);
+        }
+        if BackupSummary::of(&details) == summary { Ok(details) } else { Err(damaged()) }
+    }
+
+    /// Returns the contents of one backup.
+    ///
+    /// # Errors
+    /// One of its chunks is missing or damaged.
+    pub fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
+        if !self.backups.contains_key(key) {
+            let BackupChunk { devices, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
+            self.attach_devices(cluster.devices_mut(), &devices)?;
+            let contents = Lazy::new(cluster);
+            contents.set_digest(key.as_str());
+            self.backups.insert(key.clone(), contents);
+        }
+        Ok(self.backups[key].clone())
+    }
+
     /// Returns a log chunk and all the chunks before it, oldest first.
     pub(in crate::lab) fn chain(&mut self, last: Option<&ChunkKey>) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
         let mut chain = Vec::new();
@@ -176,14 +209,9 @@ impl ChunkSource for ChunkReader<'_> {
         if list.counts() == counts { Ok(list.clone()) } else { Err(damaged()) }
     }
 
-    fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
-        if !self.backups.contains_key(key) {
-            let BackupChunk { devices, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
-            self.attach_devices(cluster.devices_mut(), &devices)?;
-            let contents = Lazy::new(cluster);
-            contents.set_digest(key.as_str());
-            self.backups.insert(key.clone(), contents);
-        }
-        Ok(self.backups[key].clone())
+    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError> {
+        let backups = Lazy::new(self.backups(key, summary, Self::backup)?);
+        backups.set_digest(key.as_str());
+        Ok(BackupList::stored(backups, summary))
     }
 }

@@ -10,11 +10,12 @@ use dojo_base::saved::{self, Lazy};
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{AuditChunk, Hsm, Key, KeyList, PAGE_SIZE, User, key_pages, user_pages},
-    service::Account,
+    service::{Account, BackupList},
 };
 
 use super::{
-    AccountChunks, BackupChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, reachable,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex, KeyPage, Linked,
+    UserPage, reachable,
 };
 use crate::lab::LoadError;
 
@@ -26,7 +27,7 @@ pub struct ChunkWriter {
     logs_by_address: BTreeMap<*const AuditChunk, (ChunkKey, Linked)>,
     user_pages: Pages<User>,
     key_pages: Pages<Key>,
-    /// Key indexes and backups.
+    /// Key indexes, backups and backup lists.
     branches: BTreeMap<ChunkKey, Branch>,
     /// Chunks that the storage already has, along with everything they refer to.
     stored: BTreeSet<ChunkKey>,
@@ -111,9 +112,10 @@ impl ChunkWriter {
 
     /// Moves an account's backups, and the data of the HSMs it's still creating, into chunks.
     pub fn detach_account(&mut self, account: &mut Account) -> AccountChunks {
+        let backups = std::mem::take(&mut account.backups);
         AccountChunks {
             pending: account.pending_devices_mut().map(|hsm| self.detach_device(hsm)).collect(),
-            backups: account.backup_images_mut().map(|image| self.backup(&image.detach())).collect(),
+            backups: (!backups.is_empty()).then(|| (self.backup_list(&backups), backups.summary())),
         }
     }
 
@@ -131,6 +133,16 @@ impl ChunkWriter {
         }
         let index = KeyIndex { key_pages: key_pages(keys.as_slice()).map(|page| self.key_page(page)).collect() };
         self.add_branch(keys.contents(), Branch { text: saved::write(&index), references: index.key_pages })
+    }
+
+    fn backup_list(&mut self, list: &BackupList) -> ChunkKey {
+        if let Some(key) = self.known(list.contents()) {
+            return key;
+        }
+        let mut details = list.to_vec();
+        let backups = details.iter_mut().map(|backup| self.backup(&backup.image_mut().detach())).collect();
+        let chunk = BackupListChunk { backups, details };
+        self.add_branch(list.contents(), Branch { text: saved::write(&chunk), references: chunk.backups })
     }
 
     fn backup(&mut self, contents: &Lazy<Cluster>) -> ChunkKey {

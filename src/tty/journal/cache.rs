@@ -12,6 +12,7 @@ use dojo_base::saved::Lazy;
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{AuditChunk, KeyCounts, KeyList, User},
+    service::{BackupList, BackupSummary},
 };
 
 use super::{
@@ -20,7 +21,7 @@ use super::{
 };
 use crate::lab::{
     LoadError,
-    chunks::{ChunkKey, ChunkReader, ChunkSource, ChunkWriter, reachable, references},
+    chunks::{ChunkKey, ChunkReader, ChunkSource, ChunkWriter, references},
 };
 
 /// Records that a chunk turned out to be damaged when it was finally parsed.
@@ -92,17 +93,16 @@ impl ChunkCache {
         Ok(keys)
     }
 
-    /// Returns the positions of `roots` and everything they refer to, in file order.
-    pub fn spans<'a>(&self, roots: impl IntoIterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
+    /// Returns the chunks that a cached chunk refers to directly.
+    pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
+        Ok(references(key, &self.chunks.borrow().get(key).ok_or(Error::Damaged)?.text)?)
+    }
+
+    /// Returns the positions of these chunks, in file order.
+    pub fn spans<'a>(&self, keys: impl Iterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
         let chunks = self.chunks.borrow();
-        let mut spans = Vec::new();
-        reachable::<Error>(roots, |key| {
-            let chunk = chunks.get(key).ok_or(Error::Damaged)?;
-            spans.push(chunk.span);
-            Ok(references(key, &chunk.text)?)
-        })?;
-        spans.sort_unstable();
-        Ok(spans)
+        let spans: Option<BTreeSet<Span>> = keys.map(|key| chunks.get(key).map(|chunk| chunk.span)).collect();
+        Ok(spans.ok_or(Error::Damaged)?.into_iter().collect())
     }
 
     /// Tells a writer about the pages that have been parsed, so that it doesn't serialize the unchanged ones.
@@ -111,29 +111,40 @@ impl ChunkCache {
     }
 }
 
-/// Resolves references from a cache, leaving keys and backups unparsed.
-pub(super) struct LazySource<'a> {
-    reader: &'a Rc<RefCell<ChunkReader<'static>>>,
-    /// Knows the audit records that are in memory.
-    logs: &'a mut ChunkWriter,
-    damage: &'a Damage,
+/// Creates values that are parsed from a cache on first use.
+#[derive(Clone)]
+struct LazyParser {
+    reader: Rc<RefCell<ChunkReader<'static>>>,
+    damage: Damage,
 }
 
-impl<'a> LazySource<'a> {
-    pub fn new(cache: &'a ChunkCache, logs: &'a mut ChunkWriter, damage: &'a Damage) -> Self {
-        Self { reader: &cache.reader, logs, damage }
-    }
-
+impl LazyParser {
     fn unparsed<T: 'static>(
         &self,
         key: &ChunkKey,
-        parse: impl Fn(&mut ChunkReader<'_>, &ChunkKey) -> Result<T, LoadError> + 'static,
+        parse: impl Fn(&mut ChunkReader<'static>, &ChunkKey) -> Result<T, LoadError> + 'static,
         empty: fn() -> T,
     ) -> Lazy<T> {
-        let reader = Rc::clone(self.reader);
-        let damage = self.damage.clone();
+        let Self { reader, damage } = self.clone();
         let own_key = key.clone();
         Lazy::unparsed(key.as_str(), move || damage.unwrap_or(parse(&mut reader.borrow_mut(), &own_key), empty))
+    }
+
+    fn backup(&self, key: &ChunkKey) -> Lazy<Cluster> {
+        self.unparsed(key, |reader, key| Ok(reader.backup(key)?.get().clone()), Cluster::none)
+    }
+}
+
+/// Resolves references from a cache, leaving keys and backups unparsed.
+pub(super) struct LazySource<'a> {
+    parser: LazyParser,
+    /// Knows the audit records that are in memory.
+    logs: &'a mut ChunkWriter,
+}
+
+impl<'a> LazySource<'a> {
+    pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, damage: &Damage) -> Self {
+        Self { parser: LazyParser { reader: Rc::clone(&cache.reader), damage: damage.clone() }, logs }
     }
 }
 
@@ -143,17 +154,21 @@ impl ChunkSource for LazySource<'_> {
     }
 
     fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError> {
-        self.reader.borrow_mut().users(pages)
+        self.parser.reader.borrow_mut().users(pages)
     }
 
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError> {
         let parse = move |reader: &mut ChunkReader<'_>, index: &ChunkKey| {
             Ok(reader.key_list(index, counts)?.as_slice().to_vec())
         };
-        Ok(KeyList::stored(self.unparsed(index, parse, Vec::new), counts))
+        Ok(KeyList::stored(self.parser.unparsed(index, parse, Vec::new), counts))
     }
 
-    fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
-        Ok(self.unparsed(key, |reader, key| Ok(reader.backup(key)?.get().clone()), Cluster::none))
+    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError> {
+        let parser = self.parser.clone();
+        let parse = move |reader: &mut ChunkReader<'static>, list: &ChunkKey| {
+            reader.backups(list, summary, |_, key| Ok(parser.backup(key)))
+        };
+        Ok(BackupList::stored(self.parser.unparsed(key, parse, Vec::new), summary))
     }
 }

@@ -13,8 +13,9 @@
 //! The last complete footer counts, along with the line before it and the chunks it refers to. Anything after it is
 //! left over from an interrupted save, so readers ignore it and the next save removes it.
 //!
-//! The footer locates the users and keys of every cluster, so reading them takes no search. Old audit records and
-//! backups are only found by scanning the file, which a process does only if its [`Scope`] includes them.
+//! The footer locates the users and keys of every cluster and the list of backups, so reading them takes no search. Old
+//! audit records and the contents of backups are found by scanning the file, which a process does only if its [`Scope`]
+//! includes them.
 
 mod cache;
 pub(super) mod format_2;
@@ -75,7 +76,7 @@ pub(super) struct Scope {
 struct Footer {
     devices: Vec<DeviceChunks>,
     account: AccountChunks,
-    /// Where the user pages, key indexes and key pages of `devices` and of the pending HSMs are.
+    /// Where the chunks are that every process reads: the backup list, and the users and keys outside of backups.
     spans: Vec<Span>,
     /// Where this line started after the last compaction.
     compacted_bytes: u64,
@@ -91,7 +92,7 @@ struct Split {
     world_line: String,
 }
 
-/// Returns the chunks that every process reads, not counting the key pages that they refer to.
+/// Returns the user pages and key indexes of all HSMs, including pending ones.
 fn users_and_keys<'a>(devices: &'a [DeviceChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
     devices.iter().chain(&account.pending).flat_map(DeviceChunks::users_and_keys).collect()
 }
@@ -173,7 +174,7 @@ impl Journal {
         for key in self.cache.read_spans(file, &footer.spans, start)? {
             self.writer.mark_stored(key);
         }
-        for key in footer.devices.iter().filter_map(|device| device.log.as_ref()).chain(&footer.account.backups) {
+        for key in footer.devices.iter().filter_map(|device| device.log.as_ref()) {
             self.writer.mark_stored(key.clone());
         }
         let world_line = str::from_utf8(&lines[..footer.world_bytes as usize]).map_err(|_| Error::Damaged)?.to_owned();
@@ -220,7 +221,7 @@ impl Journal {
         bytes_max: u64,
         text: impl FnOnce(&World) -> String,
     ) -> Result<Option<Save>, Error> {
-        let Some(split) = self.split(world.clone(), text) else { return Ok(None) };
+        let Some(split) = self.split(world.clone(), text)? else { return Ok(None) };
         let mut old_bytes = Vec::new();
         if let Some((old, last)) = old.zip(self.last.take()) {
             let mut bytes = Vec::new();
@@ -249,16 +250,24 @@ impl Journal {
         }
     }
 
-    fn split(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Option<Split> {
+    fn split(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Result<Option<Split>, Error> {
         let is_large = world.account.as_ref().is_some_and(|account| account.has_bulky_backups())
             || world.devices_mut().any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
         if !is_large {
-            return None;
+            return Ok(None);
         }
         self.cache.share_pages(&mut self.writer);
+        // A changed backup list is written again, but the backups in the old one aren't, and may not have been read.
+        let list = world.account.as_ref().and_then(|account| account.backups.contents().digest());
+        let old_list = self.last.as_ref().and_then(|last| last.footer.account.backup_list());
+        if let Some(old_list) = old_list.filter(|old_list| Some(old_list.as_str()) != list) {
+            for key in self.cache.references(old_list)? {
+                self.writer.mark_stored(key);
+            }
+        }
         let devices = world.devices_mut().map(|hsm| self.writer.detach_device(hsm)).collect();
         let account = world.account.as_mut().map(|account| self.writer.detach_account(Rc::make_mut(account)));
-        Some(Split { devices, account: account.unwrap_or_default(), world_line: text(&world) + "\n" })
+        Ok(Some(Split { devices, account: account.unwrap_or_default(), world_line: text(&world) + "\n" }))
     }
 
     /// Returns the chunks that a save needs, except for those that are `skipped` and everything they refer to. A chunk
@@ -296,6 +305,20 @@ impl Journal {
         Ok(chunks)
     }
 
+    /// Returns the positions for a footer, reusing the previous ones if nothing has moved.
+    fn spans(&self, split: &Split, previous: Option<&Footer>) -> Result<Vec<Span>, Error> {
+        let roots = users_and_keys(&split.devices, &split.account);
+        let backup_list = split.account.backup_list();
+        if let Some(footer) = previous
+            && users_and_keys(&footer.devices, &footer.account) == roots
+            && footer.account.backup_list() == backup_list
+        {
+            return Ok(footer.spans.clone());
+        }
+        let with_pages = reachable(roots, |key| self.cache.references(key))?;
+        self.cache.spans(with_pages.iter().chain(backup_list))
+    }
+
     /// Adds the lines of a save to `bytes`, which will be written after `previous`, or at the start of a new file.
     fn lay_out(
         &mut self,
@@ -317,12 +340,10 @@ impl Journal {
         bytes.extend(split.world_line.as_bytes());
 
         let previous = previous.map(|previous| &previous.footer);
-        let roots = users_and_keys(&split.devices, &split.account);
-        let unchanged = previous.filter(|footer| users_and_keys(&footer.devices, &footer.account) == roots);
         let footer = Footer {
             devices: split.devices.clone(),
             account: split.account.clone(),
-            spans: unchanged.map_or_else(|| self.cache.spans(roots), |footer| Ok(footer.spans.clone()))?,
+            spans: self.spans(split, previous)?,
             compacted_bytes: previous.map_or(bytes.len() as u64, |footer| footer.compacted_bytes),
             world_bytes: split.world_line.len() as u64,
         };

@@ -315,7 +315,7 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
         ("\"spans\":[[", "\"spans\":[[1"),
         ("\"spans\":[[", "\"spans\":[[0,99999999999],["),
         ("{\"users\":[\"", "{\"users\":[\"0"),
-        ("\"account\":{}", "\"account\":{\"backups\":[\"00\"]}"),
+        ("\"account\":{}", "\"account\":{\"backups\":[\"00\",{\"count\":1}]}"),
         ("\"compacted_bytes\":", "\"compacted_bytes\":-"),
         ("\"world_bytes\":", "\"world_bytes\":9"),
         ("\"name\":\"user_70\"", "\"name\":\"user_07\""),

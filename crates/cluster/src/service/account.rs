@@ -7,7 +7,7 @@ use dojo_base::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    ClusterImage, KeyStore,
+    BackupList, ClusterImage, KeyStore,
     identity::Identity,
     network::{DEFAULT_GROUP, Group, HSM_PORTS, Rule, SUBNETS, Subnet},
 };
@@ -41,7 +41,7 @@ pub struct Account {
     /// The index of the cluster at hand.
     pub at_hand: usize,
     /// The backups in all Regions, oldest first.
-    pub backups: Vec<Backup>,
+    pub backups: BackupList,
     /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it leaves the list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) deleted_clusters: Vec<Record>,
@@ -158,7 +158,7 @@ impl Account {
             groups: vec![Group { id: DEFAULT_GROUP.to_owned(), name: "default".to_owned(), rules }],
             clusters: Vec::new(),
             at_hand: 0,
-            backups: Vec::new(),
+            backups: BackupList::default(),
             deleted_clusters: Vec::new(),
             next_purge: None,
             key_stores: Vec::new(),

@@ -3,7 +3,7 @@
 use dojo_base::saved::Lazy;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::Account;
+use super::{Account, Backup};
 use crate::{cloud::Cluster, hsm::Hsm};
 
 /// The most backups that are still cheap to save inline.
@@ -61,12 +61,14 @@ impl<'de> Deserialize<'de> for ClusterImage {
     }
 }
 
-impl Account {
-    /// Returns the contents of every backup, oldest first.
-    pub fn backup_images_mut(&mut self) -> impl Iterator<Item = &mut ClusterImage> {
-        self.backups.iter_mut().map(|backup| &mut backup.cluster)
+impl Backup {
+    /// Returns the contents, so that they can be saved separately.
+    pub fn image_mut(&mut self) -> &mut ClusterImage {
+        &mut self.cluster
     }
+}
 
+impl Account {
     /// Returns the copies that HSMs still being created will be restored from.
     pub fn pending_devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.clusters.iter_mut().flat_map(|record| &mut record.slots).filter_map(|slot| slot.source.as_mut())
@@ -80,7 +82,7 @@ impl Account {
         };
         let mut pending = self.clusters.iter().flat_map(|record| &record.slots).filter_map(|slot| slot.source.as_ref());
         self.backups.len() > INLINE_BACKUPS_MAX
-            || self.backups.iter().any(|backup| is_bulky(&backup.cluster))
+            || self.backups.contents().parsed().is_none_or(|all| all.iter().any(|backup| is_bulky(&backup.cluster)))
             || pending.any(Hsm::exceeds_one_page)
     }
 }

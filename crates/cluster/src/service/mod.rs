@@ -5,6 +5,7 @@
 //! no timer, and a road that is half done is a plain value.
 
 mod account;
+mod backup_list;
 mod backups;
 mod call;
 mod clusters;
@@ -27,6 +28,7 @@ mod tags;
 pub mod validation;
 
 pub use account::{Account, Backup, Phase, Record, Slot};
+pub use backup_list::{BackupList, BackupSummary};
 pub use call::{ApiError, Call, Request, Stop};
 pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};

@@ -171,8 +171,7 @@ impl Account {
         self.remove_deleted();
         self.deleted_clusters.retain(|record| record.due.is_some_and(|unlisted| now < unlisted));
         self.purge_expired_backups(now);
-        self.backups.retain(|backup| backup.ends.is_none_or(|end| now < end));
-        self.backups.iter_mut().for_each(|backup| _ = backup.due.take_if(|due| *due <= now));
+        self.backups.settle(now);
         self.apply_groups();
     }
 

@@ -92,9 +92,13 @@ fn has_parsed_keys(world: &World) -> bool {
     world.cluster.nodes().iter().any(|node| node.hsm().key_list().contents().parsed().is_some())
 }
 
-fn has_parsed_backups(world: &World) -> bool {
-    let mut account = Rc::unwrap_or_clone(world.account.clone().unwrap());
-    account.backup_images_mut().any(|image| image.detach().parsed().is_some())
+fn has_parsed_backup_list(world: &World) -> bool {
+    world.account.as_ref().unwrap().backups.contents().parsed().is_some()
+}
+
+fn has_parsed_backup_contents(world: &World) -> bool {
+    let mut backups = world.account.as_ref().unwrap().backups.to_vec();
+    backups.iter_mut().any(|backup| backup.image_mut().detach().parsed().is_some())
 }
 
 #[test]
@@ -103,23 +107,24 @@ fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
     let mut world = world_with_keys(100);
     back_up_twice(&mut world);
     save(&folder.file(), &world);
+    // Whether each command parses the keys, the list of backups, and the contents of a backup.
     let cases = [
-        ("aws cloudhsmv2 describe-clusters".to_owned(), false, false),
-        ("aws cloudhsmv2 describe-backups".to_owned(), false, false),
-        (format!("{CLI} user list"), false, false),
-        (format!("{}; sleep 900", create_hsm(0)), false, false),
-        (format!("{CLI} key list"), true, false),
-        (restore(-1), false, true),
+        ("aws cloudhsmv2 describe-clusters".to_owned(), [false, false, false]),
+        (format!("{CLI} user list"), [false, false, false]),
+        (format!("{CLI} key list"), [true, false, false]),
+        ("aws cloudhsmv2 describe-backups".to_owned(), [false, true, false]),
+        (format!("{}; sleep 900", create_hsm(0)), [false, true, false]),
+        (restore(-1), [false, true, true]),
     ];
-    for (line, parses_keys, parses_backups) in cases {
+    for (line, expected) in cases {
         let file = folder.file();
         let before = read(&file);
         let mut after = before.clone();
         let output = shell(&mut after, &line);
         assert!(output.starts_with('{'), "{line}: {output}");
         save(&file, &after);
-        assert_eq!(has_parsed_keys(&before), parses_keys, "{line}");
-        assert_eq!(has_parsed_backups(&before), parses_backups, "{line}");
+        let parsed = [has_parsed_keys(&before), has_parsed_backup_list(&before), has_parsed_backup_contents(&before)];
+        assert_eq!(parsed, expected, "{line}");
     }
 }
 

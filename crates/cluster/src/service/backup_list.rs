@@ -1,0 +1,108 @@
+//! The list of an account's backups.
+
+use std::ops::{Deref, DerefMut};
+
+use dojo_base::{clock::LabTime, saved::Lazy};
+use serde::{Deserialize, Serialize};
+
+use super::Backup;
+
+/// An account's backups in all Regions, oldest first.
+///
+/// A list read from a state file stays unparsed until it's dereferenced. Its [`BackupSummary`] lets time pass without
+/// that, so commands that have nothing to do with backups don't slow down as backups accumulate.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(from = "Lazy<Vec<Backup>>", into = "Lazy<Vec<Backup>>")]
+pub struct BackupList {
+    backups: Lazy<Vec<Backup>>,
+    /// The summary that was stored with the list. Any change clears it.
+    stored_summary: Option<BackupSummary>,
+}
+
+/// What is known about a stored [`BackupList`] without parsing it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupSummary {
+    count: usize,
+    /// The earliest time at which a backup becomes ready or is permanently deleted.
+    next_change: Option<LabTime>,
+}
+
+impl BackupSummary {
+    /// Summarizes the given backups.
+    pub fn of(backups: &[Backup]) -> Self {
+        let next_change = backups.iter().flat_map(|backup| [backup.due, backup.ends]).flatten().min();
+        Self { count: backups.len(), next_change }
+    }
+}
+
+impl BackupList {
+    /// Creates a list from backups that may not have been parsed yet, and the summary that was stored with them.
+    pub fn stored(backups: Lazy<Vec<Backup>>, summary: BackupSummary) -> Self {
+        Self { backups, stored_summary: Some(summary) }
+    }
+
+    /// Returns the backups without parsing them.
+    pub fn contents(&self) -> &Lazy<Vec<Backup>> {
+        &self.backups
+    }
+
+    /// Summarizes the backups without parsing them.
+    pub fn summary(&self) -> BackupSummary {
+        self.stored_summary.unwrap_or_else(|| BackupSummary::of(self))
+    }
+
+    /// Returns the number of backups without parsing them.
+    pub fn len(&self) -> usize {
+        self.summary().count
+    }
+
+    /// Returns `true` if there are no backups.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Marks the backups that have finished as ready, and removes the deleted ones that can no longer be restored.
+    pub(super) fn settle(&mut self, now: LabTime) {
+        if self.summary().next_change.is_some_and(|time| time <= now) {
+            self.retain(|backup| backup.ends.is_none_or(|end| now < end));
+            for backup in self.iter_mut() {
+                backup.due.take_if(|due| *due <= now);
+            }
+        }
+    }
+}
+
+impl Deref for BackupList {
+    type Target = Vec<Backup>;
+
+    fn deref(&self) -> &Vec<Backup> {
+        self.backups.get()
+    }
+}
+
+impl DerefMut for BackupList {
+    fn deref_mut(&mut self) -> &mut Vec<Backup> {
+        self.stored_summary = None;
+        self.backups.make_mut()
+    }
+}
+
+impl PartialEq for BackupList {
+    fn eq(&self, other: &Self) -> bool {
+        self.backups == other.backups
+    }
+}
+
+impl Eq for BackupList {}
+
+impl From<Lazy<Vec<Backup>>> for BackupList {
+    fn from(backups: Lazy<Vec<Backup>>) -> Self {
+        Self { backups, stored_summary: None }
+    }
+}
+
+impl From<BackupList> for Lazy<Vec<Backup>> {
+    fn from(list: BackupList) -> Self {
+        list.backups
+    }
+}
