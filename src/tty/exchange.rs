@@ -108,7 +108,9 @@ impl Exchange {
             folder.import(&mut world);
             is_changed |= !opened && folder.be_named_by(file.path(), &mut state, true);
         }
-        if world != *lab.world() {
+        // Only a shell has a history. A tool couldn't even compare the worlds, since it doesn't load backups.
+        let has_history = lab.undo_labels().chain(lab.redo_labels()).next().is_some();
+        if has_history && world != *lab.world() {
             lab.forget_history();
         }
         // A script may sleep between two processes while the service works.

@@ -4,7 +4,7 @@ use std::fs;
 
 use hsm_dojo::saved;
 
-use crate::pipe::{Native, Run, run};
+use crate::pipe::{Native, Run, Talk, run};
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that is still being created.
 const FORMAT_3: &str = include_str!("backups_3.txt");
@@ -104,6 +104,19 @@ fn files_that_an_earlier_version_saved_over_its_own_limit_open() {
         assert!(contents(&native).len() < 1_000_000);
         assert!(ok(&native, "users world").contains("admin"));
     }
+}
+
+#[test]
+fn a_tool_keeps_working_when_its_file_changes_format() {
+    let native = Native::new();
+    native.put("world", FORMAT_3);
+    let mut command = native.dojo(&["aws", "configure"]);
+    command.env("HSM_DOJO_STATE", "world");
+    // The tool waits at a prompt with backups that it hasn't loaded, while the old format comes back.
+    ok(&native, "cli user list");
+    let mut talk = Talk::start_at(command, "AWS Access Key ID [None]: ");
+    native.put("world", FORMAT_3);
+    talk.ask("", "AWS Secret Access Key [None]: ");
 }
 
 #[track_caller]
