@@ -318,14 +318,14 @@ async fn backups_share_their_keys_in_storage_and_survive_export_and_import() {
     }
     let cluster = world.cluster.id().to_owned();
     work.lab.set_world(world);
-    for _ in 0..3 {
+    for _ in 0..4 {
         let create = format!("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
         work.apply(Input::Line(create));
         while work.lab.prompt(FIRST_TERMINAL).is_none() {
             work.apply(Input::Tick);
         }
     }
-    assert_eq!(work.lab.world().account.as_ref().unwrap().backups.len(), 4);
+    assert_eq!(work.lab.world().account.as_ref().unwrap().backups.len(), 5);
     let copies_of_a_key = || stored().iter().map(|(_, text)| text.matches("\"handle\":6,").count()).sum::<usize>();
 
     storage::save_lab(address, &work.lab, &mut work.chunk_writer).unwrap();

@@ -6,8 +6,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{Account, Backup};
 use crate::{cloud::Cluster, hsm::Hsm};
 
-/// The most backups that are still cheap to save inline.
-const INLINE_BACKUPS_MAX: usize = 2;
+/// The most backups that are still cheap to save inline. A few inline backups also compress better than chunks, whose
+/// digests would push a finished lesson over what SCORM 1.2 can store.
+const INLINE_BACKUPS_MAX: usize = 4;
 
 /// A cluster as a backup captured it: its certificates, and the users and keys of its first HSM.
 ///
