@@ -34,6 +34,29 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     Screen::new().print(cluster.trust_anchor()).map(|()| 0)
 }
 
+/// Removes the private keys from PEM text, so that a key kept next to a certificate doesn't end up in the state file.
+/// A file with nothing else keeps an empty key block, so that a notice can still say what it is.
+pub(super) fn without_private_keys(bytes: &[u8]) -> Vec<u8> {
+    let is_marker = |line: &[u8], start: &[u8]| {
+        line.trim_ascii_end().ends_with(b"PRIVATE KEY-----") && line.windows(start.len()).any(|part| part == start)
+    };
+    let mut kept = Vec::new();
+    let mut has_key = false;
+    let mut is_in_key = false;
+    for line in bytes.split_inclusive(|byte| *byte == b'\n') {
+        is_in_key |= is_marker(line, b"-----BEGIN ");
+        has_key |= is_in_key;
+        if !is_in_key {
+            kept.extend(line);
+        }
+        is_in_key &= !is_marker(line, b"-----END ");
+    }
+    if has_key && kept.trim_ascii().is_empty() {
+        return pem::encode(&pem::Pem::new("PRIVATE KEY", [])).into_bytes();
+    }
+    kept
+}
+
 /// Returns the certificates in a file, in PEM. Anything else in it, such as a private key, is left out.
 pub(super) fn read(path: &Path) -> Result<String, Failure> {
     let wrong = |why: &str| Failure::Usage(format!("--trust-anchor: {} {why}.", path.display()));

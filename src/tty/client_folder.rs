@@ -13,6 +13,7 @@ use dojo_base::bytes::to_hex;
 use sha2::{Digest, Sha256};
 
 use super::{
+    certificate::without_private_keys,
     failure::Failure,
     installation::{Etc, Installation, failure},
     paths::{absolute, folder_of, is_same, place, reference},
@@ -191,14 +192,15 @@ impl ClientFolder {
             return;
         }
         let (there, before, now) = (self.read(), shared_files_of(world), world.clock);
+        let imported: Files = there.iter().map(|(name, bytes)| (name.clone(), without_private_keys(bytes))).collect();
         let files = &mut world.instance.files;
         for name in before
             .keys()
             .chain(there.keys())
-            .filter(|name| before.get(*name) != there.get(*name) && counts(name, &there))
+            .filter(|name| before.get(*name) != imported.get(*name) && counts(name, &there))
         {
             let path = files.style().path(&format!("{ETC}{name}"));
-            if there.get(name).is_none_or(|bytes| files.write(&path, bytes.clone(), "root", now).is_err()) {
+            if imported.get(name).is_none_or(|bytes| files.write(&path, bytes.clone(), "root", now).is_err()) {
                 _ = files.remove(&path);
             }
         }

@@ -48,6 +48,19 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
 }
 
 #[test]
+fn a_private_key_in_the_client_directory_stays_out_of_the_state_file() {
+    let native = with_certificates();
+    native.ok("hsm-dojo init w.json --preset three-hsms --trust-anchor ours.crt; hsm-dojo install bin --state w.json");
+    native.ok("cat ours.crt ours.key | tee both.pem >etc/customerCA.crt; cp theirs.key etc/other.crt");
+    native.ok("cloudhsm-cli user list; cmp etc/customerCA.crt both.pem");
+    let state = std::fs::read_to_string(native.path("w.json")).unwrap();
+    for key in ["ours.key", "theirs.key"] {
+        let text = std::fs::read_to_string(native.path(key)).unwrap();
+        assert!(!state.contains(text.lines().nth(1).unwrap()), "{key}");
+    }
+}
+
+#[test]
 fn a_file_without_a_certificate_is_refused_with_its_cause() {
     let native = with_certificates();
     native
