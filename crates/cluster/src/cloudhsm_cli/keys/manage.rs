@@ -108,7 +108,7 @@ impl CloudhsmCli {
         let path = request.option("path").unwrap_or_default();
         given::write(replay, path, file.0)?;
         if form != KeyFile::Public {
-            context.console.notice(format!(
+            context.console.not_simulated(format!(
                 "{path} only refers to the key in the HSM and doesn't contain the private key. Using it requires AWS \
                  CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. Plain OpenSSL either rejects \
                  the file or signs with its placeholder values, producing invalid signatures and certificates. Use \
