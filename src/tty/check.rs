@@ -144,7 +144,7 @@ impl Claim {
                 }
                 _ => {
                     return Err(format!(
-                        "say: {form}. A fact is one argument, so put quotes around it. A value with spaces needs its \
+                        "expected {form}. A fact is one argument, so put quotes around it. A value with spaces needs its \
                          own quotes inside those."
                     ));
                 }

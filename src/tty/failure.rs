@@ -135,8 +135,8 @@ impl fmt::Display for StateError {
             Self::TooLarge => write!(f, "this is larger than a state file of HSM Dojo may be. {KEPT}"),
             Self::WouldBeTooLarge => write!(
                 f,
-                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} To make room, \
-                 delete backups or keys that you no longer need.",
+                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} Deleted backups \
+                 free their space after seven days of lab time. For a fresh start, use hsm-dojo init --force.",
                 super::state_file::BYTES_MAX >> 30
             ),
             Self::WouldBeTooDeep => {

@@ -76,7 +76,7 @@ fn what_is_no_fact_never_passes() {
         ("'not user admin type officer'", "there is no type"),
         ("'not user admin,bob'", "is no name of a user"),
         ("'no-other-users admin on all'", "is no name of a user"),
-        ("'not user admin on'", "say: user NAME"),
+        ("'not user admin on'", "expected user NAME"),
         ("'not m-value 7 is 2'", "there is no service"),
         ("'not logged-in'", "there is no fact"),
         ("'not key label=card data'", "needs its own quotes"),

@@ -76,6 +76,14 @@ fn an_algorithm_that_is_not_simulated_is_named_instead_of_being_called_wrong() {
 }
 
 #[test]
+fn an_unusable_trust_anchor_is_explained() {
+    let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-521");
+    native.ok(SIGN_CSR);
+    assert_ends(&initialize(&native, "signed.crt", "ca.crt"), 254, "key type isn't accepted");
+    assert_ends(&initialize(&native, "signed.crt", "signed.crt"), 254, "isn't a CA certificate");
+}
+
+#[test]
 fn the_command_checks_dates_against_the_real_clock() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-256");
     let day = |offset: i64| {

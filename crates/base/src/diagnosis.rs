@@ -85,9 +85,10 @@ pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
     Some(Diagnosis { expected, cause })
 }
 
-/// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`].
+/// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`], with `name` in the
+/// commands that it suggests.
 pub fn explain(name: &str, bytes: &[u8], expected: Expected) -> Option<String> {
-    diagnose(bytes, expected).map(|diagnosis| format!("{name} {diagnosis}"))
+    diagnose(bytes, expected).map(|diagnosis| format!("{name} {}", diagnosis.to_string().replace("FILE", name)))
 }
 
 /// Recognizes UTF-16 text without a byte-order mark by the zero bytes in its first two ASCII characters.

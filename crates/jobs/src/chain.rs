@@ -2,7 +2,7 @@
 
 use dojo_base::crypto::x509::{Certificate, Chain, Extension, Flaw};
 
-use crate::certificates::is_signed_by;
+use crate::{certificates::is_signed_by, signature_algorithm};
 
 /// Returns the chain of a certificate. `now` is Unix time in seconds.
 pub(super) fn check(certificate: &Certificate, trusted: &[Certificate], untrusted: &[Certificate], now: u64) -> Chain {
@@ -17,7 +17,8 @@ pub(super) fn check(certificate: &Certificate, trusted: &[Certificate], untruste
     };
     let flaws = broken.map_or_else(|| flaws(&chain, now), |flaw| vec![(depth, flaw)]);
     let unsupported = flaws.iter().find(|(depth, flaw)| *flaw == Flaw::Signature && chain[*depth].digest.0.is_empty());
-    let unsupported_algorithm = unsupported.map(|(depth, _)| chain[*depth].algorithm.clone());
+    let unsupported_algorithm =
+        unsupported.map(|(depth, _)| signature_algorithm::unsupported(&chain[*depth].algorithm));
     Chain { subjects: chain.iter().map(|link| link.subject.clone()).collect(), flaws, unsupported_algorithm }
 }
 

@@ -11,6 +11,7 @@ use x509_cert::spki::{AlgorithmIdentifier, AlgorithmIdentifierOwned};
 use crate::keys::PublicKey;
 
 const PSS: &str = "1.2.840.113549.1.1.10";
+const PSS_NAME: &str = "rsassaPss";
 const MGF1: &str = "1.2.840.113549.1.1.8";
 /// The salt length of RSA-PSS parameters that don't give one (RFC 4055, section 3.1).
 const PSS_DEFAULT_SALT_BYTES: u16 = 20;
@@ -24,7 +25,7 @@ const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
     ("ecdsa-with-SHA256", "1.2.840.10045.4.3.2", simulated(Scheme::Ecdsa, 256)),
     ("ecdsa-with-SHA384", "1.2.840.10045.4.3.3", simulated(Scheme::Ecdsa, 384)),
     ("ecdsa-with-SHA512", "1.2.840.10045.4.3.4", simulated(Scheme::Ecdsa, 512)),
-    ("rsassaPss", PSS, None),
+    (PSS_NAME, PSS, None),
     ("md5WithRSAEncryption", "1.2.840.113549.1.1.4", None),
     ("sha1WithRSAEncryption", "1.2.840.113549.1.1.5", None),
     ("sha224WithRSAEncryption", "1.2.840.113549.1.1.14", None),
@@ -72,6 +73,11 @@ struct PssParameters {
 pub(super) fn name(oid: ObjectIdentifier) -> String {
     let oid = oid.to_string();
     ALGORITHMS.iter().find(|(_, known, _)| *known == oid).map_or(oid, |(name, ..)| (*name).to_owned())
+}
+
+/// Describes an algorithm that [`SignatureAlgorithm::read`] doesn't support, given its [`name`].
+pub(super) fn unsupported(name: &str) -> String {
+    if name == PSS_NAME { format!("{name} with these hash functions") } else { name.to_owned() }
 }
 
 impl SignatureAlgorithm {

@@ -17,7 +17,7 @@ use crate::{
     web::browser,
 };
 
-/// Milliseconds for all requests of a launch together, and for those of an exit. The learner waits for them.
+/// The total timeout, in milliseconds, for the requests made at launch or at exit. The learner waits for them.
 const PATIENCE: u32 = 8_000;
 
 /// Milliseconds for any other request.

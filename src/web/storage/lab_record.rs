@@ -27,7 +27,7 @@ pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> 
 /// Saves a lab: first the chunks that are not stored yet, then the head. Returns the head.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. The storage is then exactly as it was before.
+/// [`StorageError`] if the storage is full. It is then exactly as it was before.
 pub fn save_lab(address: LabAddress, lab: &Lab, chunk_writer: &mut ChunkWriter) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
     let (parts, log) = (lab.save_parts(chunk_writer), Parts::of_log(&storage, &address.name()));

@@ -90,7 +90,7 @@ impl CloudhsmCli {
             matches!(one.kind, Some(KeyKind::Rsa(2_048 | 3_072 | 4_096) | KeyKind::P256 | KeyKind::P384))
         };
         if chain.iter().any(|one| one.kind.is_none()) {
-            context.console.not_simulated("HSM Dojo reads certificates with keys of RSA, P-256 and P-384 only.");
+            context.console.not_simulated("HSM Dojo supports only RSA, P-256 and P-384 certificates.");
         }
         if chain.is_empty() || !chain.iter().all(is_taken) {
             return Err(Refusal::new("bad-anchor", inferred::CLI_BAD_ANCHOR).explained(explain()).into());

@@ -42,8 +42,15 @@ pub(super) fn initialize(call: &mut Call) -> Answer {
     }
     let is_strong =
         |anchor: &Certificate| matches!(anchor.kind, Some(KeyKind::Rsa(2_048..) | KeyKind::P256 | KeyKind::P384));
-    if !anchors.iter().all(|anchor| anchor.is_ca() && is_strong(anchor)) {
-        return Err(invalid("trust-anchor", inferred::API_TRUST_ANCHOR));
+    let bad_anchor = |notice: &str| invalid_because("trust-anchor", inferred::API_TRUST_ANCHOR, notice.to_owned());
+    if !anchors.iter().all(is_strong) {
+        return Err(bad_anchor(
+            "The trust anchor's key type isn't accepted. AWS documents RSA 2048 and RSA 4096. HSM Dojo accepts RSA \
+             with at least 2048 bits, P-256 and P-384.",
+        ));
+    }
+    if !anchors.iter().all(Certificate::is_ca) {
+        return Err(bad_anchor("The trust anchor isn't a CA certificate, so it isn't allowed to sign certificates."));
     }
     check_chain(call, &certificate, &anchors)?;
     check_dates(call, &certificate, &anchors)?;
