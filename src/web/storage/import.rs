@@ -89,14 +89,13 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
 }
 
 fn read_lab(file: &Value) -> Result<Contents, String> {
-    let lab = SavedLab::read_tree(file);
-    if let Err(error @ (LoadError::InParts | LoadError::Newer(_))) = &lab {
+    if let Some(error @ LoadError::Newer(_)) = file["format"].as_u64().and_then(LoadError::of_format) {
         return Err(error.to_string());
     }
     if let Some(id) = file["start"]["lesson"].as_str().filter(|id| LabAddress::lesson(id).is_none()) {
         return Err(format!("it is of the lesson {id:?}, which this version of HSM Dojo does not have"));
     }
-    let lab = lab.map_err(|error| error.to_string())?;
+    let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
     let address =
         LabAddress::of(lab.start()).ok_or("its lab does not start like any that this version of HSM Dojo has")?;
     if address.exam().is_some() && is_stored(address) {
