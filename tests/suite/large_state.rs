@@ -2,12 +2,19 @@
 
 use std::fs;
 
-use hsm_dojo::saved;
+use hsm_dojo::{
+    lab::{ChunkReader, LoadError, SavedLab},
+    saved,
+};
 
 use crate::pipe::{Native, Run, Talk, run};
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that is still being created.
 const FORMAT_3: &str = include_str!("backups_3.txt");
+/// The same world in format 4, with a key store, a deleted cluster, an unsupported call, and a fourth HSM on its way.
+const FORMAT_4: &str = include_str!("backups_4.txt");
+/// A lab as a format 3 bundle, with 65 keys, a backup of them, and an HSM that is still being created.
+const BUNDLE: &str = include_str!("bundle_3.txt");
 const CLUSTER: &str = "cluster-al5vqoyqeiv";
 
 fn dojo(native: &Native, line: &str) -> Run {
@@ -65,6 +72,39 @@ fn a_backup_from_format_3_restores_keys_that_have_since_been_deleted() {
     ok(&native, &format!("aws cloudhsmv2 create-hsm --availability-zone us-west-2a --cluster-id {id}"));
     wait(&native);
     assert!(has_key());
+}
+
+#[test]
+fn a_saved_journal_of_format_4_opens_with_everything_in_it() {
+    let native = Native::new();
+    native.put("world", FORMAT_4);
+    let states = "aws cloudhsmv2 describe-clusters --query Clusters[].State --output text";
+    assert_eq!(ok(&native, states), "UPDATE_IN_PROGRESS\tDELETED\n");
+    wait(&native);
+    assert_eq!(ok(&native, "aws cloudhsmv2 describe-clusters --query length(Clusters[0].Hsms)"), "4\n");
+    assert_eq!(key_count(&native), 65);
+    let key = ok(&native, "aws kms list-keys --query Keys[0].KeyId --output text");
+    let describe = format!("aws kms describe-key --key-id {} --query KeyMetadata.KeyState --output text", key.trim());
+    assert_eq!(ok(&native, &describe), "PendingDeletion\n");
+    assert!(dojo(&native, "check world all-simulated").words.contains("aws s3"));
+    assert_eq!(restore_newest_backup(&native).status, Some(0));
+}
+
+#[test]
+fn a_saved_bundle_opens_whole_and_as_the_parts_that_a_browser_keeps() {
+    let whole = SavedLab::read(BUNDLE).unwrap();
+    assert_eq!(whole.world().cluster.nodes()[1].hsm().keys().len(), 65);
+    assert_eq!(whole.world().account.as_ref().unwrap().backups.len(), 2);
+
+    let mut head = saved::parse(BUNDLE).unwrap();
+    let chunks = head.as_object_mut().unwrap().remove("chunks").unwrap();
+    let head = saved::write(&head);
+    assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::InParts);
+    let mut reader = ChunkReader::new(|key| chunks[key.as_str()].as_str().map(str::to_owned));
+    assert!(SavedLab::read_parts(&head, &mut reader).unwrap().save() == whole.save());
+
+    let damaged = SavedLab::read(&BUNDLE.replace("k64", "x64"));
+    assert!(matches!(damaged, Err(LoadError::Damaged(_))), "{:?}", damaged.err());
 }
 
 #[test]
