@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use dojo_cluster::{cloudhsm_cli::Environment, secret::Salt};
+use dojo_cluster::{aws_cli, cloudhsm_cli::Environment, secret::Salt};
 
 use super::{failure::Failure, lab_clock::Pace, lookup};
 use crate::host::Preset;
@@ -45,11 +45,10 @@ pub(super) fn of_tools(salt: &Salt) -> Environment {
 
 /// Returns the arguments of `aws` with the variables that it reads. Keys and `~/.aws` may be real, and are not read.
 pub(super) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
-    let region = variable("AWS_REGION").or_else(|| variable("AWS_DEFAULT_REGION"));
-    let given = [("region", region), ("output", variable("AWS_DEFAULT_OUTPUT"))].into_iter();
-    let options = given.filter_map(|(option, value)| Some(format!("--{option}={}", value?.to_string_lossy())));
+    let names = ["AWS_REGION", "AWS_DEFAULT_REGION", "AWS_DEFAULT_OUTPUT"];
+    let encode = |name| Some(aws_cli::variable_argument(name, &variable(name)?.to_string_lossy()));
     let home = variable("HOME").or_else(|| variable("USERPROFILE")).unwrap_or_else(|| "~".into());
-    options.chain(dojo_cluster::aws_cli::with_home(arguments, &home.to_string_lossy())).collect()
+    names.into_iter().filter_map(encode).chain(aws_cli::with_home(arguments, &home.to_string_lossy())).collect()
 }
 
 /// Parses a seed.

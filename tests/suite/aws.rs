@@ -4,6 +4,7 @@ mod command_line;
 mod constraints;
 mod ec2;
 mod key_store;
+mod settings;
 
 use dojo_cluster::service::table::{OPERATIONS, Service, Shape, kebab_case};
 use hsm_dojo::{

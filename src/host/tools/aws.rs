@@ -8,7 +8,7 @@ use dojo_base::{
     program::{Event, Outcome, Waiting},
 };
 use dojo_cluster::{
-    aws_cli::{AwsCli, Context, Home, VARIABLES, Version, with_home},
+    aws_cli::{AwsCli, Context, Home, VARIABLES, Version, take_variables, with_home},
     service::{Account, network::REGION},
 };
 use dojo_machine::{
@@ -24,6 +24,9 @@ use super::{lab_world, lab_world_mut};
 #[serde(transparent)]
 pub struct Aws {
     cli: AwsCli,
+    /// In a native run, the caller's environment variables. They last only as long as that process.
+    #[serde(skip)]
+    caller_variables: Vec<(String, String)>,
 }
 
 impl Interactive for Aws {
@@ -37,9 +40,14 @@ impl Interactive for Aws {
 }
 
 impl Run for Aws {
-    fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
+    fn handle(&mut self, mut event: Event, context: &mut ProgramContext) -> Outcome {
         if let Event::ProgramsEnded(_) = event {
             return Outcome::Ended(0);
+        }
+        if let Event::Started(arguments) = &mut event
+            && context.has_no_shell()
+        {
+            self.caller_variables = take_variables(arguments);
         }
         let event = match (event, context.variable("HOME").or_else(|| context.variable("USERPROFILE"))) {
             (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
@@ -50,7 +58,7 @@ impl Run for Aws {
             (Era::Y2026, Flavour::Linux) => Version::V2_33,
             (Era::Y2026, Flavour::Windows) => Version::V2_36,
         };
-        let before = read_home(context);
+        let before = read_home(context, &self.caller_variables);
         let (mut home, mut console) = (before.clone(), Console::default());
         let world = lab_world_mut(context.world);
         let around = || Account::around(&world.cluster, &world.instance.address, &world.salt);
@@ -96,8 +104,16 @@ fn text(name: &str, context: &ProgramContext) -> String {
     String::from_utf8_lossy(context.files().read(&path(name, context), &context.user).unwrap_or_default()).into_owned()
 }
 
-fn read_home(context: &ProgramContext) -> Home {
-    let variables = VARIABLES.iter().filter_map(|(variable, setting)| Some((*setting, context.variable(variable)?)));
+fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
+    // A native run has the caller's environment. The lab machine's own AWS_DEFAULT_REGION would override every profile.
+    let value = |variable: &str| {
+        if context.has_no_shell() {
+            caller_variables.iter().find(|(name, _)| name == variable).map(|(_, value)| value.clone())
+        } else {
+            context.variable(variable)
+        }
+    };
+    let variables = VARIABLES.iter().filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
     let mut config = text("config", context);
     // The machine of a script is taken to be configured for the Region of the lab.
     if config.is_empty() && context.has_no_shell() {

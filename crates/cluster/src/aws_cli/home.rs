@@ -13,6 +13,9 @@ pub const VARIABLES: [(&str, &str); 7] = [
     ("AWS_SECRET_ACCESS_KEY", SECRET_KEY),
 ];
 
+/// Marks an argument that carries a variable. No operating system allows this character in a real argument.
+const VARIABLE_MARK: char = '\0';
+
 pub(super) const KEY_ID: &str = "aws_access_key_id";
 pub(super) const SECRET_KEY: &str = "aws_secret_access_key";
 pub(super) const DEFAULT: &str = "default";
@@ -51,6 +54,12 @@ impl Home {
     /// Returns a setting: that of a variable, or else that of a file.
     pub(super) fn setting(&self, profile: &str, name: &str) -> Option<String> {
         self.variable(name).or_else(|| self.stored(profile, name)).map(str::to_owned)
+    }
+
+    /// Returns the configured Region. A script that has none gets the lab's Region.
+    pub(super) fn region(&self, profile: &str) -> Option<String> {
+        let configured = self.setting(profile, "region").filter(|region| !region.is_empty());
+        configured.or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
     }
 
     /// Returns the variable for a setting. Only an empty pager counts as set.
@@ -97,6 +106,21 @@ impl Home {
         }
         *text = lines.join("\n") + "\n";
     }
+}
+
+/// Encodes an environment variable of a real computer as an argument, which is all that a native run passes into the
+/// lab. [`take_variables`] decodes it.
+pub fn variable_argument(name: &str, value: &str) -> String {
+    format!("{VARIABLE_MARK}{name}={value}")
+}
+
+/// Removes the arguments that [`variable_argument`] created, and returns their names and values.
+pub fn take_variables(arguments: &mut Vec<String>) -> Vec<(String, String)> {
+    let decode = |argument: String| {
+        let (name, value) = argument.strip_prefix(VARIABLE_MARK)?.split_once('=')?;
+        Some((name.to_owned(), value.to_owned()))
+    };
+    arguments.extract_if(.., |argument| argument.starts_with(VARIABLE_MARK)).filter_map(decode).collect()
 }
 
 /// Returns true for a setting of the file `credentials`.

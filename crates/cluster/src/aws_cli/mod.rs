@@ -29,7 +29,7 @@ use dojo_base::{
     replay::{self, Need, Recorded},
 };
 pub use failure::Version;
-pub use home::{Home, VARIABLES};
+pub use home::{Home, VARIABLES, take_variables, variable_argument};
 use serde::{Deserialize, Serialize};
 pub use values::with_home;
 
@@ -188,14 +188,15 @@ fn run_operation(
     let query = line.global("query").map(Query::new).transpose()?;
     check_profile(profile, context)?;
     let home = &*context.home;
-    let setting = |name: &str| line.global(name).map(str::to_owned).or_else(|| home.setting(profile, name));
-    let format = line.format(setting("output").as_deref(), context.version)?;
+    let output = line.global("output").map(str::to_owned).or_else(|| home.setting(profile, "output"));
+    let format = line.format(output.as_deref(), context.version)?;
+    let region = line.global("region").map(str::to_owned).or_else(|| home.region(profile));
     let is_paged =
         !line.has("no-cli-pager") && home.setting(profile, "cli_pager").is_none_or(|pager| !pager.is_empty());
 
     let request = values::request(options, context.version, replay, file_flaws)?;
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
-    let mut client = Client::new(operation, setting("region"), home.has_key(profile))?;
+    let mut client = Client::new(operation, region, home.has_key(profile))?;
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
         context.console.error("warning: Non-positive values for --max-items may result in undefined behavior.\n");
