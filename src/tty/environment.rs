@@ -45,7 +45,7 @@ pub(super) fn of_tools(salt: &Salt) -> Environment {
 
 /// Returns the arguments of `aws` with the variables that it reads. Keys and `~/.aws` may be real, and are not read.
 pub(super) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
-    let names = ["AWS_REGION", "AWS_DEFAULT_REGION", "AWS_DEFAULT_OUTPUT"];
+    let names = ["AWS_PROFILE", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_DEFAULT_OUTPUT"];
     let encode = |name| Some(aws_cli::variable_argument(name, &variable(name)?.to_string_lossy()));
     let home = variable("HOME").or_else(|| variable("USERPROFILE")).unwrap_or_else(|| "~".into());
     names.into_iter().filter_map(encode).chain(aws_cli::with_home(arguments, &home.to_string_lossy())).collect()

@@ -42,3 +42,30 @@ fn the_region_comes_from_the_option_the_variables_the_profile_or_the_lab() {
     native.ok(&format!("{AWS} configure set region us-east-1"));
     assert_counts(&native, &[("", "", 0), ("", "--profile plain", 1)]);
 }
+
+#[test]
+fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
+    let native = with_profiles();
+    assert_counts(
+        &native,
+        &[
+            ("AWS_PROFILE=dr", "", 0),
+            ("AWS_PROFILE=dr", "--profile plain", 1),
+            ("AWS_PROFILE=ci HSM_DOJO_STRICT=1", "", 1),
+        ],
+    );
+    assert_eq!(native.ok(&format!("AWS_PROFILE=dr {AWS} configure get region")), "us-east-1\n");
+    native.ok("hsm-dojo check w.json all-simulated");
+}
+
+#[test]
+fn a_profile_outside_the_state_file_is_an_unsupported_call() {
+    for (strict, status) in [(0, 255), (1, 69)] {
+        let native = Native::installed("--preset active-cluster");
+        let run = native.bash(&format!("HSM_DOJO_STRICT={strict} {AWS} {COUNT} --profile prod"));
+        assert_eq!(run.status, Some(status), "{}", run.words);
+        let checked = native.bash("hsm-dojo check w.json all-simulated");
+        assert_eq!(checked.status, Some(1));
+        assert!(checked.words.contains("profiles on this computer."), "{}", checked.words);
+    }
+}

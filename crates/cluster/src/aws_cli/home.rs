@@ -36,9 +36,11 @@ pub struct Home {
 }
 
 impl Home {
-    /// Returns the profile that an option names, or else the usual one.
+    /// Returns the profile that `--profile` or else `AWS_PROFILE` selects.
     pub(super) fn profile(&self, option: Option<&str>) -> String {
-        option.or(self.variable("profile")).unwrap_or(DEFAULT).to_owned()
+        // CI environments often set AWS_PROFILE to a real profile that has nothing to do with the lab.
+        let variable = self.variable("profile").filter(|profile| self.has_learner || self.has_profile(profile));
+        option.or(variable).unwrap_or(DEFAULT).to_owned()
     }
 
     pub(super) fn has_profile(&self, profile: &str) -> bool {
