@@ -417,6 +417,8 @@ texts! {
     KMS_KEY_TYPE = "A custom key store supports only single-Region symmetric encryption keys.";
     /// `docs/reference/road-from-an-empty-account.md` 13: a tag key that is given twice.
     KMS_DUPLICATE_TAG = "Duplicate tag key: {id}";
+    /// `docs/reference/road-from-an-empty-account.md` 13: a tag key with the reserved prefix.
+    API_RESERVED_TAG = "The tag key '{id}' starts with aws:, which is reserved for AWS.";
     /// `docs/reference/road-from-an-empty-account.md` 13: an unknown KMS key.
     KMS_NO_KEY = "Key '{id}' is not found.";
     /// `docs/reference/road-from-an-empty-account.md` 13: a change to a key that is pending deletion.

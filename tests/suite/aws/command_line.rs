@@ -204,3 +204,24 @@ fn conflicting_page_options_and_foreign_tokens_are_rejected() {
     assert_eq!(shell.ok("aws kms list-keys --no-paginate --query Truncated"), "false\n");
     assert_eq!(shell.ok("aws kms list-keys --query Truncated"), "null\n");
 }
+
+#[test]
+fn tag_keys_cannot_have_the_reserved_prefix() {
+    let mut shell = Shell::active();
+    let backup = shell.ok("sleep 600; aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text");
+    let copy = format!("aws cloudhsmv2 copy-backup-to-region --backup-id {}", backup.trim());
+    let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
+    let key = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id cks-00000000000000000";
+    for line in [
+        format!("{TAG} --tag-list Key=a,Value=1 Key=aws:x,Value=1"),
+        format!("{TAG} --tag-list Key=AWS:x,Value=1"),
+        format!("{create} --tag-list Key=aws:x,Value=1"),
+        format!("{copy} --destination-region us-east-1 --tag-list Key=aws:x,Value=1"),
+        format!("{key} --tags TagKey=aws:x,TagValue=1"),
+        "aws cloudhsmv2 untag-resource --resource-id {cluster} --tag-key-list aws:x".to_owned(),
+    ] {
+        assert_fails(&mut shell, &line, 254, "reserved for AWS");
+    }
+    shell.ok(&format!("{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"));
+    assert_eq!(shell.ok(&format!("{LIST_TAGS} --query TagList[].Key --output text")), "aws\tmy:aws:x\n");
+}

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::{
     ApiError, Call,
     account::Tags,
-    call::{Answer, Stop, no_resource, texts},
+    call::{Answer, Stop, invalid, no_resource, texts},
     describe::tag_list,
 };
 use crate::{inferred, inferred::fill};
@@ -13,10 +13,23 @@ use crate::{inferred, inferred::fill};
 /// Tags of one resource at most.
 const TAGS_MAX: usize = 50;
 
-/// Returns tags after `TagList` has added to them or changed their values.
+/// Returns `true` for a tag key that only AWS may set or remove.
+pub(super) fn is_reserved(key: &str) -> bool {
+    key.split_once(':').is_some_and(|(prefix, _)| prefix.eq_ignore_ascii_case("aws"))
+}
+
+fn check_key(key: &str) -> Result<(), Stop> {
+    if is_reserved(key) {
+        return Err(invalid("malformed", fill(inferred::API_RESERVED_TAG, &[("id", key)])));
+    }
+    Ok(())
+}
+
+/// Adds the request's `TagList` to `tags`. A key that's already there gets the new value.
 pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
     for tag in call.get("TagList").as_array().into_iter().flatten() {
         let [key, value] = ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
+        check_key(&key)?;
         match tags.iter_mut().find(|(known, _)| *known == key) {
             Some(tag) => tag.1 = value,
             None => tags.push((key, value)),
@@ -56,6 +69,7 @@ pub(super) fn tag(call: &mut Call) -> Answer {
 
 pub(super) fn untag(call: &mut Call) -> Answer {
     let keys = texts(call.get("TagKeyList"));
+    keys.iter().copied().try_for_each(check_key)?;
     of(call)?.retain(|(key, _)| !keys.contains(&key.as_str()));
     Ok(json!({}))
 }

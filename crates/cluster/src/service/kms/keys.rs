@@ -24,6 +24,7 @@ use crate::{
         describe::{present, timestamp},
         network::{ACCOUNT, REGION},
         operation::Service,
+        tags::is_reserved,
         validation::missing_member,
     },
 };
@@ -187,6 +188,9 @@ fn requested_tags(call: &Call) -> Result<Tags, Stop> {
     let mut tags = Tags::new();
     for tag in requested {
         let key = tag["TagKey"].as_str().unwrap_or_default();
+        if is_reserved(key) {
+            return Err(error("TagException", "malformed", inferred::API_RESERVED_TAG, key));
+        }
         if tags.iter().any(|(other, _)| other == key) {
             return Err(error("TagException", "malformed", inferred::KMS_DUPLICATE_TAG, key));
         }
