@@ -225,3 +225,14 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
     shell.ok(&format!("{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"));
     assert_eq!(shell.ok(&format!("{LIST_TAGS} --query TagList[].Key --output text")), "aws\tmy:aws:x\n");
 }
+
+#[test]
+fn every_output_format_prints_floats_as_python_does() {
+    let mut shell = Shell::empty();
+    let mut print = |format: &str| {
+        shell.ok(&format!("aws sts get-caller-identity --query '`[1e-7, 0.00001, 1e16, 2.0]`' --output {format}"))
+    };
+    assert_eq!(print("json"), "[\n    1e-07,\n    1e-05,\n    1e+16,\n    2.0\n]\n");
+    assert_eq!(print("text"), "1e-07\t1e-05\t1e+16\t2.0\n");
+    assert!(print("table").contains(" 1e-07 "));
+}

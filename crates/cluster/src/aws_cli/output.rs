@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use serde::Serialize;
-use serde_json::{Serializer, Value, ser::PrettyFormatter};
+use serde_json::Value;
 
-use super::{Version, failure::Failure, table};
+use super::{Version, failure::Failure, query::float, table};
+
+const INDENT: &str = "    ";
 
 /// A form of output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,16 +37,38 @@ impl Format {
             Self::Off => String::new(),
             Self::Json if result.as_object().is_some_and(|members| members.is_empty()) => String::new(),
             Self::Json => {
-                let mut bytes = Vec::new();
-                // Writing to memory does not fail.
-                _ = result
-                    .serialize(&mut Serializer::with_formatter(&mut bytes, PrettyFormatter::with_indent(b"    ")));
-                String::from_utf8_lossy(&bytes).into_owned() + "\n"
+                let mut output = String::new();
+                write_json(&mut output, result, 0);
+                output + "\n"
             }
             Self::Text => text(result, None, None),
             Self::Table => table::table(operation, result),
         }
     }
+}
+
+/// Appends a value as Python's `json.dump` indents it. `serde_json` would write the exponents of floats differently.
+fn write_json(output: &mut String, value: &Value, depth: usize) {
+    let (open, close, entries): (_, _, Vec<_>) = match value {
+        Value::Array(items) => ('[', ']', items.iter().map(|item| (None, item)).collect()),
+        Value::Object(members) => ('{', '}', members.iter().map(|(name, value)| (Some(name), value)).collect()),
+        Value::Number(_) => return output.push_str(&word(value)),
+        _ => return output.push_str(&value.to_string()),
+    };
+    output.push(open);
+    for (index, (name, value)) in entries.iter().enumerate() {
+        output.push_str(if index == 0 { "\n" } else { ",\n" });
+        output.push_str(&INDENT.repeat(depth + 1));
+        if let Some(name) = name {
+            output.push_str(&format!("{}: ", Value::from(name.as_str())));
+        }
+        write_json(output, value, depth + 1);
+    }
+    if !entries.is_empty() {
+        output.push('\n');
+        output.push_str(&INDENT.repeat(depth));
+    }
+    output.push(close);
 }
 
 pub(super) fn is_scalar(value: &Value) -> bool {
@@ -58,6 +81,7 @@ pub(super) fn word(value: &Value) -> String {
         Value::Null => "None".to_owned(),
         Value::Bool(truth) => if *truth { "True" } else { "False" }.to_owned(),
         Value::String(text) => text.clone(),
+        Value::Number(number) if number.is_f64() => float(number.as_f64().unwrap_or_default()),
         other => other.to_string(),
     }
 }

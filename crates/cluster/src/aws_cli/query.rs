@@ -13,6 +13,7 @@ mod tests;
 
 use serde_json::Value;
 
+pub(super) use self::python::float;
 use self::{evaluator::Evaluator, parser::Node};
 use super::failure::Failure;
 

@@ -206,7 +206,7 @@ fn json_string(text: &str) -> String {
 }
 
 /// Formats a float. Rust switches to an exponent at the same magnitudes, but Python signs and pads the exponent.
-fn float(number: f64) -> String {
+pub fn float(number: f64) -> String {
     let shortest = format!("{number:?}");
     match shortest.split_once('e').map(|(digits, exponent)| (digits, exponent.parse::<i32>())) {
         Some((digits, Ok(exponent))) => format!("{digits}e{exponent:+03}"),
