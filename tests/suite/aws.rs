@@ -389,7 +389,7 @@ fn a_query_cannot_fill_the_memory() {
     let doubled = vec![format!("[{}]", ["@"; 20].join(",")); 3].join("|");
     for query in [nested, doubled] {
         assert_eq!(shell.answer(&format!("aws ec2 describe-subnets --query '{query}'")), (String::new(), 127));
-        assert!(shell.0.notices.pop().unwrap().contains("room for a --query"));
+        assert!(shell.0.notices.pop().unwrap().contains("doesn't simulate a --query that builds"));
     }
 }
 

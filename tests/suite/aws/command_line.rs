@@ -236,3 +236,30 @@ fn every_output_format_prints_floats_as_python_does() {
     assert_eq!(print("text"), "1e-07\t1e-05\t1e+16\t2.0\n");
     assert!(print("table").contains(" 1e-07 "));
 }
+
+#[test]
+fn a_notice_names_the_option_that_was_typed() {
+    let mut shell = Shell::empty();
+    let rule = "ec2 authorize-security-group-ingress";
+    let by_name = "referring to a security group by name instead of by ID, so it can't handle";
+    let attributes = "changes to instance attributes other than security groups, so it can't handle";
+    for (line, what) in [
+        (format!("{rule} --group-name default"), format!("{by_name} --group-name")),
+        (format!("{rule} --protocol all --source-group default"), format!("{by_name} this --source-group value")),
+        (
+            format!("{rule} --cli-input-json '{{\"GroupName\":\"a\"}}'"),
+            format!("{by_name} this --cli-input-json value"),
+        ),
+        (
+            format!("{rule} --ip-permissions 'Ipv6Ranges=[{{CidrIpv6=::/0}}]'"),
+            "IPv6 addresses, so it can't handle this --ip-permissions value".to_owned(),
+        ),
+        (
+            "ec2 modify-instance-attribute --instance-id i-1 --no-source-dest-check".to_owned(),
+            format!("{attributes} --no-source-dest-check"),
+        ),
+    ] {
+        assert_eq!(shell.answer(&format!("aws {line}")).1, 127, "{line}");
+        assert_eq!(shell.0.notices.pop().unwrap(), format!("HSM Dojo doesn't simulate {what}. Nothing was sent."));
+    }
+}

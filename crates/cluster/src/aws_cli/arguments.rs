@@ -33,7 +33,7 @@ pub(super) enum Command {
 enum Support {
     /// It works, or it can't change the result of a call that never leaves the lab.
     Accepted,
-    /// The same, and its value must be one of these.
+    /// Like `Accepted`, but only with one of these values.
     OneOf(&'static [&'static str]),
     NotSimulated,
 }
@@ -63,7 +63,7 @@ const GLOBALS: [(&str, Arity, Support); 19] = [
 /// The services that are simulated, and the classic one, whose name is easily typed by mistake.
 const SERVICES: [&str; 6] = ["cloudhsmv2", "cloudhsm", "ec2", "kms", "sts", "configure"];
 
-/// What the simulator names when it is asked for another service.
+/// The supported commands, as notices list them.
 const ALL: &str = "aws cloudhsmv2, aws ec2, aws kms, aws sts and aws configure";
 
 impl Line {
@@ -125,7 +125,7 @@ fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure>
         .filter(|operation| operation.service.name() == service && operation.exists_in(version.era()))
         .collect();
     if operations.is_empty() {
-        return Err(Failure::NotSimulated(format!("aws {service}. It has {ALL}")));
+        return Err(Failure::NotSimulated(format!("aws {service}. It supports {ALL}")));
     }
 
     let name = take_positional(&mut words).ok_or_else(|| missing("operation"))?;
@@ -138,7 +138,7 @@ fn command(mut words: Vec<String>, version: Version) -> Result<Command, Failure>
             let valid: Vec<&str> = names.iter().map(String::as_str).chain(["help"]).collect();
             Err(Failure::choice("operation", &name, &valid))
         }
-        None => Err(Failure::NotSimulated(format!("aws {service} {name}. It has {}", names.join(", ")))),
+        None => Err(Failure::NotSimulated(format!("aws {service} {name}. It supports {}", names.join(", ")))),
     }
 }
 

@@ -3,7 +3,12 @@
 use dojo_base::{SIMULATOR, clock::LabTime, event::ToolEvent, replay};
 use serde_json::Value;
 
-use super::{Context, Replay, Stop, failure::Failure, validation};
+use super::{
+    Context, Replay, Stop,
+    failure::Failure,
+    options::{self, Options},
+    validation,
+};
 use crate::service::{
     Call, Request,
     network::REGION,
@@ -39,7 +44,13 @@ impl Client {
     }
 
     /// Validates a request, sends it, and returns the response.
-    pub fn send(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Result<Value, Stop> {
+    pub fn send(
+        &mut self,
+        request: &Request,
+        options: &Options,
+        replay: &mut Replay,
+        context: &mut Context,
+    ) -> Result<Value, Stop> {
         let operation = self.operation;
         let region = self.region.as_str();
         validation::check(operation, request, context.version)?;
@@ -59,7 +70,13 @@ impl Client {
         let mut call = Call { account, clock, real_time, salt, region, has_role: !self.has_access_key, request, job };
         operation.invoke(&mut call).map_err(|stop| match stop {
             replay::Stop::Waits(need) => Stop::Waits(need),
-            replay::Stop::Ended(error) if error.is_not_simulated() => Failure::NotSimulated(error.message).into(),
+            replay::Stop::Ended(error) if error.is_not_simulated() => {
+                let what = match operation.missing_feature(request) {
+                    Some((member, feature)) => options::blame(options, member, feature),
+                    None => error.message,
+                };
+                Failure::NotSimulated(what).into()
+            }
             replay::Stop::Ended(error) => Failure::Service(operation.name.to_owned(), error).into(),
         })
     }

@@ -42,7 +42,10 @@ pub(super) fn run(words: &[String], profile: &str, replay: &mut Replay, home: &m
         ["set"] => return missing("varname, value"),
         ["set", _] => return missing("value"),
         _ => {
-            let what = format!("aws configure {}. It has aws configure alone, and with get or set", words[0]);
+            let what = format!(
+                "aws configure {}. It supports aws configure, aws configure get and aws configure set",
+                words[0]
+            );
             return Err(Failure::NotSimulated(what).into());
         }
     }

@@ -67,7 +67,7 @@ pub(super) enum Failure {
     Service(String, ApiError),
     /// Anything else.
     Other(String),
-    /// Only the real program has this.
+    /// The command needs something that isn't simulated. The text completes "HSM Dojo doesn't simulate ...".
     NotSimulated(String),
     /// Like `NotSimulated`, but found in `--query` after the operation has run.
     NotSimulatedInQuery(String),
@@ -97,10 +97,10 @@ impl Failure {
         };
         match self {
             Self::NotSimulated(what) => {
-                context.console.not_simulated(format!("{SIMULATOR} does not have {what}. Nothing was sent."));
+                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what}. Nothing was sent."));
             }
             Self::NotSimulatedInQuery(what) => context.console.not_simulated(format!(
-                "{SIMULATOR} does not have {what}. The operation ran, but its response isn't shown."
+                "{SIMULATOR} doesn't simulate {what}. The operation ran, but its response isn't shown."
             )),
             failure => {
                 let notice = if let Self::Service(_, error) = &failure { error.notice.clone() } else { None };

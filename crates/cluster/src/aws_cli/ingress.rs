@@ -10,7 +10,7 @@ use super::{
 };
 use crate::service::{Request, table::Operation};
 
-const PERMISSIONS: &str = "IpPermissions";
+pub(super) const PERMISSIONS: &str = "IpPermissions";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shortcut {

@@ -202,7 +202,7 @@ fn run_operation(
         context.console.error("warning: Non-positive values for --max-items may result in undefined behavior.\n");
     }
 
-    let mut send = |request: &_| client.send(request, replay, context);
+    let mut send = |request: &_| client.send(request, options, replay, context);
     let responses = match paginator {
         Some(paginator) if format == Format::Text => paginator.collect(request, &mut send).map(Pages::separate),
         Some(paginator) => paginator.collect(request, &mut send).map(|pages| vec![pages.merged()]),

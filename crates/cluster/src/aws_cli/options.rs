@@ -75,7 +75,7 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
 
 /// The real help pages are AWS's text, so the simulator lists what it supports instead.
 pub(super) fn help(supported: &str) -> Failure {
-    Failure::NotSimulated(format!("the help pages of the AWS CLI. It has {supported}"))
+    Failure::NotSimulated(format!("the AWS CLI help pages. It supports {supported}"))
 }
 
 /// Lists the options that work in the simulator, without the `--no-` forms.
@@ -89,7 +89,7 @@ fn synopsis(operation: &Operation, specs: &[Spec<Meaning>]) -> String {
 }
 
 pub(super) fn not_simulated(option: &str) -> Failure {
-    Failure::NotSimulated(format!("the option --{option} of the AWS CLI"))
+    Failure::NotSimulated(format!("the AWS CLI option --{option}"))
 }
 
 /// Parses the words that are left after the global options and the names of the service and operation.
@@ -132,4 +132,19 @@ pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -
 /// Returns the value of the last option with this meaning.
 pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
     options.iter().rfind(|option| option.meaning == meaning).map(Parsed::value)
+}
+
+/// Describes a feature that `member` needs and that isn't simulated, along with the option that set the member.
+pub(super) fn blame(options: &Options, member: &Member, feature: &str) -> String {
+    let find = |is_source: &dyn Fn(Meaning) -> bool| options.iter().rfind(|option| is_source(option.meaning));
+    if let Some(Parsed { name, .. }) = find(&|meaning| meaning.member() == Some(member)) {
+        return if member.missing_feature.is_some() {
+            format!("{feature}, so it can't handle --{name}")
+        } else {
+            format!("{feature}, so it can't handle this --{name} value")
+        };
+    }
+    let shortcut = find(&|meaning| meaning == Meaning::Ingress(Shortcut::SourceGroup));
+    let name = shortcut.filter(|_| member.name == ingress::PERMISSIONS).map_or("cli-input-json", |option| &option.name);
+    format!("{feature}, so it can't handle this --{name} value")
 }

@@ -25,7 +25,7 @@ impl Format {
             "table" => Ok(Self::Table),
             "off" if version == Version::V2_36 => Ok(Self::Off),
             name @ ("yaml" | "yaml-stream") => {
-                Err(Failure::NotSimulated(format!("--output {name}. It has json, text and table")))
+                Err(Failure::NotSimulated(format!("--output {name}. It supports json, text and table")))
             }
             other => Err(Failure::choice("--output", other, &["json", "text", "table", "yaml", "yaml-stream"])),
         }

@@ -33,13 +33,13 @@ pub(super) struct Query {
 enum Error {
     /// The Python library raises an exception with this message.
     Raised(String),
-    /// The library handles this and we don't. The text completes the sentence "HSM Dojo does not have ...".
+    /// The library handles this and we don't. The text completes the sentence "HSM Dojo doesn't simulate ...".
     Unsupported(String),
 }
 
 impl Error {
     fn too_deep() -> Self {
-        Self::Unsupported(format!("room for a --query that is nested more than {DEPTH_MAX} levels deep"))
+        Self::Unsupported(format!("a --query that's nested more than {DEPTH_MAX} levels deep"))
     }
 
     fn number_out_of_range() -> Self {
@@ -51,7 +51,7 @@ impl Query {
     /// Parses an expression. As in the AWS CLI, unknown functions and wrong arguments go unnoticed until the search.
     pub fn new(text: &str) -> Result<Self, Failure> {
         if text.len() > LENGTH_MAX {
-            return Err(Failure::NotSimulated(format!("room for a --query of more than {LENGTH_MAX} bytes")));
+            return Err(Failure::NotSimulated(format!("a --query longer than {LENGTH_MAX} bytes")));
         }
         match parser::parse(text) {
             Ok(root) => Ok(Self { root }),

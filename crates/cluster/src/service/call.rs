@@ -85,8 +85,8 @@ pub(super) fn no_resource(id: &str) -> Stop {
     not_found(format!("The resource '{id}' was not found."))
 }
 
-/// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "The
-/// simulator does not have ...".
+/// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "HSM
+/// Dojo doesn't simulate ...".
 pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
     Stop::Ended(ApiError { class: NOT_SIMULATED, message: feature.into(), reason: "not-yet", notice: None })
 }

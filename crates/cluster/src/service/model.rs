@@ -92,7 +92,7 @@ impl Member {
         Self { since: Era::Y2026, ..self }
     }
 
-    /// Marks the member as not simulated. `feature` completes the sentence "The simulator does not have ...".
+    /// Marks the member as not simulated. `feature` completes the sentence "HSM Dojo doesn't simulate ...".
     pub(super) const fn needs(self, feature: &'static str) -> Self {
         Self { missing_feature: Some(feature), ..self }
     }

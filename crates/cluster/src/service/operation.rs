@@ -3,7 +3,7 @@
 use dojo_base::clock::Era;
 
 use super::{
-    Call,
+    Call, Request,
     call::{Answer, not_simulated},
     ec2,
     model::{Member, kebab_case},
@@ -63,6 +63,12 @@ impl Operation {
         self.since == Era::Y2023 || era == Era::Y2026
     }
 
+    /// Finds the first top-level member of `request` that needs a feature that isn't simulated, and names the feature.
+    pub fn missing_feature(&self, request: &Request) -> Option<(&'static Member, &'static str)> {
+        let feature = |member| validation::missing_feature(std::slice::from_ref(member), request);
+        self.members.iter().find_map(|member| Some((member, feature(member)?)))
+    }
+
     /// Validates the request, runs the operation, and returns one page of the response.
     ///
     /// # Errors
@@ -70,8 +76,8 @@ impl Operation {
     /// job.
     pub fn invoke(&self, call: &mut Call) -> Answer {
         validation::check(self, call)?;
-        if let Some((member, feature)) = validation::missing_feature(self.members, call.request) {
-            return Err(not_simulated(format!("{feature}, so it can't handle the {member} parameter")));
+        if let Some((_, feature)) = self.missing_feature(call.request) {
+            return Err(not_simulated(feature));
         }
         call.account.settle_key_stores(*call.clock, call.salt);
         if self.service == Service::Ec2 && call.get("DryRun") == true {

@@ -72,7 +72,7 @@ pub(super) mod cloudhsm {
 pub(super) mod ec2 {
     use super::{INTEGER, Member, STRING, STRINGS, Shape, list};
 
-    pub const DEFAULT_VPC: &str = "a default VPC, the only place where security groups can be referred to by name";
+    pub const DEFAULT_VPC: &str = "referring to a security group by name instead of by ID";
     const VPC_PEERING: &str = "VPC peering";
 
     pub const FILTERS: Shape =

@@ -105,7 +105,7 @@ const fn ingress_members(extra: Member) -> [Member; 11] {
 }
 
 const fn instance_attribute(name: &'static str, shape: Shape) -> Member {
-    optional(name, shape).needs("instance attributes other than Groups")
+    optional(name, shape).needs("changes to instance attributes other than security groups")
 }
 
 const STORE_ID: Member = required("CustomKeyStoreId", shapes::kms::STORE_ID);

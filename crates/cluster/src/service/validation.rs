@@ -238,13 +238,13 @@ fn service_path(path: &[Step]) -> String {
     parts.collect::<Vec<_>>().join(".")
 }
 
-/// Returns the first member in `object` that isn't simulated, with the feature that it needs.
-pub(super) fn missing_feature(members: &[Member], object: &Map<String, Value>) -> Option<(&'static str, &'static str)> {
+/// Returns the first feature that `object` needs and that isn't simulated, at any depth.
+pub(super) fn missing_feature(members: &[Member], object: &Map<String, Value>) -> Option<&'static str> {
     members.iter().find_map(|member| {
         // An empty list asks for nothing. Scripts pass them when they feed a response back into a request.
         let value = object.get(member.name).filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;
         match (member.missing_feature, member.shape) {
-            (Some(feature), _) => Some((member.name, feature)),
+            (Some(feature), _) => Some(feature),
             (None, Shape::Structure(inner)) => missing_feature(inner, value.as_object()?),
             (None, Shape::List { item: Shape::Structure(inner), .. }) => {
                 value.as_array()?.iter().find_map(|item| missing_feature(inner, item.as_object()?))

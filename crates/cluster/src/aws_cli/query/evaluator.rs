@@ -92,7 +92,7 @@ impl Evaluator {
     }
 
     fn spend(&mut self, units: usize) -> Result<(), Error> {
-        let exhausted = || Error::Unsupported("room for a --query that builds this much data".to_owned());
+        let exhausted = || Error::Unsupported("a --query that builds this much data".to_owned());
         self.budget = self.budget.checked_sub(units).ok_or_else(exhausted)?;
         Ok(())
     }

@@ -182,7 +182,9 @@ pub(super) fn call(evaluator: &mut Evaluator, name: &str, arguments: &[Node], in
 
 /// Returns the error for `&expression` where a value belongs. Python would expose an object and its memory address.
 pub(super) fn misplaced_reference() -> Error {
-    Error::Unsupported("expression references in a --query, except for map, max_by, min_by and sort_by".to_owned())
+    Error::Unsupported(
+        "expression references in a --query, except as arguments of map, max_by, min_by and sort_by".to_owned(),
+    )
 }
 
 fn check_count(function: &Function, given: usize) -> Result<(), Error> {
@@ -275,7 +277,7 @@ fn merge(call: &mut Call) -> Result<Value, Error> {
             Value::Object(members) => merged.extend(members.clone()),
             // Python reads these as sequences of pairs, whose keys need not be strings.
             Value::Array(_) | Value::String(_) => {
-                return Err(Error::Unsupported("merge of a list or a string in a --query".to_owned()));
+                return Err(Error::Unsupported("merging a list or a string in a --query".to_owned()));
             }
             _ => return Err(Error::Raised(format!("'{}' object is not iterable", python::type_name(value)))),
         }

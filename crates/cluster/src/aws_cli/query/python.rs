@@ -82,7 +82,7 @@ impl Number {
 pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
     let text = text.trim();
     if !text.is_ascii() && text.chars().all(|c| c.is_numeric() || "+-._eE".contains(c)) {
-        return Err(Error::Unsupported("digits of other scripts in a --query".to_owned()));
+        return Err(Error::Unsupported("non-ASCII digits in a --query".to_owned()));
     }
     let is_digit = |c: char| c.is_ascii_digit();
     let separates_digits = |(at, _)| text[..at].ends_with(is_digit) && text[at + 1..].starts_with(is_digit);

@@ -162,7 +162,7 @@ impl Filters {
         let attribute = self.attribute(name)?;
         let patterns: Vec<Vec<Token>> = texts(&filter["Values"]).into_iter().map(tokenize).collect();
         if patterns.is_empty() {
-            return Err(not_simulated("EC2 filters without values"));
+            return Err(not_simulated("EC2 filters that have no values. Add Values= to the filter"));
         }
         resources.retain(|resource| {
             attribute.values(resource).into_iter().any(|value| {
@@ -182,7 +182,7 @@ impl Filters {
             ("tag-value", _) if self.has_tags => Ok(Attribute::Path("Tags.Value")),
             (_, Some(key)) if self.has_tags => Ok(Attribute::Tag(key)),
             // The model lists the `tag:<key>` filters under the bare name `tag`.
-            ("tag", _) if self.has_tags => Err(not_simulated("the EC2 filter tag without a key. Use tag:<key>")),
+            ("tag", _) if self.has_tags => Err(not_simulated("an EC2 tag filter that has no key. Use Name=tag:<key>")),
             _ if self.not_simulated.split_whitespace().any(|known| known == name) => {
                 Err(not_simulated(format!("the EC2 filter {name}")))
             }

@@ -101,9 +101,7 @@ pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
 
 pub(super) fn describe_zones(call: &mut Call) -> Answer {
     if call.get("AllAvailabilityZones") == true {
-        return Err(not_simulated(
-            "Local Zones or Wavelength Zones, so it can't handle the AllAvailabilityZones parameter",
-        ));
+        return Err(not_simulated("Local Zones or Wavelength Zones, so it can't handle --all-availability-zones"));
     }
     let all = ZONES.map(|zone| json!({ "State": "available", "RegionName": REGION, "ZoneName": zone }));
     let listing = Listing {

@@ -81,7 +81,7 @@ fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
     }
     for pair in permission["UserIdGroupPairs"].as_array().into_iter().flatten() {
         if pair["UserId"].as_str().is_some_and(|owner| owner != ACCOUNT) {
-            return Err(not_simulated("security groups of other accounts"));
+            return Err(not_simulated("security groups in other accounts"));
         }
         let id = pair["GroupId"].as_str().ok_or_else(|| wrong_value("permissions"))?;
         group(call, id)?;
