@@ -407,6 +407,8 @@ texts! {
     EC2_FILTER = "The filter '{name}' is invalid";
     /// `docs/reference/road-from-an-empty-account.md` 13: a rule without a security group.
     EC2_NO_GROUP = "The request must contain the parameter groupName or groupId";
+    /// `docs/reference/road-from-an-empty-account.md` 13: an incomplete rule or an empty list of security groups.
+    EC2_INCOMPLETE = "The request must specify a {what}.";
     /// `docs/reference/road-from-an-empty-account.md` 13: parameters that exclude each other.
     EC2_COMBINATION = "The parameter {first} cannot be combined with {second}";
     /// `docs/reference/road-from-an-empty-account.md` 13: a key store described by both ID and name.

@@ -39,6 +39,16 @@ fn wrong_value(value: &str) -> Stop {
     error("InvalidParameterValue", fill(inferred::EC2_VALUE, &[("value", value)]))
 }
 
+/// Returns an `InvalidParameterValue` error, with a notice that gives the cause.
+fn invalid_because(message: String, cause: impl Into<String>) -> Stop {
+    Stop::Ended(ApiError { class: "InvalidParameterValue", message, reason: "ec2", notice: Some(cause.into()) })
+}
+
+/// Returns the error for a request that lacks `what`.
+fn incomplete(what: &str, advice: &str) -> Stop {
+    invalid_because(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
+}
+
 /// A kind of resource that can be listed.
 struct Listing {
     /// The request members that select resources by name, each with the response member that it's compared with.
@@ -180,8 +190,14 @@ pub(super) fn modify_instance(call: &mut Call) -> Answer {
         group(call, id)?;
         groups.extend((!groups.iter().any(|other| other == id)).then(|| id.to_owned()));
     }
-    if !(1..=GROUPS_MAX).contains(&groups.len()) {
-        return Err(wrong_value("groups"));
+    if groups.is_empty() {
+        let advice = "An instance needs at least one security group. List all of its groups after --groups.";
+        return Err(incomplete("security group", advice));
+    }
+    if groups.len() > GROUPS_MAX {
+        let message = fill(inferred::API_QUOTA, &[("what", "security groups"), ("limit", &GROUPS_MAX.to_string())]);
+        let cause = format!("The request lists {} security groups. An instance can have {GROUPS_MAX}.", groups.len());
+        return Err(invalid_because(message, cause));
     }
     call.account.instance_groups = groups;
     call.account.apply_groups();

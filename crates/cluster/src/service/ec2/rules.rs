@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{conflict, error, group, missing, wrong_value};
+use super::{conflict, error, group, incomplete, invalid_because, missing, wrong_value};
 use crate::{
     inferred::{self, fill},
     service::{
@@ -46,6 +46,12 @@ fn target_group(call: &Call) -> Result<usize, Stop> {
     group(call, id)
 }
 
+fn no_source() -> Stop {
+    let advice =
+        "A rule needs a source. Add --cidr or --source-group, or put a CidrIp or a GroupId in --ip-permissions.";
+    incomplete("source", advice)
+}
+
 /// Returns the rules that the request describes, with `IpPermissions` or with the members for a single rule.
 fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
     let single = [json!({
@@ -64,7 +70,7 @@ fn requested_rules(call: &Call) -> Result<Vec<Rule>, Stop> {
     for permission in permissions {
         rules.extend(rules_of(call, permission)?);
     }
-    if rules.is_empty() { Err(wrong_value("permissions")) } else { Ok(rules) }
+    if rules.is_empty() { Err(no_source()) } else { Ok(rules) }
 }
 
 /// Returns one rule for each source of a permission.
@@ -76,23 +82,27 @@ fn rules_of(call: &Call, permission: &Value) -> Result<Vec<Rule>, Stop> {
     };
     let mut rules = Vec::new();
     for range in permission["IpRanges"].as_array().into_iter().flatten() {
-        let cidr = range["CidrIp"].as_str().ok_or_else(|| wrong_value("permissions"))?;
+        let cidr = range["CidrIp"].as_str().ok_or_else(no_source)?;
         rules.push(rule(canonical_range(cidr).ok_or_else(|| wrong_value(cidr))?, range));
     }
     for pair in permission["UserIdGroupPairs"].as_array().into_iter().flatten() {
         if pair["UserId"].as_str().is_some_and(|owner| owner != ACCOUNT) {
             return Err(not_simulated("security groups in other accounts"));
         }
-        let id = pair["GroupId"].as_str().ok_or_else(|| wrong_value("permissions"))?;
+        let id = pair["GroupId"].as_str().ok_or_else(no_source)?;
         group(call, id)?;
         rules.push(rule(id.to_owned(), pair));
     }
-    if rules.is_empty() { Err(wrong_value("permissions")) } else { Ok(rules) }
+    if rules.is_empty() { Err(no_source()) } else { Ok(rules) }
 }
 
 fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> {
     let ports = |min: i32, max: i32| {
         let port = |member: &str| {
+            if permission[member].is_null() {
+                let advice = "A TCP, UDP or ICMP rule needs ports. Add --port, or both FromPort and ToPort.";
+                return Err(incomplete("port", advice));
+            }
             let number = permission[member].as_i64().and_then(|number| i32::try_from(number).ok());
             let valid = number.filter(|number| (min..=max).contains(number));
             valid.ok_or_else(|| wrong_value(&permission[member].to_string()))
@@ -100,10 +110,19 @@ fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> 
         Ok::<_, Stop>((port("FromPort")?, port("ToPort")?))
     };
     let port_range = || match ports(0, u16::MAX.into())? {
-        (from, to) if from > to => Err(wrong_value("permissions")),
+        (from, to) if from > to => {
+            let message = fill(inferred::EC2_VALUE, &[("value", &format!("{from}-{to}"))]);
+            Err(invalid_because(message, format!("A port range starts with the lower port: {to}-{from}.")))
+        }
         range => Ok(range),
     };
-    let (protocol, ports) = match permission["IpProtocol"].as_str().unwrap_or("null").to_ascii_lowercase().as_str() {
+    let Some(protocol) = permission["IpProtocol"].as_str() else {
+        return Err(incomplete(
+            "protocol",
+            "A rule needs a protocol. Add --protocol, or IpProtocol in --ip-permissions.",
+        ));
+    };
+    let (protocol, ports) = match protocol.to_ascii_lowercase().as_str() {
         "all" | "-1" => ("-1", (0, 0)),
         "tcp" | "6" => ("tcp", port_range()?),
         "udp" | "17" => ("udp", port_range()?),
