@@ -144,7 +144,8 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// Returns true if something passes `Filters`. `values` has what it is, by the names of the filters.
+    /// Returns `true` if a resource matches all of the request's `Filters`. `values` pairs each filter name with the
+    /// resource's value for it.
     pub(super) fn passes(&self, values: &[(&str, &str)]) -> bool {
         let filters = self.get("Filters").as_object().into_iter().flatten();
         filters

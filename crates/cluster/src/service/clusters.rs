@@ -85,7 +85,7 @@ fn subnets(call: &Call) -> Result<Vec<String>, Stop> {
     Ok(subnets.into_iter().map(|subnet| subnet.id.to_owned()).collect())
 }
 
-/// Returns the days of `BackupRetentionPolicy`.
+/// Returns the retention period in days, if the request has a `BackupRetentionPolicy`.
 fn retention(call: &Call) -> Result<Option<u16>, Stop> {
     let Some(policy) = call.request.get("BackupRetentionPolicy") else { return Ok(None) };
     match policy["Value"].as_str().unwrap_or_default().parse() {

@@ -42,7 +42,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
     Ok(json!({ "Hsm": reply }))
 }
 
-/// Returns the address of a new HSM: that of `IpAddress`, or the next free one.
+/// Chooses a new HSM's IP address: the requested `IpAddress`, or else the next free address in the subnet.
 fn address(call: &Call, subnet: &Subnet) -> Result<String, Stop> {
     let is_free = |address: &String| *address != call.account.instance_address && !call.account.has_hsm_at(address);
     let wanted = call.text("IpAddress");

@@ -1,5 +1,5 @@
-//! The calls of EC2 and STS that the guides make: they show the network, and open the ports of a cluster
-//! (`docs/reference/lifecycle.md` 8). A reply has the members that guides and scripts read, not all of the real one.
+//! The EC2 and STS operations that cluster setup needs: describing the network and opening a cluster's ports
+//! (`docs/reference/lifecycle.md` 8).
 
 mod filters;
 mod rules;
@@ -49,17 +49,17 @@ fn incomplete(what: &str, advice: &str) -> Stop {
     invalid_because(fill(inferred::EC2_INCOMPLETE, &[("what", what)]), advice)
 }
 
-/// A kind of resource that can be listed.
+/// How a describe operation selects its resources.
 struct Listing {
     /// The request members that select resources by name, each with the response member that it's compared with.
     named: &'static [(&'static str, &'static str)],
-    /// The class of the refusal for a name that none has, and what that calls a name.
+    /// The error code for an unknown name, and the term that its message uses, such as "subnet ID".
     missing: (&'static str, &'static str),
     filters: Filters,
 }
 
 impl Listing {
-    /// Returns those of all resources that the request asks for.
+    /// Returns the resources that match the request's names and filters.
     fn select(&self, call: &Call, mut all: Vec<Value>) -> Result<Vec<Value>, Stop> {
         all.retain(|_| call.region == REGION);
         for (selector, member) in self.named {
@@ -174,7 +174,7 @@ pub(super) fn describe_instances(call: &mut Call) -> Answer {
     )
 }
 
-/// Returns the index of a security group.
+/// Looks up a security group by ID and returns its index in the account.
 fn group(call: &Call, id: &str) -> Result<usize, Stop> {
     let found = call.account.groups.iter().position(|group| group.id == id).filter(|_| call.region == REGION);
     found.ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))

@@ -105,7 +105,7 @@ fn lineage(cluster: &Cluster) -> String {
     to_hex(&Sha256::digest(cluster.certificate().unwrap_or_default()))
 }
 
-/// Returns an error of KMS. `id` replaces `{id}` in `text`.
+/// Returns a KMS error. `id` replaces `{id}` in `text`.
 fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
     Stop::Ended(ApiError { class, message: fill(text, &[("id", id)]), reason, notice: None })
 }
