@@ -1,6 +1,6 @@
 //! EC2's filters, dry runs and security group rules.
 
-use crate::{account::Shell, support};
+use crate::{account::Shell, pipe::Native, support};
 
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
 const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";
@@ -115,4 +115,40 @@ fn a_rejected_rule_or_group_list_is_explained() {
         let notice = shell.0.notices.pop().unwrap();
         assert!(notice.contains(cause), "{line}: {notice}");
     }
+}
+
+#[test]
+fn the_network_of_another_region_is_not_simulated() {
+    let native = Native::installed("--preset empty-account");
+    let run =
+        |line: &str| native.bash(&format!("HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line} --region us-east-1"));
+    let create = "cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids";
+    let rule = "ec2 authorize-security-group-ingress --protocol all --cidr 10.0.0.0/8 --group-id";
+    for (line, status) in [
+        ("cloudhsmv2 describe-clusters", 0),
+        ("cloudhsmv2 describe-backups", 0),
+        ("kms list-keys", 0),
+        ("ec2 describe-instances", 0),
+        ("ec2 describe-subnets --subnet-ids subnet-fd54af9b", 254),
+        (&format!("{create} subnet-fd54af9b"), 254),
+        (&format!("{rule} sg-1a7d3e58"), 254),
+    ] {
+        assert_eq!(run(line).status, Some(status), "{line}");
+    }
+    native.ok("hsm-dojo check w.json all-simulated");
+    for line in [
+        "ec2 describe-availability-zones",
+        "ec2 describe-vpcs",
+        "ec2 describe-subnets",
+        "ec2 describe-security-groups --group-names default",
+        &format!("{create} subnet-11111111"),
+        &format!("{rule} sg-11111111"),
+    ] {
+        let run = run(line);
+        assert_eq!(run.status, Some(69), "{line}");
+        assert!(!run.words.contains("This call went to"), "{line}: {}", run.words);
+    }
+    let checked = native.bash("hsm-dojo check w.json all-simulated");
+    assert!(checked.words.contains("6 calls"), "{}", checked.words);
+    assert!(checked.words.contains("networks in other Regions."), "{}", checked.words);
 }

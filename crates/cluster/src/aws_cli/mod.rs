@@ -208,7 +208,7 @@ fn run_operation(
         Some(paginator) => paginator.collect(request, &mut send).map(|pages| vec![pages.merged()]),
         None => send(&request).map(|response| vec![response]),
     };
-    if !matches!(responses, Err(Stop::Waits(_))) {
+    if !matches!(responses, Err(Stop::Waits(_) | Stop::Ended(Failure::NotSimulated(_)))) {
         client.finish(responses.is_ok(), context);
     }
 

@@ -130,6 +130,14 @@ impl<'a> Call<'a> {
         invalid("wrong-state", fill(inferred::API_STATE, &[("id", self.account.clusters[index].cluster.id())]))
     }
 
+    /// Returns the error for a request whose response depends on the network of a Region other than the lab's.
+    pub(super) fn no_network(&self) -> Stop {
+        let region = self.region;
+        not_simulated(format!(
+            "networks in other Regions. This call is for {region}, but the lab's network is in {REGION}"
+        ))
+    }
+
     /// Returns the time at which something is done that begins now.
     pub(super) fn after(&self, micros: u64) -> LabTime {
         self.clock.plus_micros(micros)

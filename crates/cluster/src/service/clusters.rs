@@ -72,6 +72,9 @@ pub(super) fn create(call: &mut Call) -> Answer {
 fn subnets(call: &Call) -> Result<Vec<String>, Stop> {
     let mut subnets: Vec<&Subnet> = Vec::new();
     for id in texts(call.get("SubnetIds")) {
+        if call.region != REGION && Subnet::find(id).is_none() {
+            return Err(call.no_network());
+        }
         let found = Subnet::find(id).filter(|_| call.region == REGION);
         let subnet =
             found.ok_or_else(|| not_found(fill(inferred::EC2_MISSING, &[("what", "subnet ID"), ("id", id)])))?;

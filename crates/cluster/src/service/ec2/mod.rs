@@ -52,16 +52,30 @@ fn incomplete(what: &str, advice: &str) -> Stop {
 /// How a describe operation selects its resources.
 struct Listing {
     /// The request members that select resources by name, each with the response member that it's compared with.
+    /// The first one takes values that are unique across Regions.
     named: &'static [(&'static str, &'static str)],
     /// The error code for an unknown name, and the term that its message uses, such as "subnet ID".
     missing: (&'static str, &'static str),
     filters: Filters,
+    /// Whether a real account has such resources in every Region, as it has zones and usually a default VPC.
+    is_in_every_region: bool,
 }
 
 impl Listing {
     /// Returns the resources that match the request's names and filters.
     fn select(&self, call: &Call, mut all: Vec<Value>) -> Result<Vec<Value>, Stop> {
-        all.retain(|_| call.region == REGION);
+        if call.region != REGION {
+            // An ID from the lab's Region can't exist anywhere else, so that error is certain.
+            let (selector, member) = self.named[0];
+            let mut ids = texts(call.get(selector)).into_iter();
+            if let Some(id) = ids.find(|id| all.iter().any(|resource| resource[member] == *id)) {
+                return Err(missing(self.missing.0, self.missing.1, id));
+            }
+            if self.is_in_every_region {
+                return Err(call.no_network());
+            }
+            all.clear();
+        }
         for (selector, member) in self.named {
             let names = texts(call.get(selector));
             if let Some(name) = names.iter().find(|name| all.iter().all(|one| one[member] != **name)) {
@@ -98,14 +112,19 @@ pub(super) fn describe_subnets(call: &mut Call) -> Answer {
         named: &[("SubnetIds", "SubnetId")],
         missing: ("InvalidSubnetID.NotFound", "subnet ID"),
         filters: filters::SUBNETS,
+        is_in_every_region: true,
     };
     Ok(json!({ "Subnets": listing.select(call, all.collect())? }))
 }
 
 pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
     let vpc = json!({ "CidrBlock": VPC_RANGE, "State": "available", "VpcId": VPC, "OwnerId": ACCOUNT, "IsDefault": false, "Tags": named("cloudhsm") });
-    let listing =
-        Listing { named: &[("VpcIds", "VpcId")], missing: ("InvalidVpcID.NotFound", "vpc ID"), filters: filters::VPCS };
+    let listing = Listing {
+        named: &[("VpcIds", "VpcId")],
+        missing: ("InvalidVpcID.NotFound", "vpc ID"),
+        filters: filters::VPCS,
+        is_in_every_region: true,
+    };
     Ok(json!({ "Vpcs": listing.select(call, vec![vpc])? }))
 }
 
@@ -118,6 +137,7 @@ pub(super) fn describe_zones(call: &mut Call) -> Answer {
         named: &[("ZoneNames", "ZoneName")],
         missing: ("InvalidParameterValue", "zone"),
         filters: filters::ZONES,
+        is_in_every_region: true,
     };
     Ok(json!({ "AvailabilityZones": listing.select(call, all.into())? }))
 }
@@ -140,6 +160,7 @@ pub(super) fn describe_groups(call: &mut Call) -> Answer {
         named: &[("GroupIds", "GroupId"), ("GroupNames", "GroupName")],
         missing: ("InvalidGroup.NotFound", "security group"),
         filters: filters::GROUPS,
+        is_in_every_region: true,
     };
     Ok(json!({ "SecurityGroups": listing.select(call, all.collect())? }))
 }
@@ -167,6 +188,7 @@ pub(super) fn describe_instances(call: &mut Call) -> Answer {
         named: &[("InstanceIds", "InstanceId")],
         missing: ("InvalidInstanceID.NotFound", "instance ID"),
         filters: filters::INSTANCES,
+        is_in_every_region: false,
     };
     let found = listing.select(call, vec![instance])?.into_iter();
     Ok(
@@ -176,8 +198,11 @@ pub(super) fn describe_instances(call: &mut Call) -> Answer {
 
 /// Looks up a security group by ID and returns its index in the account.
 fn group(call: &Call, id: &str) -> Result<usize, Stop> {
-    let found = call.account.groups.iter().position(|group| group.id == id).filter(|_| call.region == REGION);
-    found.ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
+    let found = call.account.groups.iter().position(|group| group.id == id);
+    if found.is_none() && call.region != REGION {
+        return Err(call.no_network());
+    }
+    found.filter(|_| call.region == REGION).ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
 }
 
 /// `Groups` replaces all security groups of the instance.
