@@ -69,3 +69,15 @@ fn a_profile_outside_the_state_file_is_an_unsupported_call() {
         assert!(checked.words.contains("profiles on this computer."), "{}", checked.words);
     }
 }
+
+#[test]
+fn an_empty_profile_is_ignored_but_an_empty_region_is_not() {
+    let native = with_profiles();
+    assert_counts(
+        &native,
+        &[("", "--profile ''", 1), ("AWS_PROFILE=dr", "--profile ''", 0), ("", "--profile dr --profile ''", 1)],
+    );
+    let run = native.bash(&format!("{AWS} {COUNT} --region ''"));
+    assert_eq!(run.status, Some(255));
+    assert!(run.words.contains("Invalid endpoint: https://cloudhsmv2..amazonaws.com"), "{}", run.words);
+}

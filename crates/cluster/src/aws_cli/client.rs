@@ -37,6 +37,12 @@ impl Client {
         // STS has a global endpoint, so it needs no Region.
         let is_global = operation.service == Service::Sts && region.as_deref().is_none_or(|name| name == "aws-global");
         let region = if is_global { REGION.to_owned() } else { region.ok_or(Failure::NoRegion)? };
+        if region.is_empty() {
+            return Err(Failure::other(format!(
+                "Invalid endpoint: https://{}..amazonaws.com",
+                operation.service.name()
+            )));
+        }
         if !is_host_label(&region) {
             return Err(Failure::other(format!("Provided region_name '{region}' doesn't match a supported format.")));
         }

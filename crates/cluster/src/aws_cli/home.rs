@@ -40,7 +40,7 @@ impl Home {
     pub(super) fn profile(&self, option: Option<&str>) -> String {
         // CI environments often set AWS_PROFILE to a real profile that has nothing to do with the lab.
         let variable = self.variable("profile").filter(|profile| self.has_learner || self.has_profile(profile));
-        option.or(variable).unwrap_or(DEFAULT).to_owned()
+        option.filter(|profile| !profile.is_empty()).or(variable).unwrap_or(DEFAULT).to_owned()
     }
 
     pub(super) fn has_profile(&self, profile: &str) -> bool {
@@ -60,8 +60,7 @@ impl Home {
 
     /// Returns the configured Region. A script that has none gets the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
-        let configured = self.setting(profile, "region").filter(|region| !region.is_empty());
-        configured.or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
+        self.setting(profile, "region").or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
     }
 
     /// Returns the variable for a setting. Only an empty pager counts as set.
