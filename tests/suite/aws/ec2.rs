@@ -152,3 +152,26 @@ fn the_network_of_another_region_is_not_simulated() {
     assert!(checked.words.contains("6 calls"), "{}", checked.words);
     assert!(checked.words.contains("networks in other Regions."), "{}", checked.words);
 }
+
+#[test]
+fn responses_have_the_fields_that_scripts_use() {
+    let mut shell = Shell::active();
+    let instance = "Reservations[0].Instances[0]";
+    for (operation, query, expected) in [
+        ("subnets", "Subnets[].AvailableIpAddressCount", "250\t251\t251\t250"),
+        ("subnets --filters Name=availability-zone-id,Values=usw2-az2", "Subnets[].SubnetId", "subnet-49a1bc00"),
+        (
+            "availability-zones --zone-ids usw2-az3",
+            "AvailabilityZones[].[ZoneName, ZoneType]",
+            "us-west-2c\tavailability-zone",
+        ),
+        ("vpcs", "Vpcs[].CidrBlockAssociationSet[].CidrBlock", "10.0.0.0/16"),
+        ("security-groups", "length(SecurityGroups[0].IpPermissions[0].Ipv6Ranges)", "0"),
+        ("instances", &format!("{instance}.NetworkInterfaces[0].Groups[0].GroupId"), "sg-1a7d3e58"),
+        ("instances", &format!("{instance}.PrivateDnsName"), "ip-10-0-0-10.us-west-2.compute.internal"),
+        ("instances", &format!("{instance}.starts_with(LaunchTime, `\"2026-\"`)"), "True"),
+    ] {
+        let printed = shell.ok(&format!("aws ec2 describe-{operation} --query '{query}' --output text"));
+        assert_eq!(printed.trim_end(), expected, "{query}");
+    }
+}

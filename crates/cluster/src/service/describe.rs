@@ -55,8 +55,8 @@ impl Backup {
 }
 
 impl Call<'_> {
-    /// Returns the value of a member that the model of 2023 does not have.
-    fn since_2024<T>(&self, value: T) -> Option<T> {
+    /// Returns `None` in a 2023 lab, for a response member that was added to the API later.
+    pub(super) fn since_2024<T>(&self, value: T) -> Option<T> {
         (self.account.era == Era::Y2026).then_some(value)
     }
 

@@ -211,7 +211,7 @@ pub static OPERATIONS: &[Operation] = &[
         "DescribeAvailabilityZones",
         &[
             optional("ZoneNames", STRINGS),
-            optional("ZoneIds", STRINGS).needs("Availability Zone IDs"),
+            optional("ZoneIds", STRINGS),
             optional("AllAvailabilityZones", Shape::Boolean),
             DRY_RUN,
             EC2_FILTERS,

@@ -1,7 +1,7 @@
 //! The filters of EC2's describe operations (`docs/reference/road-from-an-empty-account.md` 11.5).
 //!
-//! Every filter that the service model documents is listed here. It's simulated if the response has the attribute that
-//! it tests.
+//! Every filter that the service model documents is listed here. One can only be simulated if the response has the
+//! attribute that it tests.
 
 use serde_json::Value;
 
@@ -22,9 +22,16 @@ pub(super) struct Filters {
 }
 
 pub(super) const ZONES: Filters = Filters {
-    simulated: &[("region-name", "RegionName"), ("state", "State"), ("zone-name", "ZoneName")],
-    not_simulated: "group-long-name group-name message opt-in-status parent-zone-id parent-zone-name parent-zoneID
-        parent-zoneName zone-id zone-type",
+    simulated: &[
+        ("opt-in-status", "OptInStatus"),
+        ("region-name", "RegionName"),
+        ("state", "State"),
+        ("zone-id", "ZoneId"),
+        ("zone-name", "ZoneName"),
+        ("zone-type", "ZoneType"),
+    ],
+    not_simulated: "\
+        group-long-name group-name message parent-zone-id parent-zone-name parent-zoneID parent-zoneName",
     has_tags: false,
 };
 
@@ -32,6 +39,9 @@ pub(super) const VPCS: Filters = Filters {
     simulated: &[
         ("cidr", "CidrBlock"),
         ("cidr-block", "CidrBlock"),
+        ("cidr-block-association.association-id", "CidrBlockAssociationSet.AssociationId"),
+        ("cidr-block-association.cidr-block", "CidrBlockAssociationSet.CidrBlock"),
+        ("cidr-block-association.state", "CidrBlockAssociationSet.CidrBlockState.State"),
         ("cidrBlock", "CidrBlock"),
         ("is-default", "IsDefault"),
         ("isDefault", "IsDefault"),
@@ -39,8 +49,7 @@ pub(super) const VPCS: Filters = Filters {
         ("state", "State"),
         ("vpc-id", "VpcId"),
     ],
-    not_simulated:
-        "cidr-block-association.association-id cidr-block-association.cidr-block cidr-block-association.state
+    not_simulated: "\
         dhcp-options-id ipv6-cidr-block-association.association-id ipv6-cidr-block-association.ipv6-cidr-block
         ipv6-cidr-block-association.ipv6-pool ipv6-cidr-block-association.state",
     has_tags: true,
@@ -49,25 +58,30 @@ pub(super) const VPCS: Filters = Filters {
 pub(super) const SUBNETS: Filters = Filters {
     simulated: &[
         ("availability-zone", "AvailabilityZone"),
+        ("availability-zone-id", "AvailabilityZoneId"),
         ("availabilityZone", "AvailabilityZone"),
+        ("availabilityZoneId", "AvailabilityZoneId"),
+        ("available-ip-address-count", "AvailableIpAddressCount"),
         ("cidr", "CidrBlock"),
         ("cidr-block", "CidrBlock"),
         ("cidrBlock", "CidrBlock"),
         ("default-for-az", "DefaultForAz"),
         ("defaultForAz", "DefaultForAz"),
+        ("enable-dns64", "EnableDns64"),
+        ("ipv6-native", "Ipv6Native"),
         ("map-public-ip-on-launch", "MapPublicIpOnLaunch"),
         ("owner-id", "OwnerId"),
         ("state", "State"),
+        ("subnet-arn", "SubnetArn"),
         ("subnet-id", "SubnetId"),
         ("vpc-id", "VpcId"),
     ],
-    not_simulated: "availability-zone-id availabilityZoneId available-ip-address-count customer-owned-ipv4-pool
-        enable-dns64 enable-lni-at-device-index ipv6-cidr-block-association.association-id
-        ipv6-cidr-block-association.ipv6-cidr-block ipv6-cidr-block-association.state ipv6-native
-        map-customer-owned-ip-on-launch outpost-arn
-        private-dns-name-options-on-launch.enable-resource-name-dns-a-record
+    not_simulated: "\
+        customer-owned-ipv4-pool enable-lni-at-device-index ipv6-cidr-block-association.association-id
+        ipv6-cidr-block-association.ipv6-cidr-block ipv6-cidr-block-association.state map-customer-owned-ip-on-launch
+        outpost-arn private-dns-name-options-on-launch.enable-resource-name-dns-a-record
         private-dns-name-options-on-launch.enable-resource-name-dns-aaaa-record
-        private-dns-name-options-on-launch.hostname-type subnet-arn",
+        private-dns-name-options-on-launch.hostname-type",
     has_tags: true,
 };
 
@@ -98,29 +112,40 @@ pub(super) const GROUPS: Filters = Filters {
 
 pub(super) const INSTANCES: Filters = Filters {
     simulated: &[
+        ("architecture", "Architecture"),
         ("availability-zone", "Placement.AvailabilityZone"),
+        ("availability-zone-id", "Placement.AvailabilityZoneId"),
+        ("iam-instance-profile.arn", "IamInstanceProfile.Arn"),
+        ("iam-instance-profile.id", "IamInstanceProfile.Id"),
         ("instance-id", "InstanceId"),
         ("instance-state-code", "State.Code"),
         ("instance-state-name", "State.Name"),
         ("instance-type", "InstanceType"),
         ("instance.group-id", "SecurityGroups.GroupId"),
         ("instance.group-name", "SecurityGroups.GroupName"),
+        ("network-interface.group-id", "NetworkInterfaces.Groups.GroupId"),
+        ("network-interface.group-name", "NetworkInterfaces.Groups.GroupName"),
+        ("network-interface.network-interface-id", "NetworkInterfaces.NetworkInterfaceId"),
+        ("network-interface.private-ip-address", "NetworkInterfaces.PrivateIpAddress"),
+        ("network-interface.subnet-id", "NetworkInterfaces.SubnetId"),
+        ("network-interface.vpc-id", "NetworkInterfaces.VpcId"),
+        ("private-dns-name", "PrivateDnsName"),
         ("private-ip-address", "PrivateIpAddress"),
+        ("source-dest-check", "SourceDestCheck"),
         ("subnet-id", "SubnetId"),
+        ("tenancy", "Placement.Tenancy"),
         ("vpc-id", "VpcId"),
     ],
     not_simulated: "\
-        affinity architecture availability-zone-id block-device-mapping.attach-time
-        block-device-mapping.delete-on-termination block-device-mapping.device-name block-device-mapping.status
-        block-device-mapping.volume-id boot-mode capacity-reservation-id
-        capacity-reservation-specification.capacity-reservation-preference
+        affinity block-device-mapping.attach-time block-device-mapping.delete-on-termination
+        block-device-mapping.device-name block-device-mapping.status block-device-mapping.volume-id boot-mode
+        capacity-reservation-id capacity-reservation-specification.capacity-reservation-preference
         capacity-reservation-specification.capacity-reservation-target.capacity-reservation-id
         capacity-reservation-specification.capacity-reservation-target.capacity-reservation-resource-group-arn
         client-token current-instance-boot-mode dns-name ebs-optimized ena-support enclave-options.enabled group-id
-        group-name hibernation-options.configured host-id hypervisor iam-instance-profile.arn
-        iam-instance-profile.id image-id instance-lifecycle ip-address ipv6-address kernel-id key-name launch-index
-        launch-time maintenance-options.auto-recovery metadata-options.http-endpoint
-        metadata-options.http-protocol-ipv4 metadata-options.http-protocol-ipv6
+        group-name hibernation-options.configured host-id hypervisor image-id instance-lifecycle ip-address
+        ipv6-address kernel-id key-name launch-index launch-time maintenance-options.auto-recovery
+        metadata-options.http-endpoint metadata-options.http-protocol-ipv4 metadata-options.http-protocol-ipv6
         metadata-options.http-put-response-hop-limit metadata-options.http-tokens
         metadata-options.instance-metadata-tags metadata-options.state monitoring-state
         network-interface.addresses.association.allocation-id network-interface.addresses.association.association-id
@@ -136,22 +161,21 @@ pub(super) const INSTANCES: Filters = Filters {
         network-interface.attachment.device-index network-interface.attachment.instance-id
         network-interface.attachment.instance-owner-id network-interface.attachment.network-card-index
         network-interface.attachment.status network-interface.availability-zone
-        network-interface.deny-all-igw-traffic network-interface.description network-interface.group-id
-        network-interface.group-name network-interface.ipv4-prefixes.ipv4-prefix network-interface.ipv6-address
+        network-interface.deny-all-igw-traffic network-interface.description
+        network-interface.ipv4-prefixes.ipv4-prefix network-interface.ipv6-address
         network-interface.ipv6-addresses.ipv6-address network-interface.ipv6-addresses.is-primary-ipv6
         network-interface.ipv6-native network-interface.ipv6-prefixes.ipv6-prefix network-interface.mac-address
-        network-interface.network-interface-id network-interface.operator.managed
-        network-interface.operator.principal network-interface.outpost-arn network-interface.owner-id
-        network-interface.private-dns-name network-interface.private-ip-address network-interface.public-dns-name
+        network-interface.operator.managed network-interface.operator.principal network-interface.outpost-arn
+        network-interface.owner-id network-interface.private-dns-name network-interface.public-dns-name
         network-interface.requester-id network-interface.requester-managed network-interface.source-dest-check
-        network-interface.status network-interface.subnet-id network-interface.tag-key network-interface.tag-value
-        network-interface.vpc-id network-performance-options.bandwidth-weighting operator.managed operator.principal
-        outpost-arn owner-id placement-group-name placement-partition-number platform platform-details
-        private-dns-name private-dns-name-options.enable-resource-name-dns-a-record
+        network-interface.status network-interface.tag-key network-interface.tag-value
+        network-performance-options.bandwidth-weighting operator.managed operator.principal outpost-arn owner-id
+        placement-group-name placement-partition-number platform platform-details
+        private-dns-name-options.enable-resource-name-dns-a-record
         private-dns-name-options.enable-resource-name-dns-aaaa-record private-dns-name-options.hostname-type
         product-code product-code.type ramdisk-id reason requester-id reservation-id root-device-name
-        root-device-type source-dest-check spot-instance-request-id state-reason-code state-reason-message tenancy
-        tpm-support usage-operation usage-operation-update-time virtualization-type",
+        root-device-type spot-instance-request-id state-reason-code state-reason-message tpm-support usage-operation
+        usage-operation-update-time virtualization-type",
     has_tags: true,
 };
 

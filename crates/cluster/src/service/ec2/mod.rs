@@ -2,15 +2,18 @@
 //! (`docs/reference/lifecycle.md` 8).
 
 mod filters;
+mod instance;
 mod rules;
 
 use serde_json::{Value, json};
 
 pub(super) use self::rules::{authorize, revoke};
-use self::{filters::Filters, rules::describe_rule};
+use self::{filters::Filters, rules::describe_permission};
 use super::{
     ApiError, Call,
+    account::derived_id,
     call::{Answer, Stop, not_simulated, texts},
+    describe::present,
     network::{ACCOUNT, Group, HSM_PORTS, INSTANCE, REGION, Rule, SUBNETS, VPC, VPC_RANGE, ZONES},
 };
 use crate::{inferred, inferred::fill};
@@ -94,10 +97,18 @@ fn named(name: &str) -> Value {
     json!([{ "Key": "Name", "Value": name }])
 }
 
+/// Returns the ID of one of the lab's Availability Zones. AWS maps names to IDs differently in each account.
+fn zone_id(zone: &str) -> String {
+    format!("usw2-az{}", ZONES.iter().take_while(|other| **other != zone).count() + 1)
+}
+
 pub(super) fn describe_subnets(call: &mut Call) -> Answer {
+    let is_free = |address: &String| *address != call.account.instance_address && !call.account.has_hsm_at(address);
     let all = SUBNETS.iter().map(|subnet| {
         json!({
             "AvailabilityZone": subnet.zone,
+            "AvailabilityZoneId": zone_id(subnet.zone),
+            "AvailableIpAddressCount": subnet.addresses().filter(is_free).count(),
             "CidrBlock": subnet.range(),
             "DefaultForAz": false,
             "MapPublicIpOnLaunch": subnet.number == 0,
@@ -105,7 +116,12 @@ pub(super) fn describe_subnets(call: &mut Call) -> Answer {
             "SubnetId": subnet.id,
             "VpcId": VPC,
             "OwnerId": ACCOUNT,
+            "AssignIpv6AddressOnCreation": false,
+            "Ipv6CidrBlockAssociationSet": [],
             "Tags": named(subnet.name),
+            "SubnetArn": format!("arn:aws:ec2:{REGION}:{ACCOUNT}:subnet/{}", subnet.id),
+            "EnableDns64": false,
+            "Ipv6Native": false,
         })
     });
     let listing = Listing {
@@ -118,7 +134,20 @@ pub(super) fn describe_subnets(call: &mut Call) -> Answer {
 }
 
 pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
-    let vpc = json!({ "CidrBlock": VPC_RANGE, "State": "available", "VpcId": VPC, "OwnerId": ACCOUNT, "IsDefault": false, "Tags": named("cloudhsm") });
+    let vpc = json!({
+        "CidrBlock": VPC_RANGE,
+        "State": "available",
+        "VpcId": VPC,
+        "OwnerId": ACCOUNT,
+        "InstanceTenancy": "default",
+        "CidrBlockAssociationSet": [{
+            "AssociationId": derived_id("vpc-cidr-assoc", VPC, call.salt),
+            "CidrBlock": VPC_RANGE,
+            "CidrBlockState": { "State": "associated" },
+        }],
+        "IsDefault": false,
+        "Tags": named("cloudhsm"),
+    });
     let listing = Listing {
         named: &[("VpcIds", "VpcId")],
         missing: ("InvalidVpcID.NotFound", "vpc ID"),
@@ -132,9 +161,20 @@ pub(super) fn describe_zones(call: &mut Call) -> Answer {
     if call.get("AllAvailabilityZones") == true {
         return Err(not_simulated("Local Zones or Wavelength Zones, so it can't handle --all-availability-zones"));
     }
-    let all = ZONES.map(|zone| json!({ "State": "available", "RegionName": REGION, "ZoneName": zone }));
+    let all = ZONES.map(|zone| {
+        json!({
+            "State": "available",
+            "OptInStatus": "opt-in-not-required",
+            "Messages": [],
+            "RegionName": REGION,
+            "ZoneName": zone,
+            "ZoneId": zone_id(zone),
+            "NetworkBorderGroup": REGION,
+            "ZoneType": "availability-zone",
+        })
+    });
     let listing = Listing {
-        named: &[("ZoneNames", "ZoneName")],
+        named: &[("ZoneNames", "ZoneName"), ("ZoneIds", "ZoneId")],
         missing: ("InvalidParameterValue", "zone"),
         filters: filters::ZONES,
         is_in_every_region: true,
@@ -147,14 +187,15 @@ pub(super) fn describe_groups(call: &mut Call) -> Answer {
         let anywhere =
             Rule { protocol: "-1".to_owned(), ports: (0, 0), source: "0.0.0.0/0".to_owned(), description: None };
         let outbound = if name == "default" { anywhere } else { Rule::tcp(HSM_PORTS, id) };
-        json!({
+        present(json!({
             "GroupId": id,
-            "IpPermissionsEgress": [describe_rule(&outbound)],
+            "IpPermissionsEgress": [describe_permission(&outbound)],
             "VpcId": VPC,
+            "SecurityGroupArn": call.since_2024(format!("arn:aws:ec2:{REGION}:{ACCOUNT}:security-group/{id}")),
             "OwnerId": ACCOUNT,
             "GroupName": name,
-            "IpPermissions": rules.iter().map(describe_rule).collect::<Vec<_>>(),
-        })
+            "IpPermissions": rules.iter().map(describe_permission).collect::<Vec<_>>(),
+        }))
     });
     let listing = Listing {
         named: &[("GroupIds", "GroupId"), ("GroupNames", "GroupName")],
@@ -171,29 +212,18 @@ pub(super) fn describe_instances(call: &mut Call) -> Answer {
         Some(limit @ ..=0) => return Err(wrong_value(&limit.to_string())),
         _ => {}
     }
-    let account = &call.account;
-    let groups = account.instance_groups.iter().filter_map(|id| account.groups.iter().find(|group| group.id == *id));
-    let instance = json!({
-        "InstanceId": INSTANCE,
-        "InstanceType": "t2.micro",
-        "Placement": { "AvailabilityZone": ZONES[0] },
-        "PrivateIpAddress": account.instance_address,
-        "State": { "Code": 16, "Name": "running" },
-        "SubnetId": SUBNETS[3].id,
-        "VpcId": VPC,
-        "SecurityGroups": groups.map(|group| json!({ "GroupId": group.id, "GroupName": group.name })).collect::<Vec<_>>(),
-        "Tags": named("cloudhsm-client"),
-    });
     let listing = Listing {
         named: &[("InstanceIds", "InstanceId")],
         missing: ("InvalidInstanceID.NotFound", "instance ID"),
         filters: filters::INSTANCES,
         is_in_every_region: false,
     };
-    let found = listing.select(call, vec![instance])?.into_iter();
-    Ok(
-        json!({ "Reservations": found.map(|one| json!({ "OwnerId": ACCOUNT, "Instances": [one] })).collect::<Vec<_>>() }),
-    )
+    let reservation = |instance| {
+        let id = derived_id("r", INSTANCE, call.salt);
+        json!({ "ReservationId": id, "OwnerId": ACCOUNT, "Groups": [], "Instances": [instance] })
+    };
+    let found = listing.select(call, vec![instance::describe(call)])?;
+    Ok(json!({ "Reservations": found.into_iter().map(reservation).collect::<Value>() }))
 }
 
 /// Looks up a security group by ID and returns its index in the account.

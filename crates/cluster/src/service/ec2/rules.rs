@@ -21,7 +21,15 @@ const RULES_MAX: usize = 60;
 const SINGLE_RULE_MEMBERS: [&str; 4] = ["IpProtocol", "FromPort", "ToPort", "CidrIp"];
 
 /// Describes a rule as an item of `IpPermissions`.
-pub(super) fn describe_rule(rule: &Rule) -> Value {
+pub(super) fn describe_permission(rule: &Rule) -> Value {
+    let mut permission = describe_rule(rule);
+    permission["Ipv6Ranges"] = json!([]);
+    permission["PrefixListIds"] = json!([]);
+    permission
+}
+
+/// Describes a rule's protocol, ports and source. Rule IDs are derived from this, so it must not change.
+fn describe_rule(rule: &Rule) -> Value {
     let is_group = rule.source.starts_with("sg-");
     let ports = matches!(rule.protocol.as_str(), "tcp" | "udp" | "icmp").then_some(rule.ports);
     let pair = present(json!({ "Description": rule.description, "UserId": ACCOUNT, "GroupId": rule.source }));

@@ -1,0 +1,59 @@
+//! The client instance, as DescribeInstances shows it.
+
+use serde_json::{Value, json};
+
+use super::{named, zone_id};
+use crate::service::{
+    Call,
+    account::derived_id,
+    describe::{present, timestamp},
+    network::{ACCOUNT, INSTANCE, REGION, SUBNETS, VPC},
+};
+
+pub(super) fn describe(call: &Call) -> Value {
+    let account = &*call.account;
+    let subnet = &SUBNETS[3];
+    let address = &account.instance_address;
+    let dns_name = format!("ip-{}.{REGION}.compute.internal", address.replace('.', "-"));
+    let groups = account.instance_groups.iter().filter_map(|id| account.groups.iter().find(|group| group.id == *id));
+    let groups: Value = groups.map(|group| json!({ "GroupId": group.id, "GroupName": group.name })).collect();
+    let profile = json!({
+        "Arn": format!("arn:aws:iam::{ACCOUNT}:instance-profile/cloudhsm-client"),
+        "Id": "AIPAEXAMPLEPROFILE123",
+    });
+    let interface = json!({
+        "Description": "",
+        "Groups": groups,
+        "Ipv6Addresses": [],
+        "NetworkInterfaceId": derived_id("eni", INSTANCE, call.salt),
+        "OwnerId": ACCOUNT,
+        "PrivateDnsName": dns_name,
+        "PrivateIpAddress": address,
+        "SourceDestCheck": true,
+        "Status": "in-use",
+        "SubnetId": subnet.id,
+        "VpcId": VPC,
+        "InterfaceType": "interface",
+    });
+    present(json!({
+        "InstanceId": INSTANCE,
+        "InstanceType": "t2.micro",
+        "LaunchTime": timestamp(account.era.beginning()),
+        "Placement": present(json!({
+            "AvailabilityZone": subnet.zone,
+            "AvailabilityZoneId": call.since_2024(zone_id(subnet.zone)),
+            "Tenancy": "default",
+        })),
+        "PrivateDnsName": dns_name,
+        "PrivateIpAddress": address,
+        "State": { "Code": 16, "Name": "running" },
+        "SubnetId": subnet.id,
+        "VpcId": VPC,
+        "Architecture": "x86_64",
+        "IamInstanceProfile": account.has_role.then_some(profile),
+        "NetworkInterfaces": [interface],
+        "SecurityGroups": groups,
+        "SourceDestCheck": true,
+        "Tags": named("cloudhsm-client"),
+    }))
+}
