@@ -1,5 +1,10 @@
 //! EC2's filters, dry runs and security group rules.
 
+use dojo_base::clock::Era;
+use dojo_cluster::service::table::{OPERATIONS, Service};
+use hsm_dojo::host::{Flavour, Preset};
+use serde_json::Value;
+
 use crate::{account::Shell, pipe::Native, support};
 
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
@@ -173,5 +178,43 @@ fn responses_have_the_fields_that_scripts_use() {
     ] {
         let printed = shell.ok(&format!("aws ec2 describe-{operation} --query '{query}' --output text"));
         assert_eq!(printed.trim_end(), expected, "{query}");
+    }
+}
+
+#[test]
+fn a_query_for_an_omitted_field_gets_a_notice_before_anything_is_sent() {
+    let mut shell = Shell::empty();
+    let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
+    for (line, field) in [
+        ("aws ec2 describe-instances --query Reservations[].Instances[].ImageId", "ImageId"),
+        ("aws ec2 describe-security-groups --query 'SecurityGroups[?Description].GroupId'", "Description"),
+        (&format!("{rule} --query SecurityGroupRules[0].SecurityGroupRuleArn"), "SecurityGroupRuleArn"),
+    ] {
+        assert_eq!(shell.answer(line), (String::new(), 127), "{line}");
+        let notice = shell.0.notices.pop().unwrap();
+        assert!(notice.contains(&format!("doesn't simulate the {field} field")), "{notice}");
+    }
+    assert_eq!(added_rules(&mut shell), "");
+    for query in ["Subnets[0].OutpostArn", "Subnets[0].Nonsense", "Subnets[0].ImageId"] {
+        assert_eq!(shell.ok(&format!("aws ec2 describe-subnets --query {query}")), "null\n", "{query}");
+    }
+    let mut old = Shell::new(Preset::EmptyAccount2023, Flavour::Linux);
+    assert_eq!(old.ok("aws ec2 describe-vpcs --query Vpcs[0].BlockPublicAccessStates"), "null\n");
+}
+
+#[test]
+fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
+    let mut shell = Shell::empty();
+    let describes = OPERATIONS.iter().filter(|operation| operation.name.starts_with("Describe"));
+    for operation in describes.filter(|operation| operation.service == Service::Ec2) {
+        let response: Value = serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
+        let paths = operation.omitted_fields(Era::Y2026);
+        assert!(!paths.is_empty(), "{}", operation.name);
+        for path in paths {
+            let (field, parents) = path.split_last().unwrap();
+            let parent = parents.iter().fold(&response, |value, name| value[name].get(0).unwrap_or(&value[name]));
+            assert!(parent.is_object(), "{path:?}");
+            assert!(parent.get(field).is_none(), "{path:?}");
+        }
     }
 }

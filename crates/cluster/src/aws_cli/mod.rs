@@ -197,6 +197,9 @@ fn run_operation(
     let request = values::request(options, context.version, replay, file_flaws)?;
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, region, home.has_key(profile))?;
+    if let Some(query) = &query {
+        query.check_fields(&operation.omitted_fields(context.version.era()))?;
+    }
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
         context.console.error("warning: Non-positive values for --max-items may result in undefined behavior.\n");

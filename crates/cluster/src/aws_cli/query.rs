@@ -4,6 +4,7 @@
 //! how it words errors. Scripts depend on the library, so that's what this module follows.
 
 mod evaluator;
+mod fields;
 mod functions;
 mod lexer;
 mod parser;
@@ -42,6 +43,10 @@ impl Error {
         Self::Unsupported(format!("a --query that's nested more than {DEPTH_MAX} levels deep"))
     }
 
+    fn too_much_data() -> Self {
+        Self::Unsupported("a --query that builds this much data".to_owned())
+    }
+
     fn number_out_of_range() -> Self {
         Self::Unsupported("NaN, infinity or integers over 64 bits in a --query".to_owned())
     }
@@ -60,11 +65,25 @@ impl Query {
         }
     }
 
+    /// Fails if the expression reads one of the `omitted` fields, because it would silently get null.
+    pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
+        match fields::first_read(&self.root, omitted)? {
+            Some(name) => Err(Failure::NotSimulated(format!("the {name} field that this --query reads"))),
+            None => Ok(()),
+        }
+    }
+
     /// Evaluates the expression against a response.
     pub fn search(&self, reply: &Value) -> Result<Value, Failure> {
-        Evaluator::search(&self.root, reply).map_err(|error| match error {
-            Error::Raised(message) => Failure::other(message),
-            Error::Unsupported(what) => Failure::NotSimulated(what),
-        })
+        Ok(Evaluator::search(&self.root, reply)?)
+    }
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Raised(message) => Self::other(message),
+            Error::Unsupported(what) => Self::NotSimulated(what),
+        }
     }
 }

@@ -18,6 +18,7 @@ mod initialize;
 mod kms;
 mod model;
 pub mod network;
+mod omitted;
 mod operation;
 mod pages;
 mod progress;

@@ -92,8 +92,7 @@ impl Evaluator {
     }
 
     fn spend(&mut self, units: usize) -> Result<(), Error> {
-        let exhausted = || Error::Unsupported("a --query that builds this much data".to_owned());
-        self.budget = self.budget.checked_sub(units).ok_or_else(exhausted)?;
+        self.budget = self.budget.checked_sub(units).ok_or_else(Error::too_much_data)?;
         Ok(())
     }
 

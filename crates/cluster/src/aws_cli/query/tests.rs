@@ -196,3 +196,31 @@ fn size_is_limited() {
     let loops = (0..6).fold("@".to_owned(), |inner, _| format!("{zeros}[?{inner} == 'never']"));
     assert_unsupported(&loops, "this much data");
 }
+
+#[test]
+fn a_field_is_found_however_the_expression_reaches_it() {
+    let omitted = [vec!["A", "B", "X"]];
+    let check = |expression: &str| Query::new(expression).unwrap().check_fields(&omitted);
+    for expression in [
+        "A[0].B[].X.Y",
+        "*[].*.X",
+        "A[?B.X > `1`]",
+        "A[?!(B.X)] | length(@)",
+        "A.B.{x: X}",
+        "{a: {b: A}}.a.b.B.X",
+        "[A][0].B.[Y, X]",
+        "(Z || A).B.X",
+        "sort_by(A, &B.X)",
+        "max_by(A, &Y).B.X",
+        "map(&B, A)[].X",
+        "values(A)[].X",
+    ] {
+        let expected = Failure::NotSimulated("the X field that this --query reads".to_owned());
+        assert_eq!(check(expression), Err(expected), "{expression}");
+    }
+    for expression in ["@", "X", "A.X", "A.B.*", "A.B.Y.X", "A.B.{X: Y}.X", "{a: A}.b.B.X", "A.B[?Y == 'X']"] {
+        assert_eq!(check(expression), Ok(()), "{expression}");
+    }
+    let doubling = ["{a: @, b: @}"; 60].join("|");
+    assert_eq!(check(&doubling), Err(Error::too_much_data().into()));
+}
