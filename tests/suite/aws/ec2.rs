@@ -161,9 +161,10 @@ fn the_network_of_another_region_is_not_simulated() {
 #[test]
 fn responses_have_the_fields_that_scripts_use() {
     let mut shell = Shell::active();
+    assert_eq!(shell.ask("Hsms[].AvailabilityZone"), "us-west-2a\tus-west-2b");
     let instance = "Reservations[0].Instances[0]";
     for (operation, query, expected) in [
-        ("subnets", "Subnets[].AvailableIpAddressCount", "250\t251\t251\t250"),
+        ("subnets", "Subnets[].AvailableIpAddressCount", "250\t250\t251\t250"),
         ("subnets --filters Name=availability-zone-id,Values=usw2-az2", "Subnets[].SubnetId", "subnet-49a1bc00"),
         (
             "availability-zones --zone-ids usw2-az3",
