@@ -63,13 +63,23 @@ impl Run for Aws {
         let world = lab_world_mut(context.world);
         let around = || Account::around(&world.cluster, &world.instance.address, &world.salt);
         let real_time = world.real_time;
+        let has_windows_instance = world.instance.flavour == Flavour::Windows;
         let had_account = world.account.is_some();
         let mut account = world.account.take().map_or_else(around, Rc::unwrap_or_clone);
         let end = account.with(&mut world.cluster, |account| {
             let (clock, salt) = (&mut world.clock, &world.salt);
             self.cli.handle(
                 event,
-                &mut Context { account, clock, real_time, salt, version, home: &mut home, console: &mut console },
+                &mut Context {
+                    account,
+                    clock,
+                    real_time,
+                    salt,
+                    version,
+                    has_windows_instance,
+                    home: &mut home,
+                    console: &mut console,
+                },
             )
         });
         // A world that began with a cluster keeps its account from the first answer on.

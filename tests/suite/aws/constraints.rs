@@ -177,6 +177,7 @@ impl Bench {
         let mut console = Console::default();
         let Self { account, clock, salt } = self;
         let mut context = Context {
+            has_windows_instance: false,
             account,
             clock,
             real_time: None,

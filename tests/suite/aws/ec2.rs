@@ -209,7 +209,7 @@ fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
     let describes = OPERATIONS.iter().filter(|operation| operation.name.starts_with("Describe"));
     for operation in describes.filter(|operation| operation.service == Service::Ec2) {
         let response: Value = serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
-        let paths = operation.omitted_fields(Era::Y2026);
+        let paths = operation.omitted_fields(Era::Y2026, true);
         assert!(!paths.is_empty(), "{}", operation.name);
         for path in paths {
             let (field, parents) = path.split_last().unwrap();
@@ -218,4 +218,11 @@ fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
             assert!(parent.get(field).is_none(), "{path:?}");
         }
     }
+}
+
+#[test]
+fn platform_is_null_for_linux_and_not_simulated_for_windows() {
+    let line = "aws ec2 describe-instances --region us-west-2 --query Reservations[0].Instances[0].Platform";
+    assert_eq!(Shell::empty().ok(line), "null\n");
+    assert_eq!(Shell::new(Preset::EmptyAccount, Flavour::Windows).answer(line).1, 127);
 }

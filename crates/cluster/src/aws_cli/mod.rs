@@ -65,6 +65,8 @@ pub struct Context<'a> {
     pub salt: &'a Salt,
     /// The version that the machine has.
     pub version: Version,
+    /// Whether the account's client instance runs Windows.
+    pub has_windows_instance: bool,
     /// The settings of the user.
     pub home: &'a mut Home,
     /// Where errors, notices and events go.
@@ -198,7 +200,7 @@ fn run_operation(
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, region, home.has_key(profile))?;
     if let Some(query) = &query {
-        query.check_fields(&operation.omitted_fields(context.version.era()))?;
+        query.check_fields(&operation.omitted_fields(context.version.era(), context.has_windows_instance))?;
     }
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
