@@ -31,7 +31,7 @@ pub struct Home {
     pub variables: Vec<(&'static str, String)>,
     /// The machine has credentials without an access key.
     pub has_role: bool,
-    /// A learner has started it in a shell of the lab. Otherwise a script has, whose credentials may be real.
+    /// `true` in a lab shell. `false` in a native run, where the caller's credentials may be real.
     pub has_learner: bool,
 }
 

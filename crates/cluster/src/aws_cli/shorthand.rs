@@ -16,7 +16,7 @@ pub(super) enum Error<E> {
     /// The text is malformed, as this message explains.
     Syntax(String),
     TooDeep,
-    /// The error of the function that loads files.
+    /// A file named after `@=` couldn't be loaded.
     Load(E),
 }
 
@@ -59,7 +59,7 @@ enum Problem<E> {
     Load(E),
 }
 
-/// Where an unquoted value stands. That decides which characters end it.
+/// The context of an unquoted value, which determines the characters that end it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     /// After `=` or inside brackets. It may be empty and may contain `=`.

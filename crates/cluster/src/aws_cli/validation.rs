@@ -26,7 +26,7 @@ fn failure(report: &str) -> Failure {
     Failure::Value(format!("Parameter validation failed:\n{report}"))
 }
 
-/// Words a violation as botocore does. Returns `None` for the constraints that botocore doesn't check.
+/// Returns botocore's message for a violation. Returns `None` for the constraints that botocore doesn't check.
 fn describe(violation: &Violation) -> Option<String> {
     let name = path_name(&violation.path);
     let value = &violation.value;

@@ -29,7 +29,7 @@ pub(super) fn request(
     file_flaws: &mut Vec<String>,
 ) -> Result<Request, Stop> {
     let mut request = Request::new();
-    // Files are read in command-line order, even for overridden options, because a saved command has recorded them so.
+    // Read files in command-line order, even for overridden options, because saved commands replay them in that order.
     for (index, option) in options.iter().enumerate() {
         let Some(member) = option.meaning.member() else { continue };
         let is_overridden = options[index + 1..].iter().any(|later| later.meaning.member() == Some(member));

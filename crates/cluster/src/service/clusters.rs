@@ -108,7 +108,7 @@ pub(super) fn describe(call: &mut Call) -> Answer {
     let watched =
         call.clusters().iter().filter(|record| is_meant(call, record, states.first().copied().unwrap_or_default()));
     let next_change = watched.filter_map(|record| record.pending(&record.cluster)).min().map(|pending| pending.due);
-    // Or it may wait until a deleted cluster has left the list.
+    // A script may also poll until a deleted cluster is no longer listed.
     let unlisted = deleted(call).iter().filter(|record| is_meant(call, record, record.state_word()));
     call.approach(next_change.or(unlisted.filter_map(|record| record.due).min()));
     let listed = call.clusters().iter().chain(deleted(call));

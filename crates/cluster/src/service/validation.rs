@@ -47,9 +47,9 @@ pub enum Constraint {
     Required(&'static str),
     /// The structure may only have the members in `known`.
     KnownMembers {
-        /// The member that it has instead.
+        /// The unknown member's name.
         unknown: String,
-        /// The members of its shape.
+        /// The members that the structure allows.
         known: Vec<&'static str>,
     },
     /// The value must have the type of this shape.
@@ -167,7 +167,7 @@ fn check_bounds(
     below.or_else(|| bounds.max.filter(|max| number > *max).map(too_large))
 }
 
-/// Rejects a request that breaks a constraint, in the words of the operation's service.
+/// Rejects a request that breaks a constraint, with the error that the operation's service returns.
 pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
     // A state file may give its cluster any ID, and that cluster has to stay reachable.
     let names_a_cluster = |violation: &Violation| {
@@ -200,7 +200,7 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
     Stop::Ended(ApiError { class, message, reason, notice: None })
 }
 
-/// Words a violation as the services do. They ignore unknown members, so those yield `None`.
+/// Returns the service's message for a violation. Services ignore unknown members, so those yield `None`.
 fn describe(violation: &Violation) -> Option<String> {
     let with_limit = |text, limit: &i64| fill(text, &[("limit", &limit.to_string())]);
     let mut path = violation.path.clone();
