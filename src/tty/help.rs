@@ -256,9 +256,10 @@ As cloudhsm-cli, or 'hsm-dojo cli', it is CloudHSM CLI: 'cloudhsm-cli interactiv
 'cloudhsm-cli user list', which may log in with CLOUDHSM_ROLE and CLOUDHSM_PIN. Its configuration, which 'configure-cli'
 writes, is /opt/cloudhsm/etc/cloudhsm-cli.cfg. It is looked for in the same way.
 
-As aws, or 'hsm-dojo aws', it is the AWS CLI for the account of the lab: cloudhsmv2, and the calls of ec2 and sts that
-the guides make. The preset empty-account has no cluster yet. A query that finds a change under way moves lab time on.
-It reads AWS_REGION, AWS_DEFAULT_REGION and AWS_DEFAULT_OUTPUT, and no key and no file of ~/.aws.
+As aws, or 'hsm-dojo aws', it is the AWS CLI for the account of the lab: cloudhsmv2, and the calls of ec2, kms and sts
+that the guides make. The preset empty-account has no cluster yet. A query that finds a change under way moves lab time
+forward. It reads AWS_REGION, AWS_DEFAULT_REGION and AWS_DEFAULT_OUTPUT, and AWS_PROFILE if the state file has that
+profile. It never reads access keys or the files in ~/.aws.
 ";
 
 const ENVIRONMENT: &str = "\

@@ -128,7 +128,8 @@ fn a_private_key_next_to_a_certificate_is_not_saved() {
 #[test]
 fn a_rejected_file_gets_a_notice_that_names_the_cause() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-256");
-    native.ok(&format!("{SIGN_CSR}; openssl x509 -in ca.crt -outform DER -out der"));
+    native
+        .ok(&format!("{SIGN_CSR}; openssl x509 -in ca.crt -outform DER -out der; openssl x509 -in ca.crt -text >dump"));
     let anchor = fs::read(native.path("ca.crt")).unwrap();
     native.put("bom", [b"\xef\xbb\xbf", &anchor[..]].concat());
     native.put("wide", [0xff, 0xfe].into_iter().chain(anchor.iter().flat_map(|byte| [*byte, 0])).collect::<Vec<u8>>());
@@ -137,6 +138,7 @@ fn a_rejected_file_gets_a_notice_that_names_the_cause() {
         ("bom", 254, "hsm-dojo: bom begins with a byte-order mark"),
         ("wide", 252, "hsm-dojo: wide is in UTF-16"),
         ("der", 252, "hsm-dojo: der is in DER format"),
+        ("dump", 254, "hsm-dojo: dump has text outside its certificate"),
         ("ca.key", 254, "hsm-dojo: ca.key is a private key"),
     ] {
         assert_ends(&initialize(&native, "signed.crt", file), status, cause);

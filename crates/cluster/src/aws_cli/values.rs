@@ -84,7 +84,7 @@ fn load<'a>(
         let reason = format!("Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'");
         return Ok(Loaded::Unreadable(reason));
     };
-    file_flaws.extend(diagnosis::explain(path, bytes, expected));
+    file_flaws.extend(diagnosis::explain(path, bytes, expected).or_else(|| explain_extra_text(path, bytes, expected)));
     Ok(match std::str::from_utf8(bytes) {
         _ if word.starts_with("fileb") => Loaded::Binary(bytes),
         // Python converts every kind of line ending when it reads text.
@@ -92,6 +92,17 @@ fn load<'a>(
         Err(_) => Loaded::Unreadable(format!(
             "Unable to load paramfile ({path}), text contents could not be decoded.  If this is a binary file, please use the fileb:// prefix instead of the file:// prefix."
         )),
+    })
+}
+
+/// Explains a certificate that comes with a readable dump, as `openssl ca` and `openssl x509 -text` write it. The other
+/// tools skip such text, but CloudHSM's API allows only the characters of PEM, and a colon isn't one of them.
+fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
+    (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
+        format!(
+            "{path} has text outside its certificate, which the CloudHSM API doesn't accept. Get just the certificate \
+             with: openssl x509 -in {path}"
+        )
     })
 }
 
