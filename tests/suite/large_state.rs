@@ -3,11 +3,16 @@
 use std::fs;
 
 use hsm_dojo::{
-    lab::{ChunkReader, LoadError, SavedLab},
+    host::{Flavour, Preset, World},
+    lab::{ChunkReader, Fault, LoadError, SavedLab},
     saved,
 };
+use serde_json::json;
 
-use crate::pipe::{Native, Run, Talk, run};
+use crate::{
+    account::Shell,
+    pipe::{Native, Run, Talk, run},
+};
 
 /// A format 3 journal with 65 keys, a backup of them, and a third HSM that is still being created.
 const FORMAT_3: &str = include_str!("backups_3.txt");
@@ -148,14 +153,26 @@ fn files_that_an_earlier_version_saved_over_its_own_limit_open() {
 
 #[test]
 fn a_tool_keeps_working_when_its_file_changes_format() {
+    // Earlier versions saved any number of backups in one text.
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    for _ in 0..4 {
+        shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
+        shell.ok("sleep 900");
+    }
+    let mut world = shell.0.lab.world().clone();
+    let one_text =
+        |world: &World| json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string();
     let native = Native::new();
-    native.put("world", FORMAT_3);
+    native.put("world", one_text(&world));
+    ok(&native, "fault world 10.0.1.10 slow");
+    assert!(contents(&native).lines().count() > 1, "the file is now a journal");
+    world.cluster.set_fault("10.0.1.10", Fault::Slow);
+
     let mut command = native.dojo(&["aws", "configure"]);
     command.env("HSM_DOJO_STATE", "world");
     // The tool waits at a prompt with backups that it hasn't loaded, while the old format comes back.
-    ok(&native, "cli user list");
     let mut talk = Talk::start_at(command, "AWS Access Key ID [None]: ");
-    native.put("world", FORMAT_3);
+    native.put("world", one_text(&world));
     talk.ask("", "AWS Secret Access Key [None]: ");
 }
 

@@ -279,7 +279,7 @@ mod tests {
         assert_eq!(
             explain("a.pem", block("RSA PUBLIC KEY").as_bytes(), Expected::PublicKey).unwrap(),
             "a.pem is a public key in PKCS #1 format (BEGIN RSA PUBLIC KEY). Get the public key in the expected format \
-             with: openssl rsa -RSAPublicKey_in -in FILE -pubout"
+             with: openssl rsa -RSAPublicKey_in -in a.pem -pubout"
         );
         assert_eq!(
             explain("token", b"{\n\"a\": 1,\n}", Expected::Json).unwrap(),

@@ -84,6 +84,20 @@ fn back_up_twice(world: &mut World) {
     shell(world, &format!("{}; sleep 900; {}; sleep 900", create_hsm(0), delete_hsm(0)));
 }
 
+/// Saves a large file in the world until the journal is compacted, and then saves the world as it was.
+fn compact(file: &StateFile) {
+    let original = File::open(file.path()).unwrap();
+    let world = read(file);
+    let mut padded = world.clone();
+    padded.put_file(MachineId::Instance, "large", Some("x".repeat(600_000))).unwrap();
+    let is_replaced = (0..10).any(|_| {
+        save(file, &padded);
+        original.metadata().unwrap().nlink() == 0
+    });
+    assert!(is_replaced);
+    save(file, &world);
+}
+
 fn backup_count(world: &World) -> usize {
     world.account.as_ref().unwrap().backups.len()
 }
@@ -160,17 +174,7 @@ fn compaction_keeps_the_keys_that_only_a_backup_has() {
         hsm.remove_keys(|key| key.handle > 20);
     }
     save(&folder.file(), &expected);
-    let inode = || fs::metadata(&folder.path).unwrap().ino();
-    let original = File::open(&folder.path).unwrap();
-    for round in 0..20 {
-        let file = folder.file().recent_records_only();
-        let mut world = read(&file);
-        for world in [&mut world, &mut expected] {
-            world.put_file(MachineId::Instance, "large", Some(round.to_string().repeat(60_000))).unwrap();
-        }
-        save(&file, &world);
-    }
-    assert_ne!(inode(), original.metadata().unwrap().ino(), "the file was compacted");
+    compact(&folder.file().recent_records_only());
     assert!(saved::write(&folder.read()) == saved::write(&expected));
 }
 
@@ -276,7 +280,7 @@ proptest! {
     /// `expected` is never saved, so it has no digests and every comparison with it checks the actual contents.
     #[test]
     fn every_step_reopens_from_a_state_file_from_browser_parts_and_from_a_lab_file(
-        steps in prop::collection::vec((step(), 0..3_usize), 15..25),
+        steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
     ) {
         let folder = Folder::new();
         let mut expected = world_with_keys(0);
@@ -285,8 +289,9 @@ proptest! {
         let mut writer = ChunkWriter::default();
         // Every case starts with a second cluster that was restored from a backup of several pages of keys.
         let setup = [Step::AddKeys(70), Step::Shell(create_hsm(0) + "; sleep 900"), Step::Shell(restore(0))];
+        let setup = setup.map(|step| (step, 2, false));
         let setup_steps = setup.len();
-        for (number, (step, process)) in setup.into_iter().zip(0..).chain(steps).enumerate() {
+        for (number, (step, process, compacts)) in setup.into_iter().chain(steps).enumerate() {
             if number == setup_steps {
                 prop_assert_eq!(expected.account.as_ref().unwrap().clusters.len(), 2);
             }
@@ -299,6 +304,9 @@ proptest! {
             step.apply(&mut world);
             save(file, &world);
             step.apply(&mut expected);
+            if compacts {
+                compact(file);
+            }
 
             let reopened = folder.read();
             prop_assert!(reopened == expected, "state file, after {:?}", step);
