@@ -16,7 +16,7 @@ use crate::{
 /// The most characters that a line can have, as in a Linux terminal. A longer line is rejected.
 pub const LINE_MAX: usize = 4095;
 
-/// Why a line can't be passed to a program in full. Running only part of it would do something other than what was asked.
+/// Why a line can't be passed to a program in full. Running only part of it would be a different command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineError {
     /// The line has this many characters, which is more than [`LINE_MAX`].
