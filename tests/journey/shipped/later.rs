@@ -48,13 +48,13 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
 #[test]
 fn the_download_size_stays_within_its_limits() {
     let page = Page::open_impatient();
-    for lesson in [LINUX, WINDOWS] {
+    for (lesson, other_shell) in [(LINUX, "-later-windows-"), (WINDOWS, "-later-linux-")] {
         // Holding back the later chunks shows that the app gets this far without them.
         page.forget_app();
         page.site().spoil(Some((FILE, Fault::Hangs)));
         page.visit(lesson.route);
         page.await_prompt(lesson.laptop);
-        let kilobytes = downloaded_kilobytes(&page);
+        let kilobytes = downloaded_kilobytes(&page, other_shell);
         assert!((100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to the prompt", lesson.route);
 
         page.forget_app();
@@ -65,16 +65,18 @@ fn the_download_size_stays_within_its_limits() {
             page.run(line, prompt);
         }
         page.run(lesson.start, CMU);
-        let kilobytes = downloaded_kilobytes(&page);
+        let kilobytes = downloaded_kilobytes(&page, other_shell);
         assert!((300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to CMU", lesson.route);
     }
 }
 
-fn downloaded_kilobytes(page: &Page) -> f64 {
-    page.ask(
+/// The other host's shell doesn't count: it's fetched in the background, after everything that the lesson needs.
+fn downloaded_kilobytes(page: &Page, other_shell: &str) -> f64 {
+    page.ask(&format!(
         "[...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
-            .reduce((sum, { encodedBodySize }) => sum + encodedBodySize / 1000, 0)",
-    )
+            .filter(({{ name }}) => !name.includes('{other_shell}'))
+            .reduce((sum, {{ encodedBodySize }}) => sum + encodedBodySize / 1000, 0)",
+    ))
 }
 
 #[test]
