@@ -81,7 +81,7 @@ pub struct NotTheLesson;
 
 impl fmt::Display for NotTheLesson {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("this is not the lesson, as this version has it")
+        f.write_str("the file doesn't match the lesson that this version of HSM Dojo expects")
     }
 }
 

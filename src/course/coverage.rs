@@ -22,8 +22,9 @@ enum Trouble {
 /// Returns the hint for a user whom the learner has created with another password. No list shows it.
 fn other_password(user: &User) -> Aside {
     let User { name, password, .. } = user;
-    let wrong =
-        format!("`{name}` has another password than on the sheet, on at least one HSM. With `admin` logged in:");
+    let wrong = format!(
+        "On at least one HSM, the password for `{name}` doesn't match the worksheet. While logged in as `admin`, run:"
+    );
     let line = format!("user change-password --username {name} --role crypto-user --password {password}");
     let everywhere = || Quantifier::Everywhere;
     let when = Goal::AllOf(vec![Goal::Holds(exists(user, everywhere())), not(has_password(user, everywhere()))]);
@@ -84,11 +85,11 @@ impl Scenario for Drill {
     fn findings(&self) -> Vec<String> {
         let joined = SERVERS[self.joined];
         let finding = |trouble: &Trouble| match *trouble {
-            Trouble::Missing { user } => format!("`{}` was missing on {joined}.", self.users[user].name),
+            Trouble::Missing { user } => format!("`{}` was missing from {joined}.", self.users[user].name),
             Trouble::Locked { user, server } => {
-                format!("`{}` was locked on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` was locked out on {}.", self.users[user].name, SERVERS[server])
             }
-            Trouble::Leftover { name } => format!("`{name}` was on {joined}, and not on the sheet."),
+            Trouble::Leftover { name } => format!("`{name}` existed on {joined} but wasn't listed on the worksheet."),
         };
         self.troubles.iter().map(finding).collect()
     }
@@ -100,22 +101,28 @@ impl Scenario for Drill {
         let admin = User { user_type: "CO", name, password: password.to_owned() };
         let parts = [
             (
-                "A user of the sheet is not on every HSM.",
+                "A user listed on the worksheet is missing from at least one HSM.",
                 each(&|user| Goal::Holds(exists(user, Quantifier::Everywhere))),
             ),
-            ("At least one HSM has a user who is not on the sheet.", Goal::Holds(Fact::NoOtherUsers(known.collect()))),
             (
-                "A user has another password than on the sheet, on at least one HSM.",
+                "At least one HSM has a user that isn't listed on the worksheet.",
+                Goal::Holds(Fact::NoOtherUsers(known.collect())),
+            ),
+            (
+                "On at least one HSM, a user's password doesn't match the worksheet.",
                 Goal::AllOf(vec![
                     Goal::Holds(has_password(&admin, Quantifier::Everywhere)),
                     each(&|user| Goal::Holds(has_password(user, Quantifier::Everywhere))),
                 ]),
             ),
             (
-                "A user of the sheet is locked on at least one HSM.",
+                "A user listed on the worksheet is locked out on at least one HSM.",
                 each(&|user| not(is_locked(user, Quantifier::Somewhere))),
             ),
-            ("A question is still open in the terminal.", Goal::Holds(Fact::AtPrompt("command".to_owned()))),
+            (
+                "The terminal is still waiting for you to answer a prompt.",
+                Goal::Holds(Fact::AtPrompt("command".to_owned())),
+            ),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
     }
@@ -148,18 +155,21 @@ impl Drill {
     /// is repaired.
     fn hints_about(&self, trouble: Trouble) -> [Aside; 3] {
         let place = match trouble {
-            Trouble::Locked { .. } => "Look at the member `locked` of each user in `user list`.",
+            Trouble::Locked { .. } => "Run `user list` and check each user's `locked` field.",
             _ => {
-                "Look at the member `cluster-coverage` of each user in `user list`, and compare the names with the sheet."
+                "Run `user list`, check each user's `cluster-coverage` field, and compare the user names with the \
+                 worksheet."
             }
         };
         let pointer = match trouble {
-            Trouble::Missing { user } => format!("`{}` is not on every HSM.", self.users[user].name),
-            Trouble::Locked { user, .. } => format!("`{}` is locked on at least one HSM.", self.users[user].name),
-            Trouble::Leftover { name } => format!("`{name}` is on at least one HSM, and is not on the sheet."),
+            Trouble::Missing { user } => format!("`{}` is missing from at least one HSM.", self.users[user].name),
+            Trouble::Locked { user, .. } => format!("`{}` is locked out on at least one HSM.", self.users[user].name),
+            Trouble::Leftover { name } => {
+                format!("`{name}` exists on at least one HSM but isn't listed on the worksheet.")
+            }
         };
         let paragraph = |text: &str| Block::Paragraph(words(text));
-        let line = vec![paragraph("With `admin` logged in:"), Block::Listing(self.way(trouble))];
+        let line = vec![paragraph("While logged in as `admin`, run:"), Block::Listing(self.way(trouble))];
         let texts = [vec![paragraph(place)], vec![paragraph(&pointer)], line];
         texts.map(|blocks| Aside { when: self.is_wrong(trouble), text: Document(blocks) })
     }

@@ -118,7 +118,7 @@ impl DrillId {
     /// Returns its title.
     pub(super) fn title(self, template: &str) -> String {
         let level = self.level.filter(|_| self.template() == TEMPLATE);
-        let level = level.map_or(String::new(), |level| format!(", {}", level.word()));
+        let level = level.map_or(String::new(), |level| format!(" ({})", level.word()));
         format!("{template} {}{level}", self.number)
     }
 
@@ -223,16 +223,17 @@ impl Trouble {
     fn place(self) -> &'static str {
         match self {
             Self::Missing { .. } | Self::Leftover { .. } => {
-                "Compare the names in the blocks of `listUsers` with the sheet."
+                "Run `listUsers` and compare the user names on each server with the handoff sheet."
             }
             Self::LockedOut { .. } => {
-                "Look at `LoginFailureCnt` in the blocks of `listUsers`. 6 locks a user, and a new password unlocks it."
+                "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six failed login attempts \
+                 lock a user out, and setting a new password unlocks the account."
             }
             Self::OtherPassword { .. } | Self::OfficersPassword { .. } => {
-                "Log in as each user of the sheet, and read the line of each server."
+                "Log in as each user on the handoff sheet, and check the result for every server."
             }
-            Self::NotListed { .. } => "Count the servers to which the utility connects.",
-            Self::Certificate { .. } => "Read what the start of the utility says about certificates.",
+            Self::NotListed { .. } => "Count the servers that CMU connects to when it starts.",
+            Self::Certificate { .. } => "Check CMU's startup output for messages about certificates.",
         }
     }
 }
@@ -304,14 +305,13 @@ impl Scenario for Drill {
             match self.cluster_way(trouble) {
                 lines if lines.is_empty() => {
                     let lines = Block::Listing(Self::shell_way(trouble).join("\n"));
-                    let then = "Then start the utility again, because it reads its files only at its start.";
-                    hint(wrong(), vec![paragraph("In the shell of the instance:"), lines, paragraph(then)]);
+                    let then = "Then restart CMU, because it only reads its files at startup.";
+                    hint(wrong(), vec![paragraph("In the shell on the client instance, run:"), lines, paragraph(then)]);
                 }
                 lines => {
-                    let first =
-                        "First make the utility connect to all three HSMs. Then the hints show the lines to type.";
+                    let first = "Get CMU connected to all three HSMs first. The hints will then show you what to run.";
                     hint(Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]), vec![paragraph(first)]);
-                    let at = &format!("At the prompt `aws-cloudhsm>`, after `{}`:", self.login());
+                    let at = &format!("At the `aws-cloudhsm>` prompt, log in with `{}`, then run:", self.login());
                     let lines = vec![paragraph(at), Block::Listing(lines.join("\n"))];
                     hint(Goal::AllOf(vec![wrong(), connected()]), lines);
                 }
@@ -337,19 +337,25 @@ impl Scenario for Drill {
     fn findings(&self) -> Vec<String> {
         let finding = |trouble| match trouble {
             Trouble::Missing { server, user } => {
-                format!("`{}` was missing on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` was missing from {}.", self.users[user].name, SERVERS[server])
             }
             Trouble::OtherPassword { server, user } => {
-                format!("`{}` had another password on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` had the wrong password on {}.", self.users[user].name, SERVERS[server])
             }
             Trouble::LockedOut { server, user } => {
-                format!("`{}` was locked on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` was locked out on {}.", self.users[user].name, SERVERS[server])
             }
-            Trouble::OfficersPassword { server } => format!("`admin` had another password on {}.", SERVERS[server]),
-            Trouble::Leftover { server, name } => format!("`{name}` was on {}, and not on the sheet.", SERVERS[server]),
-            Trouble::NotListed { server } => format!("The configuration did not list {}.", SERVERS[server]),
-            Trouble::Certificate { which: "missing" } => "The issuing certificate was missing.".to_owned(),
-            Trouble::Certificate { .. } => "The issuing certificate was not that of the cluster.".to_owned(),
+            Trouble::OfficersPassword { server } => format!("`admin` had the wrong password on {}.", SERVERS[server]),
+            Trouble::Leftover { server, name } => {
+                format!("`{name}` existed on {} but wasn't listed on the handoff sheet.", SERVERS[server])
+            }
+            Trouble::NotListed { server } => format!("CMU's configuration file didn't list {}.", SERVERS[server]),
+            Trouble::Certificate { which: "missing" } => {
+                "The issuing certificate was missing from the client instance.".to_owned()
+            }
+            Trouble::Certificate { .. } => {
+                "The issuing certificate on the client instance didn't belong to this cluster.".to_owned()
+            }
         };
         self.in_order().into_iter().map(finding).collect()
     }
@@ -366,26 +372,32 @@ impl Scenario for Drill {
         };
         let known = self.sheet().map(|user| user.name.to_owned()).collect();
         let parts = [
+            ("The HSMs in CMU's configuration file don't match the handoff sheet.", Goal::Holds(Fact::Configured)),
             (
-                "The configuration of the utility does not list exactly the HSMs of the sheet.",
-                Goal::Holds(Fact::Configured),
-            ),
-            (
-                "The issuing certificate on the instance is missing, or it is not that of the cluster.",
+                "The issuing certificate on the client instance is missing or doesn't belong to this cluster.",
                 Goal::Holds(Fact::CertificateRight),
             ),
             (
-                "A user of the sheet is missing on at least one HSM.",
+                "A user listed on the handoff sheet is missing from at least one HSM.",
                 each(&|user| Goal::Holds(exists(user, Quantifier::Everywhere))),
             ),
-            ("At least one HSM has a user who is not on the sheet.", Goal::Holds(Fact::NoOtherUsers(known))),
             (
-                "The HSMs do not have the same users.",
+                "At least one HSM has a user that isn't listed on the handoff sheet.",
+                Goal::Holds(Fact::NoOtherUsers(known)),
+            ),
+            (
+                "The HSMs don't all have the same users.",
                 Goal::Holds(Fact::ServersAgree { what: "users".to_owned(), name: None }),
             ),
-            ("A user has another password than on the sheet, on at least one HSM.", each(&right_password)),
-            ("A user of the sheet is locked on at least one HSM.", each(&|user| not(is_locked(user, somewhere())))),
-            ("A question is still open in the terminal.", Goal::Holds(Fact::AtPrompt("command".to_owned()))),
+            ("On at least one HSM, a user's password doesn't match the handoff sheet.", each(&right_password)),
+            (
+                "A user listed on the handoff sheet is locked out on at least one HSM.",
+                each(&|user| not(is_locked(user, somewhere()))),
+            ),
+            (
+                "The terminal is still waiting for you to answer a prompt.",
+                Goal::Holds(Fact::AtPrompt("command".to_owned())),
+            ),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
     }
@@ -475,25 +487,27 @@ impl Drill {
     fn pointer(&self, trouble: Trouble) -> String {
         match trouble {
             Trouble::Missing { server, user } => {
-                format!("`{}` is missing on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` is missing from {}.", self.users[user].name, SERVERS[server])
             }
             Trouble::OtherPassword { server, user } => {
-                format!("`{}` has another password on {} than on the sheet.", self.users[user].name, SERVERS[server])
+                let (name, address) = (self.users[user].name, SERVERS[server]);
+                format!("The password for `{name}` on {address} doesn't match the handoff sheet.")
             }
             Trouble::LockedOut { server, user } => {
-                format!("`{}` is locked on {}.", self.users[user].name, SERVERS[server])
+                format!("`{}` is locked out on {}.", self.users[user].name, SERVERS[server])
             }
             Trouble::OfficersPassword { server } => {
-                format!("`admin` has another password on {} than on the sheet.", SERVERS[server])
+                format!("The password for `admin` on {} doesn't match the handoff sheet.", SERVERS[server])
             }
             Trouble::Leftover { server, name } => {
-                format!("`{name}` is on {}, and this user is not on the sheet.", SERVERS[server])
+                format!("`{name}` exists on {} but isn't listed on the handoff sheet.", SERVERS[server])
             }
             Trouble::NotListed { .. } => {
-                "The configuration of the utility does not list exactly the three HSMs.".to_owned()
+                "CMU's configuration file should list exactly the three HSMs on the handoff sheet, but it doesn't.".to_owned()
             }
             Trouble::Certificate { .. } => {
-                "The issuing certificate `customerCA.crt` on the client instance is missing, or it is not that of the cluster.".to_owned()
+                "The issuing certificate on the client instance, `customerCA.crt`, is missing or doesn't belong to this \
+                 cluster.".to_owned()
             }
         }
     }

@@ -81,9 +81,9 @@ impl Scenario for Drill {
 
     fn findings(&self) -> Vec<String> {
         let finding = |trouble: &Trouble| match trouble {
-            Trouble::ApproverLeft => "`officer4` was to approve, and had left.",
-            Trouble::OtherFile => "The script signed `old.token`, and the token was `officer1.token`.",
-            Trouble::Expired => "The first token had expired.",
+            Trouble::ApproverLeft => "`officer4` was listed as an approver but had left the team.",
+            Trouble::OtherFile => "The script signed `old.token` instead of the current token, `officer1.token`.",
+            Trouble::Expired => "Your first quorum token had expired.",
         };
         self.troubles.iter().map(finding).map(str::to_owned).collect()
     }
@@ -91,9 +91,12 @@ impl Scenario for Drill {
     fn goal(&self) -> Goal {
         let everywhere = || Quantifier::Everywhere;
         let parts = [
-            ("The user of the sheet is not on every HSM.", exists(&self.user, everywhere())),
-            ("The user of the sheet does not have this password on every HSM.", has_password(&self.user, everywhere())),
-            ("A question is still open in the terminal.", Fact::AtPrompt("command".to_owned())),
+            ("The new crypto user doesn't exist on every HSM yet.", exists(&self.user, everywhere())),
+            (
+                "The new crypto user doesn't have the required password on every HSM.",
+                has_password(&self.user, everywhere()),
+            ),
+            ("The terminal is still waiting for you to answer a prompt.", Fact::AtPrompt("command".to_owned())),
         ];
         let worded = |(why, fact)| Goal::Worded(Box::new(Goal::Holds(fact)), words(why));
         Goal::AllOf(parts.into_iter().map(worded).collect())
@@ -136,24 +139,25 @@ impl Drill {
         let (when, place, pointer) = match trouble {
             Trouble::ApproverLeft => (
                 Goal::AnyOf([APPROVALS, SCRIPT].map(|name| has_text(name, "officer4")).into()),
-                "Read the names in `approval.txt`. Which of these officers do the HSMs know?",
-                "`officer4` has left. Let another officer approve.",
+                "Check the approver names in `approval.txt`. Do all of those crypto officers exist on the HSMs?",
+                "`officer4` has left the team. Use a different crypto officer as the approver.",
             ),
             Trouble::OtherFile => (
                 has_text(SCRIPT, "old.token"),
-                "Read `sign.sh`. Which file do the officers sign?",
-                "The script signs `old.token`, and the token is `officer1.token`.",
+                "Take a look at `sign.sh`. Which file does it sign?",
+                "The script signs `old.token`, but the current token is in `officer1.token`.",
             ),
             Trouble::Expired => (
                 not(Fact::HasToken { service: 3, approvals: 0 }),
-                "Look at the tokens that the HSMs have: `listTokens`.",
-                "The HSMs have no token of this login any more. A token is valid for ten minutes, and an HSM that needs its place removes it then.",
+                "Run `listTokens` to see which quorum tokens are on the HSMs.",
+                "The HSMs no longer have a quorum token for this login session. A token is valid for 10 minutes. After \
+                 that, an HSM can remove it to make room for a new one.",
             ),
         };
         let paragraph = |text: &str| Block::Paragraph(words(text));
         let lines = match self.repair(trouble) {
-            Some(line) => vec![paragraph("In the shell:"), Block::Listing(line)],
-            None => vec![paragraph("In the utility:"), Block::Listing(GET_TOKEN.to_owned())],
+            Some(line) => vec![paragraph("In the shell, run:"), Block::Listing(line)],
+            None => vec![paragraph("In CMU, run:"), Block::Listing(GET_TOKEN.to_owned())],
         };
         let texts = [vec![paragraph(place)], vec![paragraph(pointer)], lines];
         texts.map(|blocks| Aside { when: when.clone(), text: Document(blocks) })

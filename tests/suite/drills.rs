@@ -159,7 +159,7 @@ fn a_missing_user_has_no_wrong_password() {
     let mut terminal = Terminal::lesson("drill-easy-1");
     terminal.play(&["^look"]);
     let missing = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, true));
-    assert!(missing.contains("is missing on at least one HSM") && !missing.contains("password"), "{missing}");
+    assert!(missing.contains("is missing from at least one HSM") && !missing.contains("password"), "{missing}");
 }
 
 #[test]
@@ -167,12 +167,12 @@ fn every_kind_of_trouble_occurs_and_drills_differ() {
     let drills: Vec<_> = (0..300).map(terminal).collect();
     let pointers: Vec<String> = drills.iter().map(|drill| hints(drill).concat()).collect();
     for words in [
-        " is missing on ",
-        " has another password on ",
-        " is locked on ",
-        "admin\"), Words(\" has another password on ",
-        " is not on the sheet",
-        " does not list ",
+        " is missing from ",
+        "The password for ",
+        " is locked out on ",
+        "The password for \"), Code(\"admin\")",
+        " listed on the handoff sheet",
+        " should list exactly ",
         "customerCA.crt",
     ] {
         assert!(pointers.iter().any(|pointer| pointer.contains(words)), "{words:?} is never drawn");
@@ -229,7 +229,8 @@ fn an_address_names_one_drill() {
         assert_eq!((DrillId::find(id), drill.to_string().as_str()), (Some(drill), id));
         assert!(course::built_in(id).is_some() && Start::lesson(Exercise::find(id).unwrap(), 1).is_some());
     }
-    for (id, title) in [("drill-7", "Drill 7"), ("drill-easy-7", "Drill 7, easy"), ("drill-quorum-7", "Quorum drill 7")]
+    for (id, title) in
+        [("drill-7", "Drill 7"), ("drill-easy-7", "Drill 7 (easy)"), ("drill-quorum-7", "Quorum drill 7")]
     {
         assert_eq!(course::built_in(id).unwrap().title, title);
     }
@@ -367,9 +368,9 @@ fn the_lines_in_the_hints_repair_a_drill_about_coverage() {
 fn every_kind_of_trouble_with_coverage_occurs() {
     let hints: String = (0..40).map(|number| hints(&coverage(number)).concat()).collect();
     for words in [
-        " is not on every HSM.",
-        " is locked on at least one HSM.",
-        " is on at least one HSM, and is not on the sheet.",
+        " is missing from at least one HSM.",
+        " is locked out on at least one HSM.",
+        " exists on at least one HSM but ",
     ] {
         assert!(hints.contains(words), "{words:?} is never drawn");
     }
@@ -421,7 +422,7 @@ fn the_lines_in_the_hints_repair_a_drill_about_a_quorum() {
 
 #[test]
 fn every_kind_of_trouble_with_a_quorum_occurs() {
-    const TROUBLES: [&str; 3] = [" has left.", "The script signs ", "no token of this login"];
+    const TROUBLES: [&str; 3] = [" has left the team.", "The script signs ", "no longer have a quorum token"];
     let hints: Vec<_> = (0..40).map(|number| hints(&quorum(number)).concat()).collect();
     let counts = hints.iter().map(|hints| TROUBLES.iter().filter(|words| hints.contains(**words)).count());
     assert_eq!(counts.collect::<BTreeSet<_>>(), [1, 2].into());
