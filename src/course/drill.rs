@@ -226,8 +226,8 @@ impl Trouble {
                 "Run `listUsers` and compare the user names on each server with the handoff sheet."
             }
             Self::LockedOut { .. } => {
-                "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six failed login attempts \
-                 lock a user out, and setting a new password unlocks the account."
+                "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six failed login \
+                 attempts lock a user out, and setting a new password unlocks the account."
             }
             Self::OtherPassword { .. } | Self::OfficersPassword { .. } => {
                 "Log in as each user on the handoff sheet, and check the result for every server."
@@ -503,11 +503,12 @@ impl Drill {
                 format!("`{name}` exists on {} but isn't listed on the handoff sheet.", SERVERS[server])
             }
             Trouble::NotListed { .. } => {
-                "CMU's configuration file should list exactly the three HSMs on the handoff sheet, but it doesn't.".to_owned()
+                "CMU's configuration file doesn't list the same three HSMs as the handoff sheet.".to_owned()
             }
             Trouble::Certificate { .. } => {
-                "The issuing certificate on the client instance, `customerCA.crt`, is missing or doesn't belong to this \
-                 cluster.".to_owned()
+                "The issuing certificate on the client instance, `customerCA.crt`, is missing or doesn't belong to \
+                 this cluster."
+                    .to_owned()
             }
         }
     }

@@ -172,7 +172,7 @@ fn every_kind_of_trouble_occurs_and_drills_differ() {
         " is locked out on ",
         "The password for \"), Code(\"admin\")",
         " listed on the handoff sheet",
-        " should list exactly ",
+        " list the same three HSMs ",
         "customerCA.crt",
     ] {
         assert!(pointers.iter().any(|pointer| pointer.contains(words)), "{words:?} is never drawn");
