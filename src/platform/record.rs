@@ -165,12 +165,12 @@ pub fn write(record: &Record, lab: &str, characters_max: usize) -> String {
 /// # Errors
 /// Why it cannot be read, in words for the learner.
 pub fn read(text: &str) -> Result<(Record, Option<String>), String> {
-    let damaged = || "it is damaged".to_owned();
+    let damaged = || "the data is corrupted".to_owned();
     let text = BASE64.decode(text.trim()).ok().and_then(|bytes| packing::unpack(&bytes)).ok_or_else(damaged)?;
     let (head, lab) = text.split_once('\n').map_or((text.as_str(), None), |(head, lab)| (head, Some(lab.to_owned())));
     let tree = saved::parse(head).map_err(|_| damaged())?;
     if tree["format"].as_u64().is_some_and(|format| format > FORMAT.into()) {
-        return Err("a later version of HSM Dojo wrote it".to_owned());
+        return Err("it was saved by a newer version of HSM Dojo".to_owned());
     }
     let mut record: Record = saved::read_tree(&tree).map_err(|_| damaged())?;
     record.is_known = true;

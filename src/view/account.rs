@@ -54,9 +54,9 @@ pub fn account(world: &World) -> Option<AccountView> {
         let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.zone == *name);
         let word = |phase| match phase {
             Phase::Unclaimed => "ready",
-            Phase::Creating(_) => "coming",
+            Phase::Creating(_) => "creating",
             Phase::Degraded => "failed",
-            Phase::Deleting(_) => "leaving",
+            Phase::Deleting(_) => "deleting",
         };
         let is_used = record.is_some_and(|record| record.subnet_in(name).is_some());
         Zone { name, is_used, hsms: nodes.chain(slots.map(|slot| slot.phase)).map(word).collect() }

@@ -7,7 +7,10 @@ use dojo_cluster::{
     hsm::{Client, Hsm, Service, User, UserType},
 };
 
-use crate::{lab::Lab, view::pulse};
+use crate::{
+    lab::Lab,
+    view::{counted, pulse},
+};
 
 /// Words for a login that belongs to no terminal of the lab.
 const ELSEWHERE: &str = " elsewhere";
@@ -15,13 +18,13 @@ const ELSEWHERE: &str = " elsewhere";
 /// Describes an HSM in words.
 pub fn hsm_description(lab: &Lab, node: &Node) -> String {
     let hsm = node.hsm();
-    let mut words =
-        format!("{} in {} is {}, {} users", node.eni_ip, node.availability_zone, hsm.id(), hsm.users().len());
+    let users = counted(hsm.users().len(), "user");
+    let mut words = format!("{} ({}, {}): {users}", node.eni_ip, hsm.id(), node.availability_zone);
     for user in hsm.users().iter().filter(|user| is_logged_in(hsm, user)) {
-        words += &format!(", {} logged in{}", user.name(), login_origins(lab, hsm, user));
+        words += &format!(", {} logged in{}", user.name(), login_origins_in_full(lab, hsm, user));
     }
     for user in hsm.users().iter().filter(|user| hsm.is_locked(user)) {
-        words += &format!(", {} locked", user.name());
+        words += &format!(", {} locked out", user.name());
     }
     if let Some((_, fault)) = slow_or_unreachable(node) {
         words += &format!(", {fault}");
@@ -29,7 +32,7 @@ pub fn hsm_description(lab: &Lab, node: &Node) -> String {
     if let Some(quorum) = quorum_words(hsm) {
         words += &format!(", {quorum}");
     }
-    words + ". Last: " + pulse::last_words(hsm) + "."
+    words + ". Last event: " + pulse::last_words(hsm) + "."
 }
 
 /// Returns at most `most` users: first those who are logged in or locked out, then officers, then others.
@@ -59,7 +62,7 @@ pub(super) fn quorum_words(hsm: &Hsm) -> Option<String> {
             token.approvers().len(),
             hsm.m_value(token.service())
         )),
-        None if m > 1 => Some(format!("quorum {m}, {keys} keys")),
+        None if m > 1 => Some(format!("quorum: {m} of {keys}")),
         None if keys > 0 => Some(format!("{keys} quorum key{}", if keys == 1 { "" } else { "s" })),
         None => None,
     }
@@ -70,27 +73,37 @@ pub(super) fn is_logged_in(hsm: &Hsm, user: &User) -> bool {
     hsm.logged_in_users().any(|other| other.id() == user.id())
 }
 
-/// Returns from where a user is logged in, such as ` at 1, 2 elsewhere`. The numbers are those of terminals, and are
-/// left out if the lab has only one terminal.
+/// Returns the numbers of the terminals in which a user is logged in, or nothing if the lab has only one terminal.
+fn login_terminals(lab: &Lab, hsm: &Hsm, user: &User) -> Vec<String> {
+    if lab.terminals().count() < 2 {
+        return Vec::new();
+    }
+    let inside = |(client, inside): &(Client, Option<&User>)| *client != Client::ELSEWHERE && *inside == Some(user);
+    hsm.sessions().filter(inside).map(|(client, _)| client.0.to_string()).collect()
+}
+
+/// Returns where a user is logged in, short enough for the diagram: ` (T1, T2) elsewhere`.
 pub(super) fn login_origins(lab: &Lab, hsm: &Hsm, user: &User) -> String {
-    let mut words = String::new();
-    if lab.terminals().count() > 1 {
-        let inside = |(client, inside): &(Client, Option<&User>)| *client != Client::ELSEWHERE && *inside == Some(user);
-        for (client, _) in hsm.sessions().filter(inside) {
-            words += if words.is_empty() { " at " } else { ", " };
-            words += &client.0.to_string();
-        }
+    let terminals = login_terminals(lab, hsm, user);
+    let here = if terminals.is_empty() { String::new() } else { format!(" (T{})", terminals.join(", T")) };
+    if hsm.logged_in_elsewhere() == Some(user) { here + ELSEWHERE } else { here }
+}
+
+/// Returns where a user is logged in, spelled out: ` from terminal 1 and terminal 2 and elsewhere`.
+fn login_origins_in_full(lab: &Lab, hsm: &Hsm, user: &User) -> String {
+    let terminals = login_terminals(lab, hsm, user).join(" and terminal ");
+    match (terminals.is_empty(), hsm.logged_in_elsewhere() == Some(user)) {
+        (true, false) => String::new(),
+        (true, true) => ELSEWHERE.to_owned(),
+        (false, false) => format!(" from terminal {terminals}"),
+        (false, true) => format!(" from terminal {terminals} and{ELSEWHERE}"),
     }
-    if hsm.logged_in_elsewhere() == Some(user) {
-        words += ELSEWHERE;
-    }
-    words
 }
 
 /// Returns a sign and words for an HSM that is slow or unreachable; `None` for any other.
 pub(super) fn slow_or_unreachable(node: &Node) -> Option<(&'static str, &'static str)> {
     match node.faults() {
-        faults if !faults.answers() => Some(("✕", "no answer")),
+        faults if !faults.answers() => Some(("✕", "unreachable")),
         faults if faults.is_slow() => Some(("…", "slow")),
         _ => None,
     }

@@ -74,11 +74,11 @@ fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
         uses: USES.iter().filter(|(flag, _)| key.has(*flag)).map(|(_, word)| *word).collect(),
         leaves: match key.class {
             Class::Public => "",
-            _ if !may_leave(key) => "never leaves",
-            _ if key.has(Flag::WrapWithTrusted) => "may leave under a trusted key",
-            _ => "may leave",
+            _ if !may_leave(key) => "not extractable",
+            _ if key.has(Flag::WrapWithTrusted) => "extractable only with a trusted key",
+            _ => "extractable",
         },
-        place: if differs { place + ", with differences" } else { place },
+        place: if differs { place + ", but the copies differ" } else { place },
         is_odd: differs || key.is_token() && having.len() < nodes.len(),
     }
 }
@@ -89,7 +89,7 @@ fn kind(key: &Key) -> String {
     let name = match key.material.algorithm {
         Algorithm::Aes => format!("AES {}", 8 * key.length()),
         Algorithm::Des3 => "Triple DES".to_owned(),
-        Algorithm::GenericSecret => format!("Secret of {} bytes", key.length()),
+        Algorithm::GenericSecret => format!("Generic secret, {} bytes", key.length()),
         Algorithm::Rsa => format!("RSA {}", key.modulus_bits()),
         Algorithm::Ec(_) => word(Attribute::Curve).unwrap_or_default(),
         Algorithm::MlDsa(_) => word(Attribute::Parameters).unwrap_or_default(),

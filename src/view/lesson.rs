@@ -6,16 +6,16 @@ use crate::{
 };
 
 /// Title of the hint that explains where the learner is.
-pub const SITUATION: &str = "Where you are now";
+pub const SITUATION: &str = "Where things stand";
 
 /// What is said in place of what the current step asks the learner to find out.
-pub const CONCEALED: &str = "This lesson asks you to find this out yourself. It is shown again later.";
+pub const CONCEALED: &str = "This information is hidden for now so that you can work it out yourself.";
 
 /// Title of what is missing of a step.
-pub const MISSING: &str = "Still missing:";
+pub const MISSING: &str = "Still to do:";
 
 /// Title of the text of a step that was reached before its turn.
-pub const AHEAD: &str = "You did this before its turn. The step says:";
+pub const AHEAD: &str = "You completed this step ahead of time. Here are its instructions:";
 
 /// Title of the findings of a drill.
 pub const FINDINGS: &str = "What was wrong";

@@ -14,6 +14,7 @@ use crate::{
     lab::{FIRST_TERMINAL, Lab},
     view::{
         commands::tool_name,
+        counted,
         hsm::{important_users, is_logged_in, login_origins, quorum_words, slow_or_unreachable},
         pulse,
     },
@@ -192,7 +193,7 @@ fn machine(lab: &Lab, id: MachineId, width: usize) -> Card {
         .filter(|terminal| lab.session(*terminal).is_some_and(|session| machine_of(session) == id))
         .collect();
     let (x, title) = match id {
-        MachineId::Laptop => (0, "Your computer"),
+        MachineId::Laptop => (0, "Local computer"),
         MachineId::Instance => (width - MACHINE.width, "Client instance"),
     };
     let area = Area { x, ..MACHINE };
@@ -331,17 +332,18 @@ fn summary(lab: &Lab) -> String {
     let nodes = lab.world().cluster.nodes();
     let count = |so: &dyn Fn(&Hsm) -> bool| nodes.iter().filter(|node| so(node.hsm())).count();
     let connected = lab.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
-    let machine = if connected { "the client instance" } else { "your own computer" };
-    let mut words = format!(
-        "You are on {machine}. Number of HSMs: {}. With an open session: {}. With somebody logged in: {}. With a locked user: {}.",
-        nodes.len(),
+    let machine = if connected { "the client instance" } else { "your local computer" };
+    let late = match nodes.iter().filter(|node| slow_or_unreachable(node).is_some()).count() {
+        0 => String::new(),
+        1 => " 1 HSM is slow or unreachable.".to_owned(),
+        late => format!(" {late} HSMs are slow or unreachable."),
+    };
+    format!(
+        "You're on {machine}. The cluster has {}: {} with an open session, {} with a user logged in, and {} with a \
+         user locked out.{late}",
+        counted(nodes.len(), "HSM"),
         count(&|hsm| hsm.sessions().next().is_some()),
         count(&|hsm| hsm.logged_in_users().next().is_some()),
         count(&|hsm| hsm.users().iter().any(|user| hsm.is_locked(user))),
-    );
-    let late = nodes.iter().filter(|node| slow_or_unreachable(node).is_some()).count();
-    if late > 0 {
-        words += &format!(" Slow or unreachable: {late}.");
-    }
-    words
+    )
 }

@@ -64,7 +64,7 @@ fn between(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
 }
 
 /// The words for a refused operation that has none of its own.
-const REFUSED: &str = "refused";
+const REFUSED: &str = "request denied";
 
 /// Returns the last audit event of a device in words.
 pub fn last_words(hsm: &Hsm) -> &'static str {
@@ -75,10 +75,10 @@ pub fn last_words(hsm: &Hsm) -> &'static str {
 fn words(event: &AuditEvent) -> &'static str {
     let was_preco = matches!(event.about, Some((_, UserType::Preco)));
     let (done, refused) = match event.opcode {
-        Opcode::Login => ("login", "login refused"),
+        Opcode::Login => ("login", "login failed"),
         Opcode::Logout => ("logout", REFUSED),
-        Opcode::ChangePassword if was_preco => ("PRECO is now CO", "change refused"),
-        Opcode::ChangePassword => ("new password", "change refused"),
+        Opcode::ChangePassword if was_preco => ("PRECO is now CO", "change denied"),
+        Opcode::ChangePassword => ("password changed", "change denied"),
         // No device refuses these.
         Opcode::EncryptSession => ("session opened", "session opened"),
         Opcode::CloseSession | Opcode::AppFinalize => ("session closed", "session closed"),
@@ -86,7 +86,7 @@ fn words(event: &AuditEvent) -> &'static str {
         Opcode::DeleteUser => ("user deleted", REFUSED),
         Opcode::SetMValue => ("quorum set", REFUSED),
         Opcode::GetToken => ("token issued", REFUSED),
-        Opcode::ApproveToken => ("token approved", "approval refused"),
+        Opcode::ApproveToken => ("token approved", "approval denied"),
         Opcode::DeleteToken => ("token deleted", REFUSED),
         Opcode::GenerateKey | Opcode::GenerateKeyPair | Opcode::CreateObject | Opcode::UnwrapKey => {
             ("key created", REFUSED)
@@ -100,7 +100,7 @@ fn words(event: &AuditEvent) -> &'static str {
         Opcode::InsertUser => ("user received", REFUSED),
         Opcode::RestoreBegin | Opcode::RestoreEnd => ("restored", REFUSED),
         Opcode::InitToken | Opcode::GenPswdEncKey | Opcode::CreateApplianceUser | Opcode::InitDone => {
-            ("set up", REFUSED)
+            ("initialized", REFUSED)
         }
     };
     if event.response.code == 0 { done } else { refused }

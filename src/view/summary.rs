@@ -42,9 +42,9 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         ("Time", time_words(tally.of(Counter::Millis))),
         ("Commands", counted(Counter::Commands)),
         ("Hints", counted(Counter::Hints)),
-        ("Checked too early", counted(Counter::Checks)),
-        ("Undone", counted(Counter::TakenBack)),
-        ("Shown to you", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
+        ("Failed checks", counted(Counter::Checks)),
+        ("Undos", counted(Counter::TakenBack)),
+        ("Completed by Show me", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
         ("Skipped", titles(&|_, state| state == StepState::Skipped)),
     ];
     let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();

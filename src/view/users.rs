@@ -56,18 +56,18 @@ impl UserRow<'_> {
         let lock_differs = locks > 0 && locks < self.cells.iter().flatten().count();
         let mut words = String::new();
         for (what, differs) in [
-            ("not on", (|_, cell| cell.is_none()) as fn(&UserCell, Option<&UserCell>) -> bool),
-            ("another ID on", |first, cell| cell.is_some_and(|cell| cell.id != first.id)),
-            ("another type on", |first, cell| cell.is_some_and(|cell| cell.user_type != first.user_type)),
+            ("missing on", (|_, cell| cell.is_none()) as fn(&UserCell, Option<&UserCell>) -> bool),
+            ("different ID on", |first, cell| cell.is_some_and(|cell| cell.id != first.id)),
+            ("different type on", |first, cell| cell.is_some_and(|cell| cell.user_type != first.user_type)),
             ("no quorum key on", |first, cell| cell.is_some_and(|cell| first.quorum_key && !cell.quorum_key)),
-            ("a quorum key on", |first, cell| cell.is_some_and(|cell| !first.quorum_key && cell.quorum_key)),
+            ("has a quorum key on", |first, cell| cell.is_some_and(|cell| !first.quorum_key && cell.quorum_key)),
             ("no 2FA on", |first, cell| cell.is_some_and(|cell| first.two_factor && !cell.two_factor)),
-            ("2FA on", |first, cell| cell.is_some_and(|cell| !first.two_factor && cell.two_factor)),
-            ("locked on", |_, cell| cell.is_some_and(|cell| cell.locked)),
+            ("has 2FA on", |first, cell| cell.is_some_and(|cell| !first.two_factor && cell.two_factor)),
+            ("locked out on", |_, cell| cell.is_some_and(|cell| cell.locked)),
         ] {
             let differing = self.cells.iter().zip(addresses).filter(|(cell, _)| differs(first, cell.as_ref()));
             let differing: Vec<_> = differing.map(|(_, address)| *address).collect();
-            if differing.is_empty() || (what == "locked on" && !lock_differs) {
+            if differing.is_empty() || (what == "locked out on" && !lock_differs) {
                 continue;
             }
             words += if words.is_empty() { "" } else { "; " };

@@ -139,11 +139,11 @@ fn a_record_that_is_damaged_or_from_a_later_version_is_refused() {
         assert!(platform::read(&text[..length]).is_err(), "cut at {length}");
     }
     for other in ["", "Sm9obg==", "{}", "bookmark=3", "\u{1F600}"] {
-        assert_eq!(platform::read(other).unwrap_err(), "it is damaged", "{other}");
+        assert_eq!(platform::read(other).unwrap_err(), "the data is corrupted", "{other}");
     }
     let later = saved::write(&Record::new(7)).replace(r#""format":1"#, r#""format":2"#);
     let later = platform::write(&saved::read(&later).unwrap(), "", 4_096);
-    assert_eq!(platform::read(&later).unwrap_err(), "a later version of HSM Dojo wrote it");
+    assert_eq!(platform::read(&later).unwrap_err(), "it was saved by a newer version of HSM Dojo");
 }
 
 #[test]

@@ -219,7 +219,7 @@ fn each_hsm_shows_what_it_has_of_a_quorum() {
     let mut terminal = with_token();
     assert_eq!(quorum_labels(&terminal.lab, true), ["token 1: 0 of 2 approvals"; 2]);
     terminal.play(&["delToken 1"]);
-    assert_eq!(quorum_labels(&terminal.lab, true), ["quorum 2, 2 keys"; 2]);
+    assert_eq!(quorum_labels(&terminal.lab, true), ["quorum: 2 of 2"; 2]);
 }
 
 #[test]
@@ -255,8 +255,9 @@ fn hsms_that_do_not_answer_are_marked_in_every_layout() {
             marks.next().is_some_and(|label| inside(Area { x: label.x, y: label.y, width: 8, height: 0 }, card.area))
         });
         assert_eq!(marks.count(), late, "{count}");
-        assert!(picture.summary.ends_with(&format!(" Slow or unreachable: {late}.")), "{}", picture.summary);
-        let words = if count == 1 { "slow" } else { "no answer" };
+        let subject = if late == 1 { "1 HSM is".to_owned() } else { format!("{late} HSMs are") };
+        assert!(picture.summary.ends_with(&format!(" {subject} slow or unreachable.")), "{}", picture.summary);
+        let words = if count == 1 { "slow" } else { "unreachable" };
         assert!(view::hsm_description(&lab, &lab.world().cluster.nodes()[0]).contains(words));
     }
 }
@@ -305,7 +306,7 @@ fn the_name_of_a_user_who_is_logged_in_comes_before_the_words_about_it() {
     terminal.play(&["loginHSM CO officer1 password1"]);
     assert_eq!(inside(&terminal), ["officer1 CO logged in"]);
     terminal.play(&["^elsewhere loginHSM CO officer2 password2"]);
-    assert_eq!(inside(&terminal), ["officer1 CO in at 1", "officer2 CO in at 2"]);
+    assert_eq!(inside(&terminal), ["officer1 CO in (T1)", "officer2 CO in (T2)"]);
 }
 
 #[test]
@@ -343,7 +344,7 @@ fn events_become_pulses_and_undo_removes_them() {
         let last = pulses.list.first().map_or("none", |pulse| pulse.words);
         words.push(if pulses.number > number { last } else { "" });
     }
-    assert_eq!(words, ["login refused", "login", "", "PRECO is now CO", "", "", "none", "session closed"]);
+    assert_eq!(words, ["login failed", "login", "", "PRECO is now CO", "", "", "none", "session closed"]);
     let mut terminal = Terminal::cmu(Preset::Single);
     for _ in 0..5 {
         terminal.play(&["loginHSM CO admin wrong"]);
@@ -366,7 +367,7 @@ fn differences_between_hsms_are_described() {
     // The second HSM has missed the activation.
     let preco = [Account::new("PRECO", "admin", "password"), Account::app_user()];
     let lab = WorldBuilder::preset(Preset::ThreeHsms).users("10.0.3.11", &preco).lab();
-    assert_eq!(admin(&lab), "another type on 10.0.3.11");
+    assert_eq!(admin(&lab), "different type on 10.0.3.11");
     let rows = view::users(lab.world(), "admin");
     assert_eq!(rows[0].types(user_type_word), "CO, PRECO");
     assert_eq!(rows[0].types(role_word), "admin, unactivated-admin");
