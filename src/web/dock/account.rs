@@ -79,7 +79,7 @@ fn Account(Props { view, millis, skip }: &Props) -> Html {
 
 fn zone(zone: &Zone) -> Html {
     let letter = zone.name.rsplit('-').next().unwrap_or_default();
-    let hsms = zone.hsms.iter().map(|state| text_element("span", &format!("hsm {state}"), &format!("HSM {state}")));
-    let parts = [text_element("span", "frame-title", &format!("Zone {letter}"))].into_iter().chain(hsms);
+    let hsms = zone.hsms.iter().map(|state| text_element("span", &format!("hsm {state}"), &format!("HSM: {state}")));
+    let parts = [text_element("span", "frame-title", &format!("AZ {letter}"))].into_iter().chain(hsms);
     group("li", if zone.is_used { "used" } else { "" }, parts.collect())
 }

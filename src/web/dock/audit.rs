@@ -28,12 +28,16 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let state = handle.model().dock();
     let (rows, total) = records(handle);
     let several = handle.model().lab().world().cluster.nodes().len() > 1;
-    let mut controls = vec![search(handle, "Find in the audit log")];
+    let mut controls = vec![search(handle, "Search the audit log")];
     if several {
         controls.push(hsm_choice(handle));
     }
-    controls.push(toggle("Failed only", state.audit_failed_only, on_click(handle, DockChange::ToggleAuditFailedOnly)));
-    controls.push(toggle("Follow", !state.audit_follow_off, on_click(handle, DockChange::ToggleAuditFollow)));
+    controls.push(toggle(
+        "Failures only",
+        state.audit_failed_only,
+        on_click(handle, DockChange::ToggleAuditFailedOnly),
+    ));
+    controls.push(toggle("Auto-scroll", !state.audit_follow_off, on_click(handle, DockChange::ToggleAuditFollow)));
     controls.push(button("Copy", copy_or_download(handle, true)));
     controls.push(button("Download", copy_or_download(handle, false)));
     let list = rows.iter().map(|row| record(handle, row, several));
@@ -94,7 +98,7 @@ fn copy_or_download(handle: &LabHandle, by_copy: bool) -> Callback<MouseEvent> {
         let (rows, _) = records(&handle);
         let raw = view::raw(handle.model().lab().world(), &rows);
         match by_copy {
-            true => copy(&handle, &raw, format!("Copied. Number of records: {}.", rows.len())),
+            true => copy(&handle, &raw, format!("Copied {}.", view::counted(rows.len(), "record"))),
             false => browser::download("audit-log.txt", &raw),
         }
     })

@@ -29,7 +29,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         };
         parts.push(group("div", "row", tools.iter().map(choice).collect()));
     }
-    parts.push(search(handle, "Find a command"));
+    parts.push(search(handle, "Search commands"));
     parts.extend(view::commands(shown, search_text(handle)).into_iter().map(|command| entry(handle, command)));
     parts
 }

@@ -29,7 +29,8 @@ const TIMES: [u8; 2] = [1, 3];
 
 /// Returns what is in the tab.
 pub fn panel(handle: &LabHandle) -> Vec<Html> {
-    let about = "These conditions affect the tools of the lab. The tools do not know them in advance. You can undo each change.";
+    let about = "Inject a fault to see how the CloudHSM tools respond. The tools don't detect a fault until they run \
+        into it. You can undo any change.";
     let mut parts = vec![text_element("p", "", about)];
     // A list of its own, in which all elements have keys, so that the choices of an HSM are removed with it.
     parts.push(handle.model().lab().world().cluster.nodes().iter().map(|node| one(handle, node)).collect());
@@ -89,7 +90,7 @@ fn conditions(now: &Faults) -> Vec<(String, String, bool)> {
 /// Returns the users who can be logged in elsewhere. The appliance user and locked users cannot log in.
 fn users(node: &Node) -> Vec<(String, String, bool)> {
     let (hsm, inside) = (node.hsm(), node.hsm().logged_in_elsewhere());
-    let mut options = vec![(String::new(), "nobody".to_owned(), inside.is_none())];
+    let mut options = vec![(String::new(), "no one".to_owned(), inside.is_none())];
     for user in view::important_users(hsm, USERS) {
         let holds = inside == Some(user);
         if holds || user.user_type() != UserType::Au && !hsm.is_locked(user) {

@@ -41,7 +41,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let machine = machine(handle);
     let state = handle.model().dock();
     let choice = |id: MachineId, label| toggle(label, machine.id == id, on_click(handle, DockChange::FilesMachine(id)));
-    let machines = vec![choice(MachineId::Laptop, "Your computer"), choice(MachineId::Instance, "Client instance")];
+    let machines = vec![choice(MachineId::Laptop, "Local computer"), choice(MachineId::Instance, "Client instance")];
     let mut parts = vec![group("div", "row", machines)];
     match view::file(machine, &state.files_open) {
         Some(entry) => parts.extend(opened(handle, machine, entry)),
@@ -49,9 +49,10 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
             parts.push(text_element(
                 "p",
                 "",
-                "Here you can change every file, whoever owns it. You can undo each change. A password that you write here is saved as it is.",
+                "You can edit any file here, regardless of its owner, and undo any change. Passwords that you put in \
+                 a file are saved as plain text.",
             ));
-            parts.push(group("div", "row", vec![search(handle, "Find a file"), upload(handle, machine.id)]));
+            parts.push(group("div", "row", vec![search(handle, "Search files"), upload(handle, machine.id)]));
             for (folder, rows) in view::listing(machine, state.search(DockTab::Files)) {
                 parts.push(text_element("h3", "", &folder));
                 let item = |row: &view::FileRow| {
@@ -83,8 +84,8 @@ fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
     let mut controls =
         vec![control("", "All files", change_and_focus(handle, DockChange::OpenFile(machine.id, String::new()), TAB))];
     let contents = match &entry.contents {
-        Contents::Folder | Contents::Program { .. } => Err("This is a program. It has no text to read or to edit."),
-        file => std::str::from_utf8(file.bytes()).map_err(|_| "This file is not text, so it cannot be shown here."),
+        Contents::Folder | Contents::Program { .. } => Err("This file is a program, so you can't view or edit it."),
+        file => std::str::from_utf8(file.bytes()).map_err(|_| "This is a binary file, so it can't be displayed."),
     };
     let contents = match contents {
         Ok(contents) => contents,
@@ -99,8 +100,8 @@ fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
         let (name, raw) = (entry.name.clone(), contents.to_owned());
         controls.push(control(EDIT, "Edit", change_and_focus(handle, DockChange::EditFile(true), EDITOR)));
         controls.push(control("", "Download", Callback::from(move |_| browser::download(&name, &raw))));
-        controls.push(control("", "Remove", remove(handle, machine.id)));
-        html! { <pre class="file" tabindex="0" aria-label="Contents">{ text_node(contents) }</pre> }
+        controls.push(control("", "Delete", remove(handle, machine.id)));
+        html! { <pre class="file" tabindex="0" aria-label="File contents">{ text_node(contents) }</pre> }
     };
     vec![title(path), details(entry), group("div", "row", controls), body]
 }
@@ -114,7 +115,7 @@ fn editor(
     oninput: Option<Callback<InputEvent>>,
 ) -> Html {
     html! {
-        <textarea {key} id={EDITOR} aria-label={format!("Text of {path}")} spellcheck="false"
+        <textarea {key} id={EDITOR} aria-label={format!("Contents of {path}")} spellcheck="false"
             autocapitalize="off" autocomplete="off" defaultvalue={text.to_owned()} {onkeydown} {oninput} />
     }
 }
@@ -139,9 +140,11 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
     };
     let is_vim = handle.model().lab().session(handle.terminal_id()).is_some_and(|session| session.program() == "vim");
     let keys = if is_vim {
-        "Type the text at once, without i. A last line :wq saves it, and :q! leaves the file as it was."
+        "Just start typing. You don't need to press i first. On a new last line, enter :wq to save and quit, or :q! \
+         to quit without saving."
     } else {
-        "Ctrl-S or Ctrl-O saves the text and ends the editor. Ctrl-X ends it if nothing has changed."
+        "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't changed anything, press Ctrl-X to close \
+         it."
     };
     let keep = {
         let handle = handle.clone();
@@ -150,7 +153,7 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
     let text = draft.as_ref().unwrap_or(text);
     vec![
         title(path),
-        group("div", "row", vec![button("Save", End::Save), button("Leave", End::Leave)]),
+        group("div", "row", vec![button("Save", End::Save), button("Discard", End::Leave)]),
         text_element("p", "soft", keys),
         editor(format!("{} {path}", handle.terminal_id()), path, text, Some(on_editor_key(handle, is_vim)), Some(keep)),
     ]
@@ -166,7 +169,7 @@ fn end(handle: &LabHandle, how: End) {
     let text = match how {
         End::Save => Some(typed.into_bytes()),
         End::LeaveUnchanged if typed != browser::as_in_field(&editing.text) => {
-            return say(handle, "The text has changes. Press Save or Leave.".to_owned());
+            return say(handle, "You have unsaved changes. Choose Save or Discard.".to_owned());
         }
         End::Leave | End::LeaveUnchanged => None,
     };
@@ -267,11 +270,11 @@ fn upload(handle: &LabHandle, machine: MachineId) -> Html {
         let Some(file) = browser::chosen_file(&event) else { return };
         let (handle, path) = (handle.clone(), file.name());
         if file.size() > FILE_MAX as u64 {
-            return say(&handle, format!("{path} is too large. A file here may have up to {FILE_MAX} bytes."));
+            return say(&handle, format!("{path} is too large to upload. The limit is {FILE_MAX} bytes."));
         }
         browser::read_text(&file, move |text| match text.filter(|text| !text.contains(['\0', '\u{fffd}'])) {
             Some(text) => handle.input(Input::PutFile { machine, path, text: Some(text) }),
-            None => say(&handle, format!("{path} is not a text file. Only text files can be uploaded.")),
+            None => say(&handle, format!("Couldn't upload {path}. You can only upload text files.")),
         });
     });
     html! {

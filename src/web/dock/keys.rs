@@ -23,15 +23,15 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let (find, most) = (search_text(handle), ROWS.saturating_mul(handle.model().dock().more + 1));
     let (rows, total) = view::keys(handle.model().lab().world(), find, most);
     if total == 0 && find.is_empty() {
-        return vec![text_element("p", "", "The HSMs have no keys. A crypto user makes them.")];
+        return vec![text_element(
+            "p",
+            "",
+            "There are no keys on the HSMs yet. Log in as a crypto user to generate one.",
+        )];
     }
     let many = !find.is_empty() || total > FIND_FROM;
-    let mut parts: Vec<_> = many.then(|| search(handle, "Find a key")).into_iter().collect();
-    parts.push(group(
-        "div",
-        "key-table",
-        vec![table(&["Key", "Users", "What it may do"], rows.iter().map(cells).collect())],
-    ));
+    let mut parts: Vec<_> = many.then(|| search(handle, "Search keys")).into_iter().collect();
+    parts.push(group("div", "key-table", vec![table(&["Key", "Users", "Usage"], rows.iter().map(cells).collect())]));
     parts.extend(many.then(|| more(handle, rows.len(), total, "key", "Show more")));
     parts
 }
@@ -40,10 +40,10 @@ fn cells(row: &KeyRow) -> Vec<Html> {
     let (key, below) = (row.key, |text: &str| text_element("span", "role", text));
     let place = text_element("span", if row.is_odd { "differs" } else { "role" }, &row.place);
     let mut users = vec![text_node(&key.owner)];
-    users.extend((key.class == Class::Public).then(|| below("every crypto user")));
+    users.extend((key.class == Class::Public).then(|| below("all crypto users")));
     users.extend((!key.shared.is_empty()).then(|| below(&format!("shared with {}", key.shared.join(", ")))));
-    users.extend((key.quorum.usage > 1).then(|| below(&format!("{} approvals to sign", key.quorum.usage))));
-    let mut uses = vec![text_node(&if row.uses.is_empty() { "nothing".to_owned() } else { row.uses.join(", ") })];
+    users.extend((key.quorum.usage > 1).then(|| below(&format!("signing requires {} approvals", key.quorum.usage))));
+    let mut uses = vec![text_node(&if row.uses.is_empty() { "none".to_owned() } else { row.uses.join(", ") })];
     uses.extend(key.has(Flag::Trusted).then(|| below("trusted")));
     uses.extend((!row.leaves.is_empty()).then(|| below(row.leaves)));
     vec![

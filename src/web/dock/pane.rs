@@ -28,7 +28,7 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
             .unwrap_or_else(|| [picture(handle, false), picture(handle, true)].into_iter().collect()),
         deferred::rest().map(|rest| (rest.account)(handle)).unwrap_or_default(),
         tab_list(handle),
-        html! { <p class="said" role="status" aria-label="Cluster pane notices">{ text_node(&dock.said) }</p> },
+        html! { <p class="said" role="status" aria-label="Cluster panel messages">{ text_node(&dock.said) }</p> },
     ];
     let said_elsewhere = Html::default();
     parts.extend(panels(handle, if handle.model().waits_for_part() { &said_elsewhere } else { instead }));
@@ -50,8 +50,9 @@ fn head(handle: &LabHandle, wide: bool) -> Html {
         <div class="cluster-head">
             <h2>{ "Cluster" }</h2>
             <span {class} role="status" aria-label="Cluster state">{ word }</span>
-            <button type="button" class="quiet widen" aria-pressed={bool_attribute(wide)} title="More room for this pane"
-                aria-label="Wide cluster pane" onclick={on_click(handle, DockChange::Wide(!wide))}>
+            <button type="button" class="quiet widen" aria-pressed={bool_attribute(wide)}
+                title="Expand or shrink this panel" aria-label="Expand cluster panel"
+                onclick={on_click(handle, DockChange::Wide(!wide))}>
                 { if wide { "›‹" } else { "‹›" } }
             </button>
         </div>

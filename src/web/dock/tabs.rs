@@ -72,7 +72,7 @@ pub fn tab_list(handle: &LabHandle) -> Html {
         browser::focus(&format!("tab-{}", tab(tabs[next]).id));
     });
     html! {
-        <div class="dock-tabs" role="tablist" aria-label="Inside the cluster" {onkeydown}>{ for buttons }</div>
+        <div class="dock-tabs" role="tablist" aria-label="Cluster details" {onkeydown}>{ for buttons }</div>
     }
 }
 

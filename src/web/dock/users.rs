@@ -37,15 +37,15 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let has_roles = view::installed_tools(world).contains(&cloudhsm_cli::PROGRAM);
     let mut parts = Vec::new();
     if many {
-        parts.push(search(handle, "Find a user"));
+        parts.push(search(handle, "Search users"));
     }
     parts.push(match nodes {
-        [] => text_element("p", "", "There are no users without an initialized cluster and an HSM."),
+        [] => text_element("p", "", "Users appear here once the cluster is initialized and has an HSM."),
         [_] => group("div", "hsm", vec![one(&rows[..shown], has_roles)]),
         // The table may be wider than the pane. With the focus on it, keys scroll it.
         _ => html! {
             <div class={classes!("hsm", "over", (nodes.len() > DENSE_FROM).then_some("dense"))} tabindex="0" role="region"
-                aria-label="Users over HSMs">
+                aria-label="Users on each HSM">
                 { all(&rows[..shown], &addresses, by_hsm, has_roles) }
             </div>
         },
@@ -53,7 +53,7 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     if nodes.len() > 1 {
         let turn = handle.clone();
         let onclick = Callback::from(move |_| turn.choose("table", if by_hsm { "users" } else { "hsms" }));
-        parts.push(group("p", "row", vec![toggle("A row for each HSM", by_hsm, onclick)]));
+        parts.push(group("p", "row", vec![toggle("One row per HSM", by_hsm, onclick)]));
     }
     if many {
         parts.push(more(handle, shown, rows.len(), "user", "Show more"));
@@ -138,7 +138,7 @@ fn marked(class: &str, begin: &str, cell: Option<&UserCell>) -> Html {
                 parts.push(text_element("span", "mark failures", &(failures(cell) + " failed")));
             }
         }
-        None => parts.push(text_element("span", "visually-hidden", "not there")),
+        None => parts.push(text_element("span", "visually-hidden", "missing")),
     }
     group("td", class, parts)
 }

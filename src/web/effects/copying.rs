@@ -6,7 +6,7 @@ use crate::web::{
 };
 
 /// Shown where the browser does not let the page copy.
-pub const NOT_COPIED: &str = "This browser does not let a page copy. Select the text instead.";
+pub const NOT_COPIED: &str = "Your browser blocked access to the clipboard. Select the text and copy it manually.";
 
 /// Copies a text, then dispatches `done` or `refused`.
 pub fn copy_then(handle: &LabHandle, text: &str, done: Action, refused: Action) {

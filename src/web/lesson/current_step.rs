@@ -19,8 +19,8 @@ use crate::{
 pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
     let Some(step) = handle.model().current_step() else { return connect };
     let place = match step.optional {
-        true if handle.model().lab().is_complete() => "One more step, if you like".to_owned(),
-        true => position(handle) + ", optional",
+        true if handle.model().lab().is_complete() => "Optional extra step".to_owned(),
+        true => position(handle) + " (optional)",
         false => position(handle),
     };
     let head = vec![
@@ -56,7 +56,7 @@ fn irreversible(why: &str) -> Html {
     // A new tab leaves the terminal as it is.
     let sheet =
         html! { <a href={addresses::WORKSHEET} target="_blank">{ "Password worksheet (opens in a new tab)" }</a> };
-    let warning = text_element("strong", "", "Cannot be undone on real hardware.");
+    let warning = text_element("strong", "", "You can't undo this on a real cluster.");
     group("p", "irreversible", vec![warning, text_node(&format!(" {why} ")), sheet])
 }
 
@@ -67,7 +67,7 @@ pub fn step_now(handle: &LabHandle, on_open: &Callback<()>) -> Html {
     }
     let (head, title) = match handle.model().current_step() {
         Some(step) => (complete(handle) + &position(handle), step.title.as_str()),
-        None => (String::from("Lesson complete"), "See your result"),
+        None => (String::from("Lesson complete"), "View your result"),
     };
     html! {
         <button type="button" class="step-now" onclick={on_open.reform(|_| ())}>
@@ -84,7 +84,7 @@ pub fn step_status(handle: &LabHandle) -> Html {
     let words = match (handle.model().current_step(), last) {
         (Some(step), _) => format!("{}{}: {}", complete(handle), position(handle), step.title),
         // The lesson was complete before its optional last step, and that is announced once.
-        (None, Some((last, _))) if last.optional => "No step is left.".to_owned(),
+        (None, Some((last, _))) if last.optional => "No steps remaining.".to_owned(),
         (None, Some(_)) => "Lesson complete.".to_owned(),
         (None, None) => String::new(),
     };

@@ -15,12 +15,16 @@ pub fn demonstration(handle: &LabHandle) -> Html {
         group(
             "p",
             "shown row",
-            vec![text_node("Show me is typing."), button("Stop", handle.on_click(Action::StopDemonstration))],
+            vec![
+                text_node("Show me is typing the commands."),
+                button("Stop", handle.on_click(Action::StopDemonstration)),
+            ],
         )
     });
     let chosen = model.lab().shown_password().map(|(user, password)| {
-        let chosen =
-            format!("Show me chose the password of {user}: {password}. At work, keep a password on paper only.");
+        let chosen = format!(
+            "Show me set the password for {user} to {password}. In production, record passwords only on paper."
+        );
         text_element("p", "shown", &chosen)
     });
     typing.into_iter().chain(chosen).collect()

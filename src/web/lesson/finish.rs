@@ -34,7 +34,7 @@ fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
         // What was wrong, and what the mistakes teach, would help those who are still at work.
         return vec![
             text_element("h2", "", "Lesson complete"),
-            text_element("p", "", "Press Hand in to see your result."),
+            text_element("p", "", "Choose Submit to see your result."),
         ];
     }
     let findings = lab.lesson().into_iter().flat_map(|lesson| &lesson.findings).map(|said| item(said));
@@ -42,7 +42,7 @@ fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
     let mut parts = vec![text_element("h2", "", "Lesson complete"), group("p", "row", ways_on(handle))];
     parts.extend(points(view::FINDINGS, findings.collect()));
     parts.push(facts(&summary.facts));
-    parts.extend(points("What your mistakes teach", lessons.collect()));
+    parts.extend(points("Takeaways from your mistakes", lessons.collect()));
     parts
 }
 
@@ -57,7 +57,7 @@ fn ways_on(handle: &LabHandle) -> Vec<Html> {
         .map(|next| link("button primary", &addresses::lesson_hash(&next.id()), &format!("Next: {}", next.title())));
     let id = handle.address().id().unwrap_or_default();
     let others = vec![
-        link("button quiet", &addresses::result_hash(&id), "Save my result"),
+        link("button quiet", &addresses::result_hash(&id), "Save result"),
         quiet_button("Try again", None, then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP)),
         link("button quiet", addresses::WORKSHEET, "Password worksheet"),
         link("button quiet", addresses::HOME, "All lessons"),

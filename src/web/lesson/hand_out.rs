@@ -57,9 +57,9 @@ pub fn HandOut(HandOutProps { make, revision, first, on_minutes }: &HandOutProps
         })
     };
     let buttons = vec![
-        primary_button("Save as a file", press(save)),
-        button("Make a link", press(link)),
-        button("Try it", press(try_it)),
+        primary_button("Download file", press(save)),
+        button("Create link", press(link)),
+        button("Preview", press(try_it)),
     ];
     let setter = minutes.setter();
     let write = on_minutes.reform(move |text: String| {
@@ -69,7 +69,7 @@ pub fn HandOut(HandOutProps { make, revision, first, on_minutes }: &HandOutProps
     let shown = outcome.link.as_deref().map(link_field);
     html! {
         <div class="form">
-            { field("Minutes, if it is an examination", first, write) }
+            { field("Exam time limit in minutes (optional)", first, write) }
             { group("p", "row", buttons) }
             { status(&outcome.said) }
             { shown }
@@ -94,13 +94,13 @@ fn LinkField(LinkProps { link }: &LinkProps) -> Html {
     let copy = Callback::from(move |_| {
         let setter = setter.clone();
         browser::copy(&text, move |is_copied| {
-            setter.set(if is_copied { "Copied." } else { "Select the link, and copy it." })
+            setter.set(if is_copied { "Copied." } else { "Select the link and copy it manually." })
         });
     });
     html! {
         <div class="form">
             <textarea aria-label="Link" readonly=true rows="3" value={link.clone()} />
-            <div class="row">{ button("Copy the link", copy) }{ status(&said) }</div>
+            <div class="row">{ button("Copy link", copy) }{ status(&said) }</div>
         </div>
     }
 }
@@ -114,7 +114,7 @@ pub fn exam(minutes: &str) -> Result<Option<u32>, String> {
         _ if minutes.trim().is_empty() => Ok(None),
         Ok(minutes) if EXAM_MINUTES.contains(&minutes) => Ok(Some(minutes)),
         _ => Err(format!(
-            "An examination has {} to {} minutes. Leave the field empty for none.",
+            "Enter a time limit from {} to {} minutes, or leave the field blank if this isn't an exam.",
             EXAM_MINUTES.start(),
             EXAM_MINUTES.end()
         )),
@@ -124,22 +124,30 @@ pub fn exam(minutes: &str) -> Result<Option<u32>, String> {
 fn save(handout: &Handout) -> Outcome {
     browser::download(&handout.file_name(), &handout.write());
     let (name, purpose) = (handout.file_name(), purpose(handout));
-    format!("Saved as {name}, {purpose}. Learners open it with “Open a task”, at the end of the first page.").into()
+    format!(
+        "Downloaded {name}, set up {purpose}. To open it, learners choose \"Open a task\" at the bottom of the home \
+         page."
+    )
+    .into()
 }
 
 fn purpose(handout: &Handout) -> String {
-    let exam = |minutes| format!("as an examination of {}", view::counted(minutes as usize, "minute"));
+    let exam = |minutes| format!("as an exam with a time limit of {}", view::counted(minutes as usize, "minute"));
     handout.exam.map_or_else(|| "for practice".to_owned(), exam)
 }
 
 fn link(handout: &Handout) -> Outcome {
     let Some(end) = handout.link() else {
-        return "This is too large for a link. Give it out as a file.".to_owned().into();
+        return "There's too much content to fit in a link. Download the file and share that instead."
+            .to_owned()
+            .into();
     };
     let link = format!("{}#/task/{end}", browser::page_address());
-    let mut said = format!("This link has all of the task in it, {}. Copy it whole.", purpose(handout));
+    let mut said =
+        format!("This link contains the entire task, set up {}. Be sure to copy the whole link.", purpose(handout));
     if !link.starts_with("http") {
-        said += " It names a file on your computer, so others must put their own path before the #. A file is simpler.";
+        said += " The link points to a file on your computer, so learners have to replace everything before the # \
+            with the path to their own copy of HSM Dojo. It's easier to share the task as a file.";
     }
     Outcome { said, link: Some(link) }
 }

@@ -31,11 +31,11 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     };
     let (action, words) = match model.demonstration() {
         None => (Action::StartDemonstration, "Show me"),
-        Some(_) => (Action::StopDemonstration, "Stop showing"),
+        Some(_) => (Action::StopDemonstration, "Stop demo"),
     };
     let mut buttons: Vec<_> = next_hint(handle, &holding).into_iter().collect();
     if step.by_word {
-        buttons.push(primary_button("I am done", check(handle)));
+        buttons.push(primary_button("I'm done", check(handle)));
     }
     if !model.lab().is_exam() && !step.solution.is_empty() {
         buttons.push(button(words, handle.on_click(action)));
@@ -56,9 +56,9 @@ fn next_hint(handle: &LabHandle, holding: &Hints) -> Option<Html> {
     let next = ladder.next(holding)?;
     let (label, shown_then) = match next {
         Hint::Situation(_) => ("Where am I?".to_owned(), shown),
-        Hint::Step { .. } => (format!("Give me hint {} of {total}", shown + 1), shown + 1),
+        Hint::Step { .. } => (format!("Hint {} of {total}", shown + 1), shown + 1),
     };
-    let label = if shown == 0 { "Give me a hint" } else { &label };
+    let label = if shown == 0 { "Hint" } else { &label };
     let give = handle.on_click(Action::Hint);
     // After the last hint this button disappears and "Show me" takes its position, so the focus moves to the list of
     // hints.

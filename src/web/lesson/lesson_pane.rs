@@ -25,12 +25,12 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
     // To connect is a part of what the lesson on the shell teaches.
     let connect = (!model.is_connected() && lesson.id != SHELL_BASICS).then(|| {
         let button = quiet_button("Connect to the client instance", None, on_connect.reform(|_| ()));
-        group("p", "shortcut", vec![text_node("Shortcut, only in this simulator: "), button])
+        group("p", "shortcut", vec![text_node("Simulator shortcut: "), button])
     });
     // A complete lesson has this link in its result, and an examination is handed in first.
     let is_exam = model.lab().is_exam();
     let result = (!is_exam && !model.lab().is_complete() && (begun || !model.lab().tally().is_blank()))
-        .then(|| group("p", "help", vec![link("", &addresses::result_hash(&lesson.id), "Save my result")]));
+        .then(|| group("p", "help", vec![link("", &addresses::result_hash(&lesson.id), "Save result")]));
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             <h1>{ text_node(&lesson.title) }</h1>
@@ -41,7 +41,7 @@ pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()
                 <summary>{ "About this lesson" }</summary>
                 { lesson_prose(handle, &lesson.text) }
                 if !lesson.audience.is_empty() {
-                    { text_element("p", "audience", &format!("For whom: {}", lesson.audience)) }
+                    { text_element("p", "audience", &format!("Audience: {}", lesson.audience)) }
                 }
             </details>
             { steps(handle) }

@@ -14,7 +14,9 @@ use crate::{
 };
 
 /// Shown while a command waits for the worker, and the worker is missing.
-const STUCK: &str = "The command waits for the part of HSM Dojo that makes keys and signatures. That part has not arrived, or does not work. Nothing is lost: HSM Dojo tries again by itself, and then the command continues. To end the command, press Ctrl-C in the terminal. If this message stays, load the page again.";
+const STUCK: &str = "This command needs HSM Dojo's cryptography module, which hasn't loaded or isn't working. Your \
+    work is safe. HSM Dojo keeps retrying, and the command continues once the module is ready. To cancel the command, \
+    press Ctrl-C in the terminal. If this message doesn't go away, reload the page.";
 
 /// Returns the notes, with `instead` where something waits for what has not come. The region is always there, and not
 /// read as a whole, so that each note is announced once when it comes.
@@ -31,7 +33,11 @@ pub fn notes(handle: &LabHandle, instead: &Html) -> Html {
         let body = group("div", "note-body", vec![text_element("p", "", STUCK)]);
         notes.push(keyed("stuck", group("div", "note warning", vec![body])));
     }
-    html! { <div class="notes" role="status" aria-atomic="false" aria-label="Coach and notices">{ for notes }</div> }
+    html! {
+        <div class="notes" role="status" aria-atomic="false" aria-label="Coach tips and notifications">
+            { for notes }
+        </div>
+    }
 }
 
 fn view(handle: &LabHandle, note: &Note) -> Html {
@@ -52,12 +58,12 @@ fn view(handle: &LabHandle, note: &Note) -> Html {
             browser::focus_terminal(handle.terminal_id());
         }
     });
-    let dismiss = quiet_button("×", Some("Dismiss this note".to_owned()), dismiss);
+    let dismiss = quiet_button("×", Some("Dismiss message".to_owned()), dismiss);
     keyed(&note.id.to_string(), group("div", class, vec![group("div", "note-body", body), dismiss]))
 }
 
 fn demonstrating(title: &str) -> String {
-    format!("Show me types: {title}. Any key stops it.")
+    format!("Demonstrating \"{title}\". Press any key to stop.")
 }
 
 fn other_tab(handle: &LabHandle) -> Vec<Html> {
@@ -68,9 +74,11 @@ fn other_tab(handle: &LabHandle) -> Vec<Html> {
             browser::focus_terminal(handle.terminal_id());
         })
     };
-    let words = "This lab was changed in another tab or window. Your work in this tab is no longer saved, so that the tabs do not overwrite each other. To use the work of the other tab, press “Reload here”. To continue with your work in this tab, press “Continue here”. Then a copy of the work of the other tab is kept.";
-    let reload = button("Reload here", Callback::from(|_| browser::reload()));
-    vec![text_element("p", "", words), group("div", "row", vec![reload, button("Continue here", go_on)])]
+    let words = "This lab was changed in another tab or window. To avoid overwriting those changes, this tab has \
+        stopped saving. Choose \"Load other version\" to switch to the work from the other tab, or \"Keep this \
+        version\" to continue here and save the other tab's work as a recovery copy.";
+    let reload = button("Load other version", Callback::from(|_| browser::reload()));
+    vec![text_element("p", "", words), group("div", "row", vec![reload, button("Keep this version", go_on)])]
 }
 
 fn coach(handle: &LabHandle, text: &Document, dead_end: bool) -> Vec<Html> {
@@ -78,7 +86,7 @@ fn coach(handle: &LabHandle, text: &Document, dead_end: bool) -> Vec<Html> {
     if dead_end {
         let mut ways = Vec::new();
         if handle.model().lab().undo_labels().next().is_some() {
-            ways.push(way_out(handle, "Undo the last command", Input::Undo));
+            ways.push(way_out(handle, "Undo last command", Input::Undo));
         }
         ways.push(way_out(handle, "Start over", Input::Reset));
         parts.push(group("div", "row", ways));

@@ -46,11 +46,11 @@ fn listing(handle: &LabHandle, code: &str) -> Html {
     };
     let mut buttons = vec![quiet_button("Copy", Some(format!("Copy: {code}")), copy)];
     if !code.contains('\n') {
-        buttons.insert(0, quiet_button("Type it", Some(format!("Type it: {code}")), put));
+        buttons.insert(0, quiet_button("Insert", Some(format!("Insert in terminal: {code}")), put));
     }
     // A narrow pane breaks a long line, and people would press Enter at each break.
     let count = match code.lines().count() {
-        1 => "One line".to_owned(),
+        1 => "1 line".to_owned(),
         count => format!("{count} lines"),
     };
     buttons.insert(0, text_element("span", "line-count", &count));

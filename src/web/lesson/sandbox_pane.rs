@@ -19,16 +19,18 @@ use crate::{
 /// Returns the sandbox pane.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let here = handle.address();
-    let first = "No steps and no goal. You are on the client instance. Try whatever you like. Each world is saved separately, except the largest. Start over begins it again.";
+    let first = "Experiment freely on the client instance, with no steps to follow. Your work in each scenario is \
+        saved separately, except for the largest scenario, which isn't saved. To reset a scenario, choose Start over.";
     let tools = view::installed_tools(handle.model().lab().world());
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
     let second = vec![
         text_node(&format!(
-            "Installed: {}. A real machine has one generation of tools. Start one, and enter ",
+            "Installed tools: {}. A real instance would have only one generation of these tools. Start a tool as \
+             shown below, then run ",
             names.join(", ")
         )),
         text_element("code", "", "help"),
-        text_node(" for its commands:"),
+        text_node(" to list its commands."),
     ];
     let worlds = Preset::ALL.into_iter().map(|preset| world(preset, here)).collect();
     let starts = Document(tools.iter().map(|tool| Block::Listing(start(tool, here).to_owned())).collect());
@@ -39,7 +41,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
             <p>{ for second }</p>
             { prose(handle, &starts) }
             { deferred::rest().map(|rest| (rest.task_form)(handle)).unwrap_or_default() }
-            { list("ul", "worlds", "Worlds", worlds) }
+            { list("ul", "worlds", "Scenarios", worlds) }
             { time_controls(handle) }
         </section>
     }

@@ -42,7 +42,7 @@ fn step_prose(handle: &LabHandle, step: &Step) -> Html {
 fn item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
     let current = state == StepState::Current;
     let said = match state {
-        StepState::Done => ", done",
+        StepState::Done => ", completed",
         StepState::Skipped => ", skipped",
         StepState::Todo | StepState::Current => "",
     };
@@ -56,7 +56,7 @@ fn item(handle: &LabHandle, step: &Step, state: StepState) -> Html {
         parts.push(text_element("span", "tag", "optional"));
     }
     if step.irreversible.is_some() && state != StepState::Done {
-        parts.push(text_element("span", "tag irreversible", "cannot be undone"));
+        parts.push(text_element("span", "tag irreversible", "can't be undone"));
     }
     if step.optional && current {
         let skip = then_focus(handle.on_click_input(Input::Skip(step.id.clone())), CURRENT_STEP);
@@ -85,7 +85,7 @@ fn Again(AgainProps { handle, id, title }: &AgainProps) -> Html {
     let lab = handle.model().lab();
     let step = lab.steps().into_iter().find(|(step, _)| is_open.then_some(id) == Some(&step.id));
     let text = step.map(|(step, _)| {
-        let label = text_element("p", "eyebrow", "What this step said");
+        let label = text_element("p", "eyebrow", "Step instructions");
         [label, step_prose(handle, step)].into_iter().collect::<Html>()
     });
     html! { <details {ontoggle}><summary>{ title.clone() }</summary>{ text }</details> }

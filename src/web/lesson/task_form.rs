@@ -66,8 +66,8 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
             when_drawn(|| browser::focus(TITLE));
             Making { draft: Draft::default(), start: take_start(&handle), revision: 0 }
         });
-        let what = text_element("span", "help", "for learners, from this lab as it is");
-        return html! { <p id={CLOSED} tabindex="-1" class="row">{ button("Make a task", open) }{ what }</p> };
+        let what = text_element("span", "help", "Turn this lab into an exercise for learners.");
+        return html! { <p id={CLOSED} tabindex="-1" class="row">{ button("Create task", open) }{ what }</p> };
     };
     let (before, start) = (making.clone(), Rc::clone(&making.start));
     let change = keep.reform(move |draft| Making { draft, ..before.clone() });
@@ -77,7 +77,8 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
     let make = Callback::from(move |()| draft.task(&start.lab, Some(start.screens.clone())).map(Rc::new));
     let setter = state.setter();
     let discard = Callback::from(move |_| {
-        if gloo::dialogs::confirm("Discard this draft? The lab, and what you have handed out, stay as they are.") {
+        if gloo::dialogs::confirm("Discard this draft? Your lab and any tasks you've already shared won't be affected.")
+        {
             storage::remove_draft(address);
             setter.set(None);
             when_drawn(|| browser::focus(CLOSED));
@@ -90,10 +91,11 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
             { beginning(handle, making, &keep) }
             { hidden(&making.draft, &change) }
             <Goal handle={handle.clone()} start={making.start.lab.world().clone()} draft={making.draft.clone()} {change} />
-            <h3>{ "Give it out" }</h3>
+            <h3>{ "Share the task" }</h3>
             <HandOut {make} revision={making.revision} first={making.draft.minutes.clone()} {on_minutes} />
-            { text_element("p", "help", "Whoever reads the file or the link can find the goal, the faults and the files of the lab in it.") }
-            { group("p", "row", vec![quiet_button("Discard this draft", None, discard)]) }
+            { text_element("p", "help", "Anyone with the task file or link can inspect it to see the goal, the \
+                faults, and the files in the lab.") }
+            { group("p", "row", vec![quiet_button("Discard draft", None, discard)]) }
         </section>
     }
 }
@@ -106,7 +108,7 @@ fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
         <>
             { field("Title", &draft.title, change.reform(move |title| Draft { title, ..for_title.clone() })) }
             <label class="field">
-                <span>{ "Text: what to do, and the passwords that the learner needs" }</span>
+                <span>{ "Instructions (include any passwords the learner needs)" }</span>
                 <textarea rows="5" ~defaultValue={&*draft.text} {oninput} />
             </label>
         </>
@@ -117,13 +119,13 @@ fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
 fn beginning(handle: &LabHandle, making: &Making, keep: &Callback<Making>) -> Html {
     let [then, now] = [making.start.lab.world(), handle.model().lab().world()];
     let said = match (&then.cluster, &then.instance) == (&now.cluster, &now.instance) {
-        true => "The task begins as this lab is now.",
-        false => "The task begins as this lab was before your last changes.",
+        true => "The task starts from this lab's current state.",
+        false => "The task starts from an earlier state of this lab, before your latest changes.",
     };
     let (handle, making) = (handle.clone(), making.clone());
     let again = keep.reform(move |_| Making { start: take_start(&handle), ..making.clone() });
-    let again = group("p", "row", vec![button("Begin it as the lab is now", again)]);
-    group("fieldset", "", vec![text_element("legend", "", "Start"), status(said), again])
+    let again = group("p", "row", vec![button("Start from current state", again)]);
+    group("fieldset", "", vec![text_element("legend", "", "Starting point"), status(said), again])
 }
 
 fn hidden(draft: &Draft, change: &Callback<Draft>) -> Html {
@@ -135,5 +137,5 @@ fn hidden(draft: &Draft, change: &Callback<Draft>) -> Html {
         html! { <label class="choice"><input type="checkbox" {checked} {onchange} />{ title }</label> }
     };
     let choices = group("div", "row", HIDDEN.map(choice).into());
-    group("fieldset", "", vec![text_element("legend", "", "Hidden from the learner"), choices])
+    group("fieldset", "", vec![text_element("legend", "", "Hide from learners"), choices])
 }

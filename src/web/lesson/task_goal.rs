@@ -15,7 +15,8 @@ use crate::{
     },
 };
 
-const HOW: &str = "Solve the task in the terminal, and take the goal from there. Or choose facts from the list. A password can only be chosen.";
+const HOW: &str = "Solve the task in the terminal and then capture the result as the goal, or add conditions from the \
+    list. Password conditions can only be added from the list.";
 
 /// The properties of this part of the form.
 #[derive(Clone, PartialEq, Properties)]
@@ -41,7 +42,7 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
             |why| why,
             |mut aims| {
                 aims.retain(|aim| !draft.aims.contains(aim));
-                let words = format!("{} added.", view::counted(aims.len(), "fact"));
+                let words = format!("Added {}.", view::counted(aims.len(), "condition"));
                 draft.aims.extend(aims);
                 keep.emit(draft);
                 words
@@ -51,18 +52,20 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
     let (solved, start) = (handle.clone(), start.clone());
     let take = add.reform(move |_| match aims_between(&start, solved.model().lab().world()) {
         aims if aims.is_empty() => {
-            Err("No fact of the list holds now that did not at the start. Solve the task first.".to_owned())
+            Err("There's nothing to capture yet, because none of the available conditions has become true since the \
+                starting point. Solve the task first."
+                .to_owned())
         }
         aims => Ok(aims),
     });
     let aims = (!draft.aims.is_empty())
-        .then(|| list("ul", "cards", "Facts of the goal", draft.aims.iter().map(|aim| row(props, aim)).collect()));
+        .then(|| list("ul", "cards", "Goal conditions", draft.aims.iter().map(|aim| row(props, aim)).collect()));
     html! {
         <fieldset>
             <legend>{ "Goal" }</legend>
             { text_element("p", "help", HOW) }
             { aims }
-            { group("p", "row", vec![button("Take the goal from this lab", take)]) }
+            { group("p", "row", vec![button("Capture goal from lab", take)]) }
             <Chooser {add} />
             { status(&said) }
         </fieldset>
@@ -77,7 +80,7 @@ fn row(GoalProps { handle, start, draft, change }: &GoalProps, aim: &Aim) -> Htm
         Some(format!("Remove: {}", view::plain_sentence(&sentence))),
         change.reform(move |_| without.clone()),
     );
-    let holds = |world| if aim.holds(world) { "yes" } else { "no" };
+    let holds = |world| if aim.holds(world) { "met" } else { "not met" };
     let when = format!("At the start: {}. Now: {}.", holds(start), holds(handle.model().lab().world()));
     group("li", "", vec![paragraph(&sentence), group("p", "row", vec![text_element("span", "help", &when), remove])])
 }
@@ -104,7 +107,7 @@ fn Chooser(ChooserProps { add }: &ChooserProps) -> Html {
         setter.set(chosen);
     });
     let kinds = select(
-        "Fact",
+        "Condition",
         AIMS.iter().map(|other| (other.id.to_owned(), other.label(), other.id == kind.id)).collect(),
         choose,
     );
@@ -124,7 +127,7 @@ fn Chooser(ChooserProps { add }: &ChooserProps) -> Html {
     let id = kind.id;
     let press = add.reform(move |_| {
         let aim = Aim::new(id, &values.borrow().iter().map(String::as_str).collect::<Vec<_>>());
-        aim.goal().map(|_| vec![aim.clone()]).map_err(|why| format!("The fact was not added: {why}."))
+        aim.goal().map(|_| vec![aim.clone()]).map_err(|why| format!("Couldn't add the condition: {why}."))
     });
-    group("div", "form", vec![kinds, fields, group("p", "row", vec![button("Add this fact", press)])])
+    group("div", "form", vec![kinds, fields, group("p", "row", vec![button("Add condition", press)])])
 }

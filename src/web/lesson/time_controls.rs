@@ -19,10 +19,10 @@ pub fn time_controls(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let undo = lab.undo_labels().next().map(|label| format!("Undo: {label}"));
     let redo = lab.redo_labels().next().map(|label| format!("Redo: {label}"));
-    let start_over = Some("Go back to the start. Undo brings you back here".to_owned());
+    let start_over = Some("Reset the lab to its starting state. You can undo this.".to_owned());
     let mut parts = vec![
         html! { <h2 id="time-controls-title" class="eyebrow">{ "Undo" }</h2> },
-        text_element("p", "", "A real HSM cannot undo a command. The simulator can."),
+        text_element("p", "", "You can undo commands in the simulator, but not on a real HSM."),
     ];
     if lab.undo_labels().chain(lab.redo_labels()).next().is_some() {
         parts.push(deferred::tools().map(|tools| (tools.command_history)(handle)).unwrap_or_default());
@@ -49,8 +49,8 @@ pub fn command_history(handle: &LabHandle) -> Html {
     stops.reverse();
     stops.push(html! { <li aria-current="location">{ "You are here" }</li> });
     stops.extend((1..).zip(lab.redo_labels().take(LISTED_MAX)).map(stop));
-    let stops = list("ol", "journey", "Commands to go back to", stops);
-    group("details", "", vec![text_element("summary", "", "Go back to …"), stops])
+    let stops = list("ol", "journey", "Undo history", stops);
+    group("details", "", vec![text_element("summary", "", "Go back to…"), stops])
 }
 
 /// Returns a button whose tooltip says what it would do. Without anything to do it is disabled.

@@ -159,10 +159,12 @@ impl Model {
             }
             Effect::Edit(Editing { path, .. }) => {
                 self.dock.apply(DockChange::Tab(DockTab::Files));
-                self.notes.notify(format!("{path} is open in the tab Files. Save it there, or leave it."));
+                self.notes.notify(format!(
+                    "{path} is open in the Files tab. Save or discard your changes there to return to the terminal."
+                ));
             }
             Effect::Exit(_) if id == FIRST_TERMINAL => {
-                self.notes.notify("That closed the terminal. This is a new one.");
+                self.notes.notify("You closed the terminal, so HSM Dojo opened a new one.");
             }
             _ => {}
         }

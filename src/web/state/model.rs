@@ -21,7 +21,8 @@ use crate::{
 };
 
 /// Shown where output of an earlier visit has masks in it.
-const MASKED: &str = "Your earlier output is restored. A password that you typed into an HSM tool shows as ********.";
+const MASKED: &str =
+    "Your terminal output has been restored. Passwords that you typed in an HSM tool appear as ********.";
 
 /// The state of a lab page.
 #[derive(Clone)]

@@ -7,13 +7,15 @@ use crate::{
 };
 
 /// Shown where only the learner can type the next line.
-const YOUR_TURN: &str = "Your turn: only you know the password. Type it in place of the angle brackets.";
+const YOUR_TURN: &str =
+    "Your turn. Show me doesn't know your password, so replace the placeholder in angle brackets with it.";
 
 /// Shown where only the learner can answer a hidden prompt.
-const YOUR_ENTRY: &str = "Your turn: type the password or passphrase that you have chosen. Then Show me goes on.";
+const YOUR_ENTRY: &str = "Your turn. Enter the password or passphrase you chose, and Show me will continue.";
 
 /// Shown where the whole solution was typed and the goal was not reached.
-const NOT_REACHED: &str = "Show me has not reached the goal. Read what the terminal says. Then try again, ask for a hint, or undo the last commands.";
+const NOT_REACHED: &str = "Show me couldn't complete this step. Check the terminal output, then try again, get a \
+    hint, or undo your last few commands.";
 
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {

@@ -8,7 +8,8 @@ use crate::{
 };
 
 /// Shown where a text cannot be put into the terminal.
-const HIDDEN_PROMPT: &str = "The terminal waits for a password. Type the password first, or press Ctrl-D.";
+const HIDDEN_PROMPT: &str =
+    "The terminal is waiting for a password. Enter the password first, or press Ctrl-D to cancel.";
 
 impl Model {
     /// Returns the screens of all terminals.

@@ -27,8 +27,8 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
     // A list of its own, in which all elements have keys.
     let mut choices = vec![model.terminals().iter().map(|terminal| choice(handle, terminal.id)).collect::<Html>()];
     choices.push(html! {
-        <button type="button" class="quiet" title="Another terminal on the same machine" aria-label="Open another terminal"
-            onclick={act(handle, handle.terminal_id(), Action::OpenTerminal)}>
+        <button type="button" class="quiet" title="Open another terminal on the same machine"
+            aria-label="Open another terminal" onclick={act(handle, handle.terminal_id(), Action::OpenTerminal)}>
             { "+" }
         </button>
     });
@@ -38,9 +38,9 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
         *before = handle.settings().word("view");
     }
     let views = vec![
-        view(handle, "left", "Pane at the left", lesson, beside_word(!lesson, cluster)),
-        view(handle, "right", "Cluster pane", cluster, beside_word(lesson, !cluster)),
-        view(handle, "top", "View for a projector", projector, if projector { before } else { "projector" }),
+        view(handle, "left", "Left panel", lesson, beside_word(!lesson, cluster)),
+        view(handle, "right", "Cluster panel", cluster, beside_word(lesson, !cluster)),
+        view(handle, "top", "Projector view", projector, if projector { before } else { "projector" }),
     ];
     let tools = vec![
         size(handle, "Smaller text", "A−", -1),
@@ -52,7 +52,7 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
         <div class="terminal-bar">
             <div class="terminal-choices" role="group" aria-label="Terminals">{ for choices }</div>
             <div class="terminal-views" role="group" aria-label="View">{ for views }</div>
-            <div class="terminal-tools" role="group" aria-label="Reading">{ for tools }</div>
+            <div class="terminal-tools" role="group" aria-label="Terminal tools">{ for tools }</div>
         </div>
     }
 }
@@ -60,7 +60,7 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
 /// Returns the button that shows a terminal, and the one that closes it, unless it is the first.
 fn choice(handle: &LabHandle, terminal: TerminalId) -> Html {
     let pressed = terminal == handle.model().shown();
-    let machine = if handle.model().is_connected() { "Client instance" } else { "Your own computer" };
+    let machine = if handle.model().is_connected() { "Client instance" } else { "Local computer" };
     let text = match terminal {
         FIRST_TERMINAL => machine.to_owned(),
         _ => format!("Terminal {terminal}"),

@@ -72,7 +72,7 @@ fn pieces(block: u64, lines: &[Text]) -> Html {
     html! {
         <>
             <button type="button" class="open-plain" data-open={block.to_string()}
-                aria-label={format!("Open these {} lines as plain text", lines.len())}></button>
+                aria-label={format!("View these {} lines as plain text", lines.len())}></button>
             { text_of(lines) }
         </>
     }

@@ -53,13 +53,13 @@ fn Find(FindProps { handle, on_close }: &FindProps) -> Html {
         Callback::from(move |step| words.set(go_to(terminal, &mut at.borrow_mut(), step)))
     };
     html! {
-        <div class="find" role="search" aria-label="Search in the terminal">
+        <div class="find" role="search" aria-label="Terminal search">
             <input id={field(terminal)} type="search" aria-label="Search for" placeholder="Search the output"
                 autocomplete="off" spellcheck="false" oninput={go.reform(|_| 0)} onkeydown={on_key(&go, on_close)} />
-            { button(&go, "Earlier", "↑", -1) }
-            { button(&go, "Later", "↓", 1) }
-            <span role="status" aria-label="Found">{ &*words }</span>
-            { quiet_button("×", Some("End the search".to_owned()), on_close.reform(|_| ())) }
+            { button(&go, "Previous match", "↑", -1) }
+            { button(&go, "Next match", "↓", 1) }
+            <span role="status" aria-label="Search results">{ &*words }</span>
+            { quiet_button("×", Some("Close search".to_owned()), on_close.reform(|_| ())) }
         </div>
     }
 }
@@ -85,7 +85,7 @@ fn go_to(terminal: TerminalId, at: &mut usize, step: isize) -> String {
     let found = matches(terminal, &text);
     let Some(last) = found.len().checked_sub(1) else {
         highlight_matches(&[], None);
-        return if text.is_empty() { String::new() } else { "Not found".to_owned() };
+        return if text.is_empty() { String::new() } else { "No matches".to_owned() };
     };
     *at = match step {
         0 => last,
@@ -95,7 +95,7 @@ fn go_to(terminal: TerminalId, at: &mut usize, step: isize) -> String {
     };
     show(&found, *at);
     match found.len() {
-        MATCHES_MAX if step == 0 => format!("{MATCHES_MAX} places or more, the latest first"),
+        MATCHES_MAX if step == 0 => format!("{MATCHES_MAX}+ matches, newest first"),
         count => format!("{} of {count}", *at + 1),
     }
 }

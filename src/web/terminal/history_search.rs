@@ -69,10 +69,10 @@ pub fn search_words(handle: &LabHandle, search: &Option<Search>) -> String {
     let Some(Search { text, skip, .. }) = search else { return String::new() };
     match handle.terminal().history().find(text, *skip) {
         _ if text.is_empty() => {
-            "Type a part of an earlier line. Ctrl-R goes further back, Enter takes the line, Esc ends the search."
+            "Type part of a previous command. Press Ctrl-R for an older match, Enter to use it, or Esc to cancel."
                 .into()
         }
-        Some(line) => format!("Earlier line: {line}"),
-        None => "No earlier line contains this.".into(),
+        Some(line) => format!("History match: {line}"),
+        None => "No matches in your command history.".into(),
     }
 }

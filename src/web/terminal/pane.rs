@@ -84,10 +84,10 @@ fn TerminalPane(TerminalProps { handle, hidden }: &TerminalProps) -> Html {
                 </div>
             </div>
             if far_up {
-                <button type="button" class="to-latest" onclick={on_latest}>{ "↓ Jump to the latest" }</button>
+                <button type="button" class="to-latest" onclick={on_latest}>{ "↓ Jump to latest" }</button>
             }
             { touch_row(handle) }
-            <p class="visually-hidden" role="status" aria-label="Length of the output">{ length_sentence(handle) }</p>
+            <p class="visually-hidden" role="status" aria-label="Output length">{ length_sentence(handle) }</p>
         </section>
     }
 }
@@ -122,7 +122,8 @@ fn on_copy(event: Event) {
 /// Returns what is shown in place of output that was dropped.
 fn dropped_sentence() -> String {
     format!(
-        "Earlier output was dropped. A terminal keeps at most its last {SCREEN_LINES} lines, and at most {SAVED_LINES} when the page is opened again."
+        "Older output was discarded. The terminal keeps up to {SCREEN_LINES} lines, and up to {SAVED_LINES} after you \
+         reload the page."
     )
 }
 

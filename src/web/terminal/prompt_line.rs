@@ -44,7 +44,7 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let text = screen.open_line().plain() + prompt.map_or("", |prompt| &prompt.text);
     let prompt_id = format!("terminal-{terminal}-prompt");
     let placeholder = match prompt.map(|prompt| prompt.kind) {
-        Some(PromptKind::Key) => Some("Space: next page, q: end"),
+        Some(PromptKind::Key) => Some("Space: next page, q: quit"),
         // On an empty screen, nothing else says where to type.
         kind => (screen.is_empty() && kind != Some(PromptKind::Hidden)).then_some("Type a command and press Enter"),
     };
@@ -74,8 +74,12 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
                 <span class="whole" aria-hidden="true" hidden=true><span /><span /><span /></span>
             </div>
             <p class="choices" role="status" aria-label="Completions">{ text_node(&choices.join("   ")) }</p>
-            <p class="choices" role="status" aria-label="Search of earlier lines">{ text_node(&search_words(handle, &search)) }</p>
-            <p class="choices" role="status" aria-label="Waiting lines">{ waiting_words(handle.model().waiting_lines(terminal)) }</p>
+            <p class="choices" role="status" aria-label="History search">
+                { text_node(&search_words(handle, &search)) }
+            </p>
+            <p class="choices" role="status" aria-label="Queued lines">
+                { waiting_words(handle.model().waiting_lines(terminal)) }
+            </p>
         </>
     }
 }
@@ -132,8 +136,8 @@ fn show_whole(event: &Event) {
 fn waiting_words(count: usize) -> String {
     match count {
         0 => String::new(),
-        1 => "1 line waits. Ctrl-C drops it.".to_owned(),
-        count => format!("{count} lines wait. Ctrl-C drops them."),
+        1 => "1 line queued. Press Ctrl-C to discard it.".to_owned(),
+        count => format!("{count} lines queued. Press Ctrl-C to discard them."),
     }
 }
 

@@ -18,15 +18,15 @@ enum Touch {
 }
 
 const ROW: [(&str, &str, Touch); 12] = [
-    ("Tab", "Tab: complete", Touch::Key("Tab")),
-    ("↑", "Up: the previous line", Touch::Key("ArrowUp")),
-    ("↓", "Down: the next line", Touch::Key("ArrowDown")),
+    ("Tab", "Tab: autocomplete", Touch::Key("Tab")),
+    ("↑", "Up: previous command", Touch::Key("ArrowUp")),
+    ("↓", "Down: next command", Touch::Key("ArrowDown")),
     ("^C", "Control C: interrupt", Touch::Control("c")),
     ("^D", "Control D: end of input", Touch::Control("d")),
-    ("^R", "Control R: search earlier lines", Touch::Control("r")),
+    ("^R", "Control R: search command history", Touch::Control("r")),
     ("\\", "Backslash", Touch::Sign("\\")),
     (":", "Colon", Touch::Sign(":")),
-    ("-", "Minus", Touch::Sign("-")),
+    ("-", "Hyphen", Touch::Sign("-")),
     ("/", "Slash", Touch::Sign("/")),
     ("_", "Underscore", Touch::Sign("_")),
     ("|", "Vertical bar", Touch::Sign("|")),
@@ -47,7 +47,11 @@ pub fn touch_row(handle: &LabHandle) -> Html {
     };
     // If a press took the focus, the keyboard would close.
     let onpointerdown = Callback::from(|event: PointerEvent| event.prevent_default());
-    html! { <div class="touch-row" role="group" aria-label="Keys" {onpointerdown}>{ for ROW.iter().filter(is_of_machine).map(button) }</div> }
+    html! {
+        <div class="touch-row" role="group" aria-label="Terminal keys" {onpointerdown}>
+            { for ROW.iter().filter(is_of_machine).map(button) }
+        </div>
+    }
 }
 
 fn press(terminal: TerminalId, touch: &Touch) {
