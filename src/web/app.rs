@@ -72,13 +72,13 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let dialog = SettingsDialog { settings: *settings, choose: &choose, said: &said, in_lab, reopen: &reopen };
     html! {
         <div class={classes!("frame", in_lab.then_some("at-work"))}>
-            <button type="button" class="skip-link" onclick={skip}>{ "Skip to the content" }</button>
+            <button type="button" class="skip-link" onclick={skip}>{ "Skip to main content" }</button>
             <header class="masthead">
                 <a class="brand" href={addresses::HOME}>
                     <img src={browser::icon()} alt="" width="28" height="28" />{ "HSM Dojo" }
                 </a>
                 { network::notice(&news, &said, *in_lesson) }
-                <nav aria-label="Pages">
+                <nav aria-label="Main">
                     <a href={addresses::HOME}>{ "Lessons" }</a>
                     <a href={addresses::SANDBOX}>{ "Sandbox" }</a>
                 </nav>

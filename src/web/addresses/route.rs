@@ -72,7 +72,7 @@ impl Route {
             Self::Result(_) => "Your result",
             Self::Tasks(_) => "Your tasks",
             Self::Instructors(_) => "For instructors",
-            Self::Unknown(_) => "Address not known",
+            Self::Unknown(_) => "Page not found",
         };
         format!("{page} · HSM Dojo")
     }

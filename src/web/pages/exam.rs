@@ -81,24 +81,28 @@ fn Back(BackProps { exam }: &BackProps) -> Html {
 fn introduction(address: LabAddress, lesson: &Lesson, minutes: u32, begin: &Callback<()>) -> Html {
     let rules = [
         &format!(
-            "You have {}. The clock starts when you press Begin. It runs on if you leave or reload the page.",
+            "You have {}. The timer starts when you choose Start exam, and it keeps running if you leave or reload \
+             the page.",
             view::counted(minutes as usize, "minute")
         ),
-        "There are no hints, no Show me, no coach and no undo. What you type counts, as on a real HSM.",
-        "The first attempt counts. Press Hand in when you are done. At the end of the time that happens by itself.",
-        "Then you enter your name, and save your result as a file for your instructor.",
-        "The file has all that you type, and your earlier attempts at this exercise. Use invented passwords.",
+        "Hints, Show me, the coach, and Undo are turned off. Every command counts, just as it does on a real HSM.",
+        "Only your first attempt counts. Choose Submit when you're finished. If time runs out, the exam is submitted \
+         automatically.",
+        "After the exam, enter your name and download a result file to send to your instructor.",
+        "The result file includes everything you type, along with your earlier attempts at this exercise, so use only \
+         made-up passwords.",
     ];
-    let earlier = "An examination of this exercise was taken in this browser before. That one counts, and this one is only listed.";
+    let earlier = "This exercise has already been taken as an exam in this browser. Only that first exam counts. A \
+        new attempt is listed in the result but doesn't replace it.";
     let earlier = (!Sitting::all(address).is_empty()).then_some(earlier);
     let begin = begin.reform(|_| when_drawn(|| browser::focus("main")));
     page(
         "exam",
         vec![
-            text_element("p", "eyebrow", "Examination"),
+            text_element("p", "eyebrow", "Exam"),
             text_element("h1", "", &lesson.title),
             points(rules.into_iter().chain(earlier).map(str::to_owned)),
-            group("p", "row", vec![primary_button("Begin", begin)]),
+            group("p", "row", vec![primary_button("Start exam", begin)]),
         ],
     )
 }
@@ -125,7 +129,7 @@ fn Clock(ClockProps { address, minutes, on_end }: &ClockProps) -> Html {
     });
     let on_end = on_end.clone();
     let hand_in = Callback::from(move |_| {
-        if gloo::dialogs::confirm("Hand in now? You cannot go on after that.") {
+        if gloo::dialogs::confirm("Submit the exam now? You won't be able to keep working on it.") {
             Sitting::end(address);
             on_end.emit(());
         }
@@ -133,11 +137,11 @@ fn Clock(ClockProps { address, minutes, on_end }: &ClockProps) -> Html {
     let soon = ANNOUNCED.into_iter().find(|mark| *left <= mark * 60 && *mark < u64::from(minutes));
     let warning = soon.map(|mark| format!("Less than {} left.", view::counted(mark as usize, "minute")));
     html! {
-        <section class={classes!("exam-bar", soon.map(|_| "soon"))} aria-label="Examination">
-            <span class="eyebrow">{ "Examination" }</span>
-            <span role="timer" aria-label="Time left">{ view::clock_words(*left as usize) }{ " left" }</span>
+        <section class={classes!("exam-bar", soon.map(|_| "soon"))} aria-label="Exam">
+            <span class="eyebrow">{ "Exam" }</span>
+            <span role="timer" aria-label="Time remaining">{ view::clock_words(*left as usize) }{ " left" }</span>
             <span role="status" class="visually-hidden">{ warning }</span>
-            { button("Hand in", hand_in) }
+            { button("Submit", hand_in) }
         </section>
     }
 }

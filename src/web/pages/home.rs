@@ -30,20 +30,20 @@ pub fn Home() -> Html {
     }
     let besides = vec![
         side_section(
-            "New to the shell?",
-            "Where you are, where the client keeps its files, and how to read and copy them.",
+            "New to the command line?",
+            "Learn to navigate the shell and to find, view, and copy the client's files.",
             &addresses::lesson_hash(SHELL_BASICS),
-            "Learn the shell",
+            "Learn the shell basics",
         ),
         side_section(
             "Sandbox",
-            "A client instance and a cluster, without steps and without a goal.",
+            "Experiment with a cluster and a client instance, with no steps to follow.",
             addresses::SANDBOX,
             "Open the sandbox",
         ),
         side_section(
-            "On paper",
-            "A sheet to write a password on before you type it.",
+            "Record a password",
+            "Print a worksheet so you can write down a new password before you set it.",
             addresses::WORKSHEET,
             "Password worksheet",
         ),
@@ -51,8 +51,8 @@ pub fn Home() -> Html {
     let others = vec![link("", addresses::TASKS, "Open a task"), link("", addresses::INSTRUCTORS, "For instructors")];
     let small_print = vec![
         group("p", "row others", others),
-        text_element("p", "", "Everything runs in your browser. Do not type real passwords here. Use invented ones."),
-        text_element("p", "", "HSM Dojo is not affiliated with any vendor."),
+        text_element("p", "", "Everything runs in your browser. Use made-up passwords here, never real ones."),
+        text_element("p", "", "HSM Dojo isn't affiliated with any vendor."),
     ];
     parts.extend([
         paths::lists(book),
@@ -66,8 +66,9 @@ pub fn Home() -> Html {
 
 /// Returns what HSM Dojo is.
 fn hero() -> Html {
-    let what = "A simulator for activating and running AWS CloudHSM clusters";
-    let lead = "Nothing here is real. Practise before it counts: a cluster is activated once, with a password that nobody can recover. Here you type the same commands, and can fail as often as you like.";
+    let what = "Practice activating and managing AWS CloudHSM clusters";
+    let lead = "You activate a real cluster only once, with a password that no one can recover. In this simulator, \
+        you run the same commands and can make as many mistakes as you need to.";
     let words = vec![text_element("h1", "", what), text_element("p", "lead", lead)];
     group("div", "hero", vec![group("div", "hero-words", words), example_terminal()])
 }
@@ -83,7 +84,7 @@ fn other_beginnings() -> Html {
         browser::show(DRILLS);
         browser::focus(DRILLS);
     });
-    group("p", "row other-beginnings", vec![shell, quiet_button("Go to the drills", None, go)])
+    group("p", "row other-beginnings", vec![shell, quiet_button("Go to drills", None, go)])
 }
 
 /// Number of results of drills that are listed.
@@ -100,15 +101,15 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let setter = number.setter();
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
-        Some(_) => "The same number is another drill at each level. Choose the one that you were given.",
-        None if number.is_empty() => "Choose a level or a topic to begin.",
-        None => "This is no number of a drill, so these are other drills.",
+        Some(_) => "The same number gives a different drill at each level, so choose the level you were assigned.",
+        None if number.is_empty() => "Choose a level or topic to start.",
+        None => "That isn't a valid drill number, so you'll get a random drill.",
     };
     let without_level = entered.map(|number| {
         link(
             "button",
             &addresses::lesson_hash(&DrillId { level: None, number }.to_string()),
-            &format!("Drill {number}, no level"),
+            &format!("Drill {number} (no level)"),
         )
     });
     let results = book.results().filter_map(|(id, attempt)| {
@@ -122,11 +123,12 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
         text_element(
             "p",
             "",
-            "Something is wrong with a cluster. Find it, and repair it. Every drill is different. The coverage drills use CloudHSM CLI, and the others CMU.",
+            "Each drill gives you a different broken cluster to diagnose and fix. Coverage drills use CloudHSM CLI, \
+             and the others use CloudHSM Management Utility (CMU).",
         ),
         html! {
             <label class="row drill-number">
-                { "Number, to get the same drill as others" }
+                { "Drill number (optional)" }
                 <input type="text" inputmode="numeric" autocomplete="off" size="10" {oninput} />
             </label>
         },
@@ -134,13 +136,13 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
         group("p", "row", without_level.into_iter().chain(begin).collect()),
     ];
     if !results.is_empty() {
-        parts.push(html! { <ul aria-label="Last results">{ for results }</ul> });
+        parts.push(html! { <ul aria-label="Recent results">{ for results }</ul> });
     }
     html! { <section id={DRILLS} tabindex="-1" class="beside drills">{ for parts }</section> }
 }
 
 fn attempt_words(attempt: &Attempt) -> String {
-    let shown = if attempt.shown { ", with Show me" } else { "" };
+    let shown = if attempt.shown { ", used Show me" } else { "" };
     let (commands, hints) = (view::counted(attempt.commands, "command"), view::counted(attempt.hints, "hint"));
     format!("{}, {commands}, {hints}{shown}", view::time_words(attempt.millis))
 }

@@ -41,7 +41,7 @@ impl Pane {
 
     const fn label(self, address: LabAddress) -> &'static str {
         match (self, address) {
-            (Self::Lesson, LabAddress::Sandbox { .. }) => "Worlds",
+            (Self::Lesson, LabAddress::Sandbox { .. }) => "Scenarios",
             (Self::Lesson, _) => "Lesson",
             (Self::Terminal, _) => "Terminal",
             (Self::Cluster, _) => "Cluster",
@@ -100,5 +100,5 @@ fn use_editor(handle: &LabHandle, pane: UseStateSetter<Pane>) {
 /// Returns the buttons that choose a pane.
 pub fn pane_buttons(address: LabAddress, current: Pane, show: &Callback<Pane>) -> Html {
     let button = |pane: Pane| toggle(pane.label(address), pane == current, show.reform(move |_| pane));
-    html! { <nav class="tabs" aria-label="Panes">{ for Pane::ALL.map(button) }</nav> }
+    html! { <nav class="tabs" aria-label="Panels">{ for Pane::ALL.map(button) }</nav> }
 }

@@ -33,33 +33,34 @@ struct Path {
 const PATHS: [Path; 4] = [
     Path {
         tool: "CMU",
-        for_whom: "For old clusters, existing runbooks and other clouds.",
-        title: "An old cluster or another cloud: CMU",
-        about: "The CloudHSM Management Utility belongs to Client SDK 3. Its releases up to 3.4.4 are at their end of support, and their HSM type ended on 31 March 2026.",
+        for_whom: "For older clusters, existing runbooks, and other clouds.",
+        title: "Older clusters and other clouds: CMU",
+        about: "CloudHSM Management Utility (CMU) is part of Client SDK 3. Versions 3.4.4 and earlier have reached \
+            end of support, and the HSM type they work with was retired on March 31, 2026.",
         begin: "Activate with CMU",
         has: |lesson| lesson.client == "sdk-3",
     },
     Path {
         tool: "CloudHSM CLI",
-        for_whom: "For new clusters, with Client SDK 5.",
-        title: "A new cluster, Client SDK 5",
-        about: "You activate and manage it with CloudHSM CLI.",
+        for_whom: "For new clusters that use Client SDK 5.",
+        title: "New clusters: Client SDK 5",
+        about: "Activate and manage a cluster with CloudHSM CLI.",
         begin: "Activate with CloudHSM CLI",
         has: |lesson| ["sdk-5", "both"].contains(&lesson.client) && !lesson.is_about_keys(),
     },
     Path {
-        tool: "the AWS CLI",
-        for_whom: "For those who have no cluster yet.",
-        title: "From an empty account to ACTIVE",
-        about: "You create the cluster, prove that it is yours, and set up its client.",
+        tool: "AWS CLI",
+        for_whom: "Start here if you don't have a cluster yet.",
+        title: "Set up a cluster from scratch",
+        about: "Create a cluster in an empty account, prove that you own it, and set up the client.",
         begin: "Create a cluster",
         has: |lesson| lesson.client == "none",
     },
     Path {
-        tool: "keys",
+        tool: "Key management",
         for_whom: "",
         title: "Keys",
-        about: "What a cluster is for, with CloudHSM CLI.",
+        about: "Put your cluster to work by generating and using keys with CloudHSM CLI.",
         begin: "",
         has: Entry::is_about_keys,
     },
@@ -107,12 +108,12 @@ pub fn beginnings() -> Html {
 /// Returns what comes next with each tool that the learner has begun with; nothing at the first visit.
 pub fn next_steps(book: &ProgressBook) -> Html {
     let shell = course::catalogue().iter().find(|lesson| lesson.id == SHELL_BASICS && is_begun(lesson, book));
-    let all = PATHS.iter().map(|path| (path.tool, path.next(book))).chain([("the shell", shell)]);
+    let all = PATHS.iter().map(|path| (path.tool, path.next(book))).chain([("Shell", shell)]);
     let step = |(tool, lesson): (&str, Option<&Entry>)| {
         let lesson = lesson?;
         let word = if is_begun(lesson, book) { "Continue" } else { "Next" };
         let go = link("", &lesson_hash(lesson.id), &format!("{word}: {}", lesson.title));
-        Some(group("p", "next-step", vec![text_element("span", "eyebrow", &format!("Your path with {tool}")), go]))
+        Some(group("p", "next-step", vec![text_element("span", "eyebrow", &format!("{tool} lessons")), go]))
     };
     all.filter_map(step).collect()
 }
@@ -139,18 +140,14 @@ pub fn repairs(book: &ProgressBook) -> Html {
     };
     let drills =
         group("ul", "road-drills", course::catalogue().iter().filter(|entry| entry.is_repair()).map(item).collect());
-    group(
-        "details",
-        "mistakes",
-        vec![text_element("summary", "", "Mistakes on the way to ACTIVE, and with keys"), drills],
-    )
+    group("details", "mistakes", vec![text_element("summary", "", "Troubleshoot cluster setup and keys"), drills])
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
     let record = book.lesson(lesson.id);
     let (state, said) = match (record.complete, record.done.len().min(lesson.steps)) {
         (true, _) => ("complete", "Completed".to_owned()),
-        (false, 0) if is_next => ("next", format!("Next, {} min", lesson.minutes)),
+        (false, 0) if is_next => ("next", format!("Up next, {} min", lesson.minutes)),
         (false, 0) => ("new", format!("{} min", lesson.minutes)),
         (false, done) => ("next", format!("{done} of {} steps", lesson.steps)),
     };

@@ -17,7 +17,8 @@ use crate::{
     },
 };
 
-const READABLE: &str = "The file has every attempt that you have made in this browser, with all that you typed. Only a password at the prompt of an HSM tool is a digest. Whoever gets the file can read the rest.";
+const READABLE: &str = "The result file includes every attempt you've made in this browser and everything you typed. \
+    Passwords entered at an HSM tool's prompt are hashed, but anyone with the file can read everything else.";
 
 /// The properties of the page.
 #[derive(Clone, PartialEq, Properties)]
@@ -31,9 +32,9 @@ pub struct ResultProps {
 pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
     let (name, said) = (use_state_eq(String::new), use_state_eq(String::new));
     let (result, unread) = current(lesson, &name);
-    let back = link("button quiet", &addresses::lesson_hash(&lesson.id), "Practise this exercise");
+    let back = link("button quiet", &addresses::lesson_hash(&lesson.id), "Practice this exercise");
     let Some(counting) = result.counting().map(|index| &result.attempts[index]) else {
-        let why = format!("This browser has no attempt at “{}”.", lesson.title);
+        let why = format!("You haven't attempted \"{}\" in this browser yet.", lesson.title);
         return page(
             "",
             vec![text_element("h1", "", "No result yet"), text_element("p", "", &why), group("p", "row", vec![back])],
@@ -44,22 +45,18 @@ pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
         Callback::from(move |_| match name.trim().chars().count() {
             1..=NAME_MAX => said.set(act(&current(&lesson, &name).0)),
             0 => said.set("Enter your name first.".to_owned()),
-            _ => said.set(format!("A name may have {NAME_MAX} characters.")),
+            _ => said.set(format!("Your name can't be longer than {NAME_MAX} characters.")),
         })
     };
     let setter = name.setter();
-    let buttons = vec![primary_button("Save as a file", with_name(save)), button("Print", with_name(print)), back];
+    let buttons = vec![primary_button("Download result", with_name(save)), button("Print", with_name(print)), back];
     let form = [
         field("Your name", "", Callback::from(move |text| setter.set(text))),
         group("p", "row", buttons),
         status(&said),
     ];
     let mut parts = vec![
-        text_element(
-            "p",
-            "eyebrow",
-            if counting.start.exam.is_some() { "Result of the examination" } else { "Your result" },
-        ),
+        text_element("p", "eyebrow", if counting.start.exam.is_some() { "Exam result" } else { "Your result" }),
         text_element("h1", "", &lesson.title),
         text_element("p", "verdict", &counting.claim.words()),
         text_element("p", "lead", &counting.claim.counts()),
@@ -67,8 +64,8 @@ pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
     ];
     if unread > 0 {
         let words = format!(
-            "{} could not be read, and may be of a later version. They stay in this browser.",
-            view::counted(unread, "record")
+            "Couldn't read {}, possibly saved by a newer version of HSM Dojo. Nothing was deleted from this browser.",
+            view::counted(unread, "attempt")
         );
         parts.push(text_element("p", "note warning", &words));
     }
@@ -85,7 +82,7 @@ fn current(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
 
 fn save(result: &ResultFile) -> String {
     browser::download(&result.file_name(), &result.write());
-    format!("Saved as {}. Give this file to your instructor, and do not edit it.", result.file_name())
+    format!("Downloaded {}. Send this file to your instructor without editing it.", result.file_name())
 }
 
 fn print(_: &ResultFile) -> String {

@@ -22,7 +22,7 @@ pub fn sheet(result: &ResultFile) -> Html {
         ("Name", shown(&result.name)),
         ("Date", shown(&browser::local_time(&result.date))),
         ("Exercise", shown(&format!("{} ({})", result.title, result.exercise))),
-        ("Version of HSM Dojo", shown(&result.version)),
+        ("HSM Dojo version", shown(&result.version)),
     ]);
     let counts = |index| result.counting() == Some(index) && result.attempts.len() > 1;
     let attempts = result
@@ -36,23 +36,26 @@ pub fn sheet(result: &ResultFile) -> Html {
 
 fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Entry, counts: bool) -> Html {
     let shown = |text: &str| visible(text).into_owned();
-    let exam = start.exam.map(|minutes| format!(", examination of {}", view::counted(minutes as usize, "minute")));
+    let exam = start.exam.map(|minutes| format!(" ({minutes}-minute exam)"));
     let title = format!(
         "Attempt {number}{}: {}{}",
         exam.unwrap_or_default(),
         claim.words(),
-        if counts { " (counts)" } else { "" }
+        if counts { " (this attempt counts)" } else { "" }
     );
     let all = facts(&[
-        ("Began", shown(&browser::local_time(began))),
+        ("Started", shown(&browser::local_time(began))),
         ("Last input", shown(&browser::local_time(ended))),
         ("Time", format!("{} min", view::clock_words(claim.seconds))),
         ("Commands", claim.commands.to_string()),
         ("Hints", claim.hints.to_string()),
-        ("Undone", claim.undone.to_string()),
+        ("Undos", claim.undone.to_string()),
         ("Mistakes", claim.mistake_count().to_string()),
-        ("Checked too early", if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() }),
-        ("Steps shown", if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) }),
+        ("Failed checks", if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() }),
+        (
+            "Completed by Show me",
+            if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) },
+        ),
         ("Stopped at", shown(claim.stopped_at.as_deref().filter(|_| claim.steps > 1).unwrap_or_default())),
     ]);
     let mut parts = vec![text_element("h2", "", &title), all];
@@ -65,13 +68,13 @@ fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Ent
     let lines = results::typed_lines(entry);
     let mut typed: String = lines.iter().take(DRAWN_MAX).map(|(time, line)| format!("{time:>6}  {line}\n")).collect();
     if lines.len() > DRAWN_MAX {
-        typed += &format!("The file has {} more.", lines.len() - DRAWN_MAX);
+        typed += &format!("See the result file for {}.", view::counted(lines.len() - DRAWN_MAX, "more line"));
     }
     if !lines.is_empty() {
         parts.push(group(
             "details",
             "",
-            vec![text_element("summary", "", "What was typed"), text_element("pre", "", &typed)],
+            vec![text_element("summary", "", "Command history"), text_element("pre", "", &typed)],
         ));
     }
     group("section", "attempt", parts)

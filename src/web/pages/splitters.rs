@@ -27,7 +27,7 @@ const STEP: u8 = 2;
 pub fn splitter(handle: &LabHandle, index: usize) -> Html {
     // Where the cluster pane is the only one beside the terminal, it may be at the left.
     let pane = if handle.settings().is("view", "cluster") { 1 } else { index };
-    let name = ["Width of the lesson pane", "Width of the cluster pane"][pane];
+    let name = ["Lesson panel width", "Cluster panel width"][pane];
     let now = width(index).unwrap_or(handle.settings().widths()[index]);
     let choose = {
         let handle = handle.clone();

@@ -27,7 +27,7 @@ pub fn Tasks() -> Html {
         spawn_local(async move {
             match read(&file).await {
                 Ok(handout) => browser::go(&storage::keep_handout(&handout).hash()),
-                Err(why) => said.set(visible(&format!("{} was not opened: {why}.", file.name())).into_owned()),
+                Err(why) => said.set(visible(&format!("Couldn't open {}: {why}.", file.name())).into_owned()),
             }
         });
     });
@@ -36,7 +36,8 @@ pub fn Tasks() -> Html {
         text_element(
             "p",
             "lead",
-            "Open a task or a lesson that your instructor has given you. It gets a lab of its own, beside your other work.",
+            "Open a task or custom lesson from your instructor. It runs in its own lab, so it doesn't affect your \
+             other work.",
         ),
         group("p", "row", vec![file_button("Open a task", ".json,.toml", false, open)]),
         status(&said),
@@ -52,7 +53,7 @@ async fn read(file: &web_sys::File) -> Result<Handout, String> {
         return Handout::read(&text);
     }
     browser::called_back(|then| loading::fetch(Part::Teaching, Box::new(|| then(None)))).await;
-    let part = deferred::teaching().ok_or("the part of HSM Dojo that reads lessons has not arrived. Try again")?;
+    let part = deferred::teaching().ok_or("HSM Dojo couldn't download its lesson loader. Try again")?;
     Ok(Handout { own: (part.load_lesson)(&name, &text)?, exam: None })
 }
 
@@ -62,15 +63,16 @@ fn row(own: &Rc<Own>, said: &UseStateSetter<String>) -> Html {
     let open = link("", &address.with_exam(storage::exam_of(address)).hash(), &title);
     let remove = Callback::from(move |_| {
         if gloo::dialogs::confirm(&format!(
-            "Remove “{title}” with its lab? Its file or link brings the task back, and your attempts stay."
+            "Remove \"{title}\" and its lab? Your attempts will be kept, and you can reopen the task from its file or \
+             link."
         )) {
             storage::remove_own(address);
-            said.set(format!("“{title}” is removed."));
+            said.set(format!("Removed \"{title}\"."));
         }
     });
     let ways = vec![
         text_element("span", "help", own.id()),
-        link("button quiet", &addresses::result_hash(own.id()), "Your result"),
+        link("button quiet", &addresses::result_hash(own.id()), "View result"),
         quiet_button("Remove", Some(name), remove),
     ];
     group("li", "", vec![open, group("p", "row", ways)])
@@ -90,7 +92,7 @@ pub fn Link(LinkProps { link }: &LinkProps) -> Html {
         let (packed, query) = link.split_once('?').unwrap_or((link, ""));
         let handout = Handout::read_link(packed)?;
         let address = storage::address_of(&handout.own).with_exam(handout.exam).with_query(query);
-        let exam = address.map(LabAddress::exam).ok_or("exam needs a number of minutes from 1 to 600")?;
+        let exam = address.map(LabAddress::exam).ok_or("the exam time limit must be from 1 to 600 minutes")?;
         Ok::<_, String>(Handout { exam: handout.exam.or(exam), ..handout })
     });
     use_effect_with(Rc::clone(&read), |read| {
@@ -98,22 +100,26 @@ pub fn Link(LinkProps { link }: &LinkProps) -> Html {
     });
     let Err(why) = &*read else { return page("", Vec::new()) };
     refusal(
-        "This link does not open",
-        &format!("The task in this link was not opened: {why}. Ask for the link again, or for the task as a file."),
+        "This link doesn't work",
+        &format!(
+            "Couldn't open the task in this link: {why}. Ask your instructor to resend the link or share the task as \
+             a file."
+        ),
     )
 }
 
 /// Returns the page for the address of a task that this browser does not have.
 pub fn missing() -> Html {
     refusal(
-        "This browser does not have the task",
-        "This address works only where the task was opened. Open the file or the long link that you were given.",
+        "Task not found in this browser",
+        "This URL works only in a browser where the task has already been opened. Open the task file or the full link \
+         that you were given.",
     )
 }
 
 fn refusal(title: &str, why: &str) -> Html {
     let ways =
         vec![link("button primary", addresses::TASKS, "Open a task"), link("button", addresses::HOME, "All lessons")];
-    let why = text_element("p", "", &format!("{why} Your work is as it was."));
+    let why = text_element("p", "", &format!("{why} Your saved work isn't affected."));
     page("", vec![text_element("h1", "", title), why, group("p", "row", ways)])
 }

@@ -13,30 +13,38 @@ use crate::web::{
 /// The fields: id, label, and the usual text.
 const FIELDS: [(&str, &str, &str); 8] = [
     ("sheet-cluster", "Cluster", HERE),
-    ("sheet-date", "Date of the change", ""),
-    ("sheet-type", "Type of the user", "CO (admin)"),
-    ("sheet-name", "Name of the user", "admin"),
-    ("sheet-holder", "Who holds the password", ""),
-    ("sheet-copy", "Sealed copy kept at", ""),
-    ("sheet-off-site", "Second copy, off site, kept at", ""),
+    ("sheet-date", "Date changed", ""),
+    ("sheet-type", "User type", "CO (admin)"),
+    ("sheet-name", "User name", "admin"),
+    ("sheet-holder", "Password custodian", ""),
+    ("sheet-copy", "Location of sealed copy", ""),
+    ("sheet-off-site", "Location of off-site copy", ""),
     ("sheet-witnesses", "Witnesses", ""),
 ];
 
 /// Placeholder for a cluster that the address names. No link of the app does: its clusters are invented.
 const HERE: &str = "here";
 
-const BY_HAND: &str = "Password, by hand";
+const BY_HAND: &str = "Password (write by hand)";
 
 const WHY: [&str; 4] = [
-    "Nobody can look the password up: not you, not the provider, and not the HSM. The HSM can only check whether a password is right.",
-    "Six wrong passwords in a row lock the user. Another officer can set a new password. But a new cluster has only one officer.",
-    "A backup does not help: it restores the same users with the same passwords.",
-    "If the password of the only officer is lost, nobody can manage the users any more. You need a new cluster.",
+    "No one can look up a forgotten password, not even your cloud provider. The HSM itself can only check whether a \
+     password is correct.",
+    "Six failed login attempts in a row lock a user out. Another crypto officer (CO) can reset the password, but a \
+     new cluster has only one CO.",
+    "Restoring a backup won't recover a lost password, because the backup contains the same users with the same \
+     passwords.",
+    "If the only crypto officer's password is lost, no one can manage users anymore, and you have to create a new \
+     cluster.",
 ];
 
-const HOW: &str = "Fill in the sheet before you type the password. Print it. Write the password by hand, in print letters, 8 to 32 characters. Read it from the paper while you type. Then seal the sheet and put it into a safe. Put a copy into a safe in another place. Keep no picture and no file of it.";
+const HOW: &str = "Fill out and print this worksheet before you set the password. Write the password (8 to 32 \
+    characters) on it by hand, printing each character clearly, and read from the paper as you type it. Then seal the \
+    worksheet, lock it in a safe, and store a copy in a safe at another location. Don't photograph it or keep a \
+    digital copy.";
 
-const NOT_KEPT: &str = "This page keeps nothing that you write. It is gone when you leave the page. A file that you save contains everything except the password.";
+const NOT_KEPT: &str = "What you enter here isn't saved, and it's cleared when you leave the page. If you download \
+    the worksheet, the file includes everything except the password.";
 
 /// Draws the worksheet for the cluster with this id; empty for none.
 pub fn worksheet(cluster: &str) -> Html {
@@ -45,7 +53,7 @@ pub fn worksheet(cluster: &str) -> Html {
     let form = html! { <form class="sheet" autocomplete="off">{ for fields }{ by_hand }</form> };
     let buttons = vec![
         button("Print", Callback::from(|_| browser::print())),
-        button("Save as a text file", Callback::from(|_| browser::download("password-worksheet.txt", &as_text()))),
+        button("Download as text", Callback::from(|_| browser::download("password-worksheet.txt", &as_text()))),
     ];
     let why = WHY.iter().map(|reason| text_element("li", "", reason)).collect();
     let parts = vec![

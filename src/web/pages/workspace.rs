@@ -118,7 +118,7 @@ fn terminal(handle: &LabHandle, show: &Callback<Pane>, instead: &Html) -> Vec<Ht
         terminals(handle),
         notes(handle, instead),
         demonstration(handle),
-        text_element("p", "foot", "Use practice passwords only. Do not type real passwords here."),
+        text_element("p", "foot", "Use made-up passwords here, never real ones."),
     ]
 }
 

@@ -31,10 +31,12 @@ pub fn Answers() -> Html {
     let text =
         fetched.as_ref().filter(|(file, _)| any.is_some_and(|any| any.entry.file == *file)).map(|(_, text)| text);
     let shown = match (read_numbers(&numbers), text) {
-        (None, _) => Err(format!("Enter up to {LISTED_MAX} numbers, such as 4711, or 1-8, or 12, 40.")),
+        (None, _) => Err(format!(
+            "Enter up to {LISTED_MAX} drill numbers as a single number (4711), a range (1-8), or a list (12, 40)."
+        )),
         (_, None) => Ok(Vec::new()),
         (_, Some(None)) => {
-            Err("The drills have not arrived: there is no network, or the host does not answer.".to_owned())
+            Err("Couldn't load the drills. Either you're offline or the server isn't responding.".to_owned())
         }
         (Some(numbers), Some(Some(text))) => {
             Ok(numbers.iter().filter_map(|number| answer(&format!("{}{number}", *level), text)).collect())
@@ -47,14 +49,15 @@ pub fn Answers() -> Html {
             levels(&level).collect(),
             Callback::from(move |event| set_level.set(browser::event_value(&event))),
         ),
-        field("Numbers", "1-8", Callback::from(move |text| set_numbers.set(text))),
+        field("Drill numbers", "1-8", Callback::from(move |text| set_numbers.set(text))),
         status(shown.as_ref().err().map_or("", String::as_str)),
     ];
     let parts = vec![group("div", "form unprinted", form), list("ul", "cards", "Answers", shown.unwrap_or_default())];
     titled(
         "",
         "Answer key",
-        "Level and number decide what is wrong in a drill. Learners can open this page, too.",
+        "Look up what's wrong with the cluster in any drill by its level and number. Keep in mind that learners can \
+         open this page too.",
         parts,
     )
 }

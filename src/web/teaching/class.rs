@@ -59,7 +59,7 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
     if !checked.is_empty() {
         let save =
             Callback::from(move |_| browser::download("hsm-dojo-class.csv", &results::csv(&saved.borrow().checked)));
-        buttons.extend([button("Save as CSV", save), button("Print", Callback::from(|_| browser::print()))]);
+        buttons.extend([button("Export CSV", save), button("Print", Callback::from(|_| browser::print()))]);
     }
     let class = Class::of(checked);
     let mut parts = vec![group("p", "row", buttons), status(&progress(checked, refusals.len(), *waiting))];
@@ -81,7 +81,7 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
     if !checked.is_empty() {
         parts.extend([
             mistakes(&class),
-            text_element("h2", "", "People and exercises"),
+            text_element("h2", "", "Results by learner"),
             people(&class, checked, &chosen.setter()),
         ]);
     }
@@ -90,8 +90,9 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
     parts.push(text_element("p", "small-print", LIMITS));
     titled(
         "broad",
-        "Results of a class",
-        "Open the files that your learners have handed in, all at once. Each is replayed here. Nothing is stored or sent.",
+        "Class results",
+        "Open the result files your learners submitted. You can select them all at once. HSM Dojo verifies each \
+         result by replaying it in your browser, and nothing is stored or uploaded.",
         parts,
     )
 }
@@ -114,7 +115,7 @@ async fn check_all(opened: Vec<web_sys::File>, files: Rc<RefCell<Files>>, redraw
         match outcome {
             Ok(checked) if files.checked.contains(&checked) => {}
             Ok(checked) => files.checked.push(checked),
-            Err(why) => files.refusals.push(format!("{} was not opened: {why}.", file.name())),
+            Err(why) => files.refusals.push(format!("Couldn't open {}: {why}.", file.name())),
         }
         drop(files);
         redraw.force_update();
@@ -126,20 +127,21 @@ async fn check(file: &web_sys::File, runner: &mut InPage) -> Result<Checked, Str
     let lesson = match Exercise::find(&opened.result.exercise) {
         Some(exercise) => {
             let lesson = network::lesson_text(exercise).await.and_then(|text| exercise.read(&text).ok());
-            Some(Rc::new(lesson.ok_or("its lesson has not arrived from the host. Open the file again")?))
+            Some(Rc::new(
+                lesson.ok_or("the lesson for this result couldn't be downloaded. Try opening the file again")?,
+            ))
         }
         None => None,
     };
-    let verdict = results::verify(&opened, lesson, runner).await;
-    Ok(Checked { file: file.name(), result: opened.result, verdict })
+    Ok(results::check(file.name(), opened, lesson, runner).await)
 }
 
 fn progress(checked: &[Checked], refused: usize, waiting: usize) -> String {
     let good = checked.iter().filter(|one| matches!(one.verdict, Verdict::Follows(_))).count();
     match checked.len() + refused {
-        _ if waiting > 0 => format!("Checking {} …", view::counted(waiting, "file")),
+        _ if waiting > 0 => format!("Verifying {}…", view::counted(waiting, "file")),
         0 => String::new(),
-        all => format!("{good} of {} passed the check.", view::counted(all, "file")),
+        all => format!("{good} of {} verified.", view::counted(all, "file")),
     }
 }
 
@@ -155,7 +157,7 @@ fn mistakes(class: &Class) -> Html {
     let (first, others) = class.mistakes.split_at(class.mistakes.len().min(FIRST_MISTAKES));
     let listed = |some: &[results::Common]| group("ul", "points", some.iter().map(line).collect());
     let mut parts = vec![text_element("h2", "", "Common mistakes")];
-    parts.push(if first.is_empty() { text_element("p", "", "The coach knows of none.") } else { listed(first) });
+    parts.push(if first.is_empty() { text_element("p", "", "No mistakes recorded.") } else { listed(first) });
     if !others.is_empty() {
         parts.push(group(
             "details",
@@ -175,10 +177,7 @@ fn people(class: &Class, all: &[Checked], choose: &UseStateSetter<Option<usize>>
             when_drawn(|| browser::focus(CHOSEN));
         });
         let name = visible(&format!("Details: {}, {}", one.result.name, one.result.title)).into_owned();
-        let check = vec![
-            text_element("span", "", &format!("Check: {}", one.verdict.word())),
-            quiet_button("Details", Some(name), show),
-        ];
+        let check = vec![text_element("span", "", one.verdict.label()), quiet_button("Details", Some(name), show)];
         let class = if matches!(one.verdict, Verdict::Follows(_)) { "" } else { "doubted" };
         group(
             "td",
@@ -198,10 +197,10 @@ fn people(class: &Class, all: &[Checked], choose: &UseStateSetter<Option<usize>>
     let titles: Vec<_> = class.exercises.iter().map(head).collect();
     let heads: Vec<_> = ["Name"].into_iter().chain(titles.iter().map(String::as_str)).collect();
     let table = table(&heads, class.rows.iter().map(row).collect());
-    html! { <div class="class-table" role="region" aria-label="People and exercises" tabindex="0">{ table }</div> }
+    html! { <div class="class-table" role="region" aria-label="Results by learner" tabindex="0">{ table }</div> }
 }
 
 fn one_result(Checked { result, verdict, .. }: &Checked) -> Html {
-    let title = text_element("h2", "", &visible(&format!("The result of {}", result.name)));
+    let title = text_element("h2", "", &visible(&format!("Result for {}", result.name)));
     html! { <section id={CHOSEN} tabindex="-1" class="form">{ title }{ text_element("p", "", &verdict.to_string()) }{ sheet(result) }</section> }
 }

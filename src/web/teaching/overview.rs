@@ -22,32 +22,32 @@ pub fn Overview() -> Html {
     let way = |address: &str, label: &str| group("p", "row", vec![link("button", address, label)]);
     let sections = [
         section(
-            "An examination",
-            "Any lesson or drill, with a clock and without help. Give your learners this link.",
+            "Give an exam",
+            "Turn any lesson or drill into a timed exam with no help, then share the link with your learners.",
             html! { <ExamLink /> },
         ),
         section(
-            "A task of your own",
-            "Break a cluster in the sandbox, and press Make a task.",
+            "Create a task",
+            "Break a cluster in the sandbox, then choose Create task to turn it into an exercise.",
             way("#/sandbox?preset=three-hsms", "Open the sandbox"),
         ),
         section(
-            "A lesson of your own",
-            "Write your runbook as steps with goals and hints, in one text file.",
+            "Write a custom lesson",
+            "Turn your runbook into a lesson with steps, goals, and hints, all in one text file.",
             way(&hash("lesson"), "Write a lesson"),
         ),
         section(
-            "The results of a class",
-            "Check the files that learners hand in, and see them side by side.",
+            "Review class results",
+            "Verify the result files that learners submit and compare them side by side.",
             way(&hash("results"), "Open results"),
         ),
         section(
-            "The answer key",
-            "What is wrong in the drill of any number.",
-            way(&hash("answers"), "Show the answer key"),
+            "Look up drill answers",
+            "See what's wrong with the cluster in any numbered drill.",
+            way(&hash("answers"), "View answer key"),
         ),
     ];
-    let lead = "Everything happens in this browser, and your own work stays as it is.";
+    let lead = "These tools run entirely in your browser and don't affect your own saved work.";
     let back = group("p", "row", vec![link("button quiet", addresses::HOME, "All lessons")]);
     page(
         "",
@@ -84,15 +84,16 @@ fn ExamLink() -> Html {
     );
     let is_drill = chosen.ends_with('-');
     let id = if is_drill { format!("{}{}", *chosen, number.trim()) } else { (*chosen).clone() };
-    let address = LabAddress::lesson(&id).ok_or_else(|| "This is no number of a drill.".to_owned());
+    let address = LabAddress::lesson(&id).ok_or_else(|| "Enter a valid drill number.".to_owned());
     let link = address.and_then(|address| Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash()));
     let is_local = link.as_ref().is_ok_and(|link| !link.starts_with("http"));
-    let local = "This link names a file on your computer. Learners open their own copy, and add the part from # on to its address.";
+    let local = "This link points to a file on your computer. Have learners open their own copy of HSM Dojo and add \
+        the end of this link, starting with the #, to the URL.";
     html! {
         <div class="form">
             { choice }
-            { if is_drill { field("Number of the drill", &number, set(&number)) } else { Html::default() } }
-            { field("Minutes", &minutes, set(&minutes)) }
+            { if is_drill { field("Drill number", &number, set(&number)) } else { Html::default() } }
+            { field("Time limit in minutes", &minutes, set(&minutes)) }
             { status(if is_local { local } else { link.as_ref().err().map_or("", String::as_str) }) }
             { link.as_deref().map(link_field).unwrap_or_default() }
         </div>
