@@ -18,11 +18,11 @@ const PATIENCE: u32 = 500;
 /// Milliseconds after which it is fetched again by itself.
 const DELAY_AGAIN: u32 = 60_000;
 
-const FAILED: &str = "This part of HSM Dojo has not arrived: there is no network, or the host does not answer.";
+const FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're offline or the server isn't responding.";
 
 /// What follows it: usually, and where commands are carried out and not saved.
-const NOT_LOST: &str = "Your saved work is not lost. If trying again does not help, load the page again.";
-const NOT_SAVED: &str = "Your work is not saved until this part has come. Keep this page open.";
+const NOT_LOST: &str = "Your saved work is safe. Try again, and if that doesn't help, reload the page.";
+const NOT_SAVED: &str = "Keep this page open. Your work can't be saved until loading finishes.";
 
 /// How the fetch of a part goes.
 #[derive(Clone, Copy, PartialEq)]
@@ -111,11 +111,11 @@ pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
 fn placeholder(status: Status, try_now: &Callback<()>) -> Html {
     let is_unsaved = deferred::shell().is_some() && !deferred::has(Part::Tools);
     if status == Status::Coming {
-        let text = if is_unsaved { format!("Loading … {NOT_SAVED}") } else { "Loading …".to_owned() };
+        let text = if is_unsaved { format!("Loading… {NOT_SAVED}") } else { "Loading…".to_owned() };
         return html! { <p class="loading late" role="status">{ text }</p> };
     }
     let advice = if is_unsaved { NOT_SAVED } else { NOT_LOST };
-    let text = if status == Status::Failed { format!("{FAILED} {advice}") } else { "Trying again …".to_owned() };
+    let text = if status == Status::Failed { format!("{FAILED} {advice}") } else { "Retrying…".to_owned() };
     html! {
         <div>
             <p role="alert">{ text }</p>

@@ -48,15 +48,16 @@ pub fn show(what: &str) -> Option<()> {
     let page = child(&document, &main, "div", "")?;
     page.set_class_name("panic page");
     page.set_attribute("role", "alert").ok()?;
-    child(&document, &page, "h1", "HSM Dojo has stopped")?;
+    child(&document, &page, "h1", "HSM Dojo stopped working")?;
     child(
         &document,
         &page,
         "p",
-        "This is a mistake in the simulator, not yours. What was saved before is still saved in this browser.",
+        "You ran into a bug in the simulator. It wasn't anything you did wrong, and your saved work is still in this \
+         browser.",
     )?;
     offer_download(&document, &page)?;
-    link(&document, &page, "Open HSM Dojo again", ".")?;
+    link(&document, &page, "Restart HSM Dojo", ".")?;
     child(&document, &page, "pre", what)?;
     if let Some(app) = document.get_element_by_id("app") {
         app.remove();
@@ -68,7 +69,7 @@ pub fn show(what: &str) -> Option<()> {
 fn offer_download(document: &Document, page: &Element) -> Option<()> {
     child(document, page, "p", storage::READABLE)?;
     let url = browser::file_url(&storage::everything_file(Vec::new()));
-    let save = link(document, page, "Download what is saved", &url)?;
+    let save = link(document, page, "Download saved work", &url)?;
     // The file has to be there for as long as the page is open.
     std::mem::forget(url);
     save.set_attribute("download", "hsm-dojo-everything.json").ok()
@@ -83,9 +84,10 @@ fn offer_quarantine(document: &Document, page: &Element) -> Option<()> {
         document,
         page,
         "p",
-        "If this lab stops every time you open it, begin it again. A copy of the lab is kept in this browser.",
+        "If this lab crashes every time you open it, reset it. A recovery copy of the lab will be kept in this \
+         browser.",
     )?;
-    link(document, page, "Keep a copy and begin this lab again", &format!("{QUARANTINE}{hash}")).map(drop)
+    link(document, page, "Save a copy and reset this lab", &format!("{QUARANTINE}{hash}")).map(drop)
 }
 
 /// Quarantines a lab where the address asks for that and the page has offered it, once.

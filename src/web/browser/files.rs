@@ -36,7 +36,7 @@ pub fn chosen_file(event: &Event) -> Option<File> {
 pub async fn read_handed(file: &web_sys::File) -> Result<String, String> {
     // A file that is too large is not read to its end.
     let start = file.slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64);
-    let unread = |_| "the browser could not read it".to_owned();
+    let unread = |_| "your browser couldn't read the file".to_owned();
     let bytes = JsFuture::from(start.map_err(unread)?.array_buffer()).await.map_err(unread)?;
     handed::text(&Uint8Array::new(&bytes).to_vec())
 }

@@ -163,27 +163,27 @@ fn say_when_late(visit: u32, lessons: &Rc<RefCell<Lessons>>, setter: &UseStateSe
 }
 
 fn loading() -> Html {
-    page("", vec![html! { <p class="loading late" role="status">{ "Loading the lesson …" }</p> }])
+    page("", vec![html! { <p class="loading late" role="status">{ "Loading lesson…" }</p> }])
 }
 
 /// The page keeps its elements during another try, so that the button keeps the focus.
 fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> Html {
     let why = match failure.status {
-        _ if failure.retrying => "Trying again …".to_owned(),
+        _ if failure.retrying => "Retrying…".to_owned(),
         None => {
-            format!("“{}” has not arrived: there is no network, or the host does not answer.", exercise.title())
+            format!("Couldn't load \"{}\". Either you're offline or the server isn't responding.", exercise.title())
         }
         Some(status) => format!(
-            "“{}” could not be fetched: the host answered ({status}), but not with this lesson. There may be a new version of \
-             HSM Dojo.",
+            "Couldn't load \"{}\". The server responded (HTTP {status}) but didn't send the lesson. A newer version \
+             of HSM Dojo may be available.",
             exercise.title()
         ),
     };
-    let label = if failure.status.is_none() { "Try again" } else { "Load the page again" };
+    let label = if failure.status.is_none() { "Try again" } else { "Reload page" };
     page(
         "",
         vec![
-            text_element("h1", "", "This lesson is not loaded yet"),
+            text_element("h1", "", "This lesson hasn't loaded"),
             html! { <p role="alert">{ text_node(&why) }</p> },
             text_element("p", "", NOTHING_LOST),
             group("p", "row", vec![button(label, retry), link("button", addresses::HOME, "All lessons")]),
@@ -191,4 +191,5 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
     )
 }
 
-const NOTHING_LOST: &str = "Your work is not lost: what you did in this lesson is kept in this browser. After the message “Ready to work offline”, every lesson opens without a network.";
+const NOTHING_LOST: &str = "Any work you've done in this lesson is still saved in this browser. Once you see the \
+    message \"Ready to work offline,\" you can open any lesson without a connection.";

@@ -74,7 +74,7 @@ pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_les
         // One that another tab has accepted cannot wait: the files of this version are gone.
         News::Update(registration) if in_lesson && registration.waiting().is_some() => ("", "", None),
         News::Update(registration) => {
-            ("A new version is ready. What you did is kept.", "Later", Some(registration.clone()))
+            ("An update is available. Your work will be kept.", "Later", Some(registration.clone()))
         }
     };
     let mut children = Vec::new();
@@ -90,7 +90,7 @@ pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_les
         );
         children.push(button(dismiss, Callback::from(forget)));
     }
-    html! { <div class="news" role="status" aria-label="News of the app">{ for children }</div> }
+    html! { <div class="news" role="status" aria-label="App notifications">{ for children }</div> }
 }
 
 /// Returns the browser's service workers. Even asking for them may be forbidden.
@@ -124,7 +124,7 @@ fn follow_complaints(container: &ServiceWorkerContainer, news: UseStateSetter<Ne
 fn not_ready(why: &JsValue) -> News {
     let why = why.as_string().or_else(|| js_sys::Error::from(why.clone()).message().as_string());
     let why = why.unwrap_or_default();
-    News::NotReady(format!("HSM Dojo does not work offline here: {}.", why.trim_end_matches('.')))
+    News::NotReady(format!("Offline mode isn't available: {}.", why.trim_end_matches('.')))
 }
 
 /// Follows the registration for as long as the page is open.
@@ -181,7 +181,7 @@ fn say_if_ours(registration: &ServiceWorkerRegistration, news: &UseStateSetter<N
         Ok(text) if text.trim_start().starts_with('<') => {}
         Ok(_) => {
             _ = registration.unregister();
-            news.set(not_ready(&JsValue::from_str("the host sends something else than sw.js")));
+            news.set(not_ready(&JsValue::from_str("the server returned the wrong content for sw.js")));
         }
         Err(_) => {}
     });

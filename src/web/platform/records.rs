@@ -14,9 +14,11 @@ use crate::{
     },
 };
 
-const STARTS_OVER: &str = "Your lab was too large for the learning platform, so the lesson starts over here. The steps that you have reached stay counted.";
+const STARTS_OVER: &str = "Your lab was too large for the learning platform to store, so the lesson is restarting \
+    from the beginning. You still get credit for the steps you completed.";
 
-const BEGINS_ANEW: &str = "The learning platform begins this lesson anew with you. What you did before is in the settings, under “Kept copies”.";
+const BEGINS_ANEW: &str = "The learning platform started a new attempt at this lesson. You can find your earlier work \
+    in Settings, under \"Recovery copies.\"";
 
 /// Puts the records of another learner into quarantine. Where there is no room for that, this page stores nothing.
 pub fn separate_learners(learner: &str) {
@@ -87,7 +89,7 @@ fn continue_lab(address: LabAddress, lab: &str) -> Result<(), String> {
             }
             Ok(())
         }
-        Ok(_) => Err(not_read("it belongs to another lesson")),
+        Ok(_) => Err(not_read("it belongs to a different lesson")),
         Err(why) => Err(not_read(&why)),
     }
 }
@@ -99,6 +101,7 @@ fn clear(address: LabAddress, why: &str) -> Option<String> {
 
 fn not_read(why: &str) -> String {
     format!(
-        "What the learning platform has kept of this lesson could not be opened: {why}. It stays as it is, so the platform is not told what you do now. This browser keeps it."
+        "Couldn't open the progress that the learning platform saved for this lesson: {why}. To avoid overwriting \
+         that progress, HSM Dojo will save your new work in this browser only and won't report it to the platform."
     )
 }

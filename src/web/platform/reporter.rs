@@ -29,19 +29,26 @@ use crate::{
 /// Milliseconds until the platform is told what is no step. It may take each report over the network.
 const DELAY: u32 = 15_000;
 
-const NO_ANSWER: &str = "The learning platform does not answer. You can work as usual: what you do is kept in this browser, and reported when you are the next to open a lesson from the platform here.";
+const NO_ANSWER: &str = "The learning platform isn't responding, but you can keep working. Your progress is saved in \
+    this browser and will be reported the next time you open a lesson from the platform, as long as no one else opens \
+    one in this browser first.";
 
-const NOT_TAKEN: &str = "The learning platform has not taken what you did last. It is kept in this browser, and reported as soon as the platform takes it.";
+const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. It's saved in this browser and \
+    will be sent as soon as the platform accepts it.";
 
 const OTHER_LESSON: &str =
-    "The learning platform does not count this lesson here. To have it counted, open it from the platform.";
+    "The learning platform isn't tracking this lesson. To get credit for it, open it from the platform.";
 
-const NOT_COUNTED: &str = "The learning platform has opened this lesson for you to look around, as it does with an attempt that is finished. It is not told what you do. To have it counted, go back to the course and start a new attempt there. If the course offers none, ask whoever runs it.";
+const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, as it does after you \
+    finish an attempt, so your work isn't being reported. To get credit, go back to the course and start a new \
+    attempt. If you don't see that option, contact the course administrator.";
 
-const TOO_LOW: &str = "Your score is below what the learning platform asks for, because Show me has done too many steps. To pass, press “Try again” before you leave, and reach these steps yourself. If you leave now, this attempt counts as failed.";
+const TOO_LOW: &str = "Your score is below the passing score because Show me completed too many steps for you. To \
+    pass, choose \"Try again\" and complete those steps yourself before you leave. If you leave now, this attempt is \
+    recorded as failed.";
 
-const READABLE: &str =
-    "The learning platform gets this lab: whoever runs it can read your files and all that you type into a shell.";
+const READABLE: &str = "This lab is saved to the learning platform. The platform's administrators can read your lab \
+    files and everything you type in a shell.";
 
 /// What is known of the platform and the lesson that it has launched.
 struct Reporter {
@@ -158,7 +165,7 @@ fn leave() {
 
 /// Adds the link that exits the lesson. If the platform is slow, a second click follows the link without waiting.
 fn add_exit_link(return_url: String) {
-    let Some(link) = browser::add_page_link("Back to the course", &return_url) else { return };
+    let Some(link) = browser::add_page_link("Back to course", &return_url) else { return };
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::once_with_options(&link, "click", options, |click| {
         click.prevent_default();

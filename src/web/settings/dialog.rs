@@ -59,22 +59,22 @@ pub fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
 /// Returns the list of the keys of the terminal and of the page.
 fn keyboard() -> Html {
     const KEYS: [(&str, &str); 10] = [
-        ("↑ ↓", "lines typed before"),
-        ("Ctrl-R", "search earlier lines"),
-        ("Tab", "complete a command or a path; on an empty line, or with Shift, move the focus"),
-        ("Ctrl-C", "interrupt; with a selection, copy"),
-        ("Ctrl-D", "end of input"),
-        ("Ctrl-L", "clear the screen"),
-        ("Ctrl-A, Ctrl-E", "to the start or the end of the line"),
-        ("Ctrl-U, Ctrl-K, Ctrl-W", "cut to the start, to the end, or the last word"),
-        ("F6, Shift-F6", "the next pane, or the previous one; can be switched off"),
-        ("a letter", "outside a field, go to the terminal; can be switched off"),
+        ("↑ ↓", "Browse command history"),
+        ("Ctrl-R", "Search command history"),
+        ("Tab", "Complete a command or path. On an empty line, or with Shift, move the focus instead."),
+        ("Ctrl-C", "Interrupt the command, or copy the selected text"),
+        ("Ctrl-D", "Send end of input (EOF)"),
+        ("Ctrl-L", "Clear the screen"),
+        ("Ctrl-A, Ctrl-E", "Move to the start or end of the line"),
+        ("Ctrl-U, Ctrl-K, Ctrl-W", "Delete to the start of the line, to the end of the line, or the previous word"),
+        ("F6, Shift-F6", "Move to the next or previous panel (app shortcut, can be turned off)"),
+        ("Any letter", "Jump to the terminal when you aren't in a text field (app shortcut, can be turned off)"),
     ];
     let row = |(keys, what): &(&str, &str)| {
         [group("dt", "", vec![text_element("kbd", "", keys)]), text_element("dd", "", what)]
     };
     let rows = group("dl", "keys", KEYS.iter().flat_map(row).collect());
-    group("details", "", vec![text_element("summary", "", "Keys of the terminal and of the page"), rows])
+    group("details", "", vec![text_element("summary", "", "Keyboard shortcut reference"), rows])
 }
 
 /// Returns the button that erases everything that this app has stored, inside a closed section.
@@ -83,7 +83,8 @@ fn erase() -> Html {
         storage::erase();
         browser::restart_at_home();
     });
-    let words = "Progress, labs, settings and kept copies are erased from this browser for good. Only a file that you saved brings them back.";
+    let words = "This permanently erases your progress, labs, settings, and recovery copies from this browser. You \
+        can restore them only from a file that you exported earlier.";
     let button = group("p", "row", vec![button("Erase everything now", onclick)]);
     group("details", "", vec![text_element("summary", "", "Erase everything"), text_element("p", "", words), button])
 }

@@ -21,7 +21,9 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
         text_element(
             "p",
             "help",
-            "Your work is kept in this browser. It is sent nowhere, unless you have opened HSM Dojo from a learning platform. A browser may remove it: Safari does after seven days without a visit. Save everything to a file before a longer break.",
+            "Your work is saved in this browser and isn't sent anywhere unless you opened HSM Dojo from a learning \
+             platform. Browsers can delete saved data (Safari does after seven days without a visit), so export \
+             everything before you take a long break.",
         ),
         text_element("p", "help", storage::READABLE),
         group("div", "row", buttons(said, in_lab, reopen)),
@@ -30,8 +32,8 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
     let quarantined = BrowserStorage::open().map(|storage| storage.quarantined()).unwrap_or_default();
     if !quarantined.is_empty() {
         let rows = quarantined.iter().map(|text| row(text, said));
-        parts.push(text_element("h3", "", "Kept copies"));
-        parts.push(html! { <ul role="list" aria-label="Kept copies">{ for rows }</ul> });
+        parts.push(text_element("h3", "", "Recovery copies"));
+        parts.push(html! { <ul role="list" aria-label="Recovery copies">{ for rows }</ul> });
     }
     group("section", "saving", parts)
 }
@@ -43,13 +45,13 @@ fn buttons(said: &UseStateHandle<String>, in_lab: bool, reopen: &Callback<()>) -
         html! {
             <label class="button">
                 <input type="file" class="visually-hidden" accept=".json" onchange={open} />
-                { "Open a file" }
+                { "Import file" }
             </label>
         },
-        elements::button("Save everything", Callback::from(|_| save_everything())),
+        elements::button("Export everything", Callback::from(|_| save_everything())),
     ];
     if in_lab {
-        buttons.insert(0, elements::button("Save this lab", Callback::from(|_| save_lab())));
+        buttons.insert(0, elements::button("Export this lab", Callback::from(|_| save_lab())));
     }
     buttons
 }
@@ -63,7 +65,8 @@ fn row(quarantined: &Quarantined, said: &UseStateHandle<String>) -> Html {
             browser::download(&format!("{name}.json"), &text);
         }
     });
-    let (name, said, question) = (quarantined.name.clone(), said.clone(), format!("Delete this for good? {words}"));
+    let (name, said, question) =
+        (quarantined.name.clone(), said.clone(), format!("Permanently delete this recovery copy? {words}"));
     let delete = Callback::from(move |_| {
         if gloo::dialogs::confirm(&question) {
             _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
@@ -112,14 +115,16 @@ fn open_file(event: &Event, say: &UseStateSetter<String>, reopen: &Callback<()>)
         if outcome.is_ok() {
             reopen.emit(());
         }
-        say.set(outcome.unwrap_or_else(|why| format!("{name} was not opened: {why}.")));
+        say.set(outcome.unwrap_or_else(|why| format!("Couldn't import {name}: {why}.")));
     };
     // A file that is too large is not read at all.
     if file.size() > MEGABYTES_MAX * 1_000_000 {
-        return finish(Err(format!("it is larger than {MEGABYTES_MAX} MB")));
+        return finish(Err(format!("the file is larger than the {MEGABYTES_MAX} MB limit")));
     }
     browser::read_text(&file, move |text| {
-        finish(text.ok_or_else(|| "the browser could not read it".to_owned()).and_then(|text| import_text(&text)));
+        finish(
+            text.ok_or_else(|| "your browser couldn't read the file".to_owned()).and_then(|text| import_text(&text)),
+        );
     });
 }
 
@@ -134,10 +139,11 @@ pub fn import_text(text: &str) -> Result<String, String> {
     match storage::import(&contents) {
         Ok(Some(address)) => {
             browser::go(&address.hash());
-            Ok("The file is open. If it has replaced a lab, Settings has a copy of that lab.".to_owned())
+            Ok("File imported. If it replaced a lab, you can find a recovery copy of that lab in Settings.".to_owned())
         }
         Ok(None) => {
-            Ok("Everything in the file is restored. If it has replaced a lab, or has one that cannot be opened, Settings has a copy of it."
+            Ok("Import complete. Any labs that were replaced or couldn't be opened are saved as recovery copies in \
+                Settings."
                 .to_owned())
         }
         Err(error) => Err(format!("{}. Nothing was lost", error.advice())),

@@ -32,10 +32,11 @@ impl StorageError {
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Blocked => {
-                "this browser does not let the page save anything. Allow cookies and site data for this site"
+                "your browser is blocking storage for this site. Allow cookies and site data to turn on saving"
             }
             Self::Full => {
-                "this browser has no room left for this site. In Settings, delete kept copies, or save everything to a file and then erase this browser's copy"
+                "browser storage for this site is full. To free up space, go to Settings and delete recovery copies, \
+                 or export everything and then erase it from this browser"
             }
         }
     }
@@ -43,7 +44,8 @@ impl StorageError {
     /// Returns what the learner is told in a lab.
     pub fn warning(self) -> String {
         format!(
-            "Your work is not saved: {}. You can continue, but save this lab to a file in Settings before you close or reload the page.",
+            "Your work isn't being saved: {}. You can keep working, but export this lab from Settings before you \
+             close or reload the page.",
             self.advice()
         )
     }

@@ -13,7 +13,8 @@ use crate::{
 };
 
 /// Said wherever a lab can be saved to a file.
-pub const READABLE: &str = "Whoever gets a saved lab can read the files in it and all that you typed into a shell, so use practice passwords only.";
+pub const READABLE: &str = "Anyone with an exported lab can read its files and everything you typed in a shell, so \
+    use only made-up passwords.";
 
 /// The file of several records.
 #[derive(Serialize)]

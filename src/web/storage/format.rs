@@ -11,15 +11,16 @@ pub const FORMAT: u32 = 1;
 /// Why the record cannot be read.
 pub fn check_format(tree: &Value, known: u32) -> Result<(), String> {
     match tree["format"].as_u64() {
-        Some(format) if format > known.into() => {
-            Err(format!("a later version of HSM Dojo wrote it (format {format}; this one reads {known})"))
-        }
+        Some(format) if format > known.into() => Err(format!(
+            "it was saved by a newer version of HSM Dojo (it uses format {format}, and this version supports up to \
+             format {known})"
+        )),
         Some(_) => Ok(()),
-        None => Err("it is damaged (it says no format)".to_owned()),
+        None => Err("the data is corrupted (the format number is missing)".to_owned()),
     }
 }
 
 /// Returns in words that a record is damaged.
 pub fn damaged(error: saved::Error) -> String {
-    format!("it is damaged ({error})")
+    format!("the data is corrupted ({error})")
 }

@@ -68,22 +68,23 @@ pub enum Contents {
 pub fn read_file(text: &str) -> Result<Contents, String> {
     let file = saved::parse(text).map_err(|error| not_json(text, &error))?;
     if file["program"].as_str() != Some(PROGRAM) {
-        return Err("HSM Dojo did not save it".to_owned());
+        return Err("it isn't an HSM Dojo file".to_owned());
     }
     match &file["records"] {
         _ if file["kind"] == "task" => Handout::read(text).map(Contents::Task),
         _ if file["kind"] == "result" => {
-            Err("it is a result. The first page leads to “For instructors”, where results are opened".to_owned())
+            Err("it's a result file. To open results, choose \"For instructors\" on the home page".to_owned())
         }
         Value::Null => read_lab(&file),
         records => {
             check_format(&file, SAVE_FORMAT)?;
             if records.as_object().is_some_and(|records| records.len() > RECORDS_MAX) {
                 return Err(format!(
-                    "it has more than {RECORDS_MAX} records, and no browser keeps so many. Choose another file"
+                    "it contains more than {RECORDS_MAX} records, which is more than a browser can store. Choose a \
+                     different file"
                 ));
             }
-            read_records(records).ok_or_else(|| "it is damaged (a record in it is no text)".to_owned())
+            read_records(records).ok_or_else(|| "the data is corrupted (one of the records isn't a string)".to_owned())
         }
     }
 }
@@ -93,13 +94,13 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         return Err(error.to_string());
     }
     if let Some(id) = file["start"]["lesson"].as_str().filter(|id| LabAddress::lesson(id).is_none()) {
-        return Err(format!("it is of the lesson {id:?}, which this version of HSM Dojo does not have"));
+        return Err(format!("it's for the lesson {id:?}, which isn't in this version of HSM Dojo"));
     }
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
-    let address =
-        LabAddress::of(lab.start()).ok_or("its lab does not start like any that this version of HSM Dojo has")?;
+    let address = LabAddress::of(lab.start())
+        .ok_or("the lab doesn't match any lesson or scenario in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
-        return Err("it is an examination that this browser has already, and an examination has no undo".to_owned());
+        return Err("this exam is already saved in this browser, and an exam can't be rolled back".to_owned());
     }
     let screens = match &file["screens"] {
         Value::Null => None,
@@ -109,7 +110,7 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         }
     };
     let attempts: Option<Vec<Dated>> =
-        saved::read_tree(&file["attempts"]).map_err(|error| format!("it is damaged (attempts.{error})"))?;
+        saved::read_tree(&file["attempts"]).map_err(|error| format!("the data is corrupted (attempts.{error})"))?;
     let attempts = attempts.into_iter().flatten().filter(|dated| dated.attempt.start == *lab.start()).collect();
     let carried = lab.own().cloned().map(|own| Handout { own, exam: address.exam() });
     // In one text, a lab that this browser had room for might no longer fit.
@@ -131,10 +132,12 @@ fn read_records(records: &Value) -> Option<Contents> {
 fn not_json(text: &str, error: &Error) -> String {
     match error {
         Error::NotJson(_) if text.trim_start().starts_with('{') => {
-            format!("it is damaged, or only a part of it was copied ({error}). Save or copy it once more")
+            format!("the file is corrupted or incomplete ({error}). Export or copy it again")
         }
-        Error::NotJson(_) => format!("it is no JSON, so HSM Dojo did not save it ({error}). Choose another file"),
-        _ => format!("{error}. Choose another file"),
+        Error::NotJson(_) => {
+            format!("it isn't valid JSON, so it can't be an HSM Dojo file ({error}). Choose a different file")
+        }
+        _ => format!("{error}. Choose a different file"),
     }
 }
 

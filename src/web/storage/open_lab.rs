@@ -157,8 +157,8 @@ impl OpenedLab {
         let Ok(Some(text)) = storage.read(&key) else { return };
         match SavedLab::read_parts(&text, chunks) {
             Ok(lab) if address.owns(lab.start()) => (self.lab, self.screens) = (resumed(lab, lesson), Vec::new()),
-            Ok(_) => self.quarantine(storage, &key, "The saved lab", "it belongs to another page"),
-            Err(error) => self.quarantine(storage, &key, "The saved lab", &error.to_string()),
+            Ok(_) => self.quarantine(storage, &key, "the saved lab", "it belongs to a different lesson or scenario"),
+            Err(error) => self.quarantine(storage, &key, "the saved lab", &error.to_string()),
         }
     }
 
@@ -169,10 +169,8 @@ impl OpenedLab {
         let has_lab = || storage.read(&lab_key(address)).is_ok_and(|lab| lab.is_some());
         match read_screens(storage, &address.name(), &text) {
             Ok((screens, left)) if has_lab() && self.record.may_save => (self.screens, self.left) = (screens, left),
-            Ok(_) => {
-                self.quarantine(storage, &key, "The terminal's earlier output", "the lab that it belongs to is missing")
-            }
-            Err(why) => self.quarantine(storage, &key, "The terminal's earlier output", &why),
+            Ok(_) => self.quarantine(storage, &key, "the saved terminal output", "the lab it belongs to is missing"),
+            Err(why) => self.quarantine(storage, &key, "the saved terminal output", &why),
         }
     }
 
@@ -180,7 +178,7 @@ impl OpenedLab {
         let key = undo_key(address);
         let Ok(Some(text)) = storage.read(&key) else { return };
         if let Err(error) = self.lab.load_undo_parts(&text, chunks) {
-            self.quarantine(storage, &key, "The undo history of this lab", &error.to_string());
+            self.quarantine(storage, &key, "this lab's undo history", &error.to_string());
         }
     }
 

@@ -117,7 +117,7 @@ pub fn read_progress() -> (ProgressBook, Option<String>) {
         Ok(None) => (ProgressBook::default(), None),
         Ok(Some(Ok(book))) => (book, None),
         Ok(Some(Err(why))) => {
-            let what = "Your progress in the lessons";
+            let what = "your lesson progress";
             (ProgressBook::default(), Some(quarantine_record(&storage, PROGRESS, what, &why).0))
         }
         Err(error) => (ProgressBook::default(), Some(error.warning())),

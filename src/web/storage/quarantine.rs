@@ -50,11 +50,11 @@ impl QuarantineReason {
     /// Returns the reason in words for the learner.
     pub const fn words(self) -> &'static str {
         match self {
-            Self::Unreadable => "could not be opened",
-            Self::Replaced => "replaced by a file",
-            Self::Tabs => "from two browser tabs",
-            Self::Failure => "copy from before a failure",
-            Self::Platform => "from before the learning platform began anew",
+            Self::Unreadable => "couldn't be opened",
+            Self::Replaced => "replaced by an import",
+            Self::Tabs => "edited in two tabs at once",
+            Self::Failure => "saved after a crash",
+            Self::Platform => "saved before the learning platform started a new attempt",
         }
     }
 }
@@ -127,13 +127,17 @@ pub fn quarantine_record(storage: &BrowserStorage, key: &str, what: &str, why: &
     match storage.quarantine_unreadable(key) {
         Ok(name) => (
             format!(
-                "{what} could not be opened: {why}. An unchanged copy is kept in this browser's storage under the name {name}. If a later version of HSM Dojo wrote it, reload the page to get the latest version. If you report the problem, add this copy."
+                "Couldn't open {what}: {why}. An unmodified copy is saved in browser storage as {name}. If the data \
+                 came from a newer version of HSM Dojo, reload the page to update. If you report this problem, attach \
+                 the copy."
             ),
             true,
         ),
         Err(_) => (
             format!(
-                "{what} could not be opened: {why}. There was no room for a copy, so it stays in this browser's storage under the name {key}, and your work is not saved over it. Free some storage of this site and reload the page."
+                "Couldn't open {what}: {why}. There wasn't enough space for a copy, so the original is still in \
+                 browser storage as {key}, and your new work won't be saved over it. Free up storage for this site, \
+                 then reload the page."
             ),
             false,
         ),

@@ -25,9 +25,11 @@ use crate::{
 /// Bytes from which a lab is too large to be written while the learner waits for an answer.
 const LARGE: usize = 200_000;
 
-const NO_ROOM_FOR_BOTH: &str = "There is no room to keep a copy of the other tab's work, so your work here is still not saved. Save this lab to a file, or free some storage of this site and try again.";
+const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the other tab's work, so your work in this \
+    tab still isn't being saved. Export this lab from Settings, or free up storage for this site and try again.";
 
-const ERASED: &str = "Another tab has erased or replaced what was saved of this lab. Your work here is no longer saved. To keep it, save this lab to a file and open that file.";
+const ERASED: &str = "Another tab erased or replaced this lab's saved data, so your work in this tab is no longer \
+    being saved. To keep it, export this lab from Settings and then import the file.";
 
 /// Who may write the records of a lab.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -147,18 +147,18 @@ pub fn screens_of(
     // A small record must not grow large by naming the same piece again and again.
     let repeats_a_piece = |keys: &Vec<ChunkKey>| has_repeats(keys.iter().map(|key| key.as_str().to_owned()));
     if has_repeats(screens.iter().map(|(id, _)| id.to_string())) || saved.sealed.values().any(repeats_a_piece) {
-        return Err("it is damaged (a part of it is named twice)".to_owned());
+        return Err("the data is corrupted (a section is listed twice)".to_owned());
     }
     for (id, screen) in &mut screens {
         for key in saved.sealed.get(id).into_iter().flatten().rev() {
-            let missing = || "it is damaged (a part of it is missing)".to_owned();
+            let missing = || "the data is corrupted (a section is missing)".to_owned();
             let text = piece(key).filter(|text| ChunkKey::of(text) == *key).ok_or_else(missing)?;
             screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(damaged)?);
         }
     }
     match screens.iter().chain(&saved.left.undone).all(|(_, screen)| screen.is_sound()) {
         true => Ok((screens, saved.left)),
-        false => Err("it is damaged (its blocks are out of order)".to_owned()),
+        false => Err("the data is corrupted (the output is out of order)".to_owned()),
     }
 }
 
