@@ -17,8 +17,8 @@ const { dataset } = document.currentScript;
 window.trustedTypes?.createPolicy('default', { createScriptURL: address => address === dataset.worker ? address : null });
 
 const run = async () => {
-    if (!document.getElementById('end')) throw new Error('Its end is missing. Copy or download it again.');
-    if (!window.DecompressionStream) throw new Error('This browser is too old for it. Take a version of 2024 or later.');
+    if (!document.getElementById('end')) throw new Error('The file is incomplete. Copy or download it again.');
+    if (!window.DecompressionStream) throw new Error('Your browser is too old. Use a version from 2024 or later.');
     const files = Object.fromEntries([...document.querySelectorAll('[data-file]')].map(file => [file.dataset.file, file.text]));
     window.fetch = answerWith(files, window.fetch);
     // The worker has no page, so it brings its program along.
@@ -32,6 +32,6 @@ document.addEventListener('DOMContentLoaded', () => run().catch(error => {
     const message = document.createElement('p');
     message.role = 'alert';
     message.className = 'loading';
-    message.append(`HSM Dojo cannot start from this file. ${error.message}`);
+    message.append(`HSM Dojo couldn't start from this file. ${error.message}`);
     document.getElementById('app').replaceChildren(message);
 }));

@@ -40,16 +40,16 @@
         const name = address.split('/').pop();
         try {
             const answer = await fetch(address, { cache: 'reload', signal: AbortSignal.timeout(4000) });
-            if (!answer.ok) return `The host answers ${answer.status} for ${name}.`;
-            if (answer.redirected) return `The host sends another page in place of ${name}, such as a page to sign in.`;
+            if (!answer.ok) return `The server returned HTTP ${answer.status} for ${name}.`;
+            if (answer.redirected) return `The server redirected ${name} to another page, possibly a sign-in page.`;
             const type = answer.headers.get('Content-Type');
             const isRefused = /\.(js|css)$/.test(name) && !/javascript|css/.test(type);
-            if (isRefused) return `The host gives ${name} the type ${type}, with which browsers do not use it.`;
+            if (isRefused) return `The server sent ${name} with the wrong content type (${type}), so your browser blocked it.`;
         } catch {
-            return `${name} does not arrive: there is no network, or the host does not answer.`;
+            return `Couldn't download ${name}. Either you're offline or the server isn't responding.`;
         }
         const isWhole = fetch(address, { cache: 'force-cache', integrity }).then(answer => answer.blob());
-        return isWhole.then(() => '', () => `${name} is cut off, damaged, or of another version of HSM Dojo.`);
+        return isWhole.then(() => '', () => `${name} is truncated, corrupted, or from a different version of HSM Dojo.`);
     };
 
     const reason = async () => {
@@ -57,9 +57,9 @@
         const faults = await Promise.all(files.map(fault));
         const page = await fetch('./', { cache: 'reload' }).then(answer => answer.text(), () => '');
         if (page.includes('HSM Dojo') && !page.includes(glue.getAttribute('src'))) {
-            return 'There is a new version of HSM Dojo. Load the page again to get it.';
+            return 'A new version of HSM Dojo is available. Reload the page to get it.';
         }
-        return faults.join(' ').trim() || 'Every file arrives now. Load the page again.';
+        return faults.join(' ').trim() || 'All of the files are available now. Reload the page.';
     };
 
     const make = (tag, ...parts) => {
@@ -77,8 +77,8 @@
             if (!kept.length) return [];
             const file = new Blob([JSON.stringify({ program: 'hsm-dojo', format: 1, records: Object.fromEntries(kept) })]);
             return [
-                make('p', 'What you did is not lost: this browser keeps it. Whoever gets a saved lab can read the files in it.'),
-                link('Save your work as a file', URL.createObjectURL(file), 'hsm-dojo-everything.json'),
+                make('p', 'Your work is still saved in this browser. If you download it, anyone with the download can read your lab files.'),
+                link('Download saved work', URL.createObjectURL(file), 'hsm-dojo-everything.json'),
             ];
         } catch {
             // This browser keeps nothing.
@@ -89,9 +89,9 @@
     const tell = what => {
         // The app has a page of its own for its failures.
         if (message || document.querySelector('.panic')) return;
-        const again = Object.assign(make('button', 'Load the page again'), { onclick: () => location.reload() });
-        const repair = make('p', 'If that does not help, ', Object.assign(make('a', 'remove the offline copy'), { href: 'repair.html' }), '.');
-        message = make('main', make('h1', 'HSM Dojo is not completely loaded'), make('p', what), again, ...savedWork(), repair);
+        const again = Object.assign(make('button', 'Reload page'), { onclick: () => location.reload() });
+        const repair = make('p', "If reloading doesn't help, ", Object.assign(make('a', 'remove the offline copy'), { href: 'repair.html' }), '.');
+        message = make('main', make('h1', "HSM Dojo didn't finish loading"), make('p', what), again, ...savedWork(), repair);
         Object.assign(message, { className: 'panic page', role: 'alert' });
         document.body.prepend(message);
         document.getElementById('app').hidden = true;
@@ -104,13 +104,13 @@
     };
 
     start().catch(error => {
-        tell('A part of the app is missing or damaged.');
+        tell('Part of the app is missing or corrupted.');
         message?.append(make('pre', error));
         explain();
     });
     setTimeout(() => {
         if (check()) return;
-        tell('A part of the app has not arrived. The network is slow, or the host does not answer.');
+        tell("Part of the app hasn't loaded yet. Either your connection is slow or the server isn't responding.");
         if (isStarted) explain();
         // A style sheet that is on its way keeps the browser from drawing anything, unless it is for another medium.
         if (isStyled()) return;

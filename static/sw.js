@@ -37,7 +37,7 @@ const receive = async (address, file) => {
     const answer = await fetch(address, { cache: 'reload', redirect: 'error' });
     const right = await checked(answer, file);
     if (right) return right;
-    const why = `the host answers ${answer.status} for ${address}, with something else than the file of this version`;
+    const why = `the server's response for ${address} (HTTP ${answer.status}) doesn't match this version of HSM Dojo`;
     throw answer.status < 500 ? new NotTheFile(why) : new Error(why);
 };
 
