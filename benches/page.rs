@@ -266,7 +266,7 @@ fn answers(page: &Page, times: usize, budget: f64) {
 fn rows() {
     let page = Page::open("#/sandbox?preset=big");
     page.wait_for("a page", || page.ask::<bool>("document.querySelector('main h1') !== null").then_some(()));
-    if page.prompt().is_none() && page.text().contains("There is nothing here") {
+    if page.prompt().is_none() && page.text().contains("Page not found") {
         println!("28,672 rows: skipped, the sandbox has no preset `big`");
         return;
     }

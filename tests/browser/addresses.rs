@@ -41,13 +41,13 @@ async fn an_unknown_address_gets_a_page_that_names_it_and_leads_home() {
     let page = TestPage::fresh("#/lesson/no-such-lesson").await;
     assert!(page.text("main").contains("#/lesson/no-such-lesson"));
     assert_eq!(page.get("main a").get_attribute("href").as_deref(), Some(HOME));
-    until("the title", || title().starts_with("Address not known")).await;
+    until("the title", || title().starts_with("Page not found")).await;
 }
 
 #[wasm_bindgen_test]
 async fn the_page_follows_the_address_and_the_history() {
     let page = TestPage::fresh(HOME).await;
-    assert!(page.text("main").contains("not affiliated"));
+    assert!(page.text("main").contains("isn't affiliated"));
     let window = web_sys::window().unwrap();
     window.location().set_hash("#/lesson/activate-linux").unwrap();
     until("the lesson", || page.find("[aria-label='Terminal']").is_some()).await;

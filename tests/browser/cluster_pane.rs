@@ -74,7 +74,7 @@ async fn one_tab_is_in_the_tab_order_and_arrow_keys_reach_the_others() {
     assert!(!wide());
     page.press("Files").await;
     assert!(wide(), "what needs more room has it");
-    page.get("[aria-label='Wide cluster pane']").dyn_into::<HtmlElement>().unwrap().click();
+    page.get("[aria-label='Expand cluster panel']").dyn_into::<HtmlElement>().unwrap().click();
     until_drawn().await;
     assert!(!wide());
 }
@@ -85,7 +85,7 @@ async fn the_picture_moves_once_for_each_event_and_describes_itself() {
     assert!(page.find(".pulse").is_none());
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
     assert!(page.find(".picture .bad .flash").is_some());
-    assert!(page.text(".picture").contains("login refused"));
+    assert!(page.text(".picture").contains("login failed"));
     let before = page.get(".picture .pulse");
     page.press("Audit log").await;
     assert!(before.is_connected(), "looking elsewhere plays nothing again");
@@ -106,7 +106,7 @@ async fn the_picture_moves_once_for_each_event_and_describes_itself() {
         picture
             .get_attribute("aria-label")
             .unwrap()
-            .contains("Number of HSMs: 1. With an open session: 1. With somebody logged in: 1.")
+            .contains("The cluster has 1 HSM: 1 with an open session, 1 with a user logged in,")
     );
     assert!(page.find("[style]").is_none(), "the security policy forbids styles in elements");
 }
@@ -125,7 +125,7 @@ async fn users_of_several_hsms_are_side_by_side_and_can_be_searched() {
     assert!(few < 200 && page.text("#panel-users .count").contains("of 1024 users"), "{few}");
     page.press("Show more").await;
     assert_eq!(rows(), 2 * few);
-    write(&page, "[aria-label='Find a user']", "ADMIN");
+    write(&page, "[aria-label='Search users']", "ADMIN");
     until_drawn().await;
     assert_eq!(rows(), 1);
 }
@@ -139,13 +139,13 @@ async fn the_table_of_several_hsms_can_be_turned_and_stays_so() {
         (0..rows.length()).filter_map(texts).collect::<Vec<_>>()
     };
     assert_eq!(table(&page), ["NameType10.0.2.910.0.3.1110.0.1.12", "adminCOadmin111", "app_userAUinternal222"]);
-    page.press("A row for each HSM").await;
+    page.press("One row per HSM").await;
     let turned = ["Nameadminapp_user", "TypeCOadminAUinternal", "10.0.2.912", "10.0.3.1112", "10.0.1.1212"];
     assert_eq!(table(&page), turned);
     let page = page.reload().await;
     assert_eq!(table(&page), turned);
-    assert_eq!(page.button("A row for each HSM").unwrap().get_attribute("aria-pressed").as_deref(), Some("true"));
-    page.press("A row for each HSM").await;
+    assert_eq!(page.button("One row per HSM").unwrap().get_attribute("aria-pressed").as_deref(), Some("true"));
+    page.press("One row per HSM").await;
     assert_eq!(table(&page).len(), 3);
 }
 
@@ -156,11 +156,11 @@ async fn the_audit_log_can_be_filtered_followed_and_copied() {
     assert_eq!(records(&page), 4);
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong", "loginHSM PRECO admin password"]).await;
     assert_eq!(records(&page), 7);
-    page.press("Failed only").await;
+    page.press("Failures only").await;
     assert_eq!(records(&page), 1);
     assert!(page.text("[aria-label='Audit records']").contains("RET_USER_LOGIN_FAILURE"));
-    page.press("Failed only").await;
-    write(&page, "[aria-label='Find in the audit log']", "cn_login");
+    page.press("Failures only").await;
+    write(&page, "[aria-label='Search the audit log']", "cn_login");
     until_drawn().await;
     assert_eq!(records(&page), 2);
     let raw = page.text("[aria-label='Audit records'] pre");
@@ -176,13 +176,15 @@ async fn the_audit_log_can_be_filtered_followed_and_copied() {
         Function::new_with_args("on, value", "Object.defineProperty(on, 'clipboard', { value, configurable: true })");
     define.call2(&JsValue::NULL, &navigator, &copied).unwrap();
     press(&page, "audit", "Copy").await;
-    until("the confirmation", || page.text("[aria-label='Cluster pane notices']") == "Copied. Number of records: 2.")
-        .await;
+    until("the confirmation", || page.text("[aria-label='Cluster panel messages']") == "Copied 2 records.").await;
     let text = Reflect::get(&web_sys::window().unwrap(), &"copied".into()).unwrap().as_string().unwrap();
     assert_eq!(text.matches("Sequence No").count(), 2);
     define.call2(&JsValue::NULL, &navigator, &JsValue::UNDEFINED).unwrap();
     press(&page, "audit", "Copy").await;
-    until("the refusal", || page.text("[aria-label='Cluster pane notices']").contains("does not let")).await;
+    until("the refusal", || {
+        page.text("[aria-label='Cluster panel messages']").contains("blocked access to the clipboard")
+    })
+    .await;
     Reflect::delete_property(navigator.unchecked_ref::<js_sys::Object>(), &"clipboard".into()).unwrap();
 }
 
@@ -219,7 +221,7 @@ async fn the_end_of_the_log_stays_in_view_until_follow_is_off() {
     page.submit(CMU).await;
     let second = followed();
     assert!(second > first, "{first} {second}");
-    page.press("Follow").await;
+    page.press("Auto-scroll").await;
     page.submit("loginHSM PRECO admin wrong").await;
     assert_eq!(followed(), second);
 }
@@ -228,7 +230,7 @@ async fn the_end_of_the_log_stays_in_view_until_follow_is_off() {
 async fn an_edited_file_is_what_cat_prints_until_undo() {
     let page = TestPage::fresh(SANDBOX).await;
     page.press("Files").await;
-    write(&page, "[aria-label='Find a file']", "mgmt_util.cfg");
+    write(&page, "[aria-label='Search files']", "mgmt_util.cfg");
     until_drawn().await;
     page.press("cloudhsm_mgmt_util.cfg").await;
     assert!(page.text("#panel-files pre").contains("\"hostname\": \"10.0.1.12\""));
@@ -249,7 +251,7 @@ async fn an_edited_file_is_what_cat_prints_until_undo() {
     assert!(page.button("Undo").unwrap().get_attribute("title").unwrap().contains(&format!("Edit {CONFIG}")));
     page.press("Undo").await;
     assert!(page.text("#panel-files pre").contains("10.0.1.12"));
-    page.press("Remove").await;
+    page.press("Delete").await;
     assert!(page.find("#panel-files pre").is_none());
     page.submit(&format!("cat {CONFIG}")).await;
     assert!(page.output().contains("No such file"));
@@ -260,8 +262,8 @@ async fn programs_cannot_be_edited() {
     let page = TestPage::fresh(SANDBOX).await;
     page.press("Files").await;
     page.press("cloudhsm_mgmt_util").await;
-    assert!(page.text(&panel("files")).contains("This is a program"));
-    assert!(page.button("Edit").is_none() && page.button("Remove").is_none());
+    assert!(page.text(&panel("files")).contains("This file is a program"));
+    assert!(page.button("Edit").is_none() && page.button("Delete").is_none());
     page.press("All files").await;
     assert!(page.button("customerCA.crt").is_some());
 }
@@ -277,7 +279,7 @@ async fn machine_files_are_there_at_once_and_device_certificates_after_the_fetch
     page.press("customerCA.crt").await;
     assert!(page.text("#panel-files pre").contains("BEGIN CERTIFICATE") && page.button("Edit").is_some());
     page.submit_all(&[CMU, "server 0", "getCert root.crt 1"]).await;
-    assert!(page.notes().contains("still fetching") && !page.output().contains("getCert Success"));
+    assert!(page.notes().contains("still loading") && !page.output().contains("getCert Success"));
     assert!(Certificates::new(ASSETS.replacen('A', "B", 1)).is_err() && assets::installed("root").is_none());
     let certificates = Certificates::new(ASSETS.to_owned()).unwrap();
     assert!(certificates.text("root").unwrap().starts_with("-----BEGIN CERTIFICATE-----"));
@@ -323,10 +325,10 @@ async fn text_files_are_uploaded_and_other_files_are_refused_with_a_message() {
     let page = TestPage::fresh(SANDBOX).await;
     page.press("Files").await;
     upload(&page, "big.txt", &[b'x'; 70_000]).await;
-    let said = || page.text("[aria-label='Cluster pane notices']");
+    let said = || page.text("[aria-label='Cluster panel messages']");
     assert!(said().contains("big.txt is too large") && said().contains("65536"), "{}", said());
     upload(&page, "key.der", &[0x30, 0x82, 0xff, 0]).await;
-    until("the refusal", || said().contains("key.der is not a text file")).await;
+    until("the refusal", || said().contains("Couldn't upload key.der. You can only upload text files")).await;
     assert!(page.button("Undo").unwrap().has_attribute("disabled"));
     upload(&page, "notes.txt", b"practice\n").await;
     until("the file", || page.button("notes.txt").is_some()).await;
@@ -340,7 +342,7 @@ async fn a_command_can_be_searched_and_put_into_the_terminal() {
     page.submit(CMU).await;
     page.press("Commands").await;
     assert_eq!(page.get(&panel("commands")).query_selector_all(".command").unwrap().length(), 29);
-    write(&page, "[aria-label='Find a command']", "LOGOUT");
+    write(&page, "[aria-label='Search commands']", "LOGOUT");
     until_drawn().await;
     assert_eq!(page.text("#panel-commands h3"), "logoutHSM");
     press(&page, "commands", "Insert").await;
@@ -427,7 +429,7 @@ async fn the_buttons_of_a_file_keep_their_elements() {
     assert!(all.is_connected() && all.text_content().as_deref() == Some("All files"));
     assert!(!cancel.is_connected(), "a second press removes nothing");
     assert_eq!(focused(), "file-edit");
-    page.press("Remove").await;
+    page.press("Delete").await;
     assert_eq!(focused(), "tab-files");
 }
 
@@ -469,7 +471,7 @@ async fn press_in_editor(page: &TestPage, key: &str, control: bool) -> bool {
 async fn the_editor_of_a_program_has_the_focus_until_it_ends() {
     let page = TestPage::fresh(SANDBOX).await;
     open_in(&page, "vi notes").await;
-    assert!(page.notes().contains("is open in the tab Files"), "{}", page.notes());
+    assert!(page.notes().contains("is open in the Files tab"), "{}", page.notes());
     editor(&page).set_value("one");
     page.press("Users").await;
     page.press("Files").await;
@@ -499,7 +501,7 @@ async fn the_browser_asks_before_an_edited_text_is_lost() {
     assert!(!asks(), "nothing was typed");
     editor(&page).set_value("one");
     assert!(asks());
-    page.press("Leave").await;
+    page.press("Discard").await;
     assert!(!asks());
 }
 
@@ -530,7 +532,7 @@ async fn the_keys_of_vi_and_nano_end_their_editors() {
         assert_eq!(focused(), "file-text", "{text:?} does not end it");
     }
     press_in_editor(&page, "x", true).await;
-    assert!(page.text("[aria-label='Cluster pane notices']").contains("has changes"));
+    assert!(page.text("[aria-label='Cluster panel messages']").contains("unsaved changes"));
 }
 
 #[wasm_bindgen_test]
@@ -543,7 +545,7 @@ async fn the_text_in_the_editor_of_a_program_is_there_after_a_reload() {
     let page = page.reload().await;
     assert_eq!(editor(&page).value(), "Captain Nemo");
     press_in_editor(&page, "x", true).await;
-    assert!(page.everything().contains("The text has changes"));
+    assert!(page.everything().contains("You have unsaved changes"));
     page.press("Save").await;
     page.submit("cat notes").await;
     assert!(page.output().ends_with("\nCaptain Nemo\n"), "{}", page.output());

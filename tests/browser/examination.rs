@@ -21,8 +21,8 @@ const CONNECT: &str = "Connect to the client instance";
 async fn neither_a_new_start_nor_an_older_file_removes_an_attempt() {
     let page = TestPage::fresh(LESSON).await;
     page.press(CONNECT).await;
-    let (lab, everything) = (download(&page, "Save this lab").await, download(&page, "Save everything").await);
-    page.press("Give me a hint").await;
+    let (lab, everything) = (download(&page, "Export this lab").await, download(&page, "Export everything").await);
+    page.press("Hint").await;
     page.press("Start over").await;
     let page = page.reload().await;
     page.submit_all(&["pwd", "ls"]).await;
@@ -43,7 +43,7 @@ async fn neither_a_new_start_nor_an_older_file_removes_an_attempt() {
 async fn the_file_of_a_lab_takes_its_attempt_to_another_browser() {
     let page = TestPage::fresh(LESSON).await;
     page.submit("pwd").await;
-    let file = download(&page, "Save this lab").await;
+    let file = download(&page, "Export this lab").await;
     page.close().await;
     let page = TestPage::fresh("#/").await;
     import_text(&file).unwrap();
@@ -62,7 +62,7 @@ async fn a_result_needs_an_attempt_and_a_name() {
     page.submit("pwd").await;
     browser::go("#/result/activate-linux");
     sees(&page, "Your name").await;
-    page.press("Save as a file").await;
+    page.press("Download result").await;
     sees(&page, "Enter your name first.").await;
 }
 
@@ -74,12 +74,12 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
     browser::go(EXAM);
     sees(&page, "You have 30 minutes.").await;
     assert!(page.find("[aria-label='Terminal']").is_none());
-    page.press("Begin").await;
+    page.press("Start exam").await;
     in_lab(&page).await;
     let page = page.reload().await;
     page.press(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin Wrong-one1"]).await;
-    for help in ["Show me", "Give me a hint", "Undo", "Start over"] {
+    for help in ["Show me", "Hint", "Undo", "Start over"] {
         assert!(page.button(help).is_none(), "{help}");
     }
     assert!(
@@ -87,16 +87,16 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
             && page.find(".missing").is_none()
             && page.text("[role=timer]").ends_with(" left")
     );
-    assert!(import_text(&download(&page, "Save this lab").await).unwrap_err().contains("has no undo"));
+    assert!(import_text(&download(&page, "Export this lab").await).unwrap_err().contains("can't be rolled back"));
     for helping in [LESSON, "#/result/activate-linux", "#/lesson/activate-linux?exam=31"] {
         browser::go(helping);
-        until("the examination again", || browser::hash() == EXAM && page.button("Hand in").is_some()).await;
+        until("the examination again", || browser::hash() == EXAM && page.button("Submit").is_some()).await;
         in_lab(&page).await;
     }
-    page.press("Hand in").await;
-    sees(&page, "Result of the examination").await;
+    page.press("Submit").await;
+    sees(&page, "Exam result").await;
     browser::go("#/lesson/activate-linux?exam=31");
-    sees(&page, "That one counts").await;
+    sees(&page, "Only that first exam counts").await;
     browser::go(EXAM);
     until("the result again", || browser::hash() == "#/result/activate-linux").await;
     let (result, text) = hand_in(&page, ID, "Ann").await;
@@ -109,10 +109,10 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
 #[wasm_bindgen_test]
 async fn an_examination_ends_with_its_time_also_if_nothing_was_typed() {
     let page = TestPage::fresh(EXAM).await;
-    page.press("Begin").await;
+    page.press("Start exam").await;
     in_lab(&page).await;
     other_tab_writes(SITTING, r#"{"format":1,"value":{"began":1000,"is_over":false}}"#);
-    sees(&page, "Result of the examination").await;
+    sees(&page, "Exam result").await;
     assert!(page.text(".verdict") == "0 of 5 steps" && record(SITTING).unwrap().contains(r#""is_over":true"#));
 }
 
@@ -120,11 +120,11 @@ async fn an_examination_ends_with_its_time_also_if_nothing_was_typed() {
 async fn an_examination_can_be_handed_in_where_nothing_is_stored() {
     let (_yes, page) = (agreeing(), TestPage::fresh(EXAM).await);
     let _full = full_for("true");
-    page.press("Begin").await;
+    page.press("Start exam").await;
     in_lab(&page).await;
     page.submit("pwd").await;
-    page.press("Hand in").await;
-    sees(&page, "Result of the examination").await;
+    page.press("Submit").await;
+    sees(&page, "Exam result").await;
     assert_eq!(hand_in(&page, ID, "Ann").await.0.attempts[0].claim.commands, 1);
 }
 
@@ -137,6 +137,6 @@ async fn a_wrong_examination_is_no_exercise_with_help() {
         "#/lesson/users?exam=3o",
         "#/sandbox?exam=5",
     ] {
-        assert_eq!(TestPage::fresh(address).await.text("h1"), "There is nothing here", "{address}");
+        assert_eq!(TestPage::fresh(address).await.text("h1"), "Page not found", "{address}");
     }
 }

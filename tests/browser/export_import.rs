@@ -54,7 +54,7 @@ async fn a_lab_can_be_exported_and_imported() {
     page.press("Connect to the client instance").await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
     let (prompt, output) = (page.prompt(), page.output());
-    let (name, file) = offered(&page, "Save this lab").await;
+    let (name, file) = offered(&page, "Export this lab").await;
     assert_eq!(name, "hsm-dojo-activate-linux.json");
     assert!(file.contains("\"program\":\"hsm-dojo\",\"format\":1"), "{file}");
     assert!(!file.contains("admin password"), "{file}");
@@ -62,7 +62,7 @@ async fn a_lab_can_be_exported_and_imported() {
     page.submit("pwd").await;
     let replaced = record("hsm-dojo.1.lab.activate-linux").unwrap();
     choose(&page, &file).await;
-    assert!(said(&page).contains("The file is open"), "{}", said(&page));
+    assert!(said(&page).contains("File imported"), "{}", said(&page));
     assert_eq!(page.prompt(), prompt);
     assert_eq!(page.output(), output.replace("admin password", "admin ********"));
     let quarantined = record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.replaced").unwrap();
@@ -78,7 +78,7 @@ async fn a_lab_can_be_exported_and_imported() {
 async fn file_with(line: &str) -> String {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit(line).await;
-    let (_, file) = offered(&page, "Save this lab").await;
+    let (_, file) = offered(&page, "Export this lab").await;
     page.close().await;
     file
 }
@@ -93,7 +93,7 @@ async fn a_lab_from_a_file_is_seen_and_saved_where_the_open_one_was_not_saved() 
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /opt").await;
     choose(&page, &file).await;
-    assert!(said(&page).contains("no room"), "{}", said(&page));
+    assert!(said(&page).contains("storage for this site is full"), "{}", said(&page));
     assert_eq!(stored(), [(LAB.to_owned(), "damaged".to_owned())]);
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 opt]$ ");
     drop(full);
@@ -116,7 +116,7 @@ async fn a_lab_of_the_native_program_with_a_fixed_clock_opens() {
     assert_ne!(native, file);
     let page = TestPage::fresh(LESSON).await;
     choose(&page, &native).await;
-    assert!(said(&page).contains("The file is open"), "{}", said(&page));
+    assert!(said(&page).contains("File imported"), "{}", said(&page));
 }
 
 #[wasm_bindgen_test]
@@ -125,8 +125,8 @@ async fn a_lab_that_was_erased_goes_on_from_its_file() {
     page.submit("cd /").await;
     storage().clear().unwrap();
     page.submit("pwd").await;
-    assert!(page.notes().contains("save this lab to a file and open that"), "{}", page.notes());
-    let (_, file) = offered(&page, "Save this lab").await;
+    assert!(page.notes().contains("export this lab from Settings and then import"), "{}", page.notes());
+    let (_, file) = offered(&page, "Export this lab").await;
     choose(&page, &file).await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
     let imported = record(LAB).unwrap();
@@ -139,7 +139,7 @@ async fn a_lab_that_was_erased_goes_on_from_its_file() {
 async fn the_file_of_another_lab_opens_that_lab() {
     let page = TestPage::fresh("#/sandbox?preset=three-hsms").await;
     page.submit(CMU).await;
-    let (_, file) = offered(&page, "Save this lab").await;
+    let (_, file) = offered(&page, "Export this lab").await;
     page.close().await;
     let page = TestPage::fresh("#/").await;
     choose(&page, &file).await;
@@ -152,7 +152,7 @@ async fn the_file_of_another_lab_opens_that_lab() {
 async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    let (_, good) = offered(&page, "Save this lab").await;
+    let (_, good) = offered(&page, "Export this lab").await;
     let before = stored();
     let changed = |from: &str, to: &str| {
         assert!(good.contains(from), "{from}");
@@ -163,29 +163,29 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
     let many: Vec<_> = keys.iter().map(|key| (key.as_str(), "")).collect();
     for (text, words) in [
         (deep, "nested deeper"),
-        (good[..good.len() / 2].to_owned(), "only a part"),
-        (good.clone() + "}", "damaged"),
+        (good[..good.len() / 2].to_owned(), "corrupted or incomplete"),
+        (good.clone() + "}", "corrupted"),
         (String::new(), "at line 1 column 0"),
-        ("\u{fffd}PNG\u{0}".to_owned(), "no JSON"),
-        ("[1, 2]".to_owned(), "did not save it"),
-        ("{\"program\":\"other\"}".to_owned(), "did not save it"),
+        ("\u{fffd}PNG\u{0}".to_owned(), "isn't valid JSON"),
+        ("[1, 2]".to_owned(), "isn't an HSM Dojo file"),
+        ("{\"program\":\"other\"}".to_owned(), "isn't an HSM Dojo file"),
         (changed("\"format\":1", "\"format\":2"), "a part of a lab"),
-        (changed("\"format\":1", "\"format\":4"), "a later version"),
-        ("{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(), "a later version"),
-        (changed("\"format\":1", "\"format\":99999999999"), "a later version"),
+        (changed("\"format\":1", "\"format\":4"), "a newer version"),
+        ("{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(), "a newer version"),
+        (changed("\"format\":1", "\"format\":99999999999"), "a newer version"),
         (changed("\"lesson\":null", "\"lesson\":\"activate-moon\""), "activate-moon"),
         (changed("\"lesson\":null", "\"lesson\":\"activate-linux\""), "damaged"),
         (changed("\"users\":[", "\"users\":[7,"), "damaged"),
-        (changed("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"), "a later version"),
-        (changed("\"screens\":{", "\"screens\":[],\"was\":{"), "damaged"),
-        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{\"hsm-dojo.1.x\":7}}".to_owned(), "no text"),
-        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":7}".to_owned(), "no text"),
+        (changed("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"), "a newer version"),
+        (changed("\"screens\":{", "\"screens\":[],\"was\":{"), "corrupted"),
+        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{\"hsm-dojo.1.x\":7}}".to_owned(), "isn't a string"),
+        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":7}".to_owned(), "isn't a string"),
         (everything(&many), "more than 10000 records"),
-        (" ".repeat(12_000_001), "larger than 12 MB"),
+        (" ".repeat(12_000_001), "larger than the 12 MB limit"),
     ] {
         choose(&page, &text).await;
         assert!(said(&page).contains(words), "{words}: {}", said(&page));
-        assert!(said(&page).starts_with("chosen.json was not opened"), "{}", said(&page));
+        assert!(said(&page).starts_with("Couldn't import chosen.json"), "{}", said(&page));
         assert_eq!(stored(), before, "{words}");
         page.press("Dismiss").await;
     }
@@ -196,13 +196,13 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
 async fn without_room_for_quarantine_an_import_changes_nothing() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("pwd").await;
-    let (_, file) = offered(&page, "Save this lab").await;
+    let (_, file) = offered(&page, "Export this lab").await;
     page.submit("cd /").await;
     page.close().await;
     let before = stored();
     for full in ["key.includes('aside')", "key.includes('.1.lab.') && !key.includes('aside')", "true"] {
         let full = full_for(full);
-        assert!(settings::import_text(&file).unwrap_err().contains("no room"));
+        assert!(settings::import_text(&file).unwrap_err().contains("storage for this site is full"));
         drop(full);
         assert_eq!(stored(), before);
     }
@@ -219,7 +219,7 @@ async fn everything_can_be_exported_and_imported_as_one_file() {
     page.close().await;
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /").await;
-    let (name, file) = offered(&page, "Save everything").await;
+    let (name, file) = offered(&page, "Export everything").await;
     assert_eq!(name, "hsm-dojo-everything.json");
     page.close().await;
     storage().remove_item("of-another-app").unwrap();
@@ -229,7 +229,7 @@ async fn everything_can_be_exported_and_imported_as_one_file() {
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /tmp").await;
     choose(&page, &file).await;
-    assert!(said(&page).contains("is restored"), "{}", said(&page));
+    assert!(said(&page).contains("Import complete"), "{}", said(&page));
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
     page.close().await;
     assert!(record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).is_some(), "the lab of this browser is quarantined");
@@ -265,8 +265,8 @@ async fn quarantined_texts_are_listed_and_can_be_downloaded_or_deleted() {
     storage().set_item(LAB, "unreadable").unwrap();
     let page = TestPage::open(SANDBOX).await;
     page.press("Settings").await;
-    let list = page.text("[aria-label='Kept copies']");
-    assert!(list.contains("lab.sandbox.activation.linux.1: could not be opened, 1 KB"), "{list}");
+    let list = page.text("[aria-label='Recovery copies']");
+    assert!(list.contains("lab.sandbox.activation.linux.1: couldn't be opened, 1 KB"), "{list}");
     let title = "lab.sandbox.activation.linux.1";
     let (name, text) = offered(&page, &format!("Download {title}")).await;
     assert_eq!((name, text), (format!("hsm-dojo.aside.{LAB}.1.json"), "unreadable".to_owned()));
@@ -277,7 +277,7 @@ async fn quarantined_texts_are_listed_and_can_be_downloaded_or_deleted() {
         drop(asked);
         assert_eq!(stored().len(), left, "{answer}");
     }
-    assert!(page.find("[aria-label='Kept copies']").is_none(), "the list is gone with its last item");
+    assert!(page.find("[aria-label='Recovery copies']").is_none(), "the list is gone with its last item");
 }
 
 #[wasm_bindgen_test]
@@ -296,9 +296,9 @@ async fn the_list_of_kept_copies_reads_none_of_them() {
     let refusing = Override::of(&prototype, "getItem", |real| refuse.call1(&JsValue::NULL, real).unwrap());
     let page = TestPage::open(SANDBOX).await;
     page.press("Settings").await;
-    let list = page.text("[aria-label='Kept copies']");
+    let list = page.text("[aria-label='Recovery copies']");
     drop(refusing);
-    assert!(list.contains("could not be opened, 1235 KB"), "{list}");
+    assert!(list.contains("couldn't be opened, 1235 KB"), "{list}");
     storage().clear().unwrap();
 }
 

@@ -47,11 +47,9 @@ async fn press(page: &TestPage, name: &str) {
 async fn a_chosen_fault_affects_the_tools_until_undo() {
     let page = opened("three-hsms").await;
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
-    let refuses = "about to refuse its next operation (invalid-input)";
+    let refuses = "will reject its next operation (invalid-input)";
     choose(&page, "Condition", SECOND, refuses).await;
-    assert!(
-        page.notes().contains("10.0.3.11 is about to refuse its next operation (invalid-input). You can undo this.")
-    );
+    assert!(page.notes().contains("10.0.3.11 will reject its next operation (invalid-input). You can undo this."));
     assert_eq!(chosen(&page, "Condition", SECOND), refuses);
     page.submit_all(&["changePswd CO admin new12345", "y"]).await;
     assert!(page.output().contains("changePswd failed: HSM Error: Invalid input data/params"));
@@ -66,19 +64,19 @@ async fn a_chosen_fault_affects_the_tools_until_undo() {
 #[wasm_bindgen_test]
 async fn the_picture_says_which_hsm_does_not_answer() {
     let page = opened("three-hsms").await;
-    assert!(!page.text(".picture").contains("no answer"));
+    assert!(!page.text(".picture").contains("unreachable"));
     choose(&page, "Condition", SECOND, "unreachable").await;
-    assert!(page.text(".picture .fault").contains("no answer"));
+    assert!(page.text(".picture .fault").contains("unreachable"));
     let label = || page.get(".picture").get_attribute("aria-label").unwrap();
-    assert!(label().contains("Slow or unreachable: 1."), "{}", label());
+    assert!(label().contains("1 HSM is slow or unreachable."), "{}", label());
     page.press("Users").await;
-    assert!(page.text("#panel-users").contains("2 users, no answer. Last"));
+    assert!(page.text("#panel-users").contains("2 users, unreachable. Last event"));
     page.press("Faults").await;
     // A planned fault is added to the condition that lasts.
-    choose(&page, "Condition", SECOND, "about to lose the connection after its next operation is done").await;
-    assert!(page.text(".picture .fault").contains("no answer"));
+    choose(&page, "Condition", SECOND, "will drop the connection after performing its next operation").await;
+    assert!(page.text(".picture .fault").contains("unreachable"));
     choose(&page, "Condition", SECOND, "healthy").await;
-    choose(&page, "Condition", SECOND, "about to lose the connection after its next operation is done").await;
+    choose(&page, "Condition", SECOND, "will drop the connection after performing its next operation").await;
     assert!(page.find(".picture .fault").is_none(), "what is still to come is no news");
 }
 
@@ -91,8 +89,8 @@ async fn users_log_in_elsewhere_and_hsms_are_added_and_removed() {
     page.press("Users").await;
     assert!(page.text("#panel-users").contains("admin logged in elsewhere"));
     page.press("Faults").await;
-    choose(&page, "Logged in elsewhere", "10.0.2.9", "nobody").await;
-    assert!(page.notes().contains("10.0.2.9 has nobody logged in elsewhere"));
+    choose(&page, "Logged in elsewhere", "10.0.2.9", "no one").await;
+    assert!(page.notes().contains("10.0.2.9 has no users logged in from another session"));
     page.press("Add an HSM from a backup").await;
     assert_eq!(chosen(&page, "Condition", "10.0.1.11"), "healthy");
     for address in ["10.0.2.9", SECOND, "10.0.1.12", "10.0.1.11"] {

@@ -64,6 +64,6 @@ pub async fn hand_in(page: &TestPage, id: &str, name: &str) -> (ResultFile, Stri
     browser::go(&format!("#/result/{id}"));
     sees(page, "Your name").await;
     fill(page, "Your name", name).await;
-    let text = download(page, "Save as a file").await;
+    let text = download(page, "Download result").await;
     (ResultFile::read(&text).unwrap().result, text)
 }

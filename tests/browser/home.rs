@@ -36,7 +36,7 @@ async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
     assert_eq!(links(&main, ".lesson-group:first-of-type .lesson-card a"), old);
     let firsts: Vec<_> = [&old, &new, &road].map(|path| path[0].clone()).into();
     assert_eq!(links(&main, ".begin .primary"), firsts);
-    assert!(page.text("main").starts_with("A simulator for activating and running AWS CloudHSM clusters"));
+    assert!(page.text("main").starts_with("Practice activating and managing AWS CloudHSM clusters"));
     assert!(page.find(".next-step").is_none());
     assert!(page.text(".lesson-group:first-of-type").contains("end of support"));
     assert_eq!(links(&main, ".besides .beside:first-child a"), ["#/lesson/shell-basics"]);
@@ -45,7 +45,7 @@ async fn lessons_are_grouped_by_client_and_each_group_has_a_beginning() {
     page.press("Connect to the client instance").await;
     page.close().await;
     let page = TestPage::open("#/").await;
-    assert_eq!(page.text(".next-step .eyebrow"), "Your path with CMU");
+    assert_eq!(page.text(".next-step .eyebrow"), "CMU lessons");
     assert_eq!(page.text(".next-step a"), "Continue: Activate a cluster from Windows");
 }
 
@@ -77,6 +77,6 @@ async fn a_number_gives_everybody_the_same_drills() {
         write(&page, ".drill-number input", text);
         until_drawn().await;
         assert_eq!(drills(), *shown, "{text}");
-        assert_eq!(page.text(".beside [role=status]").contains("no number"), text == "47x");
+        assert_eq!(page.text(".beside [role=status]").contains("isn't a valid drill number"), text == "47x");
     }
 }

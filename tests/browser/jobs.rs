@@ -26,7 +26,7 @@ const WORKER: &str = "return class extends EventTarget {
 }";
 
 /// What the page says while a command waits in vain.
-const STUCK: &str = "The command waits for the part of HSM Dojo that makes keys and signatures.";
+const STUCK: &str = "This command needs HSM Dojo's cryptography module";
 
 /// The workers that the page has started. Timers of a second and more run out when the test says so.
 struct Workers {

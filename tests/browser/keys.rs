@@ -8,7 +8,7 @@ use crate::test_page::{CMU, CMU_PROMPT, TestPage, until_drawn};
 #[wasm_bindgen_test]
 async fn typed_characters_go_to_the_terminal_from_any_focus() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    let button = page.button("Give me a hint").unwrap();
+    let button = page.button("Hint").unwrap();
     let press = |key: &str| {
         button.focus().unwrap();
         let init = web_sys::KeyboardEventInit::new();

@@ -46,12 +46,12 @@ async fn a_step_that_is_done_can_be_read_again() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.press(CONNECT).await;
     let step = "[data-step='connect']";
-    assert!(!page.text(step).contains("What this step said"));
+    assert!(!page.text(step).contains("Step instructions"));
     page.get(&format!("{step} summary")).unchecked_into::<web_sys::HtmlElement>().click();
-    until("its text", || page.text(step).contains("What this step said")).await;
+    until("its text", || page.text(step).contains("Step instructions")).await;
     assert!(page.find(&format!("{step} .prose p")).is_some());
     page.get(&format!("{step} summary")).unchecked_into::<web_sys::HtmlElement>().click();
-    until("the title alone", || !page.text(step).contains("What this step said")).await;
+    until("the title alone", || !page.text(step).contains("Step instructions")).await;
 }
 
 #[wasm_bindgen_test]
@@ -59,9 +59,9 @@ async fn hints_come_one_by_one_and_start_over_with_the_next_step() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let hints = || page.get("[aria-label='Hints']").child_element_count();
     assert_eq!(hints(), 0);
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     assert_eq!(hints(), 1);
-    page.button("Give me hint 2 of 3").unwrap().click();
+    page.button("Hint 2 of 3").unwrap().click();
     until_drawn().await;
     assert_eq!(hints(), 2);
     page.press(CONNECT).await;
@@ -86,7 +86,7 @@ async fn a_coachs_note_is_shown_and_can_be_dismissed() {
     page.submit_all(&[CMU, "loginHSM PRECO admin wrong"]).await;
     assert!(page.notes().contains("Coach"), "{}", page.notes());
     assert!(!page.output().contains("Coach"));
-    page.get("[aria-label='Dismiss this note']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
+    page.get("[aria-label='Dismiss message']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
     until_drawn().await;
     assert_eq!(page.notes(), "");
     assert!(page.text(".hsm").contains("1 of 6"));
@@ -101,7 +101,7 @@ async fn a_dead_end_offers_undo_and_reset() {
         page.submit("loginHSM PRECO admin wrong").await;
     }
     assert!(page.text(".hsm").contains("locked"));
-    page.press("Undo the last command").await;
+    page.press("Undo last command").await;
     assert!(!page.text(".hsm").contains("locked"));
     assert!(page.notes().contains("Undone"));
 }
@@ -137,14 +137,14 @@ async fn the_first_hint_explains_the_situation() {
     page.press(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password", "quit"]).await;
     assert!(page.button("Show me").is_some());
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     let hints = || page.text("[aria-label='Hints']");
-    assert!(hints().starts_with("Where you are now") && hints().contains("in the shell"), "{}", hints());
+    assert!(hints().starts_with("Where things stand") && hints().contains("in the shell"), "{}", hints());
     page.submit(CMU).await;
     assert_eq!(hints(), "", "what no longer fits goes");
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     assert!(hints().contains("Nobody is logged in"), "{}", hints());
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     assert!(hints().contains("the type it has"), "then the step's own: {}", hints());
 }
 
@@ -156,17 +156,17 @@ async fn show_me_types_every_step_to_the_end_and_leaves_no_line_in_the_history()
         let before = page.text("[aria-label='Lesson progress']");
         page.press("Show me").await;
         until("the next step", || page.text("[aria-label='Lesson progress']") != before).await;
-        until("quiet", || page.button("Stop showing").is_none()).await;
+        until("quiet", || page.button("Stop demo").is_none()).await;
         shown += 1;
     }
     assert_eq!(shown, 8);
     assert_eq!(page.text("[aria-label='Cluster state']"), "ACTIVE");
-    assert!(page.text(".shown").contains("the password of admin: Kiyomizu7"), "{}", page.text(".shown"));
+    assert!(page.text(".shown").contains("the password for admin to Kiyomizu7"), "{}", page.text(".shown"));
     page.key("ArrowUp");
     until_drawn().await;
     assert_eq!(page.input().value(), "");
     let result = page.text("[aria-label='Lesson result']");
-    assert!(result.contains("Shown to you") && !result.contains("Commands"), "{result}");
+    assert!(result.contains("Completed by Show me") && !result.contains("Commands"), "{result}");
 }
 
 #[wasm_bindgen_test]
@@ -203,7 +203,7 @@ async fn a_demonstration_stops_at_its_button_at_escape_and_at_a_key() {
     let typing = || page.input().value().starts_with('s');
     for stop in ["button", "Escape", "x", "ArrowUp", "paste"] {
         page.press("Show me").await;
-        assert!(page.notes().contains("Show me types"), "{}", page.notes());
+        assert!(page.notes().contains("Demonstrating"), "{}", page.notes());
         until("something typed", typing).await;
         match stop {
             "button" => page.press("Stop").await,
@@ -211,7 +211,7 @@ async fn a_demonstration_stops_at_its_button_at_escape_and_at_a_key() {
             key => _ = page.key(key),
         }
         until_drawn().await;
-        assert!(page.button("Stop showing").is_none(), "{stop}");
+        assert!(page.button("Stop demo").is_none(), "{stop}");
         assert_eq!((page.input().value().as_str(), page.output().as_str()), ("", ""), "{stop}");
     }
     assert_eq!(page.step("connect"), "current");
@@ -222,35 +222,35 @@ async fn a_line_of_the_lesson_is_put_into_the_terminal_with_its_placeholder_sele
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.press(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
-    page.get(".current-step [aria-label^='Type it']").unchecked_into::<web_sys::HtmlElement>().click();
+    page.get(".current-step [aria-label^='Insert']").unchecked_into::<web_sys::HtmlElement>().click();
     until_drawn().await;
     let input = page.input();
     assert_eq!(input.value(), "changePswd PRECO admin <NewPassword>");
     assert_eq!((input.selection_start().unwrap(), input.selection_end().unwrap()), (Some(23), Some(36)));
     page.submit("changePswd PRECO admin -hpswd").await;
-    page.get(".current-step [aria-label^='Type it']").unchecked_into::<web_sys::HtmlElement>().click();
+    page.get(".current-step [aria-label^='Insert']").unchecked_into::<web_sys::HtmlElement>().click();
     until_drawn().await;
     assert_eq!(page.input().value(), "", "no command becomes a password");
-    assert!(page.notes().contains("waits for a password"));
+    assert!(page.notes().contains("waiting for a password"));
 }
 
 #[wasm_bindgen_test]
 async fn lines_for_a_real_shell_can_only_be_copied() {
     let page = TestPage::fresh("#/lesson/automation").await;
     assert!(page.find(".intro [aria-label^='Copy']").is_some());
-    assert!(page.find(".intro [aria-label^='Type it']").is_none());
+    assert!(page.find(".intro [aria-label^='Insert']").is_none());
 }
 
 #[wasm_bindgen_test]
 async fn an_irreversible_step_warns_before_it_is_done() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let item = "[data-step='change-password']";
-    assert!(page.text(item).contains("cannot be undone"));
+    assert!(page.text(item).contains("can't be undone"));
     page.press(CONNECT).await;
     page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
-    assert!(page.text(".current-step").contains("Cannot be undone on real hardware."));
+    assert!(page.text(".current-step").contains("You can't undo this on a real cluster."));
     page.submit_all(&["changePswd PRECO admin new-one-1", "y"]).await;
-    assert!(!page.text(item).contains("cannot be undone"));
+    assert!(!page.text(item).contains("can't be undone"));
 }
 
 #[wasm_bindgen_test]
@@ -271,7 +271,7 @@ async fn undo_can_go_back_to_any_command_and_redo_forward() {
 #[wasm_bindgen_test]
 async fn the_result_lists_counts_and_what_the_mistakes_teach() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     page.press(CONNECT).await;
     let lines = [CMU, "loginHSM PRECO admin wrong", "loginHSM PRECO admin wrong", "loginHSM PRECO admin password"];
     page.submit_all(&lines).await;
@@ -279,7 +279,7 @@ async fn the_result_lists_counts_and_what_the_mistakes_teach() {
     let page = page.reload().await;
     page.submit_all(&["loginHSM PRECO admin password", "changePswd PRECO admin new-one-1", "y", "quit"]).await;
     let result = || page.text("[aria-label='Lesson result']");
-    for part in ["Commands7", "Hints1", "Undone1", "SkippedLook at the users", "counted", "2 times"] {
+    for part in ["Commands7", "Hints1", "Undos1", "SkippedLook at the users", "counted", "2 times"] {
         assert!(result().contains(part), "{part}: {}", result());
     }
     page.press("Try again").await;
@@ -295,7 +295,7 @@ async fn without_assistance_there_is_no_coach_and_no_completion() {
     page.write("listU");
     assert!(page.key("Tab"), "Tab is the browser's");
     assert_eq!(page.input().value(), "listU");
-    page.press("Give me a hint").await;
+    page.press("Hint").await;
     assert_eq!(page.get("[aria-label='Hints']").child_element_count(), 1);
 }
 
@@ -316,7 +316,7 @@ fn focused() -> String {
 #[wasm_bindgen_test]
 async fn a_button_that_disappears_leaves_the_focus_in_the_lesson() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    for label in ["Give me a hint", "Give me hint 2 of 3", "Give me hint 3 of 3"] {
+    for label in ["Hint", "Hint 2 of 3", "Hint 3 of 3"] {
         page.press(label).await;
     }
     assert_eq!(focused(), "hints");
@@ -341,7 +341,7 @@ async fn the_end_is_announced_once_and_shown_above_the_terminal() {
     assert!(said().starts_with("Lesson complete. Step 8 of 8: "), "{}", said());
     assert!(page.text(".step-now").starts_with("Lesson complete. Step 8 of 8"), "{}", page.text(".step-now"));
     page.press("Skip").await;
-    assert_eq!(said(), "No step is left.");
+    assert_eq!(said(), "No steps remaining.");
     assert!(page.text(".step-now").starts_with("Lesson complete"), "{}", page.text(".step-now"));
     assert!(page.find("[aria-label='Lesson result'][role='status']").is_none(), "it is not said twice");
 }
@@ -354,7 +354,7 @@ async fn an_open_step_says_what_is_missing_once_it_was_tried() {
     page.press("Skip").await;
     assert!(page.find(".missing").is_none(), "nothing was tried");
     page.submit("loginHSM PRECO admin wrong-one").await;
-    assert!(page.text(".missing").starts_with("Still missing:"), "{}", page.text(".missing"));
+    assert!(page.text(".missing").starts_with("Still to do:"), "{}", page.text(".missing"));
     assert!(page.text(".missing").contains("admin is not logged in"), "{}", page.text(".missing"));
     page.submit("loginHSM PRECO admin password").await;
     assert!(page.find(".missing").is_none(), "the next step was not tried");
@@ -367,24 +367,28 @@ async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
     assert_eq!(page.step("repair"), "current");
     for tab in ["Users", "Audit log"] {
         page.press(tab).await;
-        assert!(page.text("[role=tabpanel]:not([hidden])").contains("asks you to find this out"), "{tab}");
+        assert!(page.text("[role=tabpanel]:not([hidden])").contains("so that you can work it out"), "{tab}");
     }
     assert!(page.find(".picture").is_none());
     page.submit("loginHSM CO admin co12345").await;
     assert!(page.find(".missing").is_none(), "nobody has asked");
-    page.press("I am done").await;
-    assert!(page.text(".missing").contains("A user of the sheet is missing"), "{}", page.text(".missing"));
+    page.press("I'm done").await;
+    assert!(
+        page.text(".missing").contains("A user listed on the handoff sheet is missing"),
+        "{}",
+        page.text(".missing")
+    );
     page.submit_all(&["server 0", "syncUser 3 1", "exit"]).await;
     assert_eq!(page.step("repair"), "current");
-    page.press("I am done").await;
+    page.press("I'm done").await;
     assert_eq!(page.step("repair"), "done");
     let result = page.text("[aria-label='Lesson result']");
-    assert!(result.starts_with("Lesson completeNext: Drill 1, easy"), "{result}");
-    assert!(result.contains("payroll was missing on 10.0.3.11."), "{result}");
-    assert!(page.find(".picture").is_some() && page.text("[aria-label='Lesson result']").contains("Checked too early"));
+    assert!(result.starts_with("Lesson completeNext: Drill 1 (easy)"), "{result}");
+    assert!(result.contains("payroll was missing from 10.0.3.11."), "{result}");
+    assert!(page.find(".picture").is_some() && page.text("[aria-label='Lesson result']").contains("Failed checks"));
     page.close().await;
     let home = TestPage::open("#/").await;
-    let results = home.text("[aria-label='Last results']");
+    let results = home.text("[aria-label='Recent results']");
     assert!(results.contains("Drill: less than a minute, 7 commands, 0 hints"), "{results}");
 }
 

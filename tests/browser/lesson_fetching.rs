@@ -66,46 +66,46 @@ async fn a_failed_fetch_of_a_lesson_shows_the_reason_and_can_be_tried_again() {
     let never = host(NEVER);
     let page = TestPage::mount(LESSON).await;
     asked().await;
-    assert_eq!(page.text("main [role='status']"), "Loading the lesson …");
+    assert_eq!(page.text("main [role='status']"), "Loading lesson…");
     assert!(page.find("h1").is_none() && page.find("[aria-label='Terminal']").is_none());
-    assert!(page.button("Save this lab").is_none(), "there is no lab to save yet");
+    assert!(page.button("Export this lab").is_none(), "there is no lab to save yet");
     drop(never);
 
     let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
-    alert(&page, "“Activate a cluster from Windows” has not arrived: there is no network").await;
+    alert(&page, "Couldn't load \"Activate a cluster from Windows\". Either you're offline").await;
     assert_eq!(page.root_headings(), 1);
     let again = page.button("Try again").unwrap();
     again.focus().unwrap();
     page.press("Try again").await;
-    alert(&page, "there is no network").await;
+    alert(&page, "Either you're offline").await;
     let active = web_sys::window().unwrap().document().unwrap().active_element().unwrap();
     assert!(active.is_same_node(Some(&again)), "the button is still there, and has the focus");
     drop(gone);
 
     for (answer, status) in [
-        ("Promise.resolve(new Response('gone', { status: 404 }))", "(404)"),
-        ("Promise.resolve(new Response('<!doctype html>'))", "(200)"),
-        (&format!("Promise.resolve(new Response({:?}))", &lesson_text(ID)[..9_000]), "(200)"),
-        ("Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => /linux/.test(name))]))", "(200)"),
+        ("Promise.resolve(new Response('gone', { status: 404 }))", "(HTTP 404)"),
+        ("Promise.resolve(new Response('<!doctype html>'))", "(HTTP 200)"),
+        (&format!("Promise.resolve(new Response({:?}))", &lesson_text(ID)[..9_000]), "(HTTP 200)"),
+        ("Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => /linux/.test(name))]))", "(HTTP 200)"),
     ] {
         let strange = come_back(&page, answer).await;
         alert(&page, status).await;
-        assert!(page.text("main").contains("new version"));
-        assert!(page.button("Load the page again").is_some() && page.button("Try again").is_none());
+        assert!(page.text("main").contains("newer version"));
+        assert!(page.button("Reload page").is_some() && page.button("Try again").is_none());
         drop(strange);
     }
     assert_eq!(stored(), before, "what was saved was not touched");
 
     let never = come_back(&page, NEVER).await;
     asked().await;
-    assert_eq!(page.text("main"), "Loading the lesson …", "a new start");
+    assert_eq!(page.text("main"), "Loading lesson…", "a new start");
     drop(never);
     let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
-    alert(&page, "there is no network").await;
+    alert(&page, "Either you're offline").await;
     drop(gone);
     let late = host("new Promise(resolve => { window.arrive = () => resolve(new Response(lessons[file])); })");
     page.press("Try again").await;
-    alert(&page, "Trying again …").await;
+    alert(&page, "Retrying…").await;
     js_sys::eval("arrive()").unwrap();
     until("the terminal", || page.find("[aria-label='Terminal']").is_some()).await;
     drop(late);

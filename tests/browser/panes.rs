@@ -64,7 +64,7 @@ async fn the_keys_of_a_bar_set_a_width_that_is_remembered() {
     assert_eq!((chosen(), now(&page)), (String::new(), drawn(&page, "#pane-lesson")), "the width of the layout");
     assert_eq!(page.get(bar).get_attribute("aria-controls").as_deref(), Some("pane-lesson"));
     // Now the cluster pane is at the left.
-    press_named(&page, "Pane at the left").await;
+    press_named(&page, "Left panel").await;
     assert_eq!(page.get(bar).get_attribute("aria-controls").as_deref(), Some("pane-cluster"));
     let before = drawn(&page, "#pane-cluster");
     key(&page, bar, "ArrowRight").await;
@@ -77,15 +77,15 @@ async fn the_panes_beside_the_terminal_are_hidden_and_shown() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let view = || root().get_attribute("data-view").unwrap();
     for (name, then) in [
-        ("Pane at the left", "cluster"),
-        ("Cluster pane", "none"),
-        ("Pane at the left", "lesson"),
-        ("Cluster pane", "all"),
-        ("View for a projector", "projector"),
-        ("View for a projector", "all"),
-        ("Pane at the left", "cluster"),
-        ("View for a projector", "projector"),
-        ("View for a projector", "cluster"),
+        ("Left panel", "cluster"),
+        ("Cluster panel", "none"),
+        ("Left panel", "lesson"),
+        ("Cluster panel", "all"),
+        ("Projector view", "projector"),
+        ("Projector view", "all"),
+        ("Left panel", "cluster"),
+        ("Projector view", "projector"),
+        ("Projector view", "cluster"),
     ] {
         press_named(&page, name).await;
         assert_eq!(view(), then, "{name}");
@@ -113,10 +113,10 @@ async fn the_current_step_comes_between_the_result_and_the_introduction() {
 async fn the_keys_for_touch_have_the_signs_of_the_machine() {
     for (address, signs) in [("#/sandbox", "-/_|"), ("#/sandbox?preset=activation&host=windows", "\\:-/_|")] {
         let page = TestPage::fresh(address).await;
-        let row = page.text("[aria-label='Keys']");
+        let row = page.text("[aria-label='Terminal keys']");
         assert_eq!(row.strip_prefix("Tab↑↓^C^D^R"), Some(signs), "{address}");
         page.write("ls");
-        let buttons = page.get("[aria-label='Keys']").query_selector_all("button").unwrap();
+        let buttons = page.get("[aria-label='Terminal keys']").query_selector_all("button").unwrap();
         buttons.get(buttons.length() - 1).unwrap().unchecked_into::<HtmlElement>().click();
         assert_eq!(page.input().value(), "ls|");
         page.close().await;

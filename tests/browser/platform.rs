@@ -27,7 +27,7 @@ const PLATFORM: &str = "
     return api;";
 
 const LESSON: &str = "#/lesson/activate-linux";
-const NOT_TAKEN: &str = "The learning platform has not taken what you did last.";
+const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform.";
 
 /// A page that a platform has launched.
 struct Launched {
@@ -111,12 +111,12 @@ async fn who_fails_is_told_how_to_pass_and_a_review_says_how_to_get_a_new_attemp
         .await;
     launched.page.press("Show me").await;
     until("a failure", || launched.told("cmi.core.lesson_status") == "failed").await;
-    until("the advice", || launched.page.notes().contains("press “Try again” before you leave")).await;
+    until("the advice", || launched.page.notes().contains("choose \"Try again\" and complete those steps")).await;
     assert_eq!(launched.told("cmi.core.exit"), "");
     let data = launched.leave().await;
     Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"review".into()).unwrap();
     let launched = Launched::new("ann", data, "").await;
-    assert!(launched.page.notes().contains("start a new attempt there") && !launched.calls().contains("Set"));
+    assert!(launched.page.notes().contains("start a new attempt") && !launched.calls().contains("Set"));
     launched.leave().await;
 }
 
@@ -169,7 +169,7 @@ async fn another_learner_is_known_even_if_the_platform_says_nothing_else() {
     launched.leave().await;
     let launched = Launched::new("bob", js_sys::Object::new().into(), "cmi.suspend_data").await;
     assert_eq!(launched.page.step("connect"), "current");
-    assert!(launched.page.notes().contains("The learning platform does not answer"), "{}", launched.page.notes());
+    assert!(launched.page.notes().contains("The learning platform isn't responding"), "{}", launched.page.notes());
     assert!(launched.calls().ends_with("Finish "), "{}", launched.calls());
     launched.leave().await;
 }
@@ -184,7 +184,7 @@ async fn a_launch_to_look_around_changes_no_record() {
     let launched = Launched::new("ann", data, "").await;
     assert_eq!(launched.page.step("connect"), "done", "the lab stays");
     launched.page.submit("pwd").await;
-    assert!(launched.page.notes().contains("for you to look around"), "{}", launched.page.notes());
+    assert!(launched.page.notes().contains("in browse or review mode"), "{}", launched.page.notes());
     assert!(!launched.calls().contains("Set "), "{}", launched.calls());
     launched.leave().await;
     assert_eq!(record("hsm-dojo.1.platform.activate-linux"), before);
@@ -196,7 +196,11 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
     Reflect::set(&data, &"cmi.suspend_data".into(), &"of another app".into()).unwrap();
     let launched = Launched::new("ann", data, "").await;
     launched.page.press("Connect to the client instance").await;
-    assert!(launched.page.notes().contains("could not be opened: it is damaged"), "{}", launched.page.notes());
+    assert!(
+        launched.page.notes().contains("saved for this lesson: the data is corrupted"),
+        "{}",
+        launched.page.notes()
+    );
     let data = launched.leave().await;
     assert_eq!(Reflect::get(&data, &"cmi.suspend_data".into()).unwrap(), "of another app");
 }
@@ -204,7 +208,7 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
 #[wasm_bindgen_test]
 async fn what_a_failing_platform_does_not_take_is_told_later() {
     // One note is always there: the platform gets the lab.
-    let is_warned = |launched: &Launched| launched.page.notes().matches("The learning platform").count() > 1;
+    let is_warned = |launched: &Launched| launched.page.notes().matches("learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {
         let launched = Launched::new("ann", fresh().await, failure).await;
         launched.page.press("Connect to the client instance").await;
@@ -236,8 +240,9 @@ async fn another_lesson_says_that_it_does_not_count() {
     let launched = Launched::new("ann", fresh().await, "").await;
     browser::go("#/lesson/users");
     // The notes are gone while the other lesson is fetched.
-    let notes = || launched.page.find("[aria-label='Coach and notices']").and_then(|notes| notes.text_content());
-    until("a warning", || notes().is_some_and(|notes| notes.contains("does not count this lesson here"))).await;
+    let notes =
+        || launched.page.find("[aria-label='Coach tips and notifications']").and_then(|notes| notes.text_content());
+    until("a warning", || notes().is_some_and(|notes| notes.contains("isn't tracking this lesson"))).await;
     launched.leave().await;
 }
 

@@ -57,7 +57,7 @@ async fn a_record_stays_until_its_copy_is_in_quarantine() {
     let refusing = full_for(&format!("!('{LAB}' in this)"));
     let page = TestPage::open(SANDBOX).await;
     drop(refusing);
-    assert!(page.notes().contains("An unchanged copy is kept"), "{}", page.notes());
+    assert!(page.notes().contains("An unmodified copy is saved"), "{}", page.notes());
     assert_eq!((record(LAB), quarantined(LAB, 1).as_deref()), (None, Some("damaged")));
 }
 
@@ -83,7 +83,7 @@ async fn a_damaged_screen_is_the_only_record_that_is_lost() {
         storage().set_item(SCREEN, damaged).unwrap();
         let page = TestPage::open(SANDBOX).await;
         assert_eq!(page.prompt(), prompt);
-        assert!(page.notes().contains("earlier output"), "{}", page.notes());
+        assert!(page.notes().contains("saved terminal output"), "{}", page.notes());
         assert_eq!(quarantined(SCREEN, number).as_deref(), Some(damaged));
     }
 }
@@ -153,13 +153,13 @@ async fn with_a_full_storage_the_page_warns_once_and_works() {
     storage().set_item(LAB, "damaged").unwrap();
     let full = full_for("true");
     let page = TestPage::open(SANDBOX).await;
-    assert!(page.notes().contains("no room for a copy"), "{}", page.notes());
+    assert!(page.notes().contains("enough space for a copy"), "{}", page.notes());
     page.submit("pwd").await;
     assert!(page.output().contains("/home/ec2-user"));
     page.close().await;
     let page = TestPage::open("#/lesson/activate-linux").await;
     page.press("Connect to the client instance").await;
-    assert_eq!(page.notes().matches("has no room left").count(), 1, "{}", page.notes());
+    assert_eq!(page.notes().matches("storage for this site is full").count(), 1, "{}", page.notes());
     page.press("×").await;
     page.submit("pwd").await;
     assert_eq!(page.notes(), "");
@@ -175,7 +175,7 @@ async fn with_a_blocked_storage_the_page_warns_and_works() {
     let refuse = Function::new_no_args("throw new DOMException('blocked', 'SecurityError')");
     let blocked = Override::of(&prototype, "getItem", |_| refuse.into());
     let page = TestPage::open(SANDBOX).await;
-    assert_eq!(page.notes().matches("does not let the page save").count(), 1, "{}", page.notes());
+    assert_eq!(page.notes().matches("is blocking storage for this site").count(), 1, "{}", page.notes());
     page.submit("pwd").await;
     assert!(page.output().contains("/home/ec2-user"));
     page.close().await;
@@ -237,7 +237,7 @@ async fn less_important_records_are_removed_for_progress_and_lab() {
         "Object.entries(this).reduce((sum, [name, kept]) => sum + (name === key ? 0 : kept.length), text.length) > {kept}"
     ));
     page.press("Connect to the client instance").await;
-    assert_eq!(page.notes().matches("Your work is not saved").count(), 0, "{}", page.notes());
+    assert_eq!(page.notes().matches("Your work isn't being saved").count(), 0, "{}", page.notes());
     assert!(record(storage::PROGRESS).unwrap().contains("connect"));
     page.close().await;
     drop(full);

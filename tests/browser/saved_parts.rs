@@ -129,7 +129,7 @@ async fn a_lab_in_parts_opens_and_loses_nothing() {
     assert!(stored().iter().any(|(key, _)| key.starts_with(OUTPUT)));
     let whole = work.lab.save();
     let page = TestPage::open(SANDBOX).await;
-    assert_eq!((page.prompt().as_str(), page.notes().contains("could not")), (CMU_PROMPT, false));
+    assert_eq!((page.prompt().as_str(), page.notes().contains("Couldn't open")), (CMU_PROMPT, false));
     assert_eq!(
         page.output().matches("loginHSM PRECO admin").count(),
         126,
@@ -179,7 +179,7 @@ async fn parts_that_no_record_names_are_removed() {
     until("the end of the save", || stale.iter().all(|key| record(key).is_none())).await;
     assert!(record(&other).is_some());
     let page = page.reload().await;
-    assert_eq!((page.prompt().as_str(), page.notes().contains("could not")), (CMU_PROMPT, false));
+    assert_eq!((page.prompt().as_str(), page.notes().contains("Couldn't open")), (CMU_PROMPT, false));
     page.close().await;
 }
 
@@ -296,11 +296,11 @@ async fn a_full_storage_is_reported_again_after_saving_has_recovered() {
     for _ in 0..2 {
         let full = full_for("key.includes('.lab.')");
         page.submit("pwd").await;
-        assert!(page.notes().contains("Your work is not saved"), "{}", page.notes());
-        page.get("[aria-label='Dismiss this note']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
+        assert!(page.notes().contains("Your work isn't being saved"), "{}", page.notes());
+        page.get("[aria-label='Dismiss message']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
         drop(full);
         page.submit("pwd").await;
-        assert!(!page.notes().contains("Your work is not saved"), "{}", page.notes());
+        assert!(!page.notes().contains("Your work isn't being saved"), "{}", page.notes());
     }
     page.close().await;
 }

@@ -21,7 +21,7 @@ use crate::test_page::{CMU, TestPage, until, until_drawn};
 async fn paste(page: &TestPage, lines: &str) {
     page.paste(lines);
     until_drawn().await;
-    until("an end", || page.is_ready() && page.text("[aria-label='Waiting lines']").is_empty()).await;
+    until("an end", || page.is_ready() && page.text("[aria-label='Queued lines']").is_empty()).await;
 }
 
 fn elements() -> u32 {

@@ -17,15 +17,15 @@ const SOLUTION: [&str; 2] = ["createUser CU bob password1", "y"];
 async fn made() -> TestPage {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit_all(&["echo riddle", CMU, "loginHSM CO admin co12345"]).await;
-    page.press("Make a task").await;
+    page.press("Create task").await;
     fill(&page, "Title", TITLE).await;
-    fill(&page, "Text", "Create `bob`.").await;
-    page.press("Save as a file").await;
+    fill(&page, "Instructions", "Create `bob`.").await;
+    page.press("Download file").await;
     sees(&page, "The task needs a goal.").await;
     page.submit_all(&SOLUTION).await;
     // The draft and its start outlast a reload.
     let page = page.reload().await;
-    page.press("Take the goal from this lab").await;
+    page.press("Capture goal from lab").await;
     sees(&page, "Every HSM has bob as a CU.").await;
     page
 }
@@ -33,7 +33,7 @@ async fn made() -> TestPage {
 #[wasm_bindgen_test]
 async fn a_task_opens_beside_the_learners_work_and_hides_how_it_was_prepared() {
     let maker = made().await;
-    let file = download(&maker, "Save as a file").await;
+    let file = download(&maker, "Download file").await;
     maker.close().await;
     let page = TestPage::fresh(SANDBOX).await;
     page.submit("touch mine").await;
@@ -41,7 +41,7 @@ async fn a_task_opens_beside_the_learners_work_and_hides_how_it_was_prepared() {
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;
     choose(&page, &[("cut.json", &file[..500])]);
-    sees(&page, "cut.json was not opened: it is cut or damaged").await;
+    sees(&page, "Couldn't open cut.json: it is cut or damaged").await;
     choose(&page, &[("task.json", &file)]);
     in_lab(&page).await;
     assert_eq!((page.text("h1"), page.output(), page.find("main b")), (TITLE.to_owned(), String::new(), None));
@@ -49,14 +49,14 @@ async fn a_task_opens_beside_the_learners_work_and_hides_how_it_was_prepared() {
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
     let page = page.reload().await;
     page.submit_all(&SOLUTION).await;
-    page.press("I am done").await;
+    page.press("I'm done").await;
     let id = browser::hash().replace("#/lesson/", "");
-    let lab = download(&page, "Save this lab").await;
+    let lab = download(&page, "Export this lab").await;
     assert!(hand_in(&page, &id, "Ann").await.0.attempts[0].claim.complete && record(LAB) == own);
     page.close().await;
     // A browser that has never had the task.
     let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
-    assert_eq!(page.text("h1"), "This browser does not have the task");
+    assert_eq!(page.text("h1"), "Task not found in this browser");
     import_text(&lab).unwrap();
     let page = page.reload().await;
     assert_eq!(page.step("task"), "done");
@@ -70,17 +70,17 @@ async fn a_link_has_the_task_with_its_history_and_may_be_an_examination() {
         &[&page.get("main")],
     );
     until_drawn().await;
-    fill(&page, "Minutes", "20").await;
+    fill(&page, "Exam time limit", "20").await;
     let page = page.reload().await;
-    page.press("Make a link").await;
+    page.press("Create link").await;
     let link = browser::field_value(&page.get("[aria-label=Link]"));
     let address = &link[link.find('#').unwrap()..];
     page.close().await;
     let page = TestPage::fresh(&address[..address.len() - 9]).await;
-    assert!(page.text("h1") == "This link does not open" && stored().is_empty());
+    assert!(page.text("h1") == "This link doesn't work" && stored().is_empty());
     browser::go(address);
     sees(&page, "You have 20 minutes.").await;
-    page.press("Begin").await;
+    page.press("Start exam").await;
     in_lab(&page).await;
     assert!(
         page.output().contains("riddle")
@@ -93,13 +93,13 @@ async fn a_link_has_the_task_with_its_history_and_may_be_an_examination() {
 async fn a_fact_is_chosen_from_the_list_and_a_task_can_be_removed() {
     let (_yes, page) = (agreeing(), made().await);
     fill(&page, "User", "no body").await;
-    page.press("Add this fact").await;
+    page.press("Add condition").await;
     sees(&page, "no body is no name of a user").await;
     fill(&page, "User", "carol").await;
-    page.press("Add this fact").await;
-    sees(&page, "Every HSM has carol as a CU.At the start: no. Now: no.").await;
-    page.press("Try it").await;
-    sees(&page, "I am done").await;
+    page.press("Add condition").await;
+    sees(&page, "Every HSM has carol as a CU.At the start: not met. Now: not met.").await;
+    page.press("Preview").await;
+    sees(&page, "I'm done").await;
     page.submit("pwd").await;
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;

@@ -27,12 +27,12 @@ async fn a_class_is_checked_and_shown_and_nothing_is_stored() {
     let edited = result_of("Cem", &["ls"]).await.replace("\"commands\": 2", "\"commands\": 1");
     let mut page = TestPage::fresh("#/instructors/results").await;
     choose(&page, &[("a.json", &ann), ("b.json", &bob), ("c.json", &edited), ("d.json", "{}")]);
-    sees(&page, "Checking 4 files").await;
+    sees(&page, "Verifying 4 files").await;
     page.give_certificates(Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()).await;
-    sees(&page, "2 of 4 files passed the check.").await;
+    sees(&page, "2 of 4 files verified.").await;
     let warnings = page.text(".note.warning");
     assert!(
-        warnings.contains("d.json was not opened") && warnings.contains("change is at: attempt 1, commands"),
+        warnings.contains("Couldn't open d.json") && warnings.contains("change is at: attempt 1, commands"),
         "{warnings}"
     );
     assert!(
@@ -43,20 +43,20 @@ async fn a_class_is_checked_and_shown_and_nothing_is_stored() {
     assert!(page.text(".class-table").contains("<img src=x>") && page.find("main img").is_none());
     page.press("Details").await;
     sees(&page, "frobnicate").await;
-    assert!(download(&page, "Save as CSV").await.contains("\"'=Bob\",\"users\"") && stored().is_empty());
+    assert!(download(&page, "Export CSV").await.contains("\"'=Bob\",\"users\"") && stored().is_empty());
 }
 
 #[wasm_bindgen_test]
 async fn the_answer_key_and_the_link_to_an_examination_follow_their_fields() {
     let page = TestPage::fresh("#/instructors/answers").await;
-    fill(&page, "Numbers", "4711, 1-2").await;
-    sees(&page, "Drill 4711, easy").await;
+    fill(&page, "Drill numbers", "4711, 1-2").await;
+    sees(&page, "Drill 4711 (easy)").await;
     assert_eq!(page.get("[aria-label=Answers]").children().length(), 3);
-    fill(&page, "Numbers", "1-4000000000").await;
-    sees(&page, "Enter up to 100 numbers").await;
+    fill(&page, "Drill numbers", "1-4000000000").await;
+    sees(&page, "Enter up to 100 drill numbers").await;
     browser::go("#/instructors");
-    sees(&page, "An examination").await;
-    fill(&page, "Minutes", "45").await;
+    sees(&page, "Give an exam").await;
+    fill(&page, "Time limit", "45").await;
     assert!(
         browser::field_value(&page.get("[aria-label=Link]")).ends_with("#/lesson/activate-cloudhsm-cli-linux?exam=45")
     );

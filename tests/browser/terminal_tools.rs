@@ -148,18 +148,18 @@ async fn ctrl_r_finds_earlier_lines_and_does_not_run_them() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["ls /opt", "pwd", "ls /opt/cloudhsm"]).await;
     let output = page.output();
-    let said = || page.text("[aria-label='Search of earlier lines']");
+    let said = || page.text("[aria-label='History search']");
     assert!(!page.control("r"));
     until_drawn().await;
     page.write("ls");
     until_drawn().await;
-    assert_eq!(said(), "Earlier line: ls /opt/cloudhsm");
+    assert_eq!(said(), "History match: ls /opt/cloudhsm");
     page.control("r");
     until_drawn().await;
-    assert_eq!(said(), "Earlier line: ls /opt");
+    assert_eq!(said(), "History match: ls /opt");
     page.control("r");
     until_drawn().await;
-    assert_eq!(said(), "Earlier line: ls /opt", "the oldest one stays");
+    assert_eq!(said(), "History match: ls /opt", "the oldest one stays");
     page.key("Enter");
     until_drawn().await;
     assert_eq!((page.input().value(), said()), ("ls /opt".into(), String::new()));
@@ -168,7 +168,7 @@ async fn ctrl_r_finds_earlier_lines_and_does_not_run_them() {
     until_drawn().await;
     page.write("nowhere");
     until_drawn().await;
-    assert_eq!(said(), "No earlier line contains this.");
+    assert_eq!(said(), "No matches in your command history.");
     page.key("Escape");
     until_drawn().await;
     assert_eq!(said(), "");
@@ -195,7 +195,7 @@ async fn search_goes_through_the_matches_and_wraps_around() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit_all(&["ls /opt/cloudhsm/etc", "ls /OPT/x"]).await;
     page.press("Search").await;
-    let found = || page.text("[aria-label='Found']");
+    let found = || page.text("[aria-label='Search results']");
     let look_for = |text: &str| {
         let input = field(&page, "Search for");
         input.set_value(text);
@@ -206,20 +206,20 @@ async fn search_goes_through_the_matches_and_wraps_around() {
     look_for("opt");
     until_drawn().await;
     assert_eq!(found(), "3 of 3", "two lines as typed and one message, regardless of case");
-    press_named(&page, "Later").await;
+    press_named(&page, "Next match").await;
     assert_eq!(found(), "1 of 3");
-    press_named(&page, "Earlier").await;
-    press_named(&page, "Earlier").await;
+    press_named(&page, "Previous match").await;
+    press_named(&page, "Previous match").await;
     assert_eq!(found(), "2 of 3");
     page.submit("echo opt").await;
-    press_named(&page, "Later").await;
+    press_named(&page, "Next match").await;
     assert!(found().starts_with("3 of ") && found() != "3 of 3", "what came since is found too: {}", found());
     page.press("Search").await;
     assert_eq!(focused(), "terminal-1-find", "it leads to the field again");
     look_for("not there");
     until_drawn().await;
-    assert_eq!(found(), "Not found");
-    press_named(&page, "End the search").await;
+    assert_eq!(found(), "No matches");
+    press_named(&page, "Close search").await;
     assert!(page.find("[aria-label='Search for']").is_none());
 }
 
@@ -230,7 +230,7 @@ async fn long_output_is_complete_announced_once_and_opens_as_plain_text() {
     let output = page.output();
     let rows = output.lines().filter(|line| line.contains("user_")).count();
     assert_eq!(rows, 28 * 1_022, "every user but admin and app_user has such a name");
-    let said = page.text("[aria-label='Length of the output']");
+    let said = page.text("[aria-label='Output length']");
     let lines =
         output.lines().count() - output.find("aws-cloudhsm>listUsers").map_or(0, |at| output[..at].lines().count());
     assert_eq!(said, format!("Command 2 printed {} lines.", lines - 1));
@@ -265,10 +265,10 @@ async fn the_page_stays_responsive_with_ten_thousand_pasted_lines() {
     let page = TestPage::fresh("#/sandbox").await;
     page.paste(&"pwd\n".repeat(10_000));
     until_drawn().await;
-    assert!(page.text("[aria-label='Waiting lines']").ends_with("lines wait. Ctrl-C drops them."));
+    assert!(page.text("[aria-label='Queued lines']").ends_with("lines queued. Press Ctrl-C to discard them."));
     page.control("c");
     until_drawn().await;
-    assert_eq!(page.text("[aria-label='Waiting lines']"), "");
+    assert_eq!(page.text("[aria-label='Queued lines']"), "");
     let lines = page.output().lines().count();
     until_drawn().await;
     assert_eq!(page.output().lines().count(), lines, "nothing goes on behind an interrupt");
@@ -279,13 +279,13 @@ async fn the_page_stays_responsive_with_ten_thousand_pasted_lines() {
 async fn touch_keys_do_what_the_keys_do() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("pwd").await;
-    press_named(&page, "Up: the previous line").await;
+    press_named(&page, "Up: previous command").await;
     assert_eq!(page.input().value(), "pwd");
-    press_named(&page, "Minus").await;
+    press_named(&page, "Hyphen").await;
     press_named(&page, "Slash").await;
     assert_eq!(page.input().value(), "pwd-/");
     page.write("ls /opt/cl");
-    press_named(&page, "Tab: complete").await;
+    press_named(&page, "Tab: autocomplete").await;
     assert_eq!(page.input().value(), "ls /opt/cloudhsm/");
     press_named(&page, "Control C: interrupt").await;
     assert_eq!(page.input().value(), "");
@@ -327,7 +327,7 @@ async fn undo_drops_waiting_lines() {
 async fn text_that_is_shown_page_by_page_takes_single_keys() {
     let page = TestPage::fresh("#/sandbox").await;
     page.submit("seq 100 > n; less n").await;
-    assert!(page.input().placeholder().contains("q: end"));
+    assert!(page.input().placeholder().contains("q: quit"));
     assert!(page.output().ends_with("23\n"), "{}", page.output());
     let typed = async |text: &str| {
         page.write(text);

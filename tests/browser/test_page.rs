@@ -329,7 +329,7 @@ impl TestPage {
 
     /// The text of the notes.
     pub fn notes(&self) -> String {
-        self.text("[aria-label='Coach and notices']")
+        self.text("[aria-label='Coach tips and notifications']")
     }
 }
 

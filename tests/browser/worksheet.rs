@@ -54,11 +54,11 @@ async fn the_file_has_every_field_and_no_password() {
     let caught = Override::of(&url, "createObjectURL", |_| {
         Function::new_with_args("blob", "globalThis.caught = blob; return '#/worksheet';").into()
     });
-    page.press("Save as a text file").await;
+    page.press("Download as text").await;
     drop(caught);
     let blob: Blob = Reflect::get(&global, &JsValue::from_str("caught")).unwrap().unchecked_into();
     let text = JsFuture::from(blob.text()).await.unwrap().as_string().unwrap();
     assert!(text.contains("Cluster:\n    cluster-abc2defghij\n"), "{text}");
-    assert!(text.contains("Who holds the password:\n    Ada\n"), "{text}");
-    assert!(text.ends_with("Password, by hand:\n    ________________________________________\n\n"), "{text}");
+    assert!(text.contains("Password custodian:\n    Ada\n"), "{text}");
+    assert!(text.ends_with("Password (write by hand):\n    ________________________________________\n\n"), "{text}");
 }

@@ -18,9 +18,9 @@ fn the_picture_grows_and_a_wait_can_be_skipped() {
     page.await_cluster("UNINITIALIZED");
     page.await_text("Security group: closed to the client");
     page.run("aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a", LINUX.instance);
-    page.await_text("HSM coming");
+    page.await_text("HSM: creating");
     page.reload();
     page.click("Skip the wait");
-    page.await_text("HSM ready");
+    page.await_text("HSM: ready");
     page.assert_quiet();
 }

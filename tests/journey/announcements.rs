@@ -125,7 +125,7 @@ fn assert_progress(said: &[Said], titles: &[String]) {
         format!("{complete}Step {} of {all}: {title}", index + 1)
     };
     let mut expected: Vec<_> = titles.iter().enumerate().skip(1).map(position).collect();
-    expected.push("No step is left.".to_owned());
+    expected.push("No steps remaining.".to_owned());
     assert_eq!(words(said, PROGRESS), expected, "each step once");
     assert_eq!(said.iter().filter(|(_, words)| words.contains("Lesson complete")).count(), 1, "{said:?}");
 }

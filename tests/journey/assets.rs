@@ -42,7 +42,7 @@ fn without_certificates_a_notice_is_shown_and_the_page_tries_again() {
     assert!(page.output().contains("-----END CERTIFICATE-----"), "a file of the machine is there at once");
     enter_server_mode(&page);
     page.run(SAVE, SERVER);
-    page.await_text("The simulator is still fetching its certificates.");
+    page.await_text("HSM Dojo is still loading its certificates");
     assert!(!page.output().contains("getCert Success"));
     let before = page.hits().len();
     page.site().lose(None);

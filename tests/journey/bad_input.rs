@@ -62,7 +62,7 @@ fn assert_quarantined(spoil: impl Fn(&str) -> String) {
     spoilt.iter().for_each(|(key, text)| page.put_record(key, text));
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop);
-    page.await_text("An unchanged copy");
+    page.await_text("An unmodified copy");
     page.run("ls", LINUX.laptop);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
@@ -205,7 +205,7 @@ fn a_paste_of_several_lines_runs_each_complete_line() {
 
 #[test]
 fn after_a_lockout_of_the_officer_undo_and_reset_are_offered() {
-    const BACK: &str = "Undo the last command";
+    const BACK: &str = "Undo last command";
     let page = started();
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);

@@ -42,7 +42,7 @@ fn a_second_tab_takes_the_lab_over_and_the_first_one_warns() {
 fn a_full_storage_is_reported_and_the_lesson_continues() {
     goes_on_without(
         "Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') }",
-        "has no room left for this site. In Settings",
+        "storage for this site is full. To free up space, go to Settings",
     );
 }
 
@@ -52,7 +52,7 @@ fn a_blocked_storage_is_reported_and_the_lesson_continues() {
         "Object.defineProperty(window, 'localStorage', {
             get() { throw new DOMException('blocked', 'SecurityError') },
         })",
-        "does not let the page save anything. Allow",
+        "is blocking storage for this site. Allow",
     );
 }
 
@@ -80,7 +80,7 @@ fn the_browser_is_asked_once_to_keep_the_storage_when_there_is_something_in_it()
     assert_eq!(page.ask::<u32>("asked"), 1);
     page.click("Settings");
     page.await_text("Safari does after seven days");
-    page.await_text("can read the files in it");
+    page.await_text("can read its files");
     // As on a host without HTTPS.
     page.run_first("delete Navigator.prototype.storage");
     page.reload();

@@ -49,11 +49,12 @@ fn a_list_of_users_is_whole_beside_every_tab() {
         assert_eq!(lines, 1, "the tabs are on one line");
     }
     for turn in ["by user", "by HSM"] {
-        let table: (u32, u32) = page.ask("(table => [table.clientWidth, table.scrollWidth])(named('Users over HSMs'))");
+        let table: (u32, u32) =
+            page.ask("(table => [table.clientWidth, table.scrollWidth])(named('Users on each HSM'))");
         assert!(table.0 >= table.1, "{table:?} {turn}");
-        page.click("A row for each HSM");
+        page.click("One row per HSM");
     }
-    for view in ["View for a projector", "Cluster pane", "Pane at the left"] {
+    for view in ["Projector view", "Cluster panel", "Left panel"] {
         page.click(view);
         await_whole(&page, view);
     }
@@ -63,17 +64,17 @@ fn a_list_of_users_is_whole_beside_every_tab() {
 #[test]
 fn a_pane_is_dragged_and_keeps_its_width() {
     let page = list_users();
-    let bar = "Width of the cluster pane";
+    let bar = "Cluster panel width";
     let width = |page: &Page| page.ask::<f64>("named('Cluster').getBoundingClientRect().width");
     let before = width(&page);
     page.drag(bar, -144.0);
     page.wait_for("a wider pane", || (width(&page) > before + 120.0).then_some(()));
-    let now = || page.ask::<u32>("+named('Width of the cluster pane').getAttribute('aria-valuenow')");
+    let now = || page.ask::<u32>("+named('Cluster panel width').getAttribute('aria-valuenow')");
     let dragged = page.wait_for("its width in words", || Some(now()).filter(|now| (29..=34).contains(now)));
     page.reload();
     page.await_prompt(CMU);
     assert_eq!(now(), dragged);
-    let _: u32 = page.ask("(named('Width of the cluster pane').focus(), 0)");
+    let _: u32 = page.ask("(named('Cluster panel width').focus(), 0)");
     page.press(Key::Left);
     page.wait_for("two percent more", || (now() == dragged + 2).then_some(()));
     page.press(Key::Enter);
@@ -98,11 +99,11 @@ fn step_and_prompt_stay_in_sight_for_a_projector() {
     })()";
     for tab in ["Audit log", "Files", "Commands", "Users"] {
         page.click(tab);
-        page.click("View for a projector");
+        page.click("Projector view");
         page.wait_for(tab, || page.ask::<bool>(in_sight).then_some(()));
         page.click("A+ Larger text");
         page.wait_for("larger text", || page.ask::<bool>(in_sight).then_some(()));
-        page.click("View for a projector");
+        page.click("Projector view");
     }
     page.assert_quiet();
 }
@@ -132,7 +133,7 @@ fn the_current_step_stays_in_sight() {
     let _: u32 = page.ask("(named('Lesson').scrollTop = 0, 0)");
     let undo = in_sight.replace(".step-head h2", ".time-controls button");
     page.wait_for("the button for undo in sight", || page.ask::<bool>(&undo).then_some(()));
-    page.click("Pane at the left");
+    page.click("Left panel");
     let shown = "document.querySelector('.step-now').checkVisibility()";
     page.wait_for("the step above the terminal", || page.ask::<bool>(shown).then_some(()));
     page.assert_quiet();
@@ -178,9 +179,9 @@ fn a_message_about_a_file_does_not_follow_to_the_next_page() {
     page.click("Settings");
     page.choose_file(&file);
     page.await_prompt(ROOT);
-    page.await_text("The file is open.");
+    page.await_text("File imported.");
     page.click("Lessons");
-    page.wait_for("no message", || (!page.text().contains("The file is open.")).then_some(()));
+    page.wait_for("no message", || (!page.text().contains("File imported.")).then_some(()));
     page.assert_quiet();
 }
 
@@ -219,7 +220,7 @@ fn a_lesson_has_room_for_its_commands_and_the_terminal_for_a_list_of_users() {
             (1..=most).contains(&page.ask::<u32>(rows)).then_some(())
         });
     }
-    page.await_text("One line");
+    page.await_text("1 line");
     page.run(LINUX.start, CMU);
     page.run("listUsers", CMU);
     let table =
@@ -238,7 +239,7 @@ fn a_lesson_has_room_for_its_commands_and_the_terminal_for_a_list_of_users() {
 fn a_projector_shows_the_result_and_what_a_lesson_is_about_above_a_large_terminal() {
     let page = Page::open(LINUX.route);
     page.resize(1280, 720);
-    page.click("View for a projector");
+    page.click("Projector view");
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
     LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));

@@ -24,7 +24,7 @@ const SCENES: &[Scene] = &[
     Scene { name: "lessons", route: "#/", way: |page| page.await_text("Lessons") },
     Scene { name: "a lesson at its start", route: LINUX.route, way: |page| page.await_prompt(LINUX.laptop) },
     Scene { name: "the other lesson", route: WINDOWS.route, way: |page| page.await_prompt(WINDOWS.laptop) },
-    Scene { name: "a hint", route: LINUX.route, way: |page| page.click("Give me a hint") },
+    Scene { name: "a hint", route: LINUX.route, way: |page| page.click("Hint") },
     Scene { name: "a running utility", route: LINUX.route, way: |page| _ = list_users(page) },
     Scene { name: "a coach's note", route: LINUX.route, way: make_a_mistake },
     Scene { name: "a dead end", route: LINUX.route, way: lock_out },
@@ -50,9 +50,9 @@ const SCENES: &[Scene] = &[
     Scene { name: "the rules of an examination", route: EXAM, way: |page| page.await_text("You have 30 minutes") },
     Scene { name: "an examination", route: EXAM, way: |page| _ = begin(page) },
     Scene { name: "a result", route: EXAM, way: hand_in },
-    Scene { name: "a task that is made", route: "#/sandbox?preset=single", way: |page| page.click("Make a task") },
+    Scene { name: "a task that is made", route: "#/sandbox?preset=single", way: |page| page.click("Create task") },
     Scene { name: "the tasks", route: "#/tasks", way: |page| page.await_text("Your tasks") },
-    Scene { name: "for instructors", route: "#/instructors", way: |page| page.await_text("Copy the link") },
+    Scene { name: "for instructors", route: "#/instructors", way: |page| page.await_text("Copy link") },
     Scene { name: "the answer key", route: "#/instructors/answers", way: |page| page.await_text("Drill 8") },
     Scene { name: "the settings", route: "#/", way: |page| page.click("Settings") },
     Scene { name: "an unknown address", route: "#/nowhere", way: |page| page.await_text("nowhere") },
@@ -161,7 +161,7 @@ fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static
 const EXAM: &str = "#/lesson/activate-linux?exam=30";
 
 fn begin(page: &Page) -> &Page {
-    page.click("Begin");
+    page.click("Start exam");
     page.await_prompt(LINUX.laptop);
     page
 }
@@ -169,7 +169,7 @@ fn begin(page: &Page) -> &Page {
 fn hand_in(page: &Page) {
     begin(page).run("pwd", LINUX.laptop);
     page.execute("window.confirm = () => true", Vec::new());
-    page.click("Hand in");
+    page.click("Submit");
     page.await_text("Your name");
 }
 
@@ -188,7 +188,7 @@ fn list_users(page: &Page) -> &Page {
 
 fn make_a_mistake(page: &Page) {
     list_users(page).run("loginHSM CO admin password", CMU);
-    page.await_button("Dismiss this note");
+    page.await_button("Dismiss message");
 }
 
 fn lock_out(page: &Page) {
@@ -196,7 +196,7 @@ fn lock_out(page: &Page) {
     for _ in 0..6 {
         page.run("loginHSM PRECO admin wrong", CMU);
     }
-    page.await_button("Undo the last command");
+    page.await_button("Undo last command");
 }
 
 fn ask_to_confirm(page: &Page) {
@@ -230,7 +230,7 @@ fn break_the_app(page: &Page) {
     page.type_text("pwd");
     page.execute("Node.prototype.insertBefore = () => { throw new Error('broken by a test') }", Vec::new());
     page.press(thirtyfour::Key::Enter);
-    page.await_text("HSM Dojo has stopped");
+    page.await_text("HSM Dojo stopped working");
 }
 
 /// Returns a file of an npm package.

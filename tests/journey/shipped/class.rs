@@ -20,7 +20,7 @@ fn save(page: &Page, folder: &TempDir, name: &str) -> PathBuf {
     page.await_text("Your name");
     page.element("document.querySelector('main input')", async |field| field.send_keys(name).await);
     page.download_to(folder.path());
-    page.click("Save as a file");
+    page.click("Download result");
     let path = folder.path().join(format!("hsm-dojo-result-{name}-activate-linux.json"));
     page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with("}\n")).then_some(()));
     path
@@ -38,16 +38,16 @@ fn verify(path: &Path) -> String {
 fn an_examination_with_a_key_is_replayed_natively_and_in_another_browser() {
     let folder = tempfile::tempdir().expect("a folder for a while");
     let page = Page::open(&format!("{}?exam=30", LINUX.route));
-    page.click("Begin");
+    page.click("Start exam");
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
     page.run("openssl genrsa -out a.key 1024", LINUX.instance);
     page.reload();
     page.await_prompt(LINUX.instance);
     LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));
-    page.await_text("Press Hand in");
+    page.await_text("Choose Submit");
     page.execute("window.confirm = () => true", Vec::new());
-    page.click("Hand in");
+    page.click("Submit");
     let path = save(&page, &folder, "Ann");
     page.assert_quiet();
     let has_loader = "performance.getEntriesByType('resource').some(({ name }) => name.includes('-later-teaching-'))";
@@ -60,7 +60,7 @@ fn an_examination_with_a_key_is_replayed_natively_and_in_another_browser() {
     assert!(page.ask::<bool>(has_loader));
     let path = path.to_str().expect("a plain path").to_owned();
     page.element("document.querySelector('main input[type=file]')", async |input| input.send_keys(path).await);
-    page.await_text("1 of 1 file passed the check.");
+    page.await_text("1 of 1 file verified.");
     assert_eq!(page.execute("return Object.keys(localStorage)", Vec::new()), json!([]));
     page.assert_quiet();
 }
@@ -73,10 +73,10 @@ fn what_was_typed_before_its_code_had_come_is_replayed() {
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
     page.enter_line(LINUX.start);
-    page.await_text("Loading …");
+    page.await_text("Loading…");
     page.site().spoil(None);
     page.await_prompt(CMU);
     page.run("loginHSM PRECO admin wrong-one", CMU);
-    page.click("Save my result");
+    page.click("Save result");
     assert!(verify(&save(&page, &folder, "Bob")).contains("attempt 1: 2 of 5 steps;"));
 }

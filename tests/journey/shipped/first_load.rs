@@ -14,7 +14,7 @@ const END: &str = "(() => {
     const styled = getComputedStyle(document.documentElement).getPropertyValue('--space-1') !== '';
     if (styled && page.prompt()) return 'works';
     const texts = [...document.querySelectorAll('main.page p')].map(text => text.textContent);
-    return texts.find(text => /_bg.wasm|hsm-dojo-|styles-|“Activate a cluster from Linux”|has not arrived/.test(text)) ?? null;
+    return texts.find(text => /_bg.wasm|hsm-dojo-|styles-|Couldn't load|hasn't loaded yet/.test(text)) ?? null;
 })()";
 
 /// What a browser keeps from an earlier visit.
@@ -81,11 +81,11 @@ fn an_app_that_is_only_late_takes_the_place_of_the_message() {
         page.forget_app();
         page.site().spoil(Some((file, Fault::Hangs)));
         page.visit(LINUX.route);
-        page.await_text("A part of the app has not arrived");
+        page.await_text("Part of the app hasn't loaded yet");
         page.site().spoil(None);
         page.await_prompt(LINUX.laptop);
         let text = page.text();
-        assert!(!text.contains("not completely loaded"), "{text}");
+        assert!(!text.contains("didn't finish loading"), "{text}");
     }
 }
 

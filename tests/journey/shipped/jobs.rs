@@ -17,7 +17,7 @@ const SANDBOX: &str = "#/sandbox";
 const WORKER: &str = "hsm-dojo-crypto-";
 
 /// What the page says while a command waits in vain.
-const STUCK: &str = "The command waits for the part of HSM Dojo that makes keys and signatures.";
+const STUCK: &str = "This command needs HSM Dojo's cryptography module";
 
 /// Makes a key at once.
 const QUICK: &str = "openssl genrsa -out quick.key 1024";

@@ -13,7 +13,7 @@ use crate::{
 const FILE: &str = "hsm-dojo-later-";
 const TOOLS: &str = "-later-tools-";
 const REST: &str = "-later-rest-";
-const MISSING: &str = "This part of HSM Dojo has not arrived";
+const MISSING: &str = "Couldn't load this part of HSM Dojo";
 
 /// Download limits in compressed KB. They only catch accidents, such as a large dependency in the first chunk: raise
 /// them when a feature or a simpler design needs more room.
@@ -27,13 +27,13 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
     page.type_text("dropped\n");
-    page.await_text("1 line waits");
+    page.await_text("1 line queued");
     page.press_with(Key::Control, "c");
     page.type_text("pwd\n");
     page.click(CONNECT);
     page.type_text("pwd\nls -");
-    page.await_text("2 lines wait");
-    page.await_text("Loading …");
+    page.await_text("2 lines queued");
+    page.await_text("Loading…");
     page.site().spoil(None);
     page.await_prompt(LINUX.instance);
     page.await_entry("ls -");
@@ -41,7 +41,7 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
     let shown: Vec<_> = output.lines().filter(|line| line.starts_with("/home/") || line.contains("dropped")).collect();
     assert_eq!(shown, ["/home/learner", "/home/ec2-user"], "{output}");
     page.await_parts();
-    assert!(!page.text().contains("Loading …") && !page.text().contains(MISSING));
+    assert!(!page.text().contains("Loading…") && !page.text().contains(MISSING));
     assert_eq!(page.complaints(), Vec::<String>::new());
 }
 
@@ -101,12 +101,12 @@ fn a_program_waits_for_its_code_and_hears_ctrl_c() {
     page.await_prompt(LINUX.instance);
     page.run("pwd", LINUX.instance);
     page.type_text("seq 4711 4713\npwd\n");
-    page.await_text("1 line waits");
+    page.await_text("1 line queued");
     page.press_with(Key::Control, "c");
     page.await_prompt(LINUX.instance);
     page.type_text("echo status $? | tr s S\necho $((6 * 7))nd\n");
-    page.await_text("1 line waits");
-    page.await_text("Loading …");
+    page.await_text("1 line queued");
+    page.await_text("Loading…");
     page.site().spoil(None);
     page.await_text("42nd");
     let output = page.output();
@@ -135,7 +135,7 @@ fn work_before_the_part_that_saves_is_guarded_and_outlasts_another_page() {
     let asks = || page.ask::<bool>("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
     page.site().spoil(Some((TOOLS, Fault::Status(404))));
     page.visit("#/sandbox");
-    page.await_text("does not answer. Your work is not saved until");
+    page.await_text("isn't responding. Keep this page open. Your work can't be saved until");
     assert!(!asks());
     page.run("echo my-note > note", LINUX.instance);
     page.enter_line(LINUX.start);
@@ -157,7 +157,7 @@ fn a_lab_that_was_left_before_the_part_that_saves_is_stored_when_that_comes() {
     page.await_prompt(LINUX.instance);
     page.run("echo my-note > note", LINUX.instance);
     // A telephone shows the notes beside the terminal, and no other pane.
-    let warns = "named('Coach and notices').textContent.includes('Your work is not saved until')";
+    let warns = "named('Coach tips and notifications').textContent.includes('Your work can't be saved until')";
     page.wait_for("a warning", || page.ask::<bool>(warns).then_some(()));
     page.execute("location.hash = '#/'", Vec::new());
     page.await_text("Activate with CMU");
@@ -183,7 +183,7 @@ fn a_part_that_does_not_arrive_can_be_fetched_again() {
         page.element("document.getElementById('tab-files')", async |tab| tab.click().await);
         page.await_text(MISSING);
         page.type_text("pwd\n");
-        page.await_text("1 line waits");
+        page.await_text("1 line queued");
         page.await_text(MISSING);
         page.site().spoil(None);
         page.click("Try again");
@@ -216,7 +216,7 @@ fn a_lesson_before_which_somebody_has_typed_waits_for_what_carries_that_out() {
     let page = Page::open_impatient();
     page.site().spoil(Some((FILE, Fault::Hangs)));
     page.visit("#/lesson/audit-log");
-    page.await_text("Loading …");
+    page.await_text("Loading…");
     assert_eq!(page.prompt(), None);
     page.site().spoil(None);
     page.await_prompt(LINUX.laptop);

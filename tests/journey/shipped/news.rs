@@ -13,12 +13,12 @@ fn the_news_covers_nothing() {
         page.resize(width, height);
         page.await_text(KEPT);
         let free = "(({ top, bottom, left, right }) => {
-            const within = element => named('News of the app').contains(element);
+            const within = element => named('App notifications').contains(element);
             return [[left, top], [right - 1, top], [left, bottom - 1], [right - 1, bottom - 1]].every(([x, y]) => {
                 const all = document.elementsFromPoint(x, y).filter(element => !within(element));
-                return all.every(element => element.contains(named('News of the app')));
+                return all.every(element => element.contains(named('App notifications')));
             });
-        })(named('News of the app').getBoundingClientRect())";
+        })(named('App notifications').getBoundingClientRect())";
         assert!(page.ask::<bool>(free), "at {width}");
         let wide: u32 = page.ask("document.documentElement.scrollWidth");
         assert!(wide <= width, "{wide} at {width}");

@@ -16,7 +16,7 @@ use crate::{
 pub const KEPT: &str = "Ready to work offline.";
 
 /// What the page says when there is another version.
-pub const NEWS: &str = "A new version is ready.";
+pub const NEWS: &str = "An update is available.";
 
 /// The versions of three files: the page, a style sheet whose name differs between versions, and a picture whose name
 /// does not. They show a mixture of versions.
@@ -38,7 +38,7 @@ fn after_the_first_load_everything_works_without_the_host() {
     page.reload();
     page.await_prompt(CMU);
     page.execute("location.href = './?from=somewhere#/sandbox'", Vec::new());
-    page.await_text("No steps and no goal");
+    page.await_text("Experiment freely on the client instance");
     page.await_prompt(LINUX.instance);
     assert!(!page.text().contains(KEPT), "that is said once");
 }
@@ -55,7 +55,7 @@ fn every_lesson_opens_without_the_host_though_none_of_them_was_opened_before() {
         page.reload();
         page.wait_for("the same after a reload", || page.prompt());
         page.execute("location.hash = '#/'", Vec::new());
-        page.await_text("Practise before it counts");
+        page.await_text("You activate a real cluster only once");
     }
     page.assert_quiet();
 }
@@ -83,13 +83,13 @@ fn a_failed_lesson_can_be_loaded_again_when_the_host_is_back() {
     page.leave();
     page.site().lose(Some("activate-linux-"));
     page.goto(LINUX.route);
-    page.await_text("has not arrived: there is no network");
+    page.await_text("Either you're offline");
     page.click("Try again");
-    page.await_text("has not arrived: there is no network");
+    page.await_text("Either you're offline");
     page.execute("location.hash = '#/sandbox'", Vec::new());
-    page.await_text("No steps and no goal");
+    page.await_text("Experiment freely on the client instance");
     page.execute("history.back()", Vec::new());
-    page.await_text("has not arrived: there is no network");
+    page.await_text("Either you're offline");
     page.site().lose(None);
     page.click("Try again");
     page.await_prompt(LINUX.instance);

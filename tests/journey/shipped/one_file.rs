@@ -85,7 +85,7 @@ fn makes_keys_and_signatures() {
 #[test]
 fn says_that_it_is_cut_off() {
     let file = File::new(|text| text[..text.len() / 2].to_owned());
-    file.open("").await_text("Its end is missing. Copy or download it again.");
+    file.open("").await_text("The file is incomplete. Copy or download it again.");
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn goes_on_where_the_browser_keeps_nothing() {
     let file = File::new(|text| text.replacen("<meta http-equiv", &format!("{block}<meta http-equiv"), 1));
     let page = file.open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance);
-    page.await_text("does not let the page save");
+    page.await_text("is blocking storage for this site");
     page.run(LINUX.start, CMU);
     assert_alone(&page);
 }

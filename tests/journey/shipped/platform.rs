@@ -145,7 +145,7 @@ impl Edition {
         let mut kept = json!({ self.learner: "ann" });
         let page = self.launch(&package, &kept);
         page.await_prompt(LINUX.laptop);
-        page.await_text("whoever runs it can read your files");
+        page.await_text("administrators can read your lab files");
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
@@ -188,7 +188,7 @@ impl Edition {
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
         page.run("listUsers", CMU);
-        page.await_text("The handover sheet");
+        page.await_text("The handoff sheet");
         page.click("Show me");
         page.await_text("Your score is below");
         let id = page.ask::<String>("location.hash").replace("#/lesson/", "");
@@ -221,7 +221,7 @@ impl Edition {
                 page.await_prompt(LINUX.instance);
                 if is_told {
                     // One note is always there: the platform gets the lab.
-                    let is_warned = || page.text().matches("learning platform ").count() > 1;
+                    let is_warned = || page.text().matches("learning platform").count() > 1;
                     page.wait_for(&format!("a warning about {name}"), || is_warned().then_some(()));
                 }
                 page.run("pwd", LINUX.instance);
@@ -283,7 +283,7 @@ fn cmi5_from_the_launch_to_the_score_with_two_profiles() {
     }
     page.await_text("Lesson complete");
     page.wait_for("a passed lesson", || lrs.verbs().contains(&"passed".to_owned()).then_some(()));
-    page.click("Back to the course");
+    page.click("Back to course");
     let verbs = page.wait_for("the redirect to the course", || lrs.verbs_at_return());
     assert_eq!(verbs[2..], ["initialized", "completed", "passed", "terminated"]);
     assert_eq!(lrs.complaints(), Vec::<String>::new());
@@ -304,7 +304,7 @@ fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
     page.run(LINUX.start, CMU);
     page.run("ls", CMU);
     page.run("listUsers", CMU);
-    page.await_text("The handover sheet");
+    page.await_text("The handoff sheet");
     page.click("Show me");
     page.await_text("Your score is below");
     let count = |verb: &str| lrs.verbs().iter().filter(|other| *other == verb).count();
@@ -325,7 +325,7 @@ fn cmi5_redirects_to_the_course_even_if_the_session_cannot_be_ended() {
     page.await_prompt(LINUX.laptop);
     page.wait_for("the record", || lrs.has_record().then_some(()));
     lrs.fail(Some(("/xapi/", Trouble::Dropped)));
-    page.click("Back to the course");
+    page.click("Back to course");
     assert_eq!(page.wait_for("the redirect to the course", || lrs.verbs_at_return()), ["initialized"]);
 }
 
@@ -340,7 +340,7 @@ fn a_platform_of_cmi5_that_fails_is_told_later() {
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
         if trouble != Trouble::Hangs {
-            page.await_text("The learning platform has not taken what you did last.");
+            page.await_text("Couldn't send your latest progress to the learning platform.");
         }
         lrs.fail(None);
         page.goto(&format!("hsm-dojo.html?lesson=activate-linux&{}", lrs.launch()));
@@ -359,7 +359,7 @@ fn a_platform_of_cmi5_that_fails_at_the_launch_stops_nobody() {
         lrs.fail(Some((request, Trouble::Status(500))));
         let page = launch_cmi5(&package, &lrs);
         page.await_prompt(LINUX.laptop);
-        page.await_text("The learning platform does not answer.");
+        page.await_text("The learning platform isn't responding");
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
         lrs.fail(None);

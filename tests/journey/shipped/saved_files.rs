@@ -18,7 +18,7 @@ fn a_lab_goes_to_another_browser_as_a_file() {
         let page = at_the_utility();
         page.download_to(folder.path());
         page.click("Settings");
-        page.click("Save this lab");
+        page.click("Export this lab");
         page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with('}')).then_some(()));
         page.assert_quiet();
         page.output()
@@ -29,10 +29,10 @@ fn a_lab_goes_to_another_browser_as_a_file() {
     page.await_prompt(CMU);
     page.await_output(&output);
     page.await_cluster("INITIALIZED");
-    page.await_text("The file is open");
+    page.await_text("File imported");
     let in_control = || page.ask::<bool>("navigator.serviceWorker.controller !== null").then_some(());
     page.wait_for("the app's worker", in_control);
-    page.await_text("The file is open");
+    page.await_text("File imported");
     page.reload();
     page.await_prompt(CMU);
     page.assert_quiet();
@@ -48,13 +48,13 @@ fn saved_work_leaves_an_app_that_does_not_start() {
         page.download_to(folder.path());
         page.site().spoil(Some(("_bg.wasm", Fault::Status(404))));
         page.visit(LINUX.route);
-        page.click("Save your work as a file");
+        page.click("Download saved work");
         page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with('}')).then_some(()));
     }
     let page = Page::open("#/");
     page.click("Settings");
     page.choose_file(&path);
-    page.await_text("Everything in the file is restored");
+    page.await_text("Import complete");
     page.goto(LINUX.route);
     page.await_prompt(CMU);
 }
@@ -69,14 +69,14 @@ fn the_learner_chooses_which_of_two_tabs_continues() {
         page.click(CONNECT);
         page.await_prompt(LINUX.instance);
     });
-    page.await_button("Continue here");
+    page.await_button("Keep this version");
     page.run("ls", LINUX.laptop);
-    page.click("Continue here");
+    page.click("Keep this version");
     page.await_prompt(LINUX.laptop);
     page.in_other_tab(|page| {
-        page.await_button("Reload here");
+        page.await_button("Load other version");
         page.run("cd /", "[ec2-user@ip-10-0-0-10 /]$ ");
-        page.click("Reload here");
+        page.click("Load other version");
         page.await_prompt(LINUX.laptop);
     });
     page.reload();
@@ -99,10 +99,10 @@ fn a_lab_that_makes_the_app_fail_can_be_quarantined() {
     ));
     for _ in 0..2 {
         page.reload();
-        page.await_text("HSM Dojo has stopped");
-        page.await_text("Download what is saved");
+        page.await_text("HSM Dojo stopped working");
+        page.await_text("Download saved work");
     }
-    page.click("Keep a copy and begin this lab again");
+    page.click("Save a copy and reset this lab");
     page.await_prompt(LINUX.laptop);
     assert_eq!(page.output(), "");
     let address: String = page.ask("location.search + location.hash");

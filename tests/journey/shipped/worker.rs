@@ -86,7 +86,7 @@ fn first_visit(page: &Page, redirect: &dyn Fn()) {
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
     redirect();
-    await_end(page, &[KEPT, "does not work offline here"]);
+    await_end(page, &[KEPT, "Offline mode isn't available"]);
 }
 
 /// The host has redirected since before the first visit.
@@ -248,7 +248,7 @@ fn files_with_other_headers_are_kept_offline_or_the_page_says_why_not() {
     start_again(&page);
     page.site().spoil(Some(("sw.js", Fault::WrongType)));
     page.visit(LINUX.route);
-    page.await_text("does not work offline here");
+    page.await_text("Offline mode isn't available");
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn the_offline_copy_can_be_removed_without_the_app() {
     install(&page);
     page.visit("repair.html");
     page.click("Remove the offline copy");
-    page.await_text("The offline copy is removed.");
+    page.await_text("The offline copy has been removed.");
     let left: (usize, usize) = page.ask(
         "Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()])
             .then(all => all.map(({ length }) => length))",
@@ -297,7 +297,7 @@ fn assert_recovers(page: &Page) {
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
     page.await_parts();
-    assert!(!page.text().contains("has not arrived"), "the later parts are in the offline copy");
+    assert!(!page.text().contains("Couldn't load"), "the later parts are in the offline copy");
     page.site().lose(None);
 }
 
