@@ -49,11 +49,11 @@ impl World {
         let Some(before) = cluster.faults(address).cloned() else {
             return impossible(format!("there is no HSM at {address}"));
         };
-        let (stands, changed) = match change {
+        let (state, changed) = match change {
             NodeChange::Faults(faults) => {
                 let mut now = before.clone();
                 faults.into_iter().for_each(|fault| now.set(fault));
-                (format!("is {now}"), before != now && cluster.set_faults(address, now))
+                (now.describe(address), before != now && cluster.set_faults(address, now))
             }
             NodeChange::LogIn { user_type, name } => {
                 let word = user_type_word(user_type);
@@ -61,18 +61,17 @@ impl World {
                 if let Some(Err(error @ (HsmError::NoSuchUser | HsmError::LoginFailure | HsmError::NotPermitted))) =
                     outcome
                 {
-                    return impossible(format!("{word} {name} cannot log in on {address} ({})", error.id()));
+                    return impossible(format!("{word} {name} can't log in to {address} ({})", error.id()));
                 }
-                (format!("has {word} {name} logged in elsewhere"), outcome == Some(Ok(())))
+                (format!("{word} {name} is logged in to {address} from another session"), outcome == Some(Ok(())))
             }
             NodeChange::LogOut => {
                 let changed = cluster.change_device(address, |hsm| hsm.log_out_elsewhere(at)) == Some(true);
-                ("has nobody logged in elsewhere".to_owned(), changed)
+                (format!("{address} has no users logged in from another session"), changed)
             }
-            NodeChange::Remove => ("is removed".to_owned(), cluster.remove(address)),
+            NodeChange::Remove => (format!("{address} was removed from the cluster"), cluster.remove(address)),
         };
-        let stands = format!("{address} {stands}");
-        if changed { Ok(stands) } else { Err(Unchanged { is_so_already: true, why: stands }) }
+        if changed { Ok(state) } else { Err(Unchanged { is_so_already: true, why: state }) }
     }
 
     /// Adds an HSM from a backup of the first one, and returns a sentence without a full stop that says where it is.
@@ -83,13 +82,13 @@ impl World {
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
         let impossible = |why: &str| Unchanged { is_so_already: false, why: why.to_owned() };
         if self.account.as_ref().is_some_and(|account| account.has_role) {
-            return Err(impossible("this account gets its HSMs from aws cloudhsmv2 create-hsm"));
+            return Err(impossible("in this AWS account, you add HSMs with aws cloudhsmv2 create-hsm"));
         }
         // A cluster that lost its only HSM before activation gets one in the same state.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
-            return Err(impossible("this cluster can get another HSM only after it is ACTIVE"));
+            return Err(impossible("the cluster must be ACTIVE before you can add another HSM"));
         }
-        let address = self.restore_hsm().ok_or_else(|| impossible("this cluster has no room for another HSM"))?;
-        Ok(format!("{address} is added from a backup. No configuration lists it yet"))
+        let address = self.restore_hsm().ok_or_else(|| impossible("the cluster has no room for another HSM"))?;
+        Ok(format!("{address} was added from a backup, but it isn't in any client configuration file yet"))
     }
 }

@@ -101,35 +101,49 @@ impl Preset {
     /// Returns one sentence that describes it.
     pub const fn summary(self) -> &'static str {
         match self {
-            Self::Activation => "One HSM, initialized and never activated: the start of the activation page.",
-            Self::Single => "One HSM, active, with the crypto officer admin (password co12345).",
-            Self::ThreeHsms => "Three HSMs, active, with the crypto officer admin (password co12345).",
+            Self::Activation => {
+                "A cluster with one HSM, initialized but not yet activated. This is where AWS's activation guide \
+                 begins."
+            }
+            Self::Single => "An active cluster with one HSM. Crypto officer: admin (password co12345).",
+            Self::ThreeHsms => "An active cluster with three HSMs. Crypto officer: admin (password co12345).",
             Self::OutOfSync => {
-                "Three HSMs whose users differ. Crypto officers: admin (password co12345) and example_officer (password1). Crypto user: example_user (password1). Find out where they differ."
+                "Three HSMs whose users are out of sync. Find the differences. Crypto officers: admin (password \
+                 co12345) and example_officer (password1). Crypto user: example_user (password1)."
             }
             Self::Quorum => {
-                "Two HSMs and six officers, for approvals by several of them: the PCO admin (password co12345), and the crypto officers officer1 (password1) to officer5 (password5). No quorum is set yet."
+                "Two HSMs and six crypto officers for practicing quorum authentication, which isn't set up yet. \
+                 Primary crypto officer (PCO): admin (password co12345). Crypto officers: officer1 (password1) through \
+                 officer5 (password5)."
             }
             Self::OldCluster => {
-                "One HSM at 10.0.2.9 from before February 2018, active: the officer admin (password co12345) is a PCO, and a user may fail to log in 20 times."
+                "An active cluster created before February 2018, with one HSM at 10.0.2.9. The admin user (password \
+                 co12345) is a primary crypto officer (PCO), and users are allowed 20 failed login attempts."
             }
             Self::Big => {
-                "The largest cluster: 28 HSMs with 1,024 users each, with the crypto officer admin (password co12345)."
+                "The largest possible cluster: 28 HSMs with 1,024 users each. Crypto officer: admin (password co12345)."
             }
             Self::NewClient => {
-                "One HSM at 10.0.1.12, initialized and never activated, and a client that nobody has configured: it has no address and no certificate. customerCA.crt is in your home folder."
+                "A cluster with one HSM at 10.0.1.12, initialized but not yet activated. The client still needs to be \
+                 configured with the HSM's IP address and the customerCA.crt certificate, which is in your home \
+                 directory."
             }
             Self::EmptyAccount => {
-                "An AWS account without a cluster, today: create one with aws, and activate it with CloudHSM CLI."
+                "A present-day AWS account with no cluster. Create one with the AWS CLI, then activate it with \
+                 CloudHSM CLI."
             }
             Self::EmptyAccount2023 => {
-                "An AWS account without a cluster, in May 2023: create one with aws, and activate it with either tool."
+                "An AWS account in May 2023 with no cluster. Create one with the AWS CLI, then activate it with either \
+                 CloudHSM Management Utility (CMU) or CloudHSM CLI."
             }
             Self::Keys => {
-                "Two HSMs with keys, for all three tools. Crypto officer: admin (password co12345). Crypto users: alice, bob and carol (password1)."
+                "Two HSMs with sample keys that you can explore with CMU, key_mgmt_util and CloudHSM CLI. Crypto \
+                 officer: admin (password co12345). Crypto users: alice, bob and carol (all with the password \
+                 password1)."
             }
             Self::ActiveCluster => {
-                "An AWS account of 2026 with two active hsm2m.medium, and no keys yet. Crypto officer: admin (password co12345). Crypto users: alice, bob and carol (password1)."
+                "An AWS account in 2026 with two active hsm2m.medium HSMs and no keys yet. Crypto officer: admin \
+                 (password co12345). Crypto users: alice, bob and carol (all with the password password1)."
             }
         }
     }

@@ -324,7 +324,7 @@ fn a_loop_waits_for_a_state_and_an_interrupted_wait_loses_nothing() {
     let ask = "aws cloudhsmv2 describe-clusters --output text --query Clusters[].Hsms[].State";
     let printed = shell.ok(&format!("while [ \"$state\" != ACTIVE ]; do state=$({ask}); echo $state; sleep 1; done"));
     assert!(printed.starts_with("CREATE_IN_PROGRESS\n") && printed.lines().count() <= 3, "{printed}");
-    assert!(shell.0.notices.last().unwrap().contains("moved lab time on"));
+    assert!(shell.0.notices.last().unwrap().contains("advanced the lab's clock"));
 }
 
 #[test]
@@ -389,7 +389,7 @@ fn a_query_cannot_fill_the_memory() {
     let doubled = vec![format!("[{}]", ["@"; 20].join(",")); 3].join("|");
     for query in [nested, doubled] {
         assert_eq!(shell.answer(&format!("aws ec2 describe-subnets --query '{query}'")), (String::new(), 127));
-        assert!(shell.0.notices.pop().unwrap().contains("doesn't simulate a --query that builds"));
+        assert!(shell.0.notices.pop().unwrap().contains("doesn't simulate a --query that produces"));
     }
 }
 

@@ -132,7 +132,7 @@ fn a_fault_is_reported_and_can_be_undone_and_redone() {
     assert_eq!(said, "10.0.3.11 is slow. You can undo this.");
     let fails = Fault::fails(2, HsmError::NoSuchUser);
     let said = change(&mut terminal, SECOND, NodeChange::Faults(vec![fails]));
-    assert_eq!(said, "10.0.3.11 is slow, and about to refuse its next 2 operations (user-missing). You can undo this.");
+    assert_eq!(said, "10.0.3.11 is slow and will reject its next 2 operations (user-missing). You can undo this.");
     assert_eq!(terminal.lab.undo_labels().next(), said.strip_suffix(". You can undo this."));
     terminal.apply(Input::Undo);
     assert_eq!(terminal.lab.world().cluster.faults(SECOND), Some(&Faults::from(vec![Fault::Slow])));
@@ -153,8 +153,8 @@ fn an_impossible_change_of_an_hsm_changes_nothing_and_says_why() {
         ("", NodeChange::Faults(vec![Fault::Slow]), "there is no HSM at ."),
         ("\u{0}ü", NodeChange::LogOut, "there is no HSM at"),
         (SECOND, NodeChange::Faults(vec![Fault::Healthy]), "10.0.3.11 is healthy"),
-        (SECOND, log_in(UserType::Cu, "admin"), "CU admin cannot log in on 10.0.3.11 (user-missing)"),
-        (SECOND, NodeChange::LogOut, "10.0.3.11 has nobody logged in elsewhere"),
+        (SECOND, log_in(UserType::Cu, "admin"), "CU admin can't log in to 10.0.3.11 (user-missing)"),
+        (SECOND, NodeChange::LogOut, "10.0.3.11 has no users logged in from another session"),
     ] {
         let said = change(&mut terminal, address, what);
         assert!(said.starts_with("Nothing has changed: ") && said.contains(words), "{said}");
@@ -167,7 +167,10 @@ fn an_added_hsm_is_a_copy_of_the_first_and_is_not_configured() {
     let mut terminal = Terminal::cmu(Preset::OutOfSync);
     terminal.play(&["loginHSM CU example_user wrong"]);
     let said = add(&mut terminal);
-    assert_eq!(said, "10.0.1.11 is added from a backup. No configuration lists it yet. You can undo this.");
+    assert_eq!(
+        said,
+        "10.0.1.11 was added from a backup, but it isn't in any client configuration file yet. You can undo this."
+    );
     let cluster = &terminal.lab.world().cluster;
     let (first, added) = (cluster.at("10.0.2.9").unwrap(), cluster.at("10.0.1.11").unwrap());
     assert_eq!((first.users(), first.policy()), (added.users(), added.policy()));
@@ -189,7 +192,7 @@ fn a_cluster_has_up_to_28_hsms_at_different_addresses() {
         add(&mut terminal);
     }
     let said = add(&mut terminal);
-    assert_eq!(said, "Nothing has changed: this cluster has no room for another HSM.");
+    assert_eq!(said, "Nothing has changed: the cluster has no room for another HSM.");
     let (mut all, mut ids) = (addresses(&terminal), Vec::new());
     all.sort_unstable();
     all.dedup();
@@ -264,7 +267,7 @@ fn the_last_hsm_is_restored_from_its_backup() {
     terminal.play(&["loginHSM CO admin co12345", "changePswd CO admin new12345", "y"]);
     for address in ["10.0.2.9", SECOND, "10.0.1.12"] {
         let said = change(&mut terminal, address, NodeChange::Remove);
-        assert_eq!(said, format!("{address} is removed. You can undo this."));
+        assert_eq!(said, format!("{address} was removed from the cluster. You can undo this."));
     }
     assert_eq!((addresses(&terminal), terminal.state()), (vec![], "ACTIVE"));
     let said = change(&mut terminal, SECOND, NodeChange::Remove);
@@ -280,7 +283,7 @@ fn the_last_hsm_is_restored_from_its_backup() {
 #[test]
 fn a_cluster_that_was_never_activated_has_one_hsm() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    assert_eq!(add(&mut terminal), "Nothing has changed: this cluster can get another HSM only after it is ACTIVE.");
+    assert_eq!(add(&mut terminal), "Nothing has changed: the cluster must be ACTIVE before you can add another HSM.");
     change(&mut terminal, "10.0.1.12", NodeChange::Remove);
     add(&mut terminal);
     assert_eq!(terminal.state(), "INITIALIZED");
@@ -292,9 +295,9 @@ fn a_cluster_that_was_never_activated_has_one_hsm() {
 fn a_user_logged_in_elsewhere_is_busy_until_logged_out() {
     let mut terminal = Terminal::cmu(Preset::OutOfSync);
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Cu, "Example_User"));
-    assert_eq!(said, "10.0.2.9 has CU Example_User logged in elsewhere. You can undo this.");
+    assert_eq!(said, "CU Example_User is logged in to 10.0.2.9 from another session. You can undo this.");
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Cu, "example_user"));
-    assert_eq!(said, "Nothing has changed: 10.0.2.9 has CU example_user logged in elsewhere.");
+    assert_eq!(said, "Nothing has changed: CU example_user is logged in to 10.0.2.9 from another session.");
     // Lost processes do not end this login.
     terminal.lab.drop_lost_clients(|client| client == Client(FIRST_TERMINAL));
     terminal.play(&["loginHSM CO admin co12345", "changePswd CU example_user fresh-one", "y", "A"]);
@@ -305,7 +308,7 @@ fn a_user_logged_in_elsewhere_is_busy_until_logged_out() {
     );
     assert_eq!(
         change(&mut terminal, "10.0.2.9", NodeChange::LogOut),
-        "10.0.2.9 has nobody logged in elsewhere. You can undo this."
+        "10.0.2.9 has no users logged in from another session. You can undo this."
     );
     terminal.play(&["changePswd CU example_user fresh-one", "y", "A"]);
     assert!(terminal.screen.contains("changePswd success on server 0(10.0.2.9)"), "{}", terminal.screen);
@@ -319,9 +322,9 @@ fn locked_users_and_appliance_users_cannot_log_in_elsewhere() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["loginHSM CO admin wrong"; 6]);
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Co, "admin"));
-    assert_eq!(said, "Nothing has changed: CO admin cannot log in on 10.0.2.9 (login-failure).");
+    assert_eq!(said, "Nothing has changed: CO admin can't log in to 10.0.2.9 (login-failure).");
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Au, "app_user"));
-    assert_eq!(said, "Nothing has changed: AU app_user cannot log in on 10.0.2.9 (not-permitted).");
+    assert_eq!(said, "Nothing has changed: AU app_user can't log in to 10.0.2.9 (not-permitted).");
 }
 
 #[test]
@@ -376,7 +379,7 @@ fn a_script_is_affected_by_the_faults_of_its_world() {
     assert!(fault(&native, &["world"]).out.contains("logged in elsewhere"), "no process has taken that away");
     fault(&native, &["world", "10.0.1.12", "logout"]);
     assert!(!fault(&native, &["world"]).out.contains("elsewhere"));
-    assert!(fault(&native, &["world", SECOND, "remove"]).words.contains("is removed"));
+    assert!(fault(&native, &["world", SECOND, "remove"]).words.contains("was removed from the cluster"));
     assert_eq!(native.world().cluster.nodes().len(), 3);
 }
 
@@ -411,9 +414,9 @@ fn several_faults_are_for_their_commands_and_users() {
     let said = fault(&native, &["world", SECOND, planned]).words;
     assert_eq!(
         said,
-        "hsm-dojo: 10.0.3.11 is slow, and about to refuse its next createUser operation for bob (quorum-missing), and \
-         about to refuse its next listUsers operation (bad-object-handle), and about to lose the connection after its \
-         next changePswd operation is done.\n"
+        "hsm-dojo: 10.0.3.11 is slow, will reject its next createUser operation for bob (quorum-missing), will reject \
+         its next listUsers operation (bad-object-handle), and will drop the connection after performing its next \
+         changePswd operation.\n"
     );
     let lines = "loginHSM CO admin co12345\ncreateUser CU eve password1\ny\ncreateUser CU bob password1\ny\nR\n\
                  listUsers\nchangePswd CU bob password2\ny\nI\nquit\n";
@@ -461,7 +464,7 @@ fn an_hsm_heals_while_a_script_waits_at_its_prompt() {
     let failed = talk.ask("y", "(R/I/A):");
     assert!(failed.contains("changePswd success on server 0(10.0.2.9)\nchangePswd failed: HSM Error: Invalid input"));
     assert!(talk.ask("R", "(R/I/A):").contains("changePswd failed"));
-    assert_eq!(fault(&native, &["world"]).out.matches("refuse its next 7 operations (invalid-input)").count(), 1);
+    assert_eq!(fault(&native, &["world"]).out.matches("reject its next 7 operations (invalid-input)").count(), 1);
     fault(&native, &["world", SECOND, "healthy"]);
     assert_eq!(talk.ask("R", PROMPT).matches("changePswd success").count(), 2);
     talk.quit();
@@ -499,7 +502,7 @@ fn wrong_arguments_are_explained_and_leave_the_file_unchanged() {
         (&["world", SECOND, "fails", "1", "42"], 2, "login-failure (163)"),
         (&["world", SECOND, "fails", "createuser", "1", "163"], 2, "it can name loginHSM"),
         (&["world", SECOND, "slow; x"], 2, "say add, or an address"),
-        (&["world", SECOND, "login", "CU", "bob"], 2, "CU bob cannot log in on 10.0.3.11"),
+        (&["world", SECOND, "login", "CU", "bob"], 2, "CU bob can't log in to 10.0.3.11"),
         (&["foreign", SECOND, "slow"], 1, "no state file of HSM Dojo"),
         (&["missing", SECOND, "slow"], 1, "this file does not exist yet, or it is empty"),
         (&["empty"], 1, "this file does not exist yet, or it is empty"),

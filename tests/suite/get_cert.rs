@@ -55,9 +55,9 @@ const SAVE: &str = "getCert root.crt 1";
 fn saves(terminal: &mut Terminal, line: &str) -> bool {
     let (successes, notices) = (terminal.screen.matches("getCert Success\n").count(), terminal.notices.len());
     terminal.play(&[line]);
-    let said = terminal.notices[notices..]
-        .iter()
-        .any(|notice| notice == "The simulator is still fetching its certificates. Nothing was saved; try again.");
+    let said = terminal.notices[notices..].iter().any(|notice| {
+        notice == "HSM Dojo is still loading its certificates, so no file was saved. Try again in a moment."
+    });
     let saved = terminal.screen.matches("getCert Success\n").count() == successes + 1;
     assert_ne!(said, saved, "{}", terminal.screen);
     saved

@@ -79,7 +79,7 @@ fn an_algorithm_that_is_not_simulated_is_named_instead_of_being_called_wrong() {
 fn an_unusable_trust_anchor_is_explained() {
     let native = with_ca("ec -pkeyopt ec_paramgen_curve:P-521");
     native.ok(SIGN_CSR);
-    assert_ends(&initialize(&native, "signed.crt", "ca.crt"), 254, "key type isn't accepted");
+    assert_ends(&initialize(&native, "signed.crt", "ca.crt"), 254, "key type isn't supported");
     assert_ends(&initialize(&native, "signed.crt", "signed.crt"), 254, "isn't a CA certificate");
 }
 
@@ -138,7 +138,7 @@ fn a_rejected_file_gets_a_notice_that_names_the_cause() {
         ("bom", 254, "hsm-dojo: bom begins with a byte-order mark"),
         ("wide", 252, "hsm-dojo: wide is in UTF-16"),
         ("der", 252, "hsm-dojo: der is in DER format"),
-        ("dump", 254, "hsm-dojo: dump has text outside its certificate"),
+        ("dump", 254, "hsm-dojo: dump contains text outside the certificate"),
         ("ca.key", 254, "hsm-dojo: ca.key is a private key"),
     ] {
         assert_ends(&initialize(&native, "signed.crt", file), status, cause);

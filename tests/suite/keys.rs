@@ -606,7 +606,7 @@ fn the_tab_and_the_picture_tell_who_has_a_key_and_where() {
             .filter(|label| label.text.contains("key"))
             .map(|label| &*label.text)
             .collect();
-        assert_eq!(lines, ["11 keys, 6 may leave", "key sent", "10/11 keys, 5 may leave"]);
+        assert_eq!(lines, ["11 keys, 6 extractable", "key sent", "10/11 keys, 5 extractable"]);
     }
 }
 

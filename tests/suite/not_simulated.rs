@@ -90,7 +90,7 @@ fn one_option_does_not_cancel_a_call() {
     ] {
         let run = native.bash(line);
         assert!(
-            run.status == Some(0) && run.words.contains(&format!("{option} yet. The other options count.")),
+            run.status == Some(0) && run.words.contains(&format!("{option}. The other options still apply.")),
             "{}",
             run.words
         );
@@ -132,7 +132,7 @@ fn every_kind_of_unsupported_call_is_recorded() {
         ("hsm-dojo kmu singlecmd importPrivateKey", "importPrivateKey"),
         ("configure --ssl --pkey k --cert c", "configure --ssl"),
         ("configure-cli --endpoint x", "configure-cli --endpoint"),
-        ("hsm-dojo <<<'man ls 2>/dev/null | cat'", "manual page about ls"),
+        ("hsm-dojo <<<'man ls 2>/dev/null | cat'", "man page for ls"),
     ] {
         for strict in [0, 1] {
             let native = Native::installed("--preset keys");
@@ -155,8 +155,8 @@ fn check_lists_unsupported_calls_even_when_it_passes() {
     assert_eq!(
         checked.words,
         "hsm-dojo: 3 calls weren't simulated, so the real tools may give a different result:\n\
-         hsm-dojo:     A real machine has a manual page about ls. (2 times)\n\
-         hsm-dojo:     A real machine has a manual page about cat.\n"
+         hsm-dojo:     HSM Dojo doesn't include the man page for ls. (2 times)\n\
+         hsm-dojo:     HSM Dojo doesn't include the man page for cat.\n"
     );
 }
 

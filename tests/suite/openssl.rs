@@ -288,7 +288,7 @@ fn options_that_are_not_simulated_are_named() {
         ("openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-521", "ec_paramgen_curve:P-521"),
         ("openssl ecparam -genkey -name secp521r1", "secp521r1"),
         ("openssl rsa -in a.key -text", "-text"),
-        ("openssl rand 1048577", "megabyte"),
+        ("openssl rand 1048577", "more than 1 MiB"),
         ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:md5", "digest:md5"),
         ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:sha1", "digest:sha1"),
         ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt rsa_padding_mode:pss", "rsa_padding_mode:pss"),

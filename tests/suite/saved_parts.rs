@@ -229,8 +229,8 @@ fn a_head_without_its_chunks_is_called_so() {
 fn what_is_no_head_is_told_apart() {
     let store = Store::default();
     for (text, error) in [
-        ("[".repeat(200), "HSM Dojo saved: it is nested deeper than anything that HSM Dojo saves"),
-        (" ".repeat(saved::BYTES_MAX + 1), "HSM Dojo saved: it is larger than 32 MB"),
+        ("[".repeat(200), "HSM Dojo saved: the JSON is nested deeper than HSM Dojo allows"),
+        (" ".repeat(saved::BYTES_MAX + 1), "HSM Dojo saved: the data is larger than the 32 MB limit"),
         ("{\n?".to_owned(), "it is not JSON (key must be a string at line 2 column 1)"),
         ("{}".to_owned(), "this is not a lab that HSM Dojo saved"),
     ] {

@@ -163,14 +163,11 @@ fn missing_commands_and_syntax_are_reported_in_notices() {
 #[test]
 fn what_is_not_here_is_named_with_what_is() {
     for (line, notice) in [
-        ("ls --help", "A real machine has ls --help. HSM Dojo does not have it yet."),
-        ("ls -li", "A real machine has ls -i. HSM Dojo does not have it yet."),
-        ("ssh ec2-user@10.0.0.10", "Only your own computer has ssh here, and you are on the client instance."),
-        ("sudo ssh 10.0.0.10", "Only your own computer has ssh here, and you are on the client instance."),
-        (
-            "scp x y",
-            "A real machine has scp. HSM Dojo does not have it yet. Nothing was run. You can use these commands: ., :, [, alias, ",
-        ),
+        ("ls --help", "HSM Dojo doesn't simulate ls --help. Nothing was run."),
+        ("ls -li", "HSM Dojo doesn't simulate ls -i. Nothing was run."),
+        ("ssh ec2-user@10.0.0.10", "ssh is only available on your local computer, and you're on the client instance."),
+        ("sudo ssh 10.0.0.10", "ssh is only available on your local computer, and you're on the client instance."),
+        ("scp x y", "HSM Dojo doesn't simulate the scp command. Nothing was run. Available commands: ., :, [, alias, "),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
         terminal.play(&[line]);
@@ -179,7 +176,7 @@ fn what_is_not_here_is_named_with_what_is() {
     }
     let mut windows = Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1));
     windows.play(&["MSTSC /v:10.0.0.11"]);
-    assert!(windows.notices[0].contains("Only your own computer has MSTSC"), "{:?}", windows.notices);
+    assert!(windows.notices[0].contains("MSTSC is only available on your local computer"), "{:?}", windows.notices);
     let mut laptop = Terminal::lesson("activate-linux");
     laptop.screen.clear();
     laptop.play(&["logout", "exit"]);

@@ -34,7 +34,7 @@ impl TryFrom<SavedBytes<'_>> for Bytes {
     fn try_from(saved: SavedBytes<'_>) -> Result<Self, Self::Error> {
         match saved {
             SavedBytes::Text(text) => Ok(Self(text.into_owned().into_bytes())),
-            SavedBytes::Hex(digits) => from_hex(&digits).map(Self).ok_or("bytes that are not hexadecimal"),
+            SavedBytes::Hex(digits) => from_hex(&digits).map(Self).ok_or("invalid hexadecimal data"),
         }
     }
 }

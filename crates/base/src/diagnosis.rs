@@ -188,8 +188,8 @@ impl fmt::Display for Diagnosis {
             }
             Cause::DamagedPem => write!(
                 f,
-                "has no complete {noun}: the PEM block is truncated or corrupt. Copy it again, including the BEGIN and \
-                 END lines."
+                "doesn't contain a complete {noun}: the PEM block is truncated or corrupt. Copy it again, including \
+                 the BEGIN and END lines."
             ),
             Cause::NotPem => write!(f, "isn't a {noun} in PEM format: it has no -----BEGIN line."),
             Cause::JsonSyntax(error) => write!(f, "isn't valid JSON: {error}. Fix the syntax and try again."),

@@ -39,7 +39,7 @@ pub struct Error;
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("these are not the certificates and keys of this version")
+        f.write_str("the certificates and keys don't match this version of HSM Dojo")
     }
 }
 

@@ -172,7 +172,10 @@ impl TryFrom<String> for Hex {
     type Error = &'static str;
 
     fn try_from(digits: String) -> Result<Self, Self::Error> {
-        from_hex(&digits).and_then(|bytes| bytes.try_into().ok()).map(Self).ok_or("a digest has 64 hexadecimal digits")
+        from_hex(&digits)
+            .and_then(|bytes| bytes.try_into().ok())
+            .map(Self)
+            .ok_or("a digest must be 64 hexadecimal digits")
     }
 }
 

@@ -142,7 +142,7 @@ fn a_damaged_program_is_named() {
     run(&mut session, "su", &mut world);
     let text = saved::write(&session);
     for (program, error) in [
-        (r#"{"gone":null}"#, "gone: there is no such program"),
+        (r#"{"gone":null}"#, "gone: unknown program"),
         (r#"{"ssh":7}"#, "ssh: invalid type: integer `7`, expected struct Ssh"),
         ("{}", "stack.1: invalid length 0"),
         (r#"{"su":null,"ls":null}"#, "stack.1: invalid length 2"),

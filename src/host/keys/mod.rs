@@ -85,7 +85,7 @@ pub fn may_leave(key: &Key) -> bool {
     key.class != Class::Public && key.has(Flag::Extractable)
 }
 
-/// Returns a few words on the keys of each HSM, such as `6/7 keys, 2 may leave`.
+/// Returns a few words on the keys of each HSM, such as `6/7 keys, 2 extractable`.
 pub(super) fn summaries(cluster: &Cluster) -> Vec<String> {
     let devices = || cluster.nodes().iter().map(|node| node.hsm());
     let all = merged(devices().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
@@ -93,7 +93,7 @@ pub(super) fn summaries(cluster: &Cluster) -> Vec<String> {
         let here = hsm.keys().iter().filter(|key| key.is_token()).count();
         let count = if here < all { format!("{here}/{all}") } else { hsm.keys().len().to_string() };
         let ending = if hsm.keys().len().max(all) == 1 { "" } else { "s" };
-        format!("{count} key{ending}, {} may leave", hsm.keys().iter().filter(|key| may_leave(key)).count())
+        format!("{count} key{ending}, {} extractable", hsm.keys().iter().filter(|key| may_leave(key)).count())
     };
     devices().map(summary).collect()
 }

@@ -41,7 +41,10 @@ impl Run for Cli {
         // The command may have named another cluster.
         turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
         if era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown") {
-            console.notice("These are the figures of an hsm1.medium. HSM Dojo does not have those of an hsm2m.medium.");
+            console.notice(
+                "This output shows the values for an hsm1.medium HSM. HSM Dojo doesn't have the values for \
+                 hsm2m.medium.",
+            );
         }
         context.pass_on(console);
         outcome

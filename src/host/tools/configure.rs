@@ -26,8 +26,8 @@ impl SimpleProgram for Configure {
         let mut words: Vec<&str> = arguments.iter().map(String::as_str).collect();
         if words.contains(&"--ssl") {
             words = without_ssl(&words);
-            let done = if words.is_empty() { "Nothing was changed" } else { "The other options count" };
-            context.console.not_simulated(format!("HSM Dojo does not have configure --ssl yet. {done}."));
+            let done = if words.is_empty() { "Nothing was changed" } else { "The other options still apply" };
+            context.console.not_simulated(format!("HSM Dojo doesn't simulate configure --ssl. {done}."));
             if words.is_empty() {
                 context.refuse("configure", "not-yet");
                 return 1;

@@ -134,19 +134,19 @@ impl SimpleProgram for ConfigureCli {
         };
         let (simulated, ignored): (Vec<_>, Vec<_>) = matches.given().partition(|name| !NOT_SIMULATED.contains(name));
         if !ignored.is_empty() {
-            let notice = format!("HSM Dojo does not have configure-cli --{} yet.", ignored.join(", --"));
+            let notice = format!("HSM Dojo doesn't simulate configure-cli --{}.", ignored.join(", --"));
             if simulated.is_empty() {
                 return not_yet(notice + " Nothing was changed.", context);
             }
-            context.console.not_simulated(notice + " The other options count.");
+            context.console.not_simulated(notice + " The other options still apply.");
         }
         if let Some(cause) = flaw(context) {
             // A learner mends the file in this way. That of a script may be the only copy of its settings.
             if context.has_no_shell() {
-                context.console.notice(format!("{cause} Nothing was changed. Fix the file or remove it."));
+                context.console.notice(format!("{cause} Nothing was changed. Fix or delete the file, then try again."));
                 return 1;
             }
-            context.console.notice(format!("{cause} A new file takes its place."));
+            context.console.notice(format!("{cause} HSM Dojo is replacing it with a new configuration file."));
         }
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,
@@ -218,7 +218,8 @@ fn flaw(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
     let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
-    diagnosis::explain(path, bytes, Expected::Text).or_else(|| Some(format!("{path} is no configuration ({error}).")))
+    diagnosis::explain(path, bytes, Expected::Text)
+        .or_else(|| Some(format!("{path} isn't a valid configuration file ({error}).")))
 }
 
 /// Changes what the options name, and leaves all other members of the file as they are. No HSM is asked.

@@ -151,7 +151,7 @@ fn the_network_of_another_region_is_not_simulated() {
     ] {
         let run = run(line);
         assert_eq!(run.status, Some(69), "{line}");
-        assert!(!run.words.contains("This call went to"), "{line}: {}", run.words);
+        assert!(!run.words.contains("This request went to"), "{line}: {}", run.words);
     }
     let checked = native.bash("hsm-dojo check w.json all-simulated");
     assert!(checked.words.contains("6 calls"), "{}", checked.words);

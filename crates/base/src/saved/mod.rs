@@ -38,8 +38,8 @@ pub enum Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::TooLarge => write!(f, "it is larger than {} MB", BYTES_MAX >> 20),
-            Self::TooDeep => f.write_str("it is nested deeper than anything that HSM Dojo saves"),
+            Self::TooLarge => write!(f, "the data is larger than the {} MB limit", BYTES_MAX >> 20),
+            Self::TooDeep => f.write_str("the JSON is nested deeper than HSM Dojo allows"),
             Self::NotJson(why) | Self::Unexpected(why) => f.write_str(why),
         }
     }
@@ -208,7 +208,7 @@ mod tests {
             (r#"{"forms":{}}"#, "forms: invalid type: map, expected a sequence"),
             (r#"{"forms":[[]]}"#, "forms.0: invalid type: sequence, expected enum Form"),
             (r#"{"forms":[{"plain":null,"with":1}]}"#, "forms.0: invalid type: map, expected enum Form"),
-            (r#"{"forms":[],"late":1.5}"#, "late: invalid type: a fraction, expected a boolean"),
+            (r#"{"forms":[],"late":1.5}"#, "late: invalid type: floating-point number, expected a boolean"),
             ("[[],true]", "invalid type: sequence, expected struct Record"),
             ("{\n 1}", "key must be a string at line 2 column 2"),
             ("", "EOF while parsing a value at line 1 column 0"),

@@ -76,7 +76,7 @@ impl fmt::Display for Found<'_> {
             Unexpected::Map => f.write_str("map"),
             Unexpected::UnitVariant => f.write_str("unit variant"),
             Unexpected::Other(what) => f.write_str(what),
-            _ => f.write_str("something else"),
+            _ => f.write_str("unsupported value"),
         }
     }
 }
@@ -103,7 +103,7 @@ impl<'de> Node<'de> {
             Value::Number(number) => match (number.as_u64(), number.as_i64()) {
                 (Some(number), _) => Unexpected::Unsigned(number),
                 (_, Some(number)) => Unexpected::Signed(number),
-                _ => Unexpected::Other("a fraction"),
+                _ => Unexpected::Other("floating-point number"),
             },
             Value::String(text) => Unexpected::Str(text),
             Value::Array(_) => Unexpected::Seq,
@@ -172,7 +172,7 @@ fn visit_number<'de, V: Visitor<'de>>(number: &Number, visitor: V) -> Result<V::
     match (number.as_u64(), number.as_i64()) {
         (Some(number), _) => visitor.visit_u64(number),
         (_, Some(number)) => visitor.visit_i64(number),
-        _ => Err(de::Error::invalid_type(Unexpected::Other("a fraction"), &visitor)),
+        _ => Err(de::Error::invalid_type(Unexpected::Other("floating-point number"), &visitor)),
     }
 }
 
@@ -312,7 +312,7 @@ impl<'de> MapAccess<'de> for Entries<'de> {
     }
 
     fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, Boxed> {
-        let (name, value) = self.current.ok_or_else(|| <Boxed as de::Error>::custom("a value without a name"))?;
+        let (name, value) = self.current.ok_or_else(|| <Boxed as de::Error>::custom("a value has no field name"))?;
         seed.deserialize(Node(value)).map_err(|error| error.inside(name.clone()))
     }
 }

@@ -93,18 +93,20 @@ impl Client {
         let Self { operation, region, .. } = self;
         let console = &mut *context.console;
         if region != REGION && operation.service != Service::Sts && !operation.name.contains("Backup") {
-            console.notice(format!("This call went to the Region {region}. The network of this lab is in {REGION}."));
+            console.notice(format!("This request went to the {region} Region, but the lab's network is in {REGION}."));
         }
         if before.admitted_learner && !context.account.admits_learner() {
             console.notice(format!(
-                "No security group of the instance lets your own computer in any more. At AWS you would be locked out. \
-                 {SIMULATOR} still lets you connect."
+                "The client instance's security groups no longer allow connections from your local computer. In a real \
+                 AWS account, you'd be locked out, but {SIMULATOR} still lets you connect."
             ));
         }
         if *context.clock > before.clock && context.home.has_learner {
             let seconds = (context.clock.micros() - before.clock.micros()).div_ceil(1_000_000);
+            let unit = if seconds == 1 { "second" } else { "seconds" };
             console.notice(format!(
-                "A change was under way, so {SIMULATOR} moved lab time on by {seconds} s before this answer."
+                "An operation was still in progress, so {SIMULATOR} advanced the lab's clock by {seconds} {unit} \
+                 before responding."
             ));
         }
         if has_succeeded {

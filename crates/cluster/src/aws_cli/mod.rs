@@ -242,8 +242,8 @@ fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
     if !context.home.has_learner {
         // The profile may well exist on the user's computer, where the real CLI would succeed.
         context.console.not_simulated(format!(
-            "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this one in the state file, run: \
-             hsm-dojo aws configure set region {REGION} --profile {profile}"
+            "{SIMULATOR} doesn't read the AWS CLI profiles on this computer. To create this profile in the state file, \
+             run: hsm-dojo aws configure set region {REGION} --profile {profile}"
         ));
     }
     Err(Failure::other(format!("The config profile ({profile}) could not be found")))

@@ -44,7 +44,7 @@ impl Error {
     }
 
     fn too_much_data() -> Self {
-        Self::Unsupported("a --query that builds this much data".to_owned())
+        Self::Unsupported("a --query that produces this much data".to_owned())
     }
 
     fn number_out_of_range() -> Self {

@@ -100,8 +100,8 @@ fn load<'a>(
 fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<String> {
     (expected == Expected::Certificate && bytes.contains(&b':')).then(|| {
         format!(
-            "{path} has text outside its certificate, which the CloudHSM API doesn't accept. Get just the certificate \
-             with: openssl x509 -in {path}"
+            "{path} contains text outside the certificate, which the AWS CloudHSM API doesn't accept. Extract the \
+             certificate with: openssl x509 -in {path}"
         )
     })
 }

@@ -246,7 +246,6 @@ impl Fault {
     }
 }
 
-/// Prints the fault in a few words, as in "10.0.2.9 is ...".
 impl From<Fault> for String {
     fn from(fault: Fault) -> Self {
         fault.words()
@@ -257,20 +256,21 @@ impl TryFrom<String> for Fault {
     type Error = String;
 
     fn try_from(words: String) -> Result<Self, String> {
-        Self::find(&words).ok_or_else(|| format!("there is no fault {words:?}"))
+        Self::find(&words).ok_or_else(|| format!("unknown fault {words:?}"))
     }
 }
 
+/// Describes the fault as a state ("slow") or as what the HSM will do ("will reject its next operation").
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Healthy | Self::Slow | Self::Unreachable => f.write_str(&self.words()),
             Self::Drops { done, on } => {
                 let when = if *done { "after" } else { "before" };
-                write!(f, "about to lose the connection {when} its next {} is done", on.sentence(1))
+                write!(f, "will drop the connection {when} performing its next {}", on.sentence(1))
             }
             Self::Fails { times, error, on } => {
-                write!(f, "about to refuse its next {} ({})", on.sentence(*times), error.id())
+                write!(f, "will reject its next {} ({})", on.sentence(*times), error.id())
             }
         }
     }

@@ -63,6 +63,12 @@ impl Faults {
         self.0.is_empty()
     }
 
+    /// Describes the faults as a sentence about the HSM at `address`, without a final period.
+    pub fn describe(&self, address: &str) -> String {
+        let starts_with_state = self.0.first().is_none_or(Fault::lasts);
+        if starts_with_state { format!("{address} is {self}") } else { format!("{address} {self}") }
+    }
+
     /// Returns true if the address answers at all.
     pub fn answers(&self) -> bool {
         !self.has(&Fault::Unreachable)
@@ -125,15 +131,20 @@ impl TryFrom<String> for Faults {
     type Error = &'static str;
 
     fn try_from(words: String) -> Result<Self, Self::Error> {
-        Fault::find_all(&words).map(Self::from).ok_or("this is no condition of an HSM")
+        Fault::find_all(&words).map(Self::from).ok_or("invalid HSM fault")
     }
 }
 
-/// Prints all faults in a few words, as in "10.0.2.9 is ...".
+/// Lists the faults, as in "slow and will reject its next operation (user-missing)".
 impl fmt::Display for Faults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words: Vec<_> = self.0.iter().map(Fault::to_string).collect();
-        f.write_str(&if words.is_empty() { Fault::Healthy.words() } else { words.join(", and ") })
+        match words.as_slice() {
+            [] => Fault::Healthy.fmt(f),
+            [only] => f.write_str(only),
+            [first, second] => write!(f, "{first} and {second}"),
+            [rest @ .., last] => write!(f, "{}, and {last}", rest.join(", ")),
+        }
     }
 }
 
@@ -455,8 +466,8 @@ mod tests {
         }
         assert_eq!(
             cluster.faults(IP).unwrap().to_string(),
-            "slow, and about to refuse its next 2 operations (user-missing), and about to lose the connection before its \
-             next operation is done"
+            "slow, will reject its next 2 operations (user-missing), and will drop the connection before performing \
+             its next operation"
         );
         assert_eq!((login(&mut cluster, handle), cluster.delay(IP)), (Err(HsmError::NoSuchUser), 4_000_000));
         assert_eq!(words(&cluster), "slow; fails 1 user-missing; drops");
@@ -472,14 +483,14 @@ mod tests {
     #[test]
     fn a_planned_fault_is_described_with_its_command_and_user() {
         for (words, described) in [
-            ("fails createUser 1 user-exists", "about to refuse its next createUser operation (user-exists)"),
+            ("fails createUser 1 user-exists", "will reject its next createUser operation (user-exists)"),
             (
                 "fails createUser bob 2 RET_MXN_AUTH_FAILED",
-                "about to refuse its next 2 createUser operations for bob (quorum-missing)",
+                "will reject its next 2 createUser operations for bob (quorum-missing)",
             ),
             (
                 "drops done changePswd admin",
-                "about to lose the connection after its next changePswd operation for admin is done",
+                "will drop the connection after performing its next changePswd operation for admin",
             ),
         ] {
             assert_eq!(Fault::find(words).unwrap().to_string(), described);
@@ -546,7 +557,7 @@ mod tests {
             "fails createUser  1 user-busy",
         ] {
             let error = saved::read::<Faults>(&format!("{words:?}")).unwrap_err();
-            assert_eq!(error.to_string(), "this is no condition of an HSM", "{words}");
+            assert_eq!(error.to_string(), "invalid HSM fault", "{words}");
         }
         let (cluster, _) = cluster(Fault::Healthy);
         let text = saved::write(&cluster);

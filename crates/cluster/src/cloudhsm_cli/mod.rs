@@ -409,7 +409,9 @@ fn parse(
 
 /// Says that a command or an option is not simulated, and returns the exit status.
 fn not_yet(name: &str, context: &mut Context) -> i32 {
-    context.console.not_simulated(format!("The real tool knows {name}; HSM Dojo does not yet. Nothing was sent."));
+    context
+        .console
+        .not_simulated(format!("HSM Dojo doesn't simulate {name} in CloudHSM CLI. Nothing was sent to the cluster."));
     context.console.report(ToolEvent::refused(PROGRAM, name, "not-yet"));
     1
 }

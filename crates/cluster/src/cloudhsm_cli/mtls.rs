@@ -81,7 +81,9 @@ impl CloudhsmCli {
         let file = given::read(replay, path)?;
         let explain = || diagnosis::explain(path, file, Expected::Certificate);
         if file.len() > ANCHOR_MAX {
-            let too_long = || format!("{path} has {} bytes, and the limit is {ANCHOR_MAX}.", file.len());
+            let too_long = || {
+                format!("{path} is {} bytes, but a trust anchor can't be larger than {ANCHOR_MAX} bytes.", file.len())
+            };
             let refusal = Refusal::new("long-anchor", "Oversized Certificate: Certificate is too long");
             return Err(refusal.explained(explain().unwrap_or_else(too_long)).into());
         }

@@ -255,7 +255,7 @@ impl Request {
         let command = matches.command();
         let Some((action, kind)) = Action::find(&command) else { return Err(command) };
         if let Some(template) = matches.get("name").filter(|name| TEMPLATES.contains(name)) {
-            return Err(format!("the attribute {template}"));
+            return Err(format!("the {template} attribute"));
         }
         let username = matches.get("username").unwrap_or_default();
         let password = matches.get("password").or_else(|| matches.get("change-password"));

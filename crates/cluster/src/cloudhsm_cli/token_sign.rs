@@ -101,7 +101,8 @@ fn bad_token_file(notice: String) -> Stop {
 fn read_token_file<T: serde::de::DeserializeOwned>(replay: &mut Replay, path: &str) -> Result<T, Stop> {
     let bytes = given::read(replay, path)?;
     saved::read(&String::from_utf8_lossy(bytes)).map_err(|error| {
-        let wrong_shape = || format!("{path} is valid JSON, but not the token file that this command needs: {error}.");
+        let wrong_shape =
+            || format!("{path} is valid JSON, but it isn't the kind of token file this command expects: {error}.");
         bad_token_file(diagnosis::explain(path, bytes, Expected::Json).unwrap_or_else(wrong_shape))
     })
 }

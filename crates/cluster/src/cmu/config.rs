@@ -49,10 +49,10 @@ pub fn parse(text: &str) -> Result<Vec<Server>, String> {
     let enabled = file.servers.into_iter().filter(|entry| entry.enable.as_deref() != Some("no"));
     let servers: Vec<_> = enabled.map(Server::from).collect();
     if servers.is_empty() {
-        return Err("no server is enabled".to_owned());
+        return Err("no servers are enabled".to_owned());
     }
     match servers.iter().find(|server| !is_host(&server.hostname)) {
-        Some(wrong) => Err(format!("the hostname '{}' is neither an address nor a name", wrong.hostname)),
+        Some(wrong) => Err(format!("'{}' isn't a valid IP address or hostname", wrong.hostname)),
         None => Ok(servers),
     }
 }
@@ -104,7 +104,7 @@ mod tests {
             ("\"name\": \"a\",", "", "name"),
             ("10.0.0.1", "10.0.0.1 ", "'10.0.0.1 '"),
             ("2225}", "2225},", "trailing comma at line 1"),
-            ("2225", "2225, \"enable\": \"no\"", "no server is enabled"),
+            ("2225", "2225, \"enable\": \"no\"", "no servers are enabled"),
         ] {
             let error = config_error(&format!("{{\"servers\": [{}]}}", server.replace(from, to))).unwrap();
             assert!(error.contains(words), "{words}: {error}");

@@ -35,7 +35,7 @@ fn write_command<S: Serializer>(command: &&'static CmuCommand, serializer: S) ->
 
 fn read_command<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static CmuCommand, D::Error> {
     let name = String::deserialize(deserializer)?;
-    table::find(&name).ok_or_else(|| D::Error::custom(format!("there is no command {name:?}")))
+    table::find(&name).ok_or_else(|| D::Error::custom(format!("unknown command {name:?}")))
 }
 
 impl Request {

@@ -102,8 +102,8 @@ fn yes() -> bool {
     true
 }
 
-const NO_SUCH_SERVER: &str = "there is no such server";
-const IMPOSSIBLE: &str = "a command cannot be in this state";
+const NO_SUCH_SERVER: &str = "unknown server";
+const IMPOSSIBLE: &str = "invalid command state";
 
 impl TryFrom<SavedForm> for Cmu {
     type Error = &'static str;
@@ -147,7 +147,7 @@ impl TryFrom<SavedForm> for Cmu {
                 running(task, WaitsFor::Latency { due })?
             }
             SavedState::Saving { path, text: bytes, kind } => {
-                CertificateKind::from_number(kind).ok_or("there is no such certificate")?;
+                CertificateKind::from_number(kind).ok_or("unknown certificate type")?;
                 let request = Request { words: vec![path.clone(), kind.to_string()], ..Request::bare(&GET_CERT) };
                 // It is a command of server mode. Records written by hand may lack that.
                 let task = Task { waited: true, ..on(request, alone.unwrap_or_default()) };

@@ -176,7 +176,7 @@ impl<'de> Visitor<'de> for BytesVisitor {
     type Value = Bytes;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a text, or a list of bytes")
+        f.write_str("a string or a list of bytes")
     }
 
     fn visit_str<E>(self, text: &str) -> Result<Bytes, E> {

@@ -134,7 +134,7 @@ mod saved_key {
         type Value = Option<PublicKey>;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a public key, or whether there is one")
+            f.write_str("a public key or a boolean")
         }
 
         fn visit_bool<E: Error>(self, is_there: bool) -> Result<Self::Value, E> {
@@ -325,7 +325,7 @@ mod tests {
             assert!(saved::read::<User>(&with_key(damaged)).is_err(), "{damaged}");
         }
         let error = saved::read::<User>(&with_key("7")).unwrap_err().to_string();
-        let expected = "a public key, or whether there is one";
+        let expected = "a public key or a boolean";
         assert_eq!(error, format!("quorum_key: invalid type: integer `7`, expected {expected}"));
     }
 }

@@ -137,7 +137,8 @@ impl Kmu {
         if let Err(error) = self.connections.perform(maker, &Operation::Key(operation), &mut context.network) {
             if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
                 context.console.notice(
-                    "Clusters in FIPS mode haven't generated Triple DES keys since January 1, 2024. Use AES (-t 31).",
+                    "As of January 1, 2024, clusters in FIPS mode can't generate Triple DES keys. Use AES (-t 31) \
+                     instead.",
                 );
             }
             return Err(self.refused_everywhere(function, error, context).into());

@@ -224,9 +224,9 @@ impl Kmu {
                 context.console.report(ToolEvent::refused(PROGRAM, table::find(name).map_or("", |it| it.name), reason));
             }
             Parsed::NotSimulated => {
-                context
-                    .console
-                    .not_simulated(format!("The real utility knows {name}; HSM Dojo does not yet. Nothing was sent."));
+                context.console.not_simulated(format!(
+                    "HSM Dojo doesn't simulate {name} in key_mgmt_util. Nothing was sent to the cluster."
+                ));
                 context.console.report(ToolEvent::refused(PROGRAM, name, "not-yet"));
             }
         }

@@ -45,8 +45,8 @@ pub(super) fn initialize(call: &mut Call) -> Answer {
     let bad_anchor = |notice: &str| invalid_because("trust-anchor", inferred::API_TRUST_ANCHOR, notice.to_owned());
     if !anchors.iter().all(is_strong) {
         return Err(bad_anchor(
-            "The trust anchor's key type isn't accepted. AWS documents RSA 2048 and RSA 4096. HSM Dojo accepts RSA \
-             with at least 2048 bits, P-256 and P-384.",
+            "The trust anchor's key type isn't supported. The AWS documentation lists RSA 2048 and RSA 4096. HSM Dojo \
+             accepts RSA keys of at least 2048 bits and EC keys on the P-256 or P-384 curve.",
         ));
     }
     if !anchors.iter().all(Certificate::is_ca) {
@@ -74,7 +74,7 @@ fn check_chain(call: &mut Call, certificate: &Certificate, anchors: &[Certificat
     let task = Task::Check { certificate, trusted: anchors.to_vec(), untrusted: Vec::new(), now: lab_seconds(call) };
     let chain = x509::Answer::chain(&(call.job)(task.job())?);
     if let Some(algorithm) = chain.unsupported_algorithm {
-        return Err(not_simulated(format!("the signature algorithm of this certificate ({algorithm})")));
+        return Err(not_simulated(format!("this certificate's signature algorithm ({algorithm})")));
     }
     match chain.flaws.into_iter().find(|(_, flaw)| !matches!(flaw, Flaw::NotYetValid | Flaw::Expired)) {
         None => Ok(()),

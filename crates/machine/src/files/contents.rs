@@ -82,7 +82,7 @@ impl TryFrom<Saved<'_>> for Contents {
             Saved::Folder => Self::Folder,
             Saved::Text(text) => Self::text(text),
             Saved::Hex(digits) => {
-                Self::Bytes(from_hex(&digits).ok_or("a file has bytes that are not hexadecimal")?.into())
+                Self::Bytes(from_hex(&digits).ok_or("a file's contents aren't valid hexadecimal")?.into())
             }
             Saved::Asset(name) => Self::Asset(name.into_owned(), ""),
             Saved::Program { name, size } => Self::Program { name: name.into_owned(), size },

@@ -323,7 +323,7 @@ impl ProgramContext<'_> {
                 if self.pipes.is_full(*pipe) && !self.broken_pipe {
                     let limit = super::streams::PIPE_MAX >> 20;
                     self.console.notice(format!(
-                        "A program was stopped because its unread output exceeded the limit of {limit} MiB."
+                        "{SIMULATOR} stopped a program because its unread output exceeded the limit of {limit} MiB."
                     ));
                 }
                 self.broken_pipe |= !self.pipes.write(*pipe, bytes);
@@ -372,8 +372,11 @@ impl ProgramContext<'_> {
         let available = installed::available_names(self.world.extension(), self.flavour());
         let available =
             available.into_iter().filter(|name| !self.is_on_other_machine(name)).collect::<Vec<_>>().join(", ");
+        // On its own, a name like `help` or `tree` would read as an ordinary word.
+        let what = if name.contains(' ') { name.to_owned() } else { format!("the {name} command") };
         self.console.not_simulated(format!(
-            "A real machine has {name}. {SIMULATOR} does not have it yet. Nothing was run. You can use these commands: {available}. You can also start a program by its path."
+            "{SIMULATOR} doesn't simulate {what}. Nothing was run. Available commands: {available}. You can also run a \
+             program by entering its path."
         ));
         self.refuse(name, "not-yet");
         127
@@ -385,8 +388,8 @@ impl ProgramContext<'_> {
         let is_invalid = str::from_utf8(bytes).is_err();
         if is_invalid {
             self.console.not_simulated(format!(
-                "In {SIMULATOR}, {reader} only handles UTF-8 text, so other bytes in its input were replaced with U+FFFD. \
-                 Encode binary data with base64 or xxd first."
+                "In {SIMULATOR}, {reader} only handles UTF-8 text, so invalid bytes in its input were replaced with \
+                 U+FFFD. Encode binary data with base64 or xxd first."
             ));
         }
         is_invalid
@@ -395,7 +398,8 @@ impl ProgramContext<'_> {
     /// Says that only the learner's own computer has this program. Returns the exit status.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
-            "Only your own computer has {name} here, and you are on the client instance. Nothing was run."
+            "In {SIMULATOR}, {name} is only available on your local computer, and you're on the client instance. \
+             Nothing was run."
         ));
         self.refuse(name, "not-yet");
         127

@@ -193,7 +193,7 @@ impl Processes {
             && all.is_sorted_by(|one, next| one.id < next.id)
             && all.iter().enumerate().all(|(index, saved)| is_above(saved, index));
         if !is_sound {
-            return Err("the programs of a terminal do not belong together");
+            return Err("a terminal's saved processes are inconsistent");
         }
         let together = |(mut program, mut saved): (Program, SavedProcess)| {
             // Some records have a variable without a name in place of `clear_env`.

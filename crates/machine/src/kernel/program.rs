@@ -202,7 +202,7 @@ impl SavedProgram {
         };
         let installed = extension.installed().find(|installed| installed.id == id);
         let Some((installed, CodeKind::Other { new, open })) = installed.zip(code_of(&id, extension)) else {
-            return Err(format!("{id}: there is no such program"));
+            return Err(format!("{id}: unknown program"));
         };
         let state = match state {
             Value::Null => new(),
@@ -224,7 +224,7 @@ impl<'de> Visitor<'de> for ProgramVisitor {
     type Value = SavedProgram;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("one program with its state")
+        f.write_str("a single program and its state")
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<SavedProgram, A::Error> {

@@ -47,7 +47,7 @@ impl FileWork for Chown {
             return Err(1);
         }
         if !group.is_empty() && group != owner {
-            return Err(context.report_unsupported("chown with another group than that of the user"));
+            return Err(context.report_unsupported("chown with a group other than the user's own"));
         }
         owner.clone_into(&mut self.owner);
         Ok(if options.has('R') { with_contents(files, context) } else { files })

@@ -40,7 +40,7 @@ impl SimpleProgram for Date {
         const FORMATS: [(&str, &str); 5] =
             [("hours", "%H"), ("minutes", "%H:%M"), ("date", ""), ("seconds", "%T"), ("ns", "%T,%N")];
         let Some((_, time)) = FORMATS.into_iter().find(|(name, _)| name.starts_with(exact)) else {
-            return context.report_unsupported(&format!("date with the time {exact}"));
+            return context.report_unsupported(&format!("date with the precision {exact}"));
         };
         let format = match options.operands.first() {
             Some(format) if format.starts_with('+') => &format[1..],

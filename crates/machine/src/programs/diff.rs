@@ -68,7 +68,7 @@ impl Filter for Diff {
         })?;
         let is_folder = |path: &String| context.files().enter(&context.resolve(path), "root").is_ok();
         if files.iter().all(is_folder) {
-            context.report_unsupported("diff of two folders");
+            context.report_unsupported("comparing two directories with diff");
             return Err(TROUBLE);
         }
         Ok(files)

@@ -63,21 +63,21 @@ impl<const KIND: char> Run for Editor<KIND> {
 impl<const KIND: char> Editor<KIND> {
     fn open(&mut self, arguments: &[String], context: &mut ProgramContext) -> Outcome {
         let Some(file) = arguments.iter().rfind(|word| !word.starts_with(['-', '+'])) else {
-            context
-                .console
-                .not_simulated(format!("The editor of {SIMULATOR} needs the name of a file. Nothing was opened."));
+            context.console.not_simulated(format!(
+                "The {SIMULATOR} editor needs a file name. Run the command again with the name of the file to edit."
+            ));
             return Outcome::Ended(1);
         };
         let path = context.resolve(file);
         self.path = context.files().style().display(&path);
         let problem = match context.read(file) {
             Ok(bytes) if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => None,
-            Ok(_) => Some("It is not a text.".to_owned()),
+            Ok(_) => Some("It isn't a text file.".to_owned()),
             Err(FileError::Missing) => None,
             Err(error) => Some(format!("{}.", wording::linux(error))),
         };
         let Some(problem) = problem else { return Outcome::Running };
-        context.console.notice(format!("{} was not opened. {problem}", &self.path));
+        context.console.notice(format!("Couldn't open {}. {problem}", &self.path));
         context.refuse(Self::NAME, "no-permission");
         Outcome::Ended(1)
     }
@@ -95,7 +95,7 @@ impl<const KIND: char> Editor<KIND> {
             'n' => format!("[ Error writing {path}: {why} ]"),
             _ => format!("{path}\n{}", wording::DENIED),
         };
-        context.console.notice(format!("{words}\nThe file is as it was before. The editor is still open."));
+        context.console.notice(format!("{words}\nYour changes weren't saved. The editor is still open."));
         context.refuse(Self::NAME, "no-permission");
         Outcome::Running
     }

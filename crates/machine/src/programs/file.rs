@@ -31,7 +31,7 @@ impl SimpleProgram for File {
                 Err(error) => format!("cannot open ({})", wording::linux(error)),
                 Ok(entry) if entry.is_folder() => "directory".to_owned(),
                 Ok(entry) if matches!(entry.contents, Contents::Program { .. }) => {
-                    return context.report_unsupported("file for a program");
+                    return context.report_unsupported("running the file command on an executable");
                 }
                 Ok(_) => match context.read(file) {
                     Ok(bytes) => kind(bytes),

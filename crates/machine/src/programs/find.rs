@@ -294,7 +294,7 @@ impl<'a> Reader<'a> {
     fn one(&mut self) -> Result<Test, Mistake> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err(Mistake::Unsupported("find with so many conditions within each other".to_owned()));
+            return Err(Mistake::Unsupported("find expressions nested this deeply".to_owned()));
         }
         let Some(name) = self.words.get(self.at).map(String::as_str) else {
             return Err(Mistake::Wrong("invalid expression; I was expecting to find something after it.".to_owned()));

@@ -20,7 +20,7 @@ impl SimpleProgram for Hostname {
         };
         if !options.operands.is_empty() {
             if context.user == "root" {
-                return context.report_unsupported("hostname with a new name");
+                return context.report_unsupported("changing the hostname");
             }
             context.error_line("hostname: you must be root to change the host name");
             return 1;

@@ -20,7 +20,7 @@ impl SimpleProgram for Man {
             return 16;
         }
         context.console.not_simulated(format!(
-            "A real machine has a manual page about {name}. {SIMULATOR} has none: its lessons explain the commands that they use."
+            "{SIMULATOR} doesn't include the man page for {name}. Each lesson explains the commands it uses."
         ));
         0
     }

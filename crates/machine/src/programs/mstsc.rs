@@ -27,8 +27,11 @@ impl Run for Mstsc {
                 context.log_in(MachineId::Instance);
                 return Outcome::Running;
             }
-            Some(_) => "Remote Desktop opens a window and reports that it cannot find this computer.",
-            None => "Remote Desktop opens a window and asks for a computer. Name the computer: mstsc /v:ADDRESS",
+            Some(_) => "Remote Desktop can't find that computer. Check the address and try again.",
+            None => {
+                "On a real machine, Remote Desktop would ask which computer to connect to. Here, put the address in \
+                 the command: mstsc /v:ADDRESS"
+            }
         };
         context.console.notice(words);
         // Events have one name for the way to the client instance.

@@ -60,7 +60,7 @@ impl Nc {
             return Err(context.report_unsupported("nc without -z"));
         }
         let [host, port] = &options.operands[..] else {
-            return Err(context.report_unsupported("nc -z without one address and one port"));
+            return Err(context.report_unsupported("nc -z with anything other than one host and one port"));
         };
         let Ok(port) = port.parse::<u16>() else {
             return Err(quit(&format!("Invalid port number \"{port}\"."), context));

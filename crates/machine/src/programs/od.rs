@@ -81,7 +81,7 @@ impl Filter for Od {
             self.forms.push(Form { kind: 'o', size: 2, has_text: false });
         }
         if self.forms.iter().any(|form| form.size != self.forms[0].size) {
-            return Err(context.report_unsupported("od with numbers of two sizes"));
+            return Err(context.report_unsupported("od with output types of different sizes"));
         }
         Ok(options.operands)
     }

@@ -28,7 +28,7 @@ impl SimpleProgram for Stat {
             return missing_operand("stat", "operand", context);
         }
         let Some((letter, format)) = options.given.last() else {
-            return context.report_unsupported("stat without a format such as -c '%a %n'");
+            return context.report_unsupported("stat without a format option (try -c '%a %n')");
         };
         let format = match letter {
             'p' => String::from_utf8_lossy(&unescape(format, Reader::Code).0).into_owned(),
@@ -39,7 +39,7 @@ impl SimpleProgram for Stat {
             match context.files().find(&context.resolve(file), &context.user) {
                 Ok(entry) => match shown(&format, file, entry, context) {
                     Ok(text) => context.print(&text),
-                    Err(letter) => return context.report_unsupported(&format!("stat with %{letter}")),
+                    Err(letter) => return context.report_unsupported(&format!("the %{letter} format in stat")),
                 },
                 Err(error) => {
                     context.error_line(&format!("stat: cannot stat ‘{file}’: {}", wording::linux(error)));

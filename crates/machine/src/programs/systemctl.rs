@@ -37,12 +37,13 @@ impl SimpleProgram for Systemctl {
             Some((command, _)) if command == "daemon-reload" => 0,
             Some((command, _)) if command == "list-units" || command == "list-unit-files" => {
                 if options.get('t').is_some_and(|kind| kind != "service") {
-                    return context.report_unsupported(&format!("systemctl {command} with such units"));
+                    return context
+                        .report_unsupported(&format!("systemctl {command} for unit types other than service"));
                 }
                 list(command == "list-units", options.has('a'), context)
             }
             Some((command, [])) if command == "status" || MISSING.contains(&&**command) => {
-                context.report_unsupported(&format!("systemctl {command} without a service"))
+                context.report_unsupported(&format!("systemctl {command} without a service name"))
             }
             Some((command, [])) if !COMMANDS.contains(&&**command) => unknown(command, context),
             Some((command, [])) => {

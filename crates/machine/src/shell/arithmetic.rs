@@ -22,10 +22,10 @@ pub fn calculate(text: &str, expansion: &mut Expansion) -> Result<i64, Halt> {
         return Ok(0);
     }
     if text.matches('(').count() > BRACKETS_MAX {
-        return Err(Halt::Unsupported("so many brackets".to_owned()));
+        return Err(Halt::Unsupported(format!("arithmetic with more than {BRACKETS_MAX} pairs of parentheses")));
     }
     if text.bytes().filter(u8::is_ascii_punctuation).count() > SIGNS_MAX {
-        return Err(Halt::Unsupported("calculations with so many signs".to_owned()));
+        return Err(Halt::Unsupported("arithmetic with this many operators".to_owned()));
     }
     let wrong = || Halt::Refused(format!("{text}: syntax error: operand expected (error token is \"{text}\")"));
     let tree = brush_parser::arithmetic::parse(text).map_err(|_| wrong())?;

@@ -348,9 +348,7 @@ impl Shell {
                 }
             }
             Problem::Unsupported(what) => {
-                context.console.not_simulated(format!(
-                    "A real bash has {what}. {SIMULATOR} does not have it yet. Nothing was run."
-                ));
+                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what} in Bash. Nothing was run."));
                 return context.refuse("", "not-yet");
             }
         }

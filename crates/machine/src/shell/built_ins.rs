@@ -189,7 +189,9 @@ impl Shell {
                     self.bash.options.retain(|known| known != letter);
                     match letter {
                         'e' | 'u' | 'x' if is_on => self.bash.options.push(letter),
-                        'o' if is_on => context.console.notice(format!("set -o {long} has no effect here.")),
+                        'o' if is_on => {
+                            context.console.notice(format!("set -o {long} has no effect in the simulator."))
+                        }
                         _ => {}
                     }
                 }

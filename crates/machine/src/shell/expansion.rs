@@ -356,7 +356,7 @@ impl Expansion<'_, '_> {
             ParameterExpr::LowercasePattern { parameter, indirect: false, pattern } if is_absent(&pattern) => {
                 self.value(&parameter)?.unwrap_or_default().to_lowercase()
             }
-            _ => return Err(Halt::Unsupported("this form of ${…}".to_owned())),
+            _ => return Err(Halt::Unsupported("this form of ${…} expansion".to_owned())),
         };
         parts.push(Part::Text { text, quoted, divides });
         Ok(())

@@ -28,7 +28,7 @@ const OPEN_MAX: usize = 40;
 /// begin a calculation.
 const BRACKETS_MAX: usize = 8;
 
-const TOO_DEEP: Problem = Problem::Unsupported("commands that are nested so deep");
+const TOO_DEEP: Problem = Problem::Unsupported("commands nested this deeply");
 
 /// Steps in their order. It is shared, because loops and functions use it again and again.
 pub type Script = Rc<[Step]>;
@@ -143,13 +143,13 @@ pub enum Problem {
 /// [`Problem`].
 pub fn script(text: &str) -> Result<Script, Problem> {
     if has_many_brackets(text) {
-        return Err(Problem::Unsupported("so many brackets"));
+        return Err(Problem::Unsupported("this many nested parentheses"));
     }
     if depth(text) > OPEN_MAX {
         return Err(TOO_DEEP);
     }
     if has_open_brace_beside_document(text) {
-        return Err(Problem::Unsupported("a here-document beside a ${ that ends on another line"));
+        return Err(Problem::Unsupported("a multiline ${…} expansion on the same line as a here-document"));
     }
     let text = &*for_parser(text)?;
     let tokens = tokenize_str(text).map_err(|error| unfinished(text, &error))?;
@@ -209,7 +209,7 @@ fn depth(text: &str) -> usize {
 /// # Errors
 /// [`Problem::Unsupported`] for other expansions there, and for a here-document within `${…}`.
 fn for_parser(text: &str) -> Result<Cow<'_, str>, Problem> {
-    const BESIDE: Problem = Problem::Unsupported("such an expansion beside a here-document");
+    const BESIDE: Problem = Problem::Unsupported("combining this kind of expansion with a here-document");
     if !text.contains("<<") {
         return Ok(text.into());
     }
@@ -367,7 +367,7 @@ impl Steps {
     fn apart(&self, make: impl FnOnce(&mut Self) -> Result<(), Problem>) -> Result<Script, Problem> {
         let mut steps = Self { list: Vec::new(), depth: self.depth + 1 };
         if steps.depth > DEPTH_MAX {
-            return Err(Problem::Unsupported("groups that are nested so deep"));
+            return Err(Problem::Unsupported("command groups nested this deeply"));
         }
         make(&mut steps)?;
         Ok(steps.list.into())
@@ -493,7 +493,7 @@ impl Steps {
                 let (mut targets, mut leave) = (Vec::new(), Vec::new());
                 for case in &clause.cases {
                     if !matches!(case.post_action, CaseItemPostAction::ExitCase) {
-                        return Err(Problem::Unsupported(";& and ;;&"));
+                        return Err(Problem::Unsupported("the ;& and ;;& case terminators"));
                     }
                     targets.extend(case.patterns.iter().map(|pattern| (written(pattern), self.list.len())));
                     self.add(Step::Status(0));
@@ -517,7 +517,7 @@ impl Steps {
                 self.add(Step::Subshell(script, Vec::new()));
                 Ok(())
             }
-            CompoundCommand::ArithmeticForClause(_) => Err(Problem::Unsupported("for ((…))")),
+            CompoundCommand::ArithmeticForClause(_) => Err(Problem::Unsupported("for ((…)) loops")),
             CompoundCommand::Coprocess(_) => Err(Problem::Unsupported("coproc")),
         }
     }
@@ -582,7 +582,7 @@ impl CommandStep {
         match item {
             Item::Word(word) | Item::AssignmentWord(_, word) => self.words.push(written(word)),
             Item::IoRedirect(redirect) => self.redirections.push(redirection(redirect)?),
-            Item::ProcessSubstitution(..) => return Err(Problem::Unsupported("<(…)")),
+            Item::ProcessSubstitution(..) => return Err(Problem::Unsupported("process substitution")),
         }
         Ok(())
     }
@@ -602,7 +602,7 @@ fn variable(assignment: &Assignment) -> Result<Variable, Problem> {
 }
 
 fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
-    const OTHER: Problem = Problem::Unsupported("streams other than 0, 1 and 2");
+    const OTHER: Problem = Problem::Unsupported("file descriptors other than 0, 1 and 2");
     let stream = |given: &Option<i32>, usual: u8| match given {
         None => Ok(usual),
         Some(number) => u8::try_from(*number).ok().filter(|number| *number <= 2).ok_or(OTHER),
@@ -637,7 +637,9 @@ fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
                 "1" | "2" => Redirection::Same { stream: stream(given, 1)?, of: if word.value == "1" { 1 } else { 2 } },
                 _ => return Err(OTHER),
             },
-            (_, IoFileRedirectTarget::ProcessSubstitution(..)) => return Err(Problem::Unsupported("<(…)")),
+            (_, IoFileRedirectTarget::ProcessSubstitution(..)) => {
+                return Err(Problem::Unsupported("process substitution"));
+            }
             _ => return Err(OTHER),
         },
     })

@@ -188,9 +188,9 @@ impl Shell {
                 self.stop(1, context);
             }
             Halt::Unsupported(what) => {
-                context.console.not_simulated(format!(
-                    "A real bash has {what}. {SIMULATOR} does not have it yet. The command was not run."
-                ));
+                context
+                    .console
+                    .not_simulated(format!("{SIMULATOR} doesn't simulate {what} in Bash. The command wasn't run."));
                 context.refuse("", "not-yet");
                 self.stop(1, context);
             }
@@ -334,8 +334,7 @@ impl Shell {
                 let since = self.bash.timers.pop().unwrap_or_default();
                 let millis = context.now().micros().saturating_sub(since.micros()) / 1000;
                 let (minutes, seconds, millis) = (millis / 60_000, millis / 1000 % 60, millis % 1000);
-                context
-                    .error_line(&format!("\nreal\t{minutes}m{seconds}.{millis:03}s\nuser\t0m0.000s\nsys\t0m0.000s"));
+                context.error_line(&format!("\nreal\t{minutes}m{seconds}.{millis:03}s\nuser\t0m0.000s\nsys\t0m0.000s"));
             }
             Step::Unsupported(what) => return Err(Halt::Unsupported(what)),
             Step::Mistake(text) => {
@@ -346,7 +345,8 @@ impl Shell {
             Step::Border => {}
             Step::End => return Ok(Then::End),
             Step::Foreground => context.console.notice(
-                "A real shell runs a command with & at its end in the background. Here the prompt comes back when it has ended.",
+                "In a real shell, a trailing & runs the command in the background. Here it runs in the foreground, so \
+                 the prompt returns when the command finishes.",
             ),
         }
         Ok(Then::Next)

@@ -27,10 +27,11 @@ pub fn find(address: &str, context: &ProgramContext) -> Found {
 /// Says what of the Internet is here. Returns the exit status.
 pub fn say_not_here(address: &str, context: &mut ProgramContext) -> i32 {
     let sources: Vec<_> = context.offered_packages().map(|package| package.source).collect();
-    let offer = if sources.is_empty() { String::new() } else { format!(" It has only {}", sources.join(" and ")) };
+    let offer =
+        if sources.is_empty() { String::new() } else { format!(" You can only download {}", sources.join(" and ")) };
     context
         .console
-        .not_simulated(format!("{SIMULATOR} is not connected to the Internet, so {address} was not loaded.{offer}"));
+        .not_simulated(format!("{SIMULATOR} isn't connected to the internet, so it can't download {address}.{offer}"));
     context.refuse("wget", "not-yet");
     4
 }

@@ -41,7 +41,7 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
     let data = bytes_of(request, "data", replay)?;
     if scheme == Scheme::Ed25519 && data.0.len() > ED25519_MAX {
         let notice = format!(
-            "{} has {} bytes, and ed25519 accepts at most {ED25519_MAX}. Use ed25519ph for larger messages.",
+            "{} is {} bytes, but ed25519 accepts at most {ED25519_MAX} bytes. Use ed25519ph for larger messages.",
             path.unwrap_or("The data"),
             data.0.len()
         );

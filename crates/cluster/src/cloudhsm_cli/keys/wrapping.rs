@@ -32,8 +32,8 @@ const TAG_BITS: [usize; 7] = [32, 64, 96, 104, 112, 120, 128];
 /// The mechanism that has its initialization vector in front of the wrapped key.
 const WITH_IV: &str = "cloudhsm-aes-gcm";
 
-const RSA_PKCS_DEPRECATED: &str = "Clusters in FIPS mode haven't allowed key wrapping with PKCS #1 v1.5 padding \
-                                   (rsa-pkcs) since January 1, 2024. Use rsa-oaep or rsa-aes instead.";
+const RSA_PKCS_DEPRECATED: &str = "As of January 1, 2024, clusters in FIPS mode don't allow key wrapping with PKCS #1 \
+                                   v1.5 padding (rsa-pkcs). Use rsa-oaep or rsa-aes instead.";
 
 /// Returns the mechanism of a request. `iv` is for GCM.
 fn mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, Refusal> {

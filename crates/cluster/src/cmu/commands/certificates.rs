@@ -41,13 +41,16 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         let signed = context.network.cluster.certificate().filter(|_| kind == CertificateKind::Cluster);
         if own.is_some() && kind == CertificateKind::Cluster && signed.is_none() {
             context.console.not_simulated(
-                "Your own CA signs the certificate of this cluster, and HSM Dojo does not have its key. Nothing was saved.",
+                "HSM Dojo can't produce this cluster's certificate because it must be signed by your CA, and HSM Dojo \
+                 doesn't have your CA's private key. No file was saved.",
             );
             return Ok(Next::Stop);
         }
         let own = own.filter(|_| kind == CertificateKind::CustomerRoot).or(signed);
         let Some(text) = own.or(assets::installed(&name)).or_else(|| context.certificates?.text(&name)) else {
-            context.console.notice("The simulator is still fetching its certificates. Nothing was saved; try again.");
+            context
+                .console
+                .notice("HSM Dojo is still loading its certificates, so no file was saved. Try again in a moment.");
             return Ok(Next::Stop);
         };
         bytes = text.into();

@@ -412,6 +412,6 @@ mod tests {
         let mut fixture = Fixture::new();
         fixture.collect();
         let error = saved::read::<Cmu>(&saved::write(&fixture.cmu).replace("collect", "gone")).unwrap_err();
-        assert!(error.to_string().contains(r#"there is no command "gone""#), "{error}");
+        assert!(error.to_string().contains(r#"unknown command "gone""#), "{error}");
     }
 }

@@ -251,7 +251,10 @@ pub(super) fn modify_instance(call: &mut Call) -> Answer {
     }
     if groups.len() > GROUPS_MAX {
         let message = fill(inferred::API_QUOTA, &[("what", "security groups"), ("limit", &GROUPS_MAX.to_string())]);
-        let cause = format!("The request lists {} security groups. An instance can have {GROUPS_MAX}.", groups.len());
+        let cause = format!(
+            "The request lists {} security groups, but an instance can have at most {GROUPS_MAX}.",
+            groups.len()
+        );
         return Err(invalid_because(message, cause));
     }
     call.account.instance_groups = groups;

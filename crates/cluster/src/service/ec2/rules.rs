@@ -120,7 +120,7 @@ fn protocol_and_ports(permission: &Value) -> Result<(String, (i32, i32)), Stop> 
     let port_range = || match ports(0, u16::MAX.into())? {
         (from, to) if from > to => {
             let message = fill(inferred::EC2_VALUE, &[("value", &format!("{from}-{to}"))]);
-            Err(invalid_because(message, format!("A port range starts with the lower port: {to}-{from}.")))
+            Err(invalid_because(message, format!("Put the lower port first in a port range: {to}-{from}.")))
         }
         range => Ok(range),
     };

@@ -213,8 +213,8 @@ impl Session {
             Some(Process { id, program: Program::Shell(shell), .. }) if shell.machine() == MachineId::Laptop => {
                 self.log_in(Some(*id), MachineId::Instance, world, console);
             }
-            _ if self.is_connected() => console.notice("You are on the client instance already."),
-            _ => console.notice("Answer the question in the terminal first. Then connect."),
+            _ if self.is_connected() => console.notice("You're already connected to the client instance."),
+            _ => console.notice("Answer the prompt in the terminal before you connect."),
         }
     }
 }

@@ -148,7 +148,7 @@ pub fn is_missing(word: &str) -> bool {
 /// [`Mistake`].
 pub fn read(written: &str) -> Read<Vec<Rule>> {
     if written.len() > LENGTH_MAX {
-        return Err(Mistake::Unsupported("such a long program of awk".to_owned()));
+        return Err(Mistake::Unsupported("awk programs this long".to_owned()));
     }
     let mut reader = Program { written, at: 0, depth: 0, loops: 0, operators: 0, is_printing: false };
     let mut rules = Vec::new();
@@ -180,7 +180,7 @@ impl<'a> Program<'a> {
 
     fn wrong<T>(&self) -> Read<T> {
         if self.rest().starts_with('|') {
-            return Err(Mistake::Unsupported("awk that reads from a program".to_owned()));
+            return Err(Mistake::Unsupported("reading from a command in awk".to_owned()));
         }
         Err(Mistake::At(self.at))
     }
@@ -413,7 +413,7 @@ impl<'a> Program<'a> {
         let values = values?;
         self.skip_blanks();
         if self.rest().starts_with(['>', '|']) {
-            return Err(Mistake::Unsupported("awk that prints to a file or a program".to_owned()));
+            return Err(Mistake::Unsupported("printing to a file or command in awk".to_owned()));
         }
         Ok(match <[Expression; 1]>::try_from(values) {
             Ok([Expression::List(values)]) => values,
@@ -433,7 +433,7 @@ impl<'a> Program<'a> {
 
     fn deeper<T>(&mut self, read: impl FnOnce(&mut Self) -> Read<T>) -> Read<T> {
         if self.depth >= DEPTH_MAX {
-            return Err(Mistake::Unsupported("such a deep program of awk".to_owned()));
+            return Err(Mistake::Unsupported("awk programs nested this deeply".to_owned()));
         }
         self.depth += 1;
         let read = read(self);
@@ -487,7 +487,7 @@ impl<'a> Program<'a> {
             self.at += operator.len();
             self.operators += 1;
             if self.operators > OPERATORS_MAX {
-                return Err(Mistake::Unsupported("such a long expression of awk".to_owned()));
+                return Err(Mistake::Unsupported("awk expressions this long".to_owned()));
             }
             self.skip(&[' ', '\t', '\n']);
             if *operator == "in" {
@@ -661,8 +661,10 @@ pub fn regex(written: &str) -> Read<Regex> {
     let written = written.replace(r"\t", "\t").replace(r"\n", "\n").replace(r#"\""#, "\"");
     let regex = translate(&written, Syntax::Extended).and_then(|expression| compile(&expression, false));
     regex.map_err(|wrong| match wrong {
-        Wrong::Invalid(words) => Mistake::Unsupported(format!("awk with an expression that has a mistake ({words})")),
-        Wrong::Unsupported => Mistake::Unsupported(r"awk with \1".to_owned()),
+        Wrong::Invalid(words) => {
+            Mistake::Unsupported(format!("how awk handles an invalid regular expression ({words})"))
+        }
+        Wrong::Unsupported => Mistake::Unsupported(r"backreferences such as \1 in awk".to_owned()),
     })
 }
 

@@ -46,7 +46,8 @@ impl Call<'_, '_> {
         };
         if String::from_utf8_lossy(&file).matches("-----BEGIN CERTIFICATE").count() > CERTIFICATES_MAX {
             self.context.console.not_simulated(format!(
-                "{SIMULATOR} reads at most {CERTIFICATES_MAX} certificates from one file, and {name} has more."
+                "{SIMULATOR} can read up to {CERTIFICATES_MAX} certificates from a file, and {name} contains more than \
+                 that."
             ));
             return Err(Stop::Ended(1));
         }

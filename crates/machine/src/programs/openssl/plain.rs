@@ -65,7 +65,7 @@ pub(super) fn rand(call: &mut Call) -> Result<(), Stop> {
         return Err(call.usage(RAND.usage));
     }
     if count > RAND_MAX {
-        return Err(call.report_unsupported("with more than a megabyte"));
+        return Err(call.report_unsupported("with more than 1 MiB of output"));
     }
     call.open(options.get("out"), |file, error| messages::not_opened(file, "w", error))?;
     let mut bytes: Vec<u8> = (0..count.div_ceil(32)).flat_map(|part| call.chance(&part.to_string())).collect();

@@ -47,7 +47,7 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
         let task = Task::Check { certificate, trusted: trusted.clone(), untrusted: untrusted.clone(), now };
         let chain = Answer::chain(&call.job(task.job())?);
         if let Some(algorithm) = &chain.unsupported_algorithm {
-            return Err(call.report_unsupported(&format!("for the signature algorithm {algorithm}")));
+            return Err(call.report_unsupported(&format!("with the signature algorithm {algorithm}")));
         }
         are_valid &= report(call, file.unwrap_or("stdin"), &chain);
     }

@@ -40,7 +40,7 @@ pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
         false => call.read_certificate(options.get("in"), is_pem(options.get("inform")), "Certificate")?,
     };
     if !options.has("req") && (options.has("CA") || options.has("signkey")) {
-        return Err(call.report_unsupported("that signs a certificate again"));
+        return Err(call.report_unsupported("for re-signing an existing certificate"));
     }
     call.open_out(&options)?;
     let is_3 = call.is_3();

@@ -206,7 +206,9 @@ impl Reader {
             _ => Lines::One(first),
         };
         match lines {
-            Lines::Range(Address::Number(0), End::Matches(_)) => Err(Mistake::Unsupported("sed with 0,/…/".to_owned())),
+            Lines::Range(Address::Number(0), End::Matches(_)) => {
+                Err(Mistake::Unsupported("the 0,/…/ address range in sed".to_owned()))
+            }
             Lines::One(Address::Number(0)) | Lines::Range(Address::Number(0), _) => {
                 self.at += 1;
                 self.wrong("invalid usage of line address 0")
@@ -296,7 +298,9 @@ impl Reader {
                 Ok(regex)
             }
             Err(Wrong::Invalid(words)) => self.wrong(words),
-            Err(Wrong::Unsupported) => Err(Mistake::Unsupported(r"sed with \1 in an expression".to_owned())),
+            Err(Wrong::Unsupported) => {
+                Err(Mistake::Unsupported(r"backreferences such as \1 in a sed pattern".to_owned()))
+            }
         }
     }
 
@@ -319,7 +323,7 @@ impl Reader {
                 Action::Quit { status, prints: name == 'q' }
             }
             ':' | 'b' | 't' | 'T' | 'D' | 'P' | 'h' | 'H' | 'g' | 'G' | 'x' | 'l' | 'r' | 'R' | 'w' | 'W' | 'e'
-            | 'F' | 'v' | 'z' => return Err(Mistake::Unsupported(format!("the command {name} of sed"))),
+            | 'F' | 'v' | 'z' => return Err(Mistake::Unsupported(format!("the {name} command in sed"))),
             _ => return self.wrong(format!("unknown command: `{name}'")),
         };
         self.end_command()?;
@@ -392,7 +396,7 @@ impl Reader {
                     continue;
                 }
                 Some(other @ ('e' | 'm' | 'M' | 'w')) => {
-                    return Err(Mistake::Unsupported(format!("the option {other} of s in sed")));
+                    return Err(Mistake::Unsupported(format!("the {other} flag of sed's s command")));
                 }
                 None | Some('#' | '}' | ';' | '\n' | ' ') => break,
                 Some(_) => {
@@ -435,7 +439,7 @@ fn parts(written: &str) -> Read<Vec<Part>> {
             '\\' => match rest.next() {
                 Some(digit @ '0'..='9') => digit as usize - '0' as usize,
                 Some(letter @ ('L' | 'U' | 'l' | 'u' | 'E')) => {
-                    return Err(Mistake::Unsupported(format!("sed with \\{letter}")));
+                    return Err(Mistake::Unsupported(format!("the \\{letter} escape in sed")));
                 }
                 Some('n') => {
                     text.push('\n');

@@ -32,7 +32,7 @@ impl SimpleProgram for Certutil {
             ("hashfile", [file]) => print_digest(file, "SHA1", context),
             ("hashfile", [file, algorithm]) => print_digest(file, &algorithm.to_ascii_uppercase(), context),
             ("encode" | "decode", [from, to]) => translate(command, from, to, replaces, context),
-            _ => return context.report_unsupported(&format!("certutil -{command} in this form")),
+            _ => return context.report_unsupported(&format!("certutil -{command} with these arguments")),
         };
         match outcome {
             Some(Ok(())) => {
@@ -78,7 +78,7 @@ fn print_digest(file: &str, algorithm: &str, context: &mut ProgramContext) -> Op
         Ok(bytes) => digest(algorithm, bytes),
     };
     let Some(digest) = digest else {
-        context.report_unsupported(&format!("certutil -hashfile with {algorithm} (SHA256 works here)"));
+        context.report_unsupported(&format!("certutil -hashfile with {algorithm} (use SHA256 instead)"));
         return None;
     };
     context.line(&format!("{algorithm} hash of {file}:\n{digest}"));

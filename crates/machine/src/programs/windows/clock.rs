@@ -61,7 +61,7 @@ fn show(what: &str, event: Event, context: &mut ProgramContext, forms: fn(LabTim
         }
         Event::Line(line) if line.trim().is_empty() => Outcome::Ended(0),
         Event::Started(_) | Event::Line(_) => {
-            context.console.not_simulated("The clock of a lab cannot be set.");
+            context.console.not_simulated("You can't change the date or time in a lab.");
             context.refuse(what, "not-yet");
             Outcome::Ended(1)
         }

@@ -39,7 +39,10 @@ impl Filter for More {
             context.print("\n");
         }
         if self.lines > PAGE && context.streams.output == Sink::Terminal {
-            context.console.notice("A real more stops after each page. Here you can scroll back.");
+            context.console.notice(
+                "On a real machine, the more command pauses after each page. Here it prints everything at once, so \
+                 scroll up to read it.",
+            );
         }
         0
     }

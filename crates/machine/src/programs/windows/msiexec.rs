@@ -22,7 +22,9 @@ impl SimpleProgram for Msiexec {
         };
         let entry = context.files().find(&context.resolve(file), &context.user).ok();
         let Some(package) = entry.and_then(|entry| Package::in_file(&entry.contents, context)) else {
-            context.console.notice(format!("{file} is missing, or is no installation package. Nothing was installed."));
+            context
+                .console
+                .notice(format!("{file} doesn't exist or isn't an installer package. Nothing was installed."));
             context.refuse("msiexec", "no-such-file");
             return NO_PACKAGE;
         };

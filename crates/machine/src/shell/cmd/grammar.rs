@@ -238,7 +238,7 @@ impl Reader {
         }
         let is_hidden = self.text[start..self.at].contains(&'@');
         if self.depth > DEPTH_MAX {
-            return Err(Problem::Unsupported("so many groups in each other"));
+            return Err(Problem::Unsupported("command groups nested this deeply"));
         }
         self.depth += 1;
         let command = match () {
@@ -385,7 +385,7 @@ impl Reader {
 
     fn condition(&mut self) -> Result<Node, Problem> {
         if self.takes("/?") {
-            return Err(Problem::Unsupported("a help text for this command"));
+            return Err(Problem::Unsupported("this command's help text"));
         }
         let ignores_case = self.takes("/i") || self.takes("/I");
         let is_negated = self.takes_word("not");
@@ -415,7 +415,7 @@ impl Reader {
 
     fn repetition(&mut self) -> Result<Node, Problem> {
         let over = match self.word(false)?.to_ascii_lowercase().as_str() {
-            "/?" => return Err(Problem::Unsupported("a help text for this command")),
+            "/?" => return Err(Problem::Unsupported("this command's help text")),
             "/l" => Over::Numbers,
             "/f" => {
                 self.skip_blanks();

@@ -312,7 +312,7 @@ impl Interpreter<'_, '_> {
             Problem::Unfinished | Problem::Syntax => self.fail("", "syntax", 255, SYNTAX),
             Problem::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
             Problem::Unsupported(what) => {
-                let words = format!("A real cmd has {what}. {SIMULATOR} does not have it yet. Nothing was run.");
+                let words = format!("{SIMULATOR} doesn't simulate {what} in Command Prompt. Nothing was run.");
                 self.context.console.not_simulated(words);
                 self.shell.refuse("", "not-yet", 1, self.context);
                 self.shell.cmd.has_failed = true;

@@ -28,7 +28,7 @@ use crate::{
 const WORD_MAX: usize = 2 << 20;
 
 /// What is said of most brackets.
-const BRACKETS: Problem = Problem::Unsupported("a language with brackets and braces");
+const BRACKETS: Problem = Problem::Unsupported("syntax that uses parentheses, brackets or braces");
 
 /// The operator that replaces a pattern in each line.
 const REPLACE: &str = "-replace ";
@@ -382,14 +382,14 @@ impl Interpreter<'_, '_> {
                     let (name, behind) = variable_name(rest);
                     let has_property = quote.is_none() && behind.starts_with('.') && !behind.starts_with(".\\");
                     if has_property || rest.starts_with('(') {
-                        return Err("objects with properties");
+                        return Err("object properties");
                     }
                     rest = behind;
                     let value = if name.is_empty() { "$".to_owned() } else { self.powershell_variable(name) };
                     let text = &mut word.get_or_insert_default().text;
                     *text += &value;
                     if text.len() > WORD_MAX {
-                        return Err("texts of that length");
+                        return Err("strings this long");
                     }
                 }
                 _ => word.get_or_insert_default().text.push(letter),
@@ -482,7 +482,7 @@ impl Interpreter<'_, '_> {
                     None => self.shell.report_unsupported(name, self.context),
                 },
                 (None, Contents::Bytes(_)) if shown.to_ascii_lowercase().ends_with(".ps1") => {
-                    self.report_unsupported("scripts in files");
+                    self.report_unsupported("script files");
                 }
                 _ => self.start_cmd(&format!("/c \"\"{shown}\" {}\"", arguments.join(" "))),
             };

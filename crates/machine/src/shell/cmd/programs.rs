@@ -96,7 +96,7 @@ impl Interpreter<'_, '_> {
         match path.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase()).as_deref() {
             Some("bat" | "cmd") => self.begin_batch(&line.command, path, &text, &line.tail),
             // Windows opens any other file with the program for its kind.
-            _ => self.shell.report_unsupported(&format!("a program for {}", line.command), self.context),
+            _ => self.shell.report_unsupported(&format!("opening {} in its default app", line.command), self.context),
         }
     }
 
@@ -218,7 +218,9 @@ impl Interpreter<'_, '_> {
 
     /// `start`: a command in a window of its own, which is this terminal here.
     fn start_window(&mut self, tail: &str) {
-        self.context.console.notice("A real cmd opens another window for this. Here it stays in this terminal.");
+        self.context.console.notice(
+            "On a real Windows machine, start opens a new window. Here the command runs in the current terminal.",
+        );
         let mut rest = tail;
         if let Some((_, behind)) = rest.strip_prefix('"').and_then(|title| title.split_once('"')) {
             rest = behind.trim_start();

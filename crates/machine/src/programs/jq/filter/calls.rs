@@ -179,7 +179,7 @@ impl Run<'_> {
             }
             _ => match functions::find(name, arguments.len()) {
                 Some(_) => self.call_plain(name, arguments, Vec::new(), &input, scope, out),
-                None if functions::is_missing(name) => Err(Stop::Unsupported(format!("the function {name} of jq"))),
+                None if functions::is_missing(name) => Err(Stop::Unsupported(format!("the {name} function in jq"))),
                 None if name.starts_with('@') => Err(format!("{} is not a valid format", &name[1..]).into()),
                 None => Err(Stop::Undefined(format!("{name}/{}", arguments.len()))),
             },

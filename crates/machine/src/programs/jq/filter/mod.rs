@@ -150,7 +150,7 @@ pub fn read<T>(written: &str, run: impl FnOnce(&Filter) -> T) -> Result<T, Stop>
     let others = ["-", "as", "def", "if", "label", "reduce", "try"];
     let open = brackets.max().unwrap_or(0) + others.iter().map(|opener| written.matches(opener).count()).sum::<usize>();
     if written.len() > LENGTH_MAX || open > OPEN_MAX {
-        return Err(Stop::Unsupported("such a long filter in jq".to_owned()));
+        return Err(Stop::Unsupported("jq filters this long or complex".to_owned()));
     }
     let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap_or_default();
     if written.trim().is_empty() {

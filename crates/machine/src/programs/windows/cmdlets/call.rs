@@ -96,7 +96,7 @@ impl Given {
 
     /// Returns a value that has to be there.
     pub fn needs(&self, name: &str) -> Result<&str, Refusal> {
-        let asks = || Refusal::Unsupported(format!("a question for the missing -{name} of {}", self.name));
+        let asks = || Refusal::Unsupported(format!("prompting for the missing -{name} parameter of {}", self.name));
         self.get(name).ok_or_else(asks)
     }
 

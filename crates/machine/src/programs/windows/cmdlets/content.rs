@@ -98,7 +98,7 @@ pub(super) const TABLE: &[Definition] = &[
         reads: true,
         run: |given, context| {
             let regex = regex(given, given.needs("Pattern")?)
-                .map_err(|_| Refusal::Unsupported("regular expressions of this form".to_owned()))?;
+                .map_err(|_| Refusal::Unsupported("this kind of regular expression".to_owned()))?;
             let by = given.needs("Value")?;
             let lines = texts(given)?;
             print(&lines.iter().map(|line| regex.replace_all(line, by).into_owned()).collect::<Vec<_>>(), context);
@@ -198,7 +198,7 @@ fn texts(given: &Given) -> Result<Vec<String>, Refusal> {
     let lines = lines(given);
     let is_table = lines.first().is_some_and(String::is_empty) && lines.iter().any(|line| line.starts_with("----"));
     match is_table || !given.rest.is_empty() {
-        true => Err(Refusal::Unsupported("objects with properties".to_owned())),
+        true => Err(Refusal::Unsupported("object properties".to_owned())),
         false => Ok(lines),
     }
 }

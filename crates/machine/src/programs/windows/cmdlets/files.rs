@@ -286,7 +286,7 @@ fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusa
         let is_folder = context.files().enter(&path, &user).is_ok();
         if is_folder && !below.is_empty() && !given.has("Recurse") {
             return Err(Refusal::Unsupported(
-                "a question before it removes a folder with files (use -Recurse)".to_owned(),
+                "the confirmation prompt for deleting a non-empty folder without -Recurse".to_owned(),
             ));
         }
         if is_folder && context.folder.parts().starts_with(path.parts()) {

@@ -72,9 +72,7 @@ impl Run for Cmdlet {
 
 /// Says that a real PowerShell has this and the simulated one does not. Returns the exit status.
 pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
-    context
-        .console
-        .not_simulated(format!("A real PowerShell has {what}. {SIMULATOR} does not have it yet. Nothing was run."));
+    context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."));
     context.refuse(what, "not-yet");
     1
 }

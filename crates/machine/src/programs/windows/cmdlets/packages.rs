@@ -58,7 +58,7 @@ fn download(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> 
 
 fn start(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
     if !["msiexec", "msiexec.exe"].contains(&&*given.needs("FilePath")?.to_ascii_lowercase()) {
-        return Err(Refusal::Unsupported("Start-Process for other programs than msiexec".to_owned()));
+        return Err(Refusal::Unsupported("Start-Process for programs other than msiexec".to_owned()));
     }
     // Every second part is between quotes, and is one word.
     let parts = given.get("ArgumentList").unwrap_or_default().split('"').enumerate();
@@ -69,7 +69,7 @@ fn start(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
 
 fn expand(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
     for file in given.paths("Path", context)? {
-        let other = || Refusal::Unsupported("Expand-Archive for other archives than those of this lab".to_owned());
+        let other = || Refusal::Unsupported("using Expand-Archive on archives from outside this lab".to_owned());
         let (name, text) = archive::member(&file, context).ok_or_else(other)?;
         let stem = file.rsplit(['\\', '/']).next().unwrap_or_default().trim_end_matches(".zip");
         let path = format!("{}\\{name}", given.get("DestinationPath").unwrap_or(stem));
