@@ -14,7 +14,10 @@ use super::{
     environment,
     failure::Failure,
     lookup,
-    options::{FLAGS, Flag, InitOptions, Options, Request, Subcommand, TEXTS, TOOLS, Task, Topic, Value, WorldOptions},
+    options::{
+        FLAGS, Flag, InitOptions, Options, Request, Subcommand, TEXTS, TOOLS, TOPICS, Task, Topic, Value, WorldOptions,
+        tool_summary,
+    },
 };
 
 const PROGRAM: &str = "hsm-dojo";
@@ -46,15 +49,16 @@ fn program(argument: fn(&Flag) -> Arg) -> clap::Command {
         Subcommand::ALL.map(|own| command(own.name(), &|flag| flag.is_for(Some(own))).about(own.what()).arg(words()));
     // From the first word that is no option of the simulator, everything is for the tool.
     let for_tool = || words().trailing_var_arg(true).allow_hyphen_values(true);
-    let tools = TOOLS.map(|(_, word, name)| command(word, &Flag::is_for_tools).about(name).arg(for_tool()));
-    let help = command(HELP, &|flag| flag.name == HELP).about("show the help of a command").arg(words());
+    let tools =
+        TOOLS.map(|(tool, word, _)| command(word, &Flag::is_for_tools).about(tool_summary(tool)).arg(for_tool()));
+    let help = command(HELP, &|flag| flag.name == HELP).about("Show help for a command or topic").arg(words());
     let program = command(PROGRAM, &|flag| flag.is_for(None)).version(env!("CARGO_PKG_VERSION"));
     program.subcommands(own).subcommands(tools).subcommand(help)
 }
 
 /// Returns an option that takes any value. `lookup` checks it, because the ids of drills are in no list.
 fn argument(flag: &Flag) -> Arg {
-    let arg = Arg::new(flag.name).long(flag.name).short(flag.letter()).help(flag.what);
+    let arg = Arg::new(flag.name).long(flag.name).short(flag.letter()).help(flag.summary());
     let with_value =
         |arg: Arg, name| arg.value_name(name).value_parser(value_parser!(OsString)).allow_hyphen_values(true);
     match flag.value {
@@ -109,7 +113,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     let (list, json) = (has(&matches, "list"), has(&matches, "json"));
     match matches.subcommand() {
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
-            Err(Failure::Usage(format!("--lesson, --drill, --list and --json do not go before {name}.")))
+            Err(Failure::Usage(format!("--lesson, --drill, --list and --json can't be used before '{name}'.")))
         }
         Some((HELP, matches)) => topic(&words(matches)).map(Task::Help),
         Some((name, matches)) => subcommand(name, matches, given(matches, options.given)?),
@@ -144,7 +148,10 @@ fn cluster_id(id: &str) -> Result<String, Failure> {
     match id.strip_prefix("cluster-").is_some_and(|rest| (11..=16).contains(&rest.len()) && rest.chars().all(is_letter))
     {
         true => Ok(id.to_owned()),
-        false => Err(Failure::Usage(format!("--cluster-id: {id:?} is not cluster- and 11 to 16 letters and digits."))),
+        false => Err(Failure::Usage(format!(
+            "--cluster-id: {id:?} isn't a valid cluster ID. Use 'cluster-' \
+            followed by 11 to 16 letters or digits."
+        ))),
     }
 }
 
@@ -153,20 +160,21 @@ fn command_words() -> Vec<&'static str> {
     Subcommand::ALL.map(Subcommand::name).into_iter().chain(TOOLS.map(|(_, word, _)| word)).chain([HELP]).collect()
 }
 
-/// Returns what the words behind `help` ask for.
+/// Finds the page that the arguments of `help` ask for.
 fn topic(words: &[OsString]) -> Result<Topic, Failure> {
     let word = words.first().map_or(HELP.into(), |word| word.to_string_lossy());
     let tool =
         TOOLS.into_iter().find(|(_, own, real)| [*own, *real].contains(&&*word)).map(|(tool, ..)| Topic::Tool(tool));
-    let found = Subcommand::find(&word).map(Topic::Command).or(tool).or((word == HELP).then_some(Topic::Overview));
-    found.ok_or_else(|| lookup::unknown("command", &word, command_words()))
+    let named = TOPICS.into_iter().chain([(HELP, Topic::Overview)]).find(|(name, _)| *name == word);
+    let found = Subcommand::find(&word).map(Topic::Command).or(tool).or(named.map(|(_, topic)| topic));
+    let known = command_words().into_iter().chain(TOPICS.map(|(name, _)| name));
+    found.ok_or_else(|| lookup::unknown("help topic", &word, known.collect()))
 }
 
 /// Returns what `-h` or `--help` asks for, by the arguments before it.
 fn asked_topic(args: &[OsString]) -> Topic {
     let at = args.iter().position(|arg| arg == "--help" || arg == "-h").unwrap_or(args.len());
-    let whole = if args.get(at).is_some_and(|arg| arg == "--help") { Topic::All } else { Topic::Overview };
-    named_subcommand(&args[..at]).map_or(whole, Topic::Command)
+    named_subcommand(&args[..at]).map_or(Topic::Overview, Topic::Command)
 }
 
 /// Returns the subcommand in arguments that may be wrong.
@@ -179,10 +187,14 @@ fn shell(options: Options, json: bool) -> Result<Task, Failure> {
     let Options { lesson, drill, given } = &options;
     let has_lesson = lesson.is_some() || drill.is_some();
     let conflicts = [
-        (json, "--json is for --list, audit, fault, users and verify."),
-        (lesson.is_some() && drill.is_some(), "--lesson and --drill exclude each other; give one."),
-        (has_lesson && given.preset.is_some(), "--lesson and --sandbox exclude each other; give one."),
-        (has_lesson && given.flavour.is_some(), "--host is for the sandbox; a lesson brings its own machines."),
+        (json, "--json works only with --list, audit, fault, users and verify."),
+        (lesson.is_some() && drill.is_some(), "--lesson and --drill can't be used together."),
+        (has_lesson && given.preset.is_some(), "--preset and --sandbox can't be used with --lesson or --drill."),
+        (
+            has_lesson && given.flavour.is_some(),
+            "--host can't be used with --lesson or --drill, which choose \
+            their own operating system.",
+        ),
     ];
     match conflicts.into_iter().find(|(holds, _)| *holds) {
         Some((_, why)) => Err(Failure::Usage(why.to_owned())),
@@ -220,7 +232,7 @@ fn has(matches: &ArgMatches, name: &str) -> bool {
 /// Finds what `--generate` is to print.
 fn text(word: &str) -> Result<Option<Shell>, Failure> {
     let found = TEXTS.into_iter().find(|(name, _)| *name == word).map(|(_, shell)| shell);
-    found.ok_or_else(|| lookup::unknown("text", word, TEXTS.map(|(name, _)| name).to_vec()))
+    found.ok_or_else(|| lookup::unknown("format", word, TEXTS.map(|(name, _)| name).to_vec()))
 }
 
 /// Words an error of clap. Its own words are those of CloudHSM CLI, and the simulator must not sound like the tool.
@@ -229,8 +241,8 @@ fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
     let word = named.map(ToString::to_string).unwrap_or_default();
     let option = word.split(' ').next().unwrap_or_default();
     let why = match error.kind() {
-        ErrorKind::InvalidValue => format!("missing argument for option '{option}'"),
-        ErrorKind::TooManyValues => format!("unexpected argument for option '{option}'"),
+        ErrorKind::InvalidValue => format!("option '{option}' requires a value"),
+        ErrorKind::TooManyValues => format!("option '{option}' doesn't take a value"),
         _ if word.starts_with('-') => format!("invalid option '{word}'"),
         _ => format!("unexpected argument {word:?}"),
     };
@@ -240,7 +252,8 @@ fn refusal(error: &clap::Error, args: &[OsString]) -> Failure {
         Some(name) => lookup::suggestion(name, &options).replace("mean ", "mean --"),
         None => lookup::suggestion(option, &command_words()),
     };
-    Failure::Usage(own.map_or_else(|| format!("{why}."), |own| own.usage(&why).words()) + &suggestion)
+    let usage = own.map(|own| format!("\nUsage: {}", own.form())).unwrap_or_default();
+    Failure::Usage(format!("{why}.{suggestion}{usage}"))
 }
 
 #[cfg(test)]
@@ -313,17 +326,17 @@ mod tests {
             (&["--preset", "x"], "activation, single, three-hsms"),
             (&["--lesson", "x"], "activate-linux, activate-windows"),
             (&["--host", "mac"], "linux, windows"),
-            (&["--seed", "-1"], "\"-1\" is not a number of 0 to"),
+            (&["--seed", "-1"], "\"-1\" isn't a whole number from 0 to"),
             (&["--state"], "--state"),
             (&["--nonsense"], "--nonsense"),
             (&["nonsense"], "nonsense"),
             (&["--json"], "--list, audit, fault, users and verify"),
             (&["init", "w", "--json"], "--json"),
             (&["audit", "w", "--force"], "--force"),
-            (&["--lesson", "activate-linux", "audit", "w"], "before audit"),
-            (&["--lesson", "activate-linux", "--sandbox", "single"], "exclude each other"),
-            (&["--lesson", "activate-linux", "--drill"], "exclude each other"),
-            (&["--drill", "--preset", "single"], "exclude each other"),
+            (&["--lesson", "activate-linux", "audit", "w"], "before 'audit'"),
+            (&["--lesson", "activate-linux", "--sandbox", "single"], "can't be used with --lesson or --drill"),
+            (&["--lesson", "activate-linux", "--drill"], "can't be used together"),
+            (&["--drill", "--preset", "single"], "can't be used with --lesson or --drill"),
             (&["--lesson", "activate-linux", "--host", "linux"], "--host"),
         ] {
             let Err(failure) = parsed(args) else { panic!("{args:?} was accepted") };

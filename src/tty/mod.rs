@@ -44,8 +44,8 @@
 //! config_file   the configuration of a tool, on this machine or in the lab
 //! tool          CMU, CloudHSM CLI and aws without a shell
 //! shell         the host shell
-//! help          --help, --list, --version
-//! man_page      the same for man
+//! list          --list
+//! help          --help, hsm-dojo help, the man page
 //! command_line  their parser, and completions for shells
 //! mod           chooses what to run
 //! ```
@@ -77,10 +77,11 @@ mod keyboard;
 mod lab_clock;
 mod lesson;
 mod line;
+mod list;
 mod local_file;
 mod lock_file;
 mod lookup;
-mod man_page;
+
 mod options;
 mod origin;
 mod paths;
@@ -142,16 +143,17 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
                 screen::say(&failure.to_string());
             }
             return Err(Failure::NotSimulated(format!(
-                "{other} is a link to hsm-dojo. HSM Dojo simulates only {}. Nothing was run.",
+                "{other} is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing was run. \
+                 Simulated tools: {}.",
                 TOOLS.map(|(.., name)| name).join(", ")
             )));
         }
     }
     match command_line::parse(args)? {
         Task::Help(topic) => print(&help::help(topic)),
-        Task::Version => print(&help::version()),
-        Task::List(json) => print(&if json { help::list_as_json() } else { help::list() }),
-        Task::Generate(None) => Screen::new().print(&man_page::text()).map(|()| 0),
+        Task::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
+        Task::List(json) => print(&if json { list::json() } else { list::text() }),
+        Task::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
         Task::Generate(Some(shell)) => Screen::new().print(&command_line::completions(shell)).map(|()| 0),
         Task::Tool(tool, given, args) => run_tool(tool, Settings::new(given, None)?, &args),
         Task::Command(command, request) => run_command(command, request),
@@ -174,7 +176,7 @@ fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
 fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Failure> {
     // The error names the position and not the argument, which may be a password.
     let decode = |(index, arg): (usize, &OsString)| {
-        let invalid = || Failure::Usage(format!("Argument {} of the tool isn't valid UTF-8.", index + 1));
+        let invalid = || Failure::Usage(format!("Argument {} isn't valid UTF-8.", index + 1));
         arg.to_str().map(str::to_owned).ok_or_else(invalid)
     };
     let args = args.iter().enumerate().map(decode).collect::<Result<Vec<_>, _>>()?;

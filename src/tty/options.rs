@@ -35,18 +35,33 @@ pub(super) enum Task {
     Shell(Options),
 }
 
-/// What a usage text is about.
+/// What a help page is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
-    /// The commands, in short.
+    /// The commands and the most common options, on one screen.
     Overview,
-    /// Everything.
-    All,
     /// A subcommand on a state file.
     Command(Subcommand),
     /// A tool.
     Tool(Tool),
+    Shell,
+    Options,
+    Environment,
+    ExitStatus,
+    Files,
+    /// Every other page, as in the man page.
+    All,
 }
+
+/// The help topics that aren't commands, by the name that follows `hsm-dojo help`.
+pub(super) const TOPICS: [(&str, Topic); 6] = [
+    ("shell", Topic::Shell),
+    ("options", Topic::Options),
+    ("environment", Topic::Environment),
+    ("exit-status", Topic::ExitStatus),
+    ("files", Topic::Files),
+    ("all", Topic::All),
+];
 
 /// The tools of the real machine that this program stands in for: each with its subcommand and with its real name.
 pub(super) const TOOLS: [(Tool, &str, &str); 6] = [
@@ -57,6 +72,18 @@ pub(super) const TOOLS: [(Tool, &str, &str); 6] = [
     (Tool::Kmu, "kmu", kmu::PROGRAM),
     (Tool::Aws, "aws", aws_cli::PROGRAM),
 ];
+
+/// Returns the one-line description of a tool's subcommand.
+pub(super) fn tool_summary(tool: Tool) -> &'static str {
+    match tool {
+        Tool::Cmu => "Run the CloudHSM Management Utility (CMU)",
+        Tool::Configure => "Configure CMU",
+        Tool::Cli => "Run CloudHSM CLI",
+        Tool::ConfigureCli => "Configure CloudHSM CLI",
+        Tool::Kmu => "Run key_mgmt_util (KMU)",
+        Tool::Aws => "Run the AWS CLI against the simulated account",
+    }
+}
 
 /// Returns the names of the links that `install` makes. One for `aws` hides the real program, so it is made on request.
 pub(super) fn links(with_aws: bool) -> Vec<&'static str> {
@@ -76,7 +103,7 @@ pub(super) const TEXTS: [(&str, Option<Shell>); 5] = [
 pub(super) struct Flag {
     /// What follows `--`.
     pub name: &'static str,
-    /// What it means.
+    /// The description, without a final period. Its first sentence has to work alone as a summary.
     pub what: &'static str,
     pub value: Value,
     takers: Takers,
@@ -131,62 +158,73 @@ const LISTS: Takers = Takers::Only(&[
 
 /// Every option.
 pub(super) const FLAGS: [Flag; 20] = [
-    flag("lesson", Value::Word("ID", lookup::lessons), SHELL, "take a lesson; it begins at your own computer"),
+    flag(
+        "lesson",
+        Value::Word("ID", lookup::lessons),
+        SHELL,
+        "Start a lesson. Lessons begin on the simulated local computer",
+    ),
     flag(
         "drill",
         Value::OptionalWord("LEVEL", lookup::levels),
         SHELL,
-        "repair a broken cluster: easy, medium, hard, coverage or quorum, another one each time; --lesson drill-LEVEL-NUMBER \
-         plays one again",
+        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage or quorum. You get a \
+         different drill each time. To repeat one, use --lesson drill-LEVEL-NUMBER",
     ),
-    flag("preset", Value::Word("PRESET", lookup::presets), Takers::Every, "begin in the world of a preset"),
-    flag("sandbox", Value::Word("PRESET", lookup::presets), SHELL, "the same"),
+    flag(
+        "preset",
+        Value::Word("PRESET", lookup::presets),
+        Takers::Every,
+        "Start from a preset scenario (default: activation)",
+    ),
+    flag("sandbox", Value::Word("PRESET", lookup::presets), SHELL, "Same as --preset"),
     flag(
         "host",
         Value::Word("HOST", lookup::flavours),
         Takers::Every,
-        "machines of a new world: linux (usual) or windows",
+        "Set the operating system for a new environment. HOST is linux (default) or windows",
     ),
     flag(
         "seed",
         Value::Number,
         Takers::Every,
-        "the same number gives the same random values in a new world, and no time passes between commands",
+        "Make a new environment reproducible. The same seed generates the same random values, and the simulated \
+         clock doesn't advance between commands",
     ),
-    flag("state", Value::File, Takers::Every, "keep the world in FILE after every command, and continue from there"),
+    flag(
+        "state",
+        Value::File,
+        Takers::Every,
+        "Load and save the simulator's state in FILE. The file is updated after every command",
+    ),
     flag(
         "real-time",
         Value::None,
         Takers::Every,
-        "wait for slow and unreachable HSMs as long as in the lab (usual: waiting is skipped)",
+        "Wait for slow or unreachable HSMs in real time. By default, these delays are skipped",
     ),
-    flag("strict", Value::None, Takers::Every, "end the run with status 69 at the first command that is not simulated"),
-    flag("force", Value::None, INIT, "replace the world that the file of 'init' has already"),
-    flag("unconfigured", Value::None, INIT, "begin with a client that has no address and no certificate"),
-    flag("trust-anchor", Value::File, INIT, "begin with a cluster that trusts the certificate in FILE: your own CA"),
-    flag("cluster-id", Value::Text("ID"), INIT, "begin with a cluster of this id"),
+    flag("strict", Value::None, Takers::Every, "Exit with status 69 at the first command that isn't simulated"),
+    flag("force", Value::None, INIT, "Overwrite an existing state file"),
+    flag("unconfigured", Value::None, INIT, "Start with a client that has no HSM IP address or certificate configured"),
+    flag("trust-anchor", Value::File, INIT, "Create a cluster that trusts your own CA certificate in FILE"),
+    flag("cluster-id", Value::Text("ID"), INIT, "Create the cluster with this ID"),
     flag(
         "aws",
         Value::None,
         Takers::Only(&[Some(Subcommand::Install)]),
-        "let 'install' make a link for aws, too; it hides the real one",
+        "Also create a link named aws. This link overrides the real AWS CLI if it comes first in your PATH",
     ),
-    flag("list", Value::None, SHELL, "list lessons and presets"),
-    flag("json", Value::None, LISTS, "print one JSON object a line"),
-    flag(
-        "csv",
-        Value::None,
-        Takers::Only(&[Some(Subcommand::Verify)]),
-        "let 'verify' print a row for each attempt, as CSV",
-    ),
+    flag("list", Value::None, SHELL, "List the available lessons and presets"),
+    flag("json", Value::None, LISTS, "Print one JSON object per line"),
+    flag("csv", Value::None, Takers::Only(&[Some(Subcommand::Verify)]), "Print CSV with one row per attempt"),
     flag(
         "generate",
-        Value::Word("TEXT", texts),
+        Value::Word("FORMAT", texts),
         SHELL,
-        "print the man page (man), or the completions for a shell: bash, zsh, fish or powershell",
+        "Print the man page or a shell completion script. FORMAT is man, bash, zsh, fish or powershell",
     ),
-    flag("help", Value::None, NO_TOOL, "show the help; -h, and the help of a command, is short"),
-    flag("version", Value::None, SHELL, "show the version"),
+    flag("help", Value::None, NO_TOOL, "Show help"),
+    flag("version", Value::None, SHELL, "Show the version"),
 ];
 
 /// A subcommand that is no tool.
@@ -264,6 +302,11 @@ pub(super) struct Options {
 }
 
 impl Flag {
+    /// Returns the first sentence of the description, for the overview and for shell completions.
+    pub fn summary(&self) -> &'static str {
+        self.what.split_once(". ").map_or(self.what, |(first, _)| first)
+    }
+
     /// Returns the letter that stands for it.
     pub fn letter(&self) -> Option<char> {
         match self.name {
@@ -327,35 +370,33 @@ impl Subcommand {
             Self::Audit => "hsm-dojo audit FILE [ADDRESS] [--json]",
             Self::Fault => "hsm-dojo fault FILE [ADDRESS CHANGE | add] [--json]",
             Self::Users => "hsm-dojo users FILE [ADDRESS] [--json]",
-            Self::Init => {
-                "hsm-dojo init FILE [--preset PRESET] [--unconfigured] [--trust-anchor FILE] [--force] [OPTION]..."
-            }
-            Self::Check => "hsm-dojo check FILE FACT...",
+            Self::Init => "hsm-dojo init FILE [OPTIONS]",
+            Self::Check => "hsm-dojo check FILE CONDITION...",
             Self::Certificate => "hsm-dojo certificate FILE",
             Self::Verify => "hsm-dojo verify FILE... [--json | --csv]",
             Self::Lesson => "hsm-dojo lesson check FILE... | template | schema | answers DRILL...",
-            Self::Install => "hsm-dojo install DIR --state FILE [--preset PRESET] [--aws] [--strict] [OPTION]...",
+            Self::Install => "hsm-dojo install DIR --state FILE [OPTIONS]",
         }
     }
 
     /// Returns what it does.
     pub fn what(self) -> &'static str {
         match self {
-            Self::Audit => "print the audit logs",
-            Self::Fault => "list the HSMs with their faults, or change one",
-            Self::Users => "print the users of each HSM",
-            Self::Init => "begin a world in a file",
-            Self::Install => "make links under the names of the real programs, and their client folder",
-            Self::Check => "end with status 1 unless all facts hold",
-            Self::Certificate => "print the certificate that the cluster trusts",
-            Self::Verify => "replay results that learners have handed in",
-            Self::Lesson => "test a lesson of your own; print a template, or the answers of a drill",
+            Self::Audit => "Print the HSM audit logs",
+            Self::Fault => "List, inject or clear HSM faults",
+            Self::Users => "List the users on each HSM",
+            Self::Init => "Create a state file with a new simulated environment",
+            Self::Install => "Install the simulated tools under their real names",
+            Self::Check => "Check that a state file meets the given conditions",
+            Self::Certificate => "Print the CA certificate that the cluster trusts",
+            Self::Verify => "Verify the result files that learners submit",
+            Self::Lesson => "Test custom lessons, or print a template or drill answers",
         }
     }
 
     /// Returns an error about the arguments, with the right form.
     pub fn usage(self, why: &str) -> Failure {
-        Failure::Usage(format!("{why}; say: {}.", self.form()))
+        Failure::Usage(format!("{why}.\nUsage: {}", self.form()))
     }
 }
 

@@ -1,4 +1,4 @@
-//! The man page and the completions, which come from the same table as the options of `hsm-dojo`.
+//! The help, the man page and the completions, which come from the same table as the options of `hsm-dojo`.
 
 use std::collections::BTreeSet;
 
@@ -11,6 +11,34 @@ fn generated(text: &str) -> String {
     run.out
 }
 
+/// Runs a request for help, which must succeed without printing to standard error.
+fn help(args: &[&str]) -> String {
+    let run = run(Native::new().dojo(args), "");
+    assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{args:?}");
+    run.out
+}
+
+/// Returns the commands that the overview lists, including the simulated tools.
+fn commands() -> Vec<String> {
+    let overview = help(&["--help"]);
+    let lists =
+        overview.split("\n\n").filter(|list| list.starts_with("Simulated tools:") || list.starts_with("Commands:"));
+    lists.flat_map(|list| list.lines().skip(1)).map(|row| row.split_whitespace().next().unwrap().to_owned()).collect()
+}
+
+/// Returns the page of every command and topic that the overview mentions, except `all`, which repeats the others.
+fn reachable_pages() -> String {
+    let overview = help(&["--help"]);
+    let (_, topics) = overview.split_once("topics:").unwrap();
+    let topics = topics.split_whitespace().map(|topic| topic.trim_end_matches([',', '.']).to_owned());
+    commands().into_iter().chain(topics).filter(|name| name != "all").map(|name| help(&["help", &name])).collect()
+}
+
+/// Returns the man page with its escapes removed.
+fn man_page_text() -> String {
+    generated("man").replace("\\fB", "").replace("\\fR", "").replace("\\-", "-").replace("\\(aq", "'")
+}
+
 /// Returns the long options that a text names.
 fn options(text: &str) -> BTreeSet<&str> {
     let is_part = |letter: char| letter.is_ascii_lowercase() || letter == '-';
@@ -19,21 +47,64 @@ fn options(text: &str) -> BTreeSet<&str> {
 }
 
 #[test]
+fn the_overview_fits_on_one_screen() {
+    let overview = help(&["--help"]);
+    assert!(overview.lines().count() <= 40 && overview.lines().all(|line| line.len() <= 80), "{overview}");
+    for args in [&["-h"][..], &["help"], &["help", "help"], &["help", "--help"], &["--preset", "single", "--help"]] {
+        assert_eq!(help(args), overview, "{args:?}");
+    }
+}
+
+#[test]
+fn every_help_page_fits_in_80_columns() {
+    for line in (reachable_pages() + &help(&["help", "all"])).lines() {
+        assert!(line.len() <= 80, "{line}");
+    }
+}
+
+#[test]
+fn every_command_option_variable_and_exit_status_is_in_the_help_and_the_man_page() {
+    // The completions list whatever the parser accepts.
+    let completions = generated("bash");
+    let accepted = completed("hsm-dojo ''");
+    let commands = accepted.split_whitespace().filter(|word| !word.starts_with('-'));
+    let source = include_str!("../../src/tty/environment.rs");
+    let variables = source.split('"').filter(|word| word.starts_with("HSM_DOJO_") || word.starts_with("AWS_"));
+    let variables = variables.filter(|word| !word.contains(' ')).chain(["CLOUDHSM_ROLE", "CLOUDHSM_PIN"]);
+    let expected: Vec<_> =
+        commands.map(|name| format!("hsm-dojo {name} ")).chain(variables.map(str::to_owned)).collect();
+    assert!(expected.len() >= 27, "{expected:?}");
+    let (pages, man_page) = (help(&["--help"]) + &reachable_pages(), man_page_text());
+    for text in [&pages, &man_page] {
+        for words in &expected {
+            assert!(text.contains(words), "{words}");
+        }
+        assert_eq!(options(&completions).difference(&options(text)).collect::<Vec<_>>(), Vec::<&&str>::new());
+    }
+    for status in ["1", "2", "3", "69", "128+N"] {
+        assert!(
+            pages.contains(&format!("\n  {status}  ")) && man_page.contains(&format!(".TP\n{status}\n")),
+            "{status}"
+        );
+    }
+}
+
+#[test]
 fn the_man_page_says_what_the_help_says() {
-    let (page, help) = (generated("man"), run(Native::new().dojo(&["--help"]), "").out);
+    let (page, pages) = (generated("man"), reachable_pages());
     assert!(page.starts_with(".TH HSM\\-DOJO 1 "), "{page}");
     for line in page.lines().filter(|line| line.starts_with(['.', '\''])) {
         let request = line.split(' ').next().unwrap();
-        assert!([".TH", ".SH", ".TP", ".PP", ".nf", ".fi"].contains(&request), "man would not print {line:?}");
+        assert!([".TH", ".SH", ".SS", ".TP", ".PP", ".nf", ".fi"].contains(&request), "man would not print {line:?}");
     }
-    for section in ["SYNOPSIS", "OPTIONS", "FILES", "EXAMPLES"] {
+    for section in ["SYNOPSIS", "DESCRIPTION", "OPTIONS", "ENVIRONMENT", "EXIT STATUS", "FILES", "EXAMPLES"] {
         assert!(page.contains(&format!("\n.SH {section}\n")), "{section}");
     }
-    let text = page.replace("\\fB", "").replace("\\fR", "").replace("\\-", "-").replace("\\(aq", "'");
-    assert_eq!(options(&text), options(&help));
-    let is_in_page = |word: &str| text.contains(word) || text.contains(&word.to_uppercase());
+    let text = man_page_text();
+    assert_eq!(options(&text), options(&pages));
+    let is_in_page = |word: &str| word == "Usage" || text.contains(word) || text.contains(&word.to_uppercase());
     let missing: Vec<_> =
-        help.split_whitespace().filter(|word| !is_in_page(word.trim_end_matches([':', ',', '.']))).collect();
+        pages.split_whitespace().filter(|word| !is_in_page(word.trim_end_matches([':', ',', '.']))).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
@@ -74,6 +145,7 @@ fn a_typo_gets_a_suggestion() {
     for (line, meant) in [
         ("instal bin", "install"),
         ("help chekc", "check"),
+        ("help enviroment", "environment"),
         ("--stirct", "--strict"),
         ("init w --trust-ancor ca.crt", "--trust-anchor"),
         ("--preset three-hsm", "three-hsms"),
@@ -85,23 +157,36 @@ fn a_typo_gets_a_suggestion() {
 }
 
 #[test]
-fn every_subcommand_has_a_short_help_with_an_example() {
-    let native = Native::new();
-    let help = |args: &[&str]| {
-        let run = run(native.dojo(args), "");
-        assert_eq!((run.words.as_str(), run.status), ("", Some(0)), "{args:?}");
-        run.out
-    };
-    let overview = help(&["help"]);
-    assert!(overview == help(&["-h"]) && overview.lines().count() <= 25, "{overview}");
-    for command in ["init", "install", "certificate", "check", "audit", "users", "fault"] {
-        let own = help(&["help", command]);
-        assert!(own == help(&[command, "-h"]) && own == help(&[command, "w", "--help"]), "{command}");
-        assert!(own.contains(&format!("Example:\n  hsm-dojo {command} ")) && own.lines().count() < 35, "{own}");
-        assert!(overview.contains(&format!("\n  {command} ")) && own.lines().all(|line| line.len() <= 120), "{own}");
+fn every_command_has_its_own_help_with_an_example() {
+    for command in commands() {
+        let page = help(&["help", &command]);
+        assert!(page.contains(&format!("Example:\n  hsm-dojo {command} ")), "{page}");
     }
-    assert!(help(&["help", "cli"]).contains("It is cloudhsm-cli"));
-    let unknown = run(native.dojo(&["--generate", "csh"]), "");
-    assert_eq!((unknown.out.as_str(), unknown.status), ("", Some(2)));
-    assert!(unknown.words.contains("there is man, bash, zsh, fish, powershell"), "{}", unknown.words);
+    // The simulated tools answer `--help` themselves.
+    for command in ["init", "install", "certificate", "check", "audit", "users", "fault", "verify", "lesson"] {
+        let page = help(&["help", command]);
+        assert!(page == help(&[command, "-h"]) && page == help(&[command, "w", "--help"]), "{command}");
+    }
+    assert_eq!(help(&["help", "cloudhsm-cli"]), help(&["help", "cli"]));
+}
+
+#[test]
+fn the_help_for_install_names_every_link_it_creates() {
+    let native = Native::new();
+    native.ok("hsm-dojo install bin --state world --aws");
+    let page = help(&["help", "install"]);
+    let words: Vec<_> = page.split_whitespace().map(|word| word.trim_end_matches([',', '.'])).collect();
+    for name in native.bash("ls bin").out.lines() {
+        assert!(words.contains(&name), "{name}: {page}");
+    }
+}
+
+#[test]
+fn an_unknown_format_or_help_topic_is_a_usage_error() {
+    for (args, valid) in [(["--generate", "csh"], "man, bash, zsh, fish, powershell"), (["help", "xyz"], "exit-status")]
+    {
+        let unknown = run(Native::new().dojo(&args), "");
+        assert_eq!((unknown.out.as_str(), unknown.status), ("", Some(2)));
+        assert!(unknown.words.contains(valid), "{}", unknown.words);
+    }
 }

@@ -544,8 +544,8 @@ fn messages_are_broken_between_words_where_the_terminal_ends() {
         let listings = |text: &str| text.lines().filter(|line| is_listing(line)).map(str::to_owned).collect::<Vec<_>>();
         assert!(listings(&whole).iter().all(|line| listings(&shown).contains(line)), "{shown}");
     }
-    let whole = run(native.dojo(&["--help"]), "").out;
-    let mut terminal = Terminal::on(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--help"]);
+    let whole = run(native.dojo(&["--list"]), "").out;
+    let mut terminal = Terminal::on(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
     let shown = terminal.session.exp_string("status 0").unwrap();
     assert!(shown.lines().all(|line| line.chars().count() <= 80), "{shown}");
     assert_eq!(words(&shown), words(&whole));
