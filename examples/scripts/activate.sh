@@ -17,7 +17,7 @@ quit
 SESSION
 )
 if ! printf '%s\n' "$before" | grep -q ' PRECO  *admin '; then
-    echo 'this cluster has been activated before' >&2
+    echo 'this cluster is already activated' >&2
     exit 1
 fi
 
@@ -37,5 +37,5 @@ quit
 SESSION
 )
 logins=$(printf '%s\n' "$after" | grep -c 'loginHSM success on server 0')
-echo "officers that can log in: $logins"
+echo "successful crypto officer logins: $logins"
 [ "$logins" = 2 ]

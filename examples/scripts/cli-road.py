@@ -25,7 +25,7 @@ ETC = Path(os.environ.get("CLOUDHSM_ETC", "/opt/cloudhsm/etc"))
 def run(*words: str) -> str:
     result = subprocess.run(words, stdout=subprocess.PIPE, text=True, check=False)
     if result.returncode:
-        sys.exit(f"{Path(words[0]).name} {words[1]} has failed\n{result.stdout}")
+        sys.exit(f"{Path(words[0]).name} {words[1]} failed\n{result.stdout}")
     return result.stdout
 
 

@@ -20,9 +20,9 @@ for name; do
     0) lines="$lines
 createUser CU $name $USER_PASSWORD
 y" ;;
-    "$(servers "$before")") echo "$name: was there already" ;;
+    "$(servers "$before")") echo "$name: already exists" ;;
     *)
-        echo "$name: is not on every server; repair that first" >&2
+        echo "$name: exists on only some HSMs; synchronize the user first" >&2
         exit 1
         ;;
     esac
@@ -36,7 +36,7 @@ SESSION
 after=$(users)
 for name; do
     if [ "$(found "$after" "$name")" != "$(servers "$after")" ]; then
-        echo "$name: NOT created everywhere" >&2
+        echo "$name: NOT created on every HSM" >&2
         exit 1
     fi
     [ "$(found "$before" "$name")" != 0 ] || echo "$name: created"

@@ -89,15 +89,15 @@ def main():
     utility = Utility()
     utility.ask(f"loginHSM CO {os.environ.get('CO_NAME', 'admin')} -hpswd", "Enter password: ")
     if "failed" in utility.ask(os.environ["CO_PASSWORD"]):
-        sys.exit("the login failed")
+        sys.exit("login failed")
     repair(utility)
     agreed = True
     if len(sys.argv) == 3:
         agreed = utility.change_password(sys.argv[1], sys.argv[2], os.environ["NEW_PASSWORD"])
-        print(f"{sys.argv[1]} {sys.argv[2]}: password {'set' if agreed else 'NOT set'} everywhere")
+        print(f"{sys.argv[1]} {sys.argv[2]}: password {'set' if agreed else 'NOT set'} on every HSM")
     tables = utility.users()
     same = agreed and all(table.keys() == tables[0].keys() for table in tables)
-    print(f"{len(tables)} servers, {'the same users' if same else 'DIFFERENT users'}")
+    print(f"{len(tables)} servers, {'users match' if same else 'users DIFFER'}")
     utility.quit()
     sys.exit(0 if same else 1)
 

@@ -22,7 +22,7 @@ def login(child):
     child.expect_exact("Enter password: ")
     child.sendline(os.environ["CO_PASSWORD"])
     if child.expect_exact(["HSM Error", "success"]) == 0:
-        sys.exit("the login failed")
+        sys.exit("login failed")
     child.expect_exact(PROMPT)
 
 
@@ -41,7 +41,7 @@ def rotate(child, name):
         child.expect_exact("(R/I/A):")
     child.sendline("A")
     child.expect_exact(PROMPT)
-    return ["there is no such user", "the new password is too short or too long", "refused"][outcome]
+    return ["no such user", "the new password is too short or too long", "rejected"][outcome]
 
 
 def delete(child, name):
@@ -51,7 +51,7 @@ def delete(child, name):
         return "deleted"
     child.sendline("B")
     child.expect_exact(PROMPT)
-    return "left as it was"
+    return "not deleted"
 
 
 def main():

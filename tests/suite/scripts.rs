@@ -107,8 +107,8 @@ fn expect_creates_a_user_and_sees_each_refusal() {
     let double = "HSM Error: This user is already created";
     let rest = [
         format!("alice again: {double}"),
-        "a short password: min pswd len 7 and max pswd len 32".to_owned(),
-        "a type that is none: invalid user type".to_owned(),
+        "short password: min pswd len 7 and max pswd len 32".to_owned(),
+        "unknown user type: invalid user type".to_owned(),
     ];
     for first in ["alice: created", &format!("alice: {double}")] {
         let lines: Vec<&str> = std::iter::once(first).chain(rest.iter().map(String::as_str)).collect();
@@ -116,7 +116,7 @@ fn expect_creates_a_user_and_sees_each_refusal() {
     }
     assert_eq!(world.hsms(|hsm| hsm.users().len()), [3, 3, 3]);
     let wrong = world.run("users.expect", &["bob"], &[("CO_PASSWORD", "wrong"), settings[1]]);
-    assert_eq!((wrong.words.as_str(), wrong.status), ("the login failed\n", Some(1)));
+    assert_eq!((wrong.words.as_str(), wrong.status), ("login failed\n", Some(1)));
     assert_eq!(world.hsms(|hsm| hsm.users()[0].login_failures()), [1, 1, 1]);
 }
 
@@ -126,8 +126,14 @@ fn expect_locks_a_user_out_and_unlocks() {
         let world = SharedWorld::new(preset);
         world.expect("create-users.sh", &["bob"], &[OFFICER, ("USER_PASSWORD", "password1")], &["bob: created"], 0);
         let settings = [OFFICER, ("USER_PASSWORD", "password1"), ("NEW_PASSWORD", "password2"), ("TRIES", tries)];
-        let counted = format!("wrong passwords: {wrong}");
-        let lines = [&counted, "the right password: refused", "wrong passwords: 0", "the new password: success"];
+        let counted = format!("failed login attempts: {wrong}");
+        let lines = [
+            &counted,
+            "login with correct password: denied",
+            "failed login attempts: 0",
+            "login with \
+            new password: success",
+        ];
         world.expect("lockout.expect", &["bob"], &settings, &lines, 0);
     }
 }
@@ -136,10 +142,10 @@ fn expect_locks_a_user_out_and_unlocks() {
 fn pexpect_repairs_hsms_that_are_out_of_sync() {
     let world = SharedWorld::new("out-of-sync");
     let copied = "CU example_user: copied from server 0 to server 1";
-    world.expect("repair.py", &[], &[OFFICER], &[copied, "3 servers, the same users"], 0);
+    world.expect("repair.py", &[], &[OFFICER], &[copied, "3 servers, users match"], 0);
     let settings = [OFFICER, ("NEW_PASSWORD", "password9")];
-    let set = "CO example_officer: password set everywhere";
-    world.expect("repair.py", &["CO", "example_officer"], &settings, &[set, "3 servers, the same users"], 0);
+    let set = "CO example_officer: password set on every HSM";
+    world.expect("repair.py", &["CO", "example_officer"], &settings, &[set, "3 servers, users match"], 0);
     let officer = |hsm: &Hsm| hsm.user(UserType::Co, "example_officer").cloned();
     let officers = world.hsms(officer);
     assert!(officers.iter().all(|officer| *officer == officers[0]), "the same password, too");
@@ -151,11 +157,11 @@ fn pexpect_rotates_passwords_and_deletes() {
     let world = SharedWorld::new("three-hsms");
     let settings = [OFFICER, ("USER_PASSWORD", "password1"), ("NEW_PASSWORD", "password2")];
     world.expect("create-users.sh", &["alice", "bob"], &settings, &["alice: created", "bob: created"], 0);
-    let missing = "nobody: there is no such user";
+    let missing = "nobody: no such user";
     world.expect("rotate.py", &["alice", "nobody", "bob"], &settings, &["alice: changed", missing, "bob: changed"], 1);
     let short = [OFFICER, ("NEW_PASSWORD", "short")];
     world.expect("rotate.py", &["alice"], &short, &["alice: the new password is too short or too long"], 1);
-    let lines = ["bob: deleted", "bob: left as it was"];
+    let lines = ["bob: deleted", "bob: not deleted"];
     world.expect("rotate.py", &["--delete", "bob", "bob"], &settings, &lines, 1);
     assert_eq!(
         world.hsms(|hsm| hsm.users().iter().map(|user| user.name().to_owned()).collect::<Vec<_>>()),
@@ -167,11 +173,11 @@ fn pexpect_rotates_passwords_and_deletes() {
 fn here_documents_activate_a_cluster_and_fill_it() {
     let world = SharedWorld::new("activation");
     let settings = [("CO_PASSWORD", "Kiyomizu7"), ("SECOND_PASSWORD", "Kiyomizu8"), ("USER_PASSWORD", "password1")];
-    world.expect("activate.sh", &[], &settings, &["officers that can log in: 2"], 0);
+    world.expect("activate.sh", &[], &settings, &["successful crypto officer logins: 2"], 0);
     let again = world.run("activate.sh", &[], &settings);
-    assert_eq!((again.words.as_str(), again.status), ("this cluster has been activated before\n", Some(1)));
+    assert_eq!((again.words.as_str(), again.status), ("this cluster is already activated\n", Some(1)));
     world.expect("create-users.sh", &["alice"], &settings, &["alice: created"], 0);
-    let lines = ["Alice: was there already", "bob: created"];
+    let lines = ["Alice: already exists", "bob: created"];
     world.expect("create-users.sh", &["Alice", "bob"], &settings, &lines, 0);
     let names = |hsm: &Hsm| hsm.users().iter().map(|user| user.name().to_owned()).collect::<Vec<_>>();
     assert_eq!(world.hsms(names), [["admin", "app_user", "officer2", "alice", "bob"]]);
@@ -210,7 +216,7 @@ fn here_documents_do_not_touch_hsms_that_are_out_of_sync() {
     let world = SharedWorld::new("out-of-sync");
     let run = world.run("create-users.sh", &["example_user"], &[OFFICER, ("USER_PASSWORD", "password1")]);
     assert_eq!(run.status, Some(1));
-    assert_eq!(run.words, "example_user: is not on every server; repair that first\n");
+    assert_eq!(run.words, "example_user: exists on only some HSMs; synchronize the user first\n");
 }
 
 #[test]
