@@ -22,7 +22,7 @@ pub(super) fn lines(world: &World, arguments: &str) -> Vec<String> {
     let filter = AuditFilter { find, ..AuditFilter::default() };
     let (rows, _) = view::audit(world, &filter, usize::MAX);
     match rows.as_slice() {
-        [] => vec!["No record of that kind.".to_owned()],
+        [] => vec!["No matching audit records.".to_owned()],
         rows if full => {
             view::raw(world, rows).lines().map(|line| visible(&line.replace('\t', "")).into_owned()).collect()
         }
@@ -54,7 +54,7 @@ mod tests {
             "14:02:11 10.0.2.9    0x2 0x1004001 CN_CREATE_APPLIANCE_USER app_user (AU) 0 SUCCESS"
         );
         assert_eq!(found(" appliance").len(), 3);
-        assert_eq!(found("nothing of the kind"), ["No record of that kind."]);
+        assert_eq!(found("nothing of the kind"), ["No matching audit records."]);
     }
 
     #[test]

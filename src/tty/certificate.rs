@@ -17,7 +17,7 @@ use super::{
     target::Target,
 };
 
-const NO_CERTIFICATE: &str = "has no complete certificate in PEM format";
+const NO_CERTIFICATE: &str = "doesn't contain a complete PEM certificate";
 
 /// Runs `hsm-dojo certificate` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
@@ -28,7 +28,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     let cluster = target.world()?.cluster;
     if !cluster.state().is_claimed() {
         return Err(Failure::Usage(
-            "This world has no cluster that is initialized, so it has no trust anchor.".to_owned(),
+            "There's no trust anchor to print because this environment doesn't have an initialized cluster.".to_owned(),
         ));
     }
     Screen::new().print(cluster.trust_anchor()).map(|()| 0)
@@ -62,8 +62,8 @@ pub(super) fn read(path: &Path) -> Result<String, Failure> {
     let wrong = |why: &str| Failure::Usage(format!("--trust-anchor: {} {why}.", path.display()));
     let bytes = match LocalFile::read(Some(path)) {
         LocalFile::Bytes(bytes) => bytes,
-        LocalFile::Missing => return Err(wrong("does not exist")),
-        LocalFile::Unreadable(error) => return Err(wrong(&format!("cannot be read: {error}"))),
+        LocalFile::Missing => return Err(wrong("doesn't exist")),
+        LocalFile::Unreadable(error) => return Err(wrong(&format!("can't be read: {error}"))),
     };
     let blocks = pem::parse_many(&bytes).unwrap_or_default();
     let certificates: Vec<_> = blocks.into_iter().filter(|block| block.tag() == "CERTIFICATE").collect();
@@ -82,11 +82,11 @@ pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
     let (path, hsm) = (path.display(), cluster.nodes().first()?.hsm());
     let own = subject(cluster.trust_anchor()).unwrap_or_default();
     let advice = format!(
-        "The cluster of this lab trusts one certificate, of {own}. hsm-dojo certificate prints it, and hsm-dojo init \
-         --trust-anchor makes a cluster that trusts yours."
+        "The simulated cluster trusts only one certificate, whose subject is {own}. Run 'hsm-dojo certificate' \
+         to print it, or 'hsm-dojo init --trust-anchor' to create a cluster that trusts your own CA."
     );
     let cause = match file.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
-        None => format!("There is no {path} that can be read"),
+        None => format!("{path} is missing or can't be read"),
         Some((_, Verdict::Right)) => return None,
         // The tool has already explained what's wrong with the format.
         Some((bytes, Verdict::NotACertificate)) if diagnose(bytes, Expected::Certificate).is_some() => {
@@ -94,10 +94,13 @@ pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
         }
         Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
             Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
-                format!("Only the first certificate in {path} counts, and that is one of {subject}")
+                format!("Only the first certificate in {path} is used, and its subject is {subject}")
             }
-            Some(subject) if subject == own => format!("{path} is another certificate with the same subject"),
-            Some(subject) => format!("{path} is the certificate of {subject}"),
+            Some(subject) if subject == own => format!(
+                "{path} has the right subject, but it's a different \
+                certificate"
+            ),
+            Some(subject) => format!("{path} contains a certificate for {subject}"),
             None => format!("{path} {NO_CERTIFICATE}"),
         },
     };

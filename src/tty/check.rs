@@ -21,24 +21,24 @@ use crate::{
 
 /// The facts that need no terminal, as they are written, with what each means.
 pub(super) const FORMS: &[(&str, &str)] = &[
-    ("state STATE", "the cluster is UNINITIALIZED, INITIALIZED or ACTIVE"),
-    ("user NAME [type TYPE] [on WHERE]", "the user exists; TYPE is admin, crypto-user, PRECO, CO, PCO, CU or AU"),
-    ("no-other-users NAME...", "no HSM has another user, but for the appliance user"),
-    ("officers NUMBER [on WHERE]", "at least so many officers are not locked"),
-    ("password NAME is PASSWORD [on WHERE]", "the user has this password"),
-    ("locked NAME [on WHERE]", "the user is locked out"),
-    ("failures NAME least NUMBER [on WHERE]", "the user has at least so many failed logins"),
-    ("servers-agree WHAT [name NAME]", "the HSMs have the same users, ids or passwords"),
-    ("key-registered NAME for USE [on WHERE]", "the user has a key for quorum or for login"),
-    ("key NAME=VALUE,... [on WHERE]", "a key has these attributes, owner, shared user or quorum"),
-    ("m-value SERVICE is NUMBER [on WHERE]", "the service 3 or 4 needs so many approvals"),
-    ("enough-approvers", "as many officers have keys as each quorum needs"),
-    ("officer-logged-in [on WHERE]", "an officer has a session"),
-    ("healthy", "no HSM has a fault"),
-    ("configured", "the configuration of CMU lists exactly the HSMs"),
-    ("cli-configured", "that of CloudHSM CLI lists an HSM, and the right .crt file of etc"),
-    ("certificate-right", "customerCA.crt is the trust anchor"),
-    ("all-simulated", "no command or option got a 'not simulated' notice"),
+    ("state STATE", "The cluster is in STATE: UNINITIALIZED, INITIALIZED or ACTIVE"),
+    ("user NAME [type TYPE] [on WHERE]", "The user exists. TYPE is admin, crypto-user, PRECO, CO, PCO, CU or AU"),
+    ("no-other-users NAME...", "No HSM has any other users, except the appliance user"),
+    ("officers NUMBER [on WHERE]", "There are at least NUMBER crypto officers who aren't locked out"),
+    ("password NAME is PASSWORD [on WHERE]", "The user has this password"),
+    ("locked NAME [on WHERE]", "The user is locked out"),
+    ("failures NAME least NUMBER [on WHERE]", "The user has at least NUMBER failed login attempts"),
+    ("servers-agree WHAT [name NAME]", "All HSMs match. WHAT is users, ids or passwords"),
+    ("key-registered NAME for USE [on WHERE]", "The user has registered a key. USE is quorum or login"),
+    ("key NAME=VALUE,... [on WHERE]", "A key exists with the given attributes, owner, shared user or quorum"),
+    ("m-value SERVICE is NUMBER [on WHERE]", "SERVICE (3 or 4) requires NUMBER approvals"),
+    ("enough-approvers", "Enough crypto officers have registered keys to meet every quorum"),
+    ("officer-logged-in [on WHERE]", "A crypto officer is logged in"),
+    ("healthy", "No HSM has a fault"),
+    ("configured", "The CMU configuration lists all of the cluster's HSMs and no others"),
+    ("cli-configured", "The CloudHSM CLI configuration lists an HSM and the correct .crt file in etc"),
+    ("certificate-right", "customerCA.crt is the cluster's trust anchor"),
+    ("all-simulated", "No command or option was reported as not simulated"),
 ];
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
@@ -63,7 +63,7 @@ struct Claim {
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
     let target = Target::new(Subcommand::Check, request)?;
     if target.words.is_empty() {
-        return Err(Subcommand::Check.usage("check needs a fact"));
+        return Err(Subcommand::Check.usage("missing a condition to check"));
     }
     let (world, mut report) = (target.world()?, String::new());
     screen::say(&describe_unsupported(&world.unsupported));
@@ -72,9 +72,9 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
         let claim = Claim::parse(words, &world).map_err(wrong)?;
         let holds = claim.holds(&claim.fields, &world).map_err(wrong)?;
         if let Some(name) = claim.unknown_user(&world) {
-            report += &format!("does not hold: {} (no HSM has the user {name})\n", visible(words));
+            report += &format!("check failed: {} (no HSM has a user named {name})\n", visible(words));
         } else if !holds {
-            report += &format!("does not hold: {}{}\n", visible(words), claim.exceptions(&world));
+            report += &format!("check failed: {}{}\n", visible(words), claim.exceptions(&world));
         }
     }
     target.ensure_intact()?;
@@ -121,11 +121,11 @@ impl Claim {
         let texts: Vec<_> = written.iter().map(Word::text).collect();
         let words: Vec<_> = texts.iter().map(String::as_str).collect();
         let (is_negated, words) = words.strip_prefix(&["not"]).map_or((false, &words[..]), |rest| (true, rest));
-        let (name, mut rest) = words.split_first().ok_or("a fact is missing.")?;
+        let (name, mut rest) = words.split_first().ok_or("the condition is empty.")?;
         let name = if *name == "cluster-state" { "state" } else { name };
         let names: Vec<_> = FORMS.iter().filter_map(|(form, _)| form.split(' ').next()).collect();
         let index = names.iter().position(|known| *known == name);
-        let form = FORMS[index.ok_or_else(|| lookup::not_among("fact", name, &names))?].0;
+        let form = FORMS[index.ok_or_else(|| lookup::not_among("condition", name, &names))?].0;
         let in_lessons = if name == "state" { "cluster-state" } else { name };
         let kind = FACTS.iter().find(|kind| kind.name == in_lessons).expect("a test reads each form");
         let mut fields = Fields::new();
@@ -144,8 +144,8 @@ impl Claim {
                 }
                 _ => {
                     return Err(format!(
-                        "expected {form}. A fact is one argument, so put quotes around it. A value with spaces needs its \
-                         own quotes inside those."
+                        "expected '{form}'. Quote each condition so that it's a single argument. If a value \
+                         contains spaces, put a second pair of quotes around the value."
                     ));
                 }
             }
@@ -171,7 +171,7 @@ impl Claim {
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
                 ("name" | "names", names) => {
                     if let Some(wrong) = names.split(' ').find(|name| !is_name(name)) {
-                        return Err(format!("{wrong:?} is no name of a user. Say: {form}."));
+                        return Err(format!("{wrong:?} isn't a valid user name. Expected '{form}'."));
                     }
                 }
                 ("type", word) if !TYPES.contains(&word) => return Err(lookup::not_among("type", word, &TYPES)),
@@ -231,7 +231,7 @@ impl Claim {
         let failing: Vec<_> = addresses.filter(fails).collect();
         let is_about_all = matches!(field_of(&self.fields, "on"), Some("everywhere" | "somewhere"));
         match is_about_all && (1..world.cluster.nodes().len()).contains(&failing.len()) {
-            true => format!(" (because of {})", visible(&failing.join(", "))),
+            true => format!(" (fails on {})", visible(&failing.join(", "))),
             false => String::new(),
         }
     }

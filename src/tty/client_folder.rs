@@ -217,8 +217,8 @@ impl ClientFolder {
         let has_come =
             |name| !self.etc.foreign.is_empty() && !self.etc.made.contains_key(name) && before.contains_key(name);
         if let Some(name) = changed.iter().find(|name| self.etc.foreign.contains(name) || has_come(**name)) {
-            let why = "hsm-dojo install did not make this file, so it was left as it is, and nothing has changed. Move it \
-                       away and install again, or install into another folder";
+            let why = "can't overwrite this file because 'hsm-dojo install' didn't create it. Nothing was \
+                changed. Move the file and install again, or install into a different directory";
             return Err(failure(&self.path().join(name), why));
         }
         changed.into_iter().try_for_each(|name| self.write(name, after.get(name)))
@@ -289,5 +289,5 @@ fn digest(bytes: &[u8]) -> String {
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
-    failure(path, &format!("it cannot be written: {error}"))
+    failure(path, &format!("can't write to this path: {error}"))
 }

@@ -93,7 +93,7 @@ impl Coach {
         let shown = self.hints.shown(hints);
         match shown.last() {
             Some(hint) => titled(format!("Hint {} of {}", shown.len(), hints.total()), &lab.filled(hint, at), width),
-            None => vec!["There is no hint for this step.".to_owned()],
+            None => vec!["This step doesn't have any hints.".to_owned()],
         }
     }
 
@@ -106,9 +106,11 @@ impl Coach {
 }
 
 /// What a lesson says about the commands for the simulator when it opens.
-const COLON_COMMANDS: &str = "Words that begin with a colon control the simulator. Type them at a command prompt. :connect \
-                              connects to the client instance. :hint gives a hint. :step shows the current step again. :done checks whether \
-                              you have finished the step. :terminal goes to a second terminal and back. :sheet shows this introduction again. :help lists all these words.";
+const COLON_COMMANDS: &str = "\
+    Commands that start with a colon control the simulator, and you can run them at any command prompt. Use :connect \
+    to connect to the client instance, :hint to get a hint, :step to see the current step again, and :done to check \
+    your work. :terminal switches to a second terminal and back, and :sheet shows this introduction again. Run :help \
+    for the full list.";
 
 /// Says that a step is done, with its text if the learner has not seen that.
 fn done(lab: &Lab, step: &Step, at: TerminalId, width: usize) -> Vec<String> {
@@ -131,7 +133,7 @@ pub(super) fn step(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
     }
     lines.extend(prose::lines(&lab.step_text(step, at), width));
     if step.by_word {
-        lines.push("Type :done to say that you are done.".to_owned());
+        lines.push("Run :done when you're finished.".to_owned());
     }
     lines
 }
@@ -168,8 +170,8 @@ fn optional(step: &Step) -> &'static str {
 
 /// Returns the end of a lesson: the next lesson, what was wrong in a drill, and the summary.
 fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
-    let mut lines = vec![format!("The lesson '{}' is complete.", lesson.title)];
-    lines.extend(lesson.next.as_ref().map(|next| format!("The next one: hsm-dojo --lesson {next}")));
+    let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
+    lines.extend(lesson.next.as_ref().map(|next| format!("Next lesson: hsm-dojo --lesson {next}")));
     if !lesson.findings.is_empty() {
         lines.push(format!("{}:", view::FINDINGS));
         lines.extend(lesson.findings.iter().flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width)));
@@ -201,7 +203,7 @@ pub(super) fn note(lab: &Lab, at: TerminalId, id: &str, width: usize) -> Vec<Str
     let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else { return Vec::new() };
     let mut lines = prose::lines(&lab.filled(&note.text, at), width);
     if lab.is_dead_end(at) {
-        lines.push("At a prompt for commands, :undo undoes the last command, and :reset starts over.".to_owned());
+        lines.push("At a command prompt, run :undo to undo your last command or :reset to start over.".to_owned());
     }
     lines
 }
@@ -214,8 +216,11 @@ fn reached(lab: &Lab) -> BTreeSet<String> {
 /// Says why there is no current step.
 fn no_step(lab: &Lab) -> String {
     let words = match lab.lesson() {
-        Some(_) => "Every step of this lesson is done.",
-        None => "This is the sandbox. It has no steps. hsm-dojo --list shows the lessons.",
+        Some(_) => "You've completed every step in this lesson.",
+        None => {
+            "You're in the sandbox, which has no steps. To see the available lessons, exit and run 'hsm-dojo \
+            --list'."
+        }
     };
     words.to_owned()
 }

@@ -13,6 +13,7 @@ use super::{
     certificate,
     client_folder::ClientFolder,
     local_file::{LocalFile, locate},
+    lookup,
 };
 use crate::host::{ClientFiles, ClientPaths, Tool, World};
 
@@ -92,15 +93,13 @@ impl ConfigFile {
         let path = &self.path;
         let found = self.found.display();
         if let LocalFile::Unreadable(error) = &self.file {
-            return Some(format!("{found} on this machine cannot be read: {error}."));
+            return Some(format!("Can't read {found} on this computer: {error}."));
         }
-        let place = if matches!(self.file, LocalFile::Missing) { "in the lab" } else { "on this machine" };
+        let place = if matches!(self.file, LocalFile::Missing) { "in the lab" } else { "on this computer" };
         let Ok(bytes) = self.file.or_in_lab(world, path) else {
             let usual = Some(world.instance.cmu_config()).filter(|usual| self.tool == Tool::Cmu && usual != path);
-            let other = usual.map(|usual| format!(" The lab has {usual}.")).unwrap_or_default();
-            return Some(format!(
-                "There is no {path} that lists servers, neither on this machine nor in the lab.{other}"
-            ));
+            let other = usual.map(|usual| format!(" The lab's configuration file is {usual}.")).unwrap_or_default();
+            return Some(format!("Can't find the configuration file {path} on this computer or in the lab.{other}"));
         };
         if diagnose(&bytes, Expected::Text).is_some() {
             // The lab has said so.
@@ -108,25 +107,26 @@ impl ConfigFile {
         }
         let text = String::from_utf8_lossy(&bytes);
         if let Some(why) = self.error(&text) {
-            return Some(format!("{found} {place} is no configuration that lists servers: {why}."));
+            return Some(format!("{found} {place} isn't a valid configuration file: {why}."));
         }
         let hosts = self.hosts(&text);
         let servers = cloudhsm_cli::Config::read(&text).ok().and_then(|config| config.servers().ok());
         if servers.is_some_and(|(servers, _)| servers.iter().all(|server| server.port != SDK_PORT)) {
-            let wanted = format!("an enabled server with the port {SDK_PORT}, in a cluster of the type hsm1 or hsm2m");
-            return Some(format!("{found} {place} lacks {wanted}."));
+            let wanted = format!("an enabled server on port {SDK_PORT} in a cluster of type hsm1 or hsm2m");
+            return Some(format!("{found} {place} must list {wanted}."));
         }
         let port = if self.tool == Tool::Cmu { PORT } else { SDK_PORT };
         if hosts.iter().any(|host| world.cluster.at(host).is_some()) && !world.cluster.admits(port) {
             return Some(format!(
-                "The security group of the cluster does not let the client instance reach port {port}. Give the instance that group, or add a rule to it."
+                "The cluster's security group doesn't allow traffic from the client instance on port {port}. \
+                 Attach that security group to the instance, or add an inbound rule for the instance."
             ));
         }
         let (known, unknown): (Vec<_>, Vec<_>) = hosts.iter().partition(|host| world.cluster.at(host).is_some());
         // One server is enough for CloudHSM CLI: it finds the others through it.
         let unknown = unknown.first().filter(|_| self.tool == Tool::Cmu || known.is_empty())?;
         let known: Vec<&str> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
-        let has = if known.is_empty() { "no HSM".to_owned() } else { known.join(", ") };
-        Some(format!("{found} {place} lists the server {unknown}, which this world does not have. It has {has}."))
+        let available = lookup::available_hsms(&known);
+        Some(format!("{found} {place} lists {unknown}, but there's no HSM at that IP address. {available}"))
     }
 }

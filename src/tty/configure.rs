@@ -21,8 +21,9 @@ use crate::{
     lab::{Effect, FIRST_TERMINAL},
 };
 
-const IN_THE_WAY: &str = "the tools read this file, and HSM Dojo did not make it. It was left as it is, and nothing has \
-                          changed. hsm-dojo install gives a lab a client folder of its own";
+const IN_THE_WAY: &str = "\
+    the tools read this configuration file, but HSM Dojo didn't create it and won't overwrite it. Nothing was \
+    changed. Run 'hsm-dojo install' to give the lab its own configuration directory";
 
 /// Runs one of them with its arguments and returns its exit status.
 pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
@@ -54,7 +55,10 @@ pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
         certificate::explain(&shown, world.instance.bytes(path), &world.cluster).inspect(|words| screen::say(words));
     }
     if status == 0 && !only_asks && !exchange.is_kept() {
-        screen::say("There is no state file, so this world and its configuration are not saved.");
+        screen::say(
+            "This configuration won't be saved because you didn't specify a state file. To keep it, use \
+            --state FILE or set HSM_DOJO_STATE.",
+        );
     }
     Ok(status)
 }

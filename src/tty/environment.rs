@@ -20,7 +20,7 @@ pub(super) fn state() -> Option<PathBuf> {
 pub(super) fn preset() -> Result<Option<Preset>, Failure> {
     let Some(id) = variable("HSM_DOJO_PRESET") else { return Ok(None) };
     let found = lookup::preset(&id.to_string_lossy());
-    found.map(Some).map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {failure}")))
+    found.map(Some).map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.words())))
 }
 
 /// Returns the seed of a new world.
@@ -56,7 +56,7 @@ pub(super) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
 /// # Errors
 /// What is wrong with it.
 pub(super) fn number(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("{text:?} is not a number of 0 to {}.", u64::MAX))
+    text.parse().map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
 }
 
 /// Finds a program as a shell does: in the folders of `PATH`, unless its name has a folder.
@@ -75,7 +75,12 @@ pub(super) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
         None => Ok(None),
         Some(text) => {
             let text = text.to_string_lossy();
-            let wrong = || Failure::Usage(format!("HSM_DOJO_SPEED: {text:?} is not a number above 0, such as 1."));
+            let wrong = || {
+                Failure::Usage(format!(
+                    "HSM_DOJO_SPEED: {text:?} isn't a valid speed. Use a number \
+                greater than 0, such as 1."
+                ))
+            };
             Pace::find(&text).map(Some).ok_or_else(wrong)
         }
     }

@@ -109,82 +109,106 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Usage(words) => write!(f, "{words}\nTry hsm-dojo --help."),
+            Self::Usage(words) => write!(f, "{words}\nFor more information, run 'hsm-dojo --help'."),
             Self::State { path, error } => write!(f, "{}: {error}", path.display()),
             Self::Installation { path, why } => write!(f, "{}: {why}.", path.display()),
             Self::NotSimulated(words) | Self::Input(words) => f.write_str(words),
-            Self::Terminal(error) => write!(f, "the terminal cannot be used: {error}."),
-            Self::Output(error) => write!(f, "standard output cannot be written: {error}."),
+            Self::Terminal(error) => write!(f, "can't use the terminal: {error}."),
+            Self::Output(error) => write!(f, "can't write to standard output: {error}."),
         }
     }
 }
 
 impl fmt::Display for StateError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const UNCHANGED: &str = "What was saved before is unchanged.";
-        const KEPT: &str = "It was left as it is; name another file, or move this one away.";
+        const UNCHANGED: &str = "The previously saved state is unchanged.";
+        const KEPT: &str = "The file wasn't changed. Move it, or specify a different file.";
         match self {
             Self::Unreadable(saved::Error::NotJson(why)) => {
-                write!(f, "this is no state file of HSM Dojo, or a damaged one: it is not JSON ({why}). {KEPT}")
+                write!(
+                    f,
+                    "this file isn't valid JSON ({why}), so it's either corrupted or not an HSM Dojo state \
+                    file. {KEPT}"
+                )
             }
-            Self::Unreadable(error) => write!(f, "this is no state file of HSM Dojo: {error}. {KEPT}"),
-            Self::Foreign => write!(f, "this is no state file of HSM Dojo. {KEPT}"),
-            Self::InParts => write!(f, "{}. This file was left as it is.", LoadError::InParts),
-            Self::Newer(format) => write!(f, "a later version of HSM Dojo wrote this (format {format}). {KEPT}"),
-            Self::Damaged(what) => write!(f, "this state file is damaged ({what}). {KEPT}"),
-            Self::TooLarge => write!(f, "this is larger than a state file of HSM Dojo may be. {KEPT}"),
+            Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo state file: {error}. {KEPT}"),
+            Self::Foreign => write!(f, "this isn't an HSM Dojo state file. {KEPT}"),
+            Self::InParts => write!(f, "{}. The file wasn't changed.", LoadError::InParts),
+            Self::Newer(format) => write!(
+                f,
+                "this file was saved by a newer version of HSM Dojo (format \
+                {format}). {KEPT}"
+            ),
+            Self::Damaged(what) => write!(f, "this state file is corrupted ({what}). {KEPT}"),
+            Self::TooLarge => write!(f, "this file is too large to be an HSM Dojo state file. {KEPT}"),
             Self::WouldBeTooLarge => write!(
                 f,
-                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} Deleted backups \
-                 free their space after seven days of lab time. For a fresh start, use hsm-dojo init --force.",
+                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} Deleted \
+                 backups free their space after seven days of simulated time. To start over, run 'hsm-dojo init \
+                 --force'.",
                 super::state_file::BYTES_MAX >> 30
             ),
             Self::WouldBeTooDeep => {
                 write!(f, "the change was rejected because it's nested too deeply to be saved. {UNCHANGED}")
             }
-            Self::NotAFile => write!(f, "this is not a plain file. Name a file."),
+            Self::NotAFile => write!(f, "this isn't a regular file. Specify the path to a state file."),
             Self::DanglingLink(target) => {
                 let target = target.display();
-                write!(f, "this is a link to {target}, which does not exist. Make that file or remove the link.")
+                write!(
+                    f,
+                    "this is a symbolic link to {target}, which doesn't exist. Create that file or remove \
+                    the link."
+                )
             }
             Self::Missing => {
-                write!(f, "this file does not exist yet, or it is empty. hsm-dojo init FILE creates a state file.")
+                write!(f, "this file doesn't exist or is empty. To create a state file, run 'hsm-dojo init FILE'.")
             }
-            Self::ReadOnly => write!(f, "this file is read-only for you. Make it writable, or name another file."),
+            Self::ReadOnly => write!(
+                f,
+                "this file is read-only, or you don't have permission to write to it. \
+                Make it writable, or specify a different file."
+            ),
             Self::OwnersOnly => write!(
                 f,
-                "only its owner can replace this file, because its folder is sticky, as /tmp is. Share a file in a folder \
-                 that is not."
+                "only the owner can update this file because its directory has the sticky bit set, like /tmp. To \
+                 share a state file, put it in a directory without the sticky bit."
             ),
             Self::Emptied => write!(
                 f,
-                "this file is empty, and held a state before. Put a copy of it back, or remove the file to begin anew."
+                "this file used to contain saved state but is now empty. Restore it from a backup, or delete it \
+                 to start over."
             ),
             Self::Removed => {
                 write!(
                     f,
-                    "this file was removed while hsm-dojo worked on it. Nothing was saved. Start again for a new one."
+                    "this file was deleted while hsm-dojo was using it, so nothing was saved. Run the command \
+                     again to create a new state file."
                 )
             }
             Self::Taken(what) => {
-                write!(f, "this file holds {what} already. It was left as it is; --force replaces it.")
+                write!(f, "this file already contains {what}. Use --force to overwrite it.")
             }
-            Self::Busy => write!(f, "another hsm-dojo works on this file. End it, or name another file."),
+            Self::Busy => write!(
+                f,
+                "another hsm-dojo process is using this file. Exit that process, or specify \
+                a different file."
+            ),
             Self::OtherLab(what) => {
                 write!(
                     f,
-                    "this file holds {what}. To continue with it, leave out --lesson, --preset, --seed, --host, HSM_DOJO_PRESET and \
-                     HSM_DOJO_SEED. Or name another file."
+                    "this file contains {what}, which doesn't match your options. To keep using it, omit \
+                     --lesson, --preset, --seed and --host, and unset HSM_DOJO_PRESET and HSM_DOJO_SEED. \
+                     Otherwise, specify a different file."
                 )
             }
             Self::System(doing, error) => match error.kind() {
                 io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-                    write!(f, "{doing}: {error}. {UNCHANGED} Make room, or name a file elsewhere.")
+                    write!(f, "{doing}: {error}. {UNCHANGED} Free up disk space, or use a file on another disk.")
                 }
                 io::ErrorKind::FileTooLarge => {
-                    write!(f, "{doing}: {error}. {UNCHANGED} Raise the limit on the size of files (ulimit -f).")
+                    write!(f, "{doing}: {error}. {UNCHANGED} Raise the file size limit (ulimit -f).")
                 }
-                _ => write!(f, "{doing}: {error}. Name a file that can be read and written."),
+                _ => write!(f, "{doing}: {error}. Specify a file that you can read and write."),
             },
         }
     }

@@ -25,14 +25,18 @@ use crate::{
 
 /// The arguments after an address, and what each does to the HSM there.
 pub(super) const CHANGES: &[(&str, &str)] = &[
-    ("healthy", "it does what it is asked"),
-    ("slow", "it answers late"),
-    ("unreachable", "nothing comes back from its address"),
-    ("drops [done] [COMMAND [USER]]", "it loses the connection at its next operation, done or not"),
-    ("fails [COMMAND [USER]] TIMES ERROR", "it refuses its next operations; ERROR is an id or a code"),
-    ("login TYPE NAME", "a user logs in from elsewhere"),
-    ("logout", "whoever is logged in from elsewhere logs out"),
-    ("remove", "it is removed from the cluster"),
+    ("healthy", "Clear all of the HSM's faults"),
+    ("slow", "Delay the HSM's responses"),
+    ("unreachable", "Stop the HSM from responding"),
+    (
+        "drops [done] [COMMAND [USER]]",
+        "Drop the connection during the next operation. With 'done', the operation \
+        completes first",
+    ),
+    ("fails [COMMAND [USER]] TIMES ERROR", "Reject the next TIMES operations with ERROR, which is an error ID or code"),
+    ("login TYPE NAME", "Log a user in from another session"),
+    ("logout", "Log out the user in that other session"),
+    ("remove", "Remove the HSM from the cluster"),
 ];
 
 /// Runs `hsm-dojo fault` and returns the exit status.
@@ -43,7 +47,12 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     let input = parse(&words.split_whitespace().collect::<Vec<_>>()).map_err(Failure::Usage)?;
     let world = target.world()?;
     match input {
-        Some(_) if json => return Err(Subcommand::Fault.usage("--json is for the list")),
+        Some(_) if json => {
+            return Err(Subcommand::Fault.usage(
+                "--json applies only when listing HSMs, not when \
+            changing one",
+            ));
+        }
         Some(input) => screen::say(&format!("{}.", change(target.settings, input)?)),
         None if json => Screen::new().print(&data(&world))?,
         None => Screen::new().print(&(list(&world).join("\n") + "\n"))?,
@@ -73,7 +82,7 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
     };
     match outcome {
         Ok(done) | Err(Unchanged { is_so_already: true, why: done }) => Ok(done),
-        Err(Unchanged { why, .. }) => Err(Failure::Usage(format!("nothing has changed: {why}."))),
+        Err(Unchanged { why, .. }) => Err(Failure::Usage(format!("nothing was changed: {why}."))),
     }
 }
 
@@ -132,7 +141,7 @@ pub(super) fn list(world: &World) -> Vec<String> {
         }
     }
     if nodes.is_empty() {
-        lines.push("This cluster has no HSM.".to_owned());
+        lines.push("This cluster has no HSMs.".to_owned());
     }
     lines.iter().map(|line| visible(line).into_owned()).collect()
 }
@@ -163,32 +172,32 @@ pub(super) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
 /// Describes the valid arguments.
 fn forms() -> String {
     let changes: Vec<_> = CHANGES.iter().map(|(words, _)| *words).collect();
-    format!("say add, or an address and one of: {}", changes.join(", "))
+    format!("Use 'add', or an HSM's IP address followed by one of these: {}", changes.join(", "))
 }
 
 /// Parses one fault of a line. An error names the first wrong word, or the line.
 fn parse_fault(fault: &str, words: &[&str]) -> Result<Fault, String> {
     Fault::find(fault).ok_or_else(|| match fault.split(' ').collect::<Vec<_>>().as_slice() {
         ["fails", .., times, _] if Fault::times(times).is_none() => {
-            format!("{times:?} is no number of times; say 1 or more, as in: fails createUser 1 user-exists.")
+            format!("{times:?} isn't a valid count. Use 1 or more, as in 'fails createUser 1 user-exists'.")
         }
         ["fails", .., _, error] if HsmError::named(error).is_none() => {
             let named = |error: &HsmError| Some(format!("{} ({})", error.id(), error.code()?));
             let known: Vec<_> = HsmError::ALL.iter().filter_map(named).collect();
-            format!("there is no error {error:?}; there is {}.", known.join(", "))
+            format!("unknown error {error:?}. Use one of these IDs or codes: {}.", known.join(", "))
         }
         ["fails", command, .., _, _] | ["drops", "done", command, ..] | ["drops", command, ..]
             if !COMMANDS.contains(command) =>
         {
-            format!("a fault cannot name the command {command:?}; it can name {}.", COMMANDS.join(", "))
+            format!("a fault can't target the command {command:?}. Supported commands: {}.", COMMANDS.join(", "))
         }
-        _ => format!("fault does not know {:?}; {}.", words.join(" "), forms()),
+        _ => format!("unrecognized fault {:?}. {}.", words.join(" "), forms()),
     })
 }
 
 fn parse_user_type(word: &str) -> Result<UserType, String> {
     hsm_text::parse_user_type(word)
-        .ok_or_else(|| format!("there is no user type {word:?}; there is CO, CU, PCO, PRECO, AU."))
+        .ok_or_else(|| format!("unknown user type {word:?}. Valid values: CO, CU, PCO, PRECO, AU."))
 }
 
 /// Parses the arguments of `:fault` into an input for the lab.
@@ -244,20 +253,20 @@ mod tests {
             (&["10.0.2.9"][..], "healthy, slow, unreachable"),
             (&["10.0.2.9", "Slow"], "drops [done] [COMMAND [USER]], fails [COMMAND [USER]] TIMES ERROR"),
             (&["10.0.2.9", "slow", "now"], "\"10.0.2.9 slow now\""),
-            (&["add", "me"], "say add"),
-            (&["10.0.2.9", "fails", "0", "163"], "\"0\" is no number"),
-            (&["10.0.2.9", "fails", "4294967296", "163"], "say 1 or more"),
-            (&["10.0.2.9", "fails", "+3", "163"], "\"+3\" is no number"),
+            (&["add", "me"], "Use 'add'"),
+            (&["10.0.2.9", "fails", "0", "163"], "\"0\" isn't a valid count"),
+            (&["10.0.2.9", "fails", "4294967296", "163"], "Use 1 or more"),
+            (&["10.0.2.9", "fails", "+3", "163"], "\"+3\" isn't a valid count"),
             (&["10.0.2.9", "fails", "1", "x"], "login-failure (163), user-missing (206)"),
-            (&["10.0.2.9", "fails", "1", "connection-lost"], "there is no error"),
+            (&["10.0.2.9", "fails", "1", "connection-lost"], "unknown error"),
             (
                 &["10.0.2.9", "fails", "CreateUser", "1", "163"],
-                "\"CreateUser\"; it can name loginHSM, logoutHSM, createUser",
+                "\"CreateUser\". Supported commands: loginHSM, logoutHSM, createUser",
             ),
-            (&["10.0.2.9", "drops", "now"], "cannot name the command \"now\""),
-            (&["10.0.2.9", "drops", "done", "bob"], "cannot name the command \"bob\""),
+            (&["10.0.2.9", "drops", "now"], "can't target the command \"now\""),
+            (&["10.0.2.9", "drops", "done", "bob"], "can't target the command \"bob\""),
             (&["10.0.2.9", "fails", "createUser", "bob", "eve", "1", "163"], "fails [COMMAND [USER]] TIMES ERROR"),
-            (&["10.0.2.9", "slow;", "fails", "x", "163"], "\"x\" is no number"),
+            (&["10.0.2.9", "slow;", "fails", "x", "163"], "\"x\" isn't a valid count"),
             (&["10.0.2.9", "slow;"], "\"10.0.2.9 slow;\""),
             (&["10.0.2.9", "login", "co", "admin"], "CO, CU, PCO"),
         ] {
@@ -279,13 +288,13 @@ mod tests {
             list(&world),
             [
                 "10.0.2.9   healthy",
-                "10.0.3.11  about to lose the connection after its next operation is done",
+                "10.0.3.11  will drop the connection after performing its next operation",
                 "10.0.1.12  slow, CO admin logged in elsewhere",
             ]
         );
         for address in ["10.0.2.9", "10.0.3.11", "10.0.1.12"] {
             world.change_hsm(address, NodeChange::Remove).unwrap();
         }
-        assert_eq!(list(&world), ["This cluster has no HSM."]);
+        assert_eq!(list(&world), ["This cluster has no HSMs."]);
     }
 }

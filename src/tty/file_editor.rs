@@ -22,7 +22,7 @@ pub(super) fn edit(editing: &Editing) -> Option<String> {
         )
     })();
     outcome.unwrap_or_else(|error| {
-        say(&format!("The editor has failed: {error}. {} stays as it is.", editing.path));
+        say(&format!("The editor failed: {error}. {} wasn't changed.", editing.path));
         None
     })
 }

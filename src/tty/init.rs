@@ -27,11 +27,16 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
         return Err(Subcommand::Init.usage(&format!("unexpected argument {word:?}")));
     }
     let settings = Settings::new(given, None)?;
-    let Some(path) = &settings.state else { return Err(Subcommand::Init.usage("init needs a file")) };
+    let Some(path) = &settings.state else {
+        return Err(Subcommand::Init.usage(
+            "missing the name of the state \
+        file to create",
+        ));
+    };
     let is_about_cluster = init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
     if is_about_cluster && settings.preset.is_some_and(|preset| preset.empty_in().is_some()) {
         return Err(Subcommand::Init
-            .usage("an empty account has no cluster for --unconfigured, --trust-anchor and --cluster-id"));
+            .usage("--unconfigured, --trust-anchor and --cluster-id require a preset that has a cluster"));
     }
     let origin = Origin {
         unconfigured: init.unconfigured,
@@ -53,20 +58,25 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     }
     lock.replace(&state)?;
     let cluster = match state.world().cluster.id() {
-        "" => "It has no cluster yet".to_owned(),
-        id => format!("Its cluster is {id}"),
+        "" => "It doesn't have a cluster yet".to_owned(),
+        id => format!("The cluster ID is {id}"),
     };
-    screen::say(&format!("{} holds {}. {cluster}.", path.display(), described(&state)));
+    screen::say(&format!("Created {} in {}. {cluster}.", described(&state), path.display()));
     Ok(0)
 }
 
 /// Runs `hsm-dojo install` and returns the exit status.
 pub(super) fn install(request: Request) -> Result<i32, Failure> {
     let Request { given, words, aws, .. } = request;
-    let [folder] = words.as_slice() else { return Err(Subcommand::Install.usage("install needs one folder")) };
+    let [folder] = words.as_slice() else {
+        return Err(Subcommand::Install.usage(
+            "specify exactly one directory \
+        to install into",
+        ));
+    };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(given, None)?;
-    let Some(path) = &settings.state else { return Err(Subcommand::Install.usage("install needs a state file")) };
+    let Some(path) = &settings.state else { return Err(Subcommand::Install.usage("missing a state file")) };
     let file = StateFile::open(path)?.recent_records_only();
     let state = file.read()?;
     if let Some(state) = &state {
@@ -75,15 +85,23 @@ pub(super) fn install(request: Request) -> Result<i32, Failure> {
     let path = absolute(path);
     let installation = settings.installation(path.clone()).link(&folder, &links(aws))?;
     let names = links(aws).join(", ");
-    screen::say(&format!("These programs in {} work on {}: {names}.", folder.display(), path.display()));
+    screen::say(&format!(
+        "Installed {names} in {}. These tools use the state file \
+        {}.",
+        folder.display(),
+        path.display()
+    ));
     match client_folder(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}
         Ok(Some(client)) => {
-            screen::say(&format!("Their configurations and certificates are in {}.", client.path().display()));
+            screen::say(&format!("Their configuration files and certificates are in {}.", client.path().display()));
             name_foreign(&client);
         }
         // The tools work without a folder, too.
-        Err(failure) => screen::say(&format!("{failure} So the configurations are only in the lab.")),
+        Err(failure) => screen::say(&format!(
+            "{failure} The tools will use the configuration files stored in the \
+            lab instead."
+        )),
     }
     Ok(0)
 }
@@ -91,9 +109,7 @@ pub(super) fn install(request: Request) -> Result<i32, Failure> {
 fn name_foreign(folder: &ClientFolder) {
     if !folder.foreign().is_empty() {
         let names = folder.foreign().join(", ");
-        screen::say(&format!(
-            "These files were there before. The tools read them, and nothing replaces them: {names}."
-        ));
+        screen::say(&format!("The tools will read these existing files but never overwrite them: {names}."));
     }
 }
 

@@ -28,7 +28,7 @@ const PROGRAM: &str = "hsm-dojo";
 const KIND: &str = "installation";
 /// Format version of the file.
 const FORMAT: u32 = 1;
-const NOT_UTF_8: &str = "an installation can only name a state file whose path is UTF-8";
+const NOT_UTF_8: &str = "'hsm-dojo install' requires a state file path that's valid UTF-8";
 /// Maximum number of links that lead to a program.
 const HOPS: usize = 40;
 
@@ -106,7 +106,7 @@ impl Installation {
         let text = fs::read_to_string(path).map_err(|error| failure(path, &error.to_string()))?;
         let saved: Saved = saved::read(&text).map_err(|error| failure(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
-            return Err(failure(path, "this version did not write it"));
+            return Err(failure(path, "this version of HSM Dojo doesn't recognize this settings file"));
         }
         let settings = saved.settings;
         Ok(Self { state: settings.state.map(|state| folder_of(path).join(state)), file: path.to_owned(), ..settings })
@@ -161,9 +161,11 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
     let foreign = links.iter().find(is_foreign).map(PathBuf::as_path);
     let taken = fs::symlink_metadata(file).is_ok() && !is_installed;
     match foreign.or(taken.then_some(file)) {
-        Some(path) => {
-            Err(failure(path, "hsm-dojo install did not make this, so it was left as it is. Name another folder"))
-        }
+        Some(path) => Err(failure(
+            path,
+            "can't overwrite this file because 'hsm-dojo install' didn't create it. Install \
+                into a different directory",
+        )),
         None => Ok(()),
     }
 }

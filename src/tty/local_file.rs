@@ -126,7 +126,7 @@ pub(super) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World
 /// Writes a file of this machine, and says why where that fails.
 pub(super) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
     fs::write(path, bytes).map(|()| Vec::new()).map_err(|error| {
-        screen::say(&format!("{path} on this machine cannot be written: {error}."));
+        screen::say(&format!("Can't write to {path} on this computer: {error}."));
         FileFailure
     })
 }

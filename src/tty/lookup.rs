@@ -19,7 +19,7 @@ pub(super) fn lesson(id: &str) -> Result<Exercise, Failure> {
 
 /// Finds a level of drills by its word.
 pub(super) fn level(word: &str) -> Result<Level, Failure> {
-    Level::find(word).ok_or_else(|| unknown("level", word, levels()))
+    Level::find(word).ok_or_else(|| unknown("drill level", word, levels()))
 }
 
 /// Finds a flavour of machines by its id.
@@ -50,10 +50,17 @@ pub(super) fn flavours() -> Vec<&'static str> {
 /// Finds the index of the HSM at an address.
 pub(super) fn hsm(world: &World, address: &str) -> Result<usize, Failure> {
     let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
-    known.iter().position(|other| *other == address).ok_or_else(|| match known.as_slice() {
-        [] => Failure::Usage(format!("there is no HSM at {address}, nor anywhere else.")),
-        known => Failure::Usage(format!("there is no HSM at {address}; there is {}.", known.join(", "))),
-    })
+    let missing = || Failure::Usage(format!("there's no HSM at {address}. {}", available_hsms(&known)));
+    known.iter().position(|other| *other == address).ok_or_else(missing)
+}
+
+/// Lists the IP addresses of a cluster's HSMs in a sentence.
+pub(super) fn available_hsms(addresses: &[&str]) -> String {
+    match addresses {
+        [] => "The cluster has no HSMs.".to_owned(),
+        [address] => format!("The cluster's only HSM is at {address}."),
+        _ => format!("The cluster's HSMs are at {}.", addresses.join(", ")),
+    }
 }
 
 /// Returns the error about a name that there is not.
@@ -63,7 +70,7 @@ pub(super) fn unknown(what: &str, id: &str, known: Vec<&str>) -> Failure {
 
 /// Returns the words of that error.
 pub(super) fn not_among(what: &str, id: &str, known: &[&str]) -> String {
-    format!("there is no {what} {id:?}; there is {}.{}", known.join(", "), suggestion(id, known))
+    format!("unknown {what} {id:?}.{} Valid values: {}.", suggestion(id, known), known.join(", "))
 }
 
 /// Returns a question that names the known word which is most like a wrong one; nothing if none is like it.

@@ -121,7 +121,7 @@ impl Settings {
 /// Describes how a saved state began.
 pub(super) fn described(state: &State) -> String {
     let sandbox = |what: &str, origin: &Origin| {
-        format!("{what} of the preset {} ({}, seed {})", origin.preset.id(), origin.flavour.id(), origin.seed)
+        format!("{what} (preset {}, host {}, seed {})", origin.preset.id(), origin.flavour.id(), origin.seed)
     };
     match state {
         State::Lab(lab) => match lab.start() {
@@ -129,8 +129,8 @@ pub(super) fn described(state: &State) -> String {
             start => sandbox("a sandbox", &Origin::of_lab(start)),
         },
         State::World(shared) => match &shared.origin {
-            Some(origin) => sandbox("a world", origin),
-            None => format!("a world ({})", shared.world.instance.flavour.id()),
+            Some(origin) => sandbox("an environment", origin),
+            None => format!("an environment (host {})", shared.world.instance.flavour.id()),
         },
     }
 }

@@ -36,20 +36,24 @@ use crate::{
 
 /// The commands for the simulator, and what each does.
 pub(super) const COMMANDS: &[(&str, &str)] = &[
-    (":help", "show these words"),
-    (":step", "show the current step again"),
-    (":steps", "list the steps of the lesson"),
-    (":done", "say that the current step is done, and learn what is missing"),
-    (":sheet", "show the introduction of the lesson again: in a drill, the handover sheet"),
-    (":hint", "get a hint for the current step; again for a plainer one"),
-    (":skip", "leave the current step out, where it is optional"),
-    (":connect", "go to the client instance without typing how"),
-    (":terminal", "go to the other terminal; the first time, one opens"),
-    (":audit", "show the audit logs; a word behind it filters them, full shows all fields"),
-    (":undo", "undo the last command"),
-    (":redo", "redo the command that was undone"),
-    (":fault", "list the HSMs; with ADDRESS CHANGE or add, as hsm-dojo fault, let them fail"),
-    (":reset", "start over; :undo undoes this, too"),
+    (":help", "List the simulator commands"),
+    (":step", "Show the current step again"),
+    (":steps", "List the lesson's steps"),
+    (":done", "Check the current step and see what's still missing"),
+    (":sheet", "Show the lesson introduction or a drill's handoff sheet"),
+    (":hint", "Get a hint (repeat for a more specific one)"),
+    (":skip", "Skip the current step if it's optional"),
+    (":connect", "Connect to the client instance automatically"),
+    (":terminal", "Switch terminals, opening a second one if needed"),
+    (":audit", "Show the audit logs (:audit TEXT filters them, and :audit full shows every field)"),
+    (":undo", "Undo the last command"),
+    (":redo", "Redo the last command you undid"),
+    (
+        ":fault",
+        "List the HSMs, inject a fault (:fault ADDRESS CHANGE) or add an HSM (:fault add). See 'hsm-dojo \
+        help fault'",
+    ),
+    (":reset", "Start over (you can reverse this with :undo)"),
 ];
 
 /// Runs the host shell and returns its exit status.
@@ -108,8 +112,13 @@ fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Re
 /// Returns a new lab.
 fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
     let Some(exercise) = lesson else { return Ok(Lab::new(settings.origin(Flavour::default()).start(), None)) };
-    let start = Start::lesson(exercise, settings.seed())
-        .ok_or_else(|| Failure::Usage(format!("the lesson {} needs another version of HSM Dojo.", exercise.id())))?;
+    let start = Start::lesson(exercise, settings.seed()).ok_or_else(|| {
+        Failure::Usage(format!(
+            "the lesson {} requires a different version of HSM \
+            Dojo.",
+            exercise.id()
+        ))
+    })?;
     let start = Start { fixed_clock: settings.seed.is_some(), ..start }.on(super::lab_clock::today());
     let lesson = built_in(&start);
     Ok(Lab::new(start, lesson))
@@ -219,7 +228,7 @@ impl<'a> Terminal<'a> {
     fn edit(&mut self, editing: Editing) -> Result<Vec<Effect>, Failure> {
         let unsaved = self.unsaved.take();
         let saved = if !self.keyboard.is_terminal() || !self.screen.is_terminal() {
-            screen::say("An editor needs a terminal. The file stays as it is.");
+            screen::say("Can't open an editor without a terminal. The file wasn't changed.");
             None
         } else if unsaved.is_some() && !self.wants_to_edit_again()? {
             None
@@ -236,7 +245,13 @@ impl<'a> Terminal<'a> {
     }
 
     fn wants_to_edit_again(&mut self) -> Result<bool, Failure> {
-        let answer = self.keyboard.ask(&mut self.screen, &Prompt::answer("Edit your text again (y/n)? "))?;
+        let answer = self.keyboard.ask(
+            &mut self.screen,
+            &Prompt::answer(
+                "Reopen the editor with your unsaved \
+            changes (y/n)? ",
+            ),
+        )?;
         Ok(matches!(answer, KeyboardInput::Line(line) if line.trim().starts_with('y')))
     }
 
@@ -362,14 +377,15 @@ impl<'a> Terminal<'a> {
     /// Goes to the other terminal of the lab. The second one is opened when it is not there.
     fn go_to_other_terminal(&mut self) -> Result<Vec<Effect>, Failure> {
         if let Storage::World(_) = &self.storage {
-            let words = "Several shells can share this world. Start hsm-dojo with its file in another terminal.";
+            let words = "To open a second shell in this environment, run hsm-dojo with the same state file in \
+                another terminal window.";
             return Ok(self.say(vec![words.to_owned()]));
         }
         let other = self.lab().terminals().find(|other| *other != self.at);
         let other = other.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
         self.go_to(other);
         let name = if other == FIRST_TERMINAL { "first" } else { "second" };
-        screen::say(&format!("This is the {name} terminal now."));
+        screen::say(&format!("Switched to the {name} terminal."));
         self.exchange(|lab| lab.resume(other))
     }
 
@@ -401,7 +417,10 @@ impl<'a> Terminal<'a> {
         let step = self.lab().current_step().map(|step| (step.optional, step.id.clone(), step.title.clone()));
         match step {
             Some((true, id, _)) => self.apply(Input::Skip(id)),
-            Some((false, _, title)) => Ok(self.say(vec![format!("'{title}' is not optional.")])),
+            Some((false, _, title)) => Ok(self.say(vec![format!(
+                "You can't skip '{title}' because it's a \
+                required step."
+            )])),
             None => Ok(self.say(coach::steps(&self.lab()))),
         }
     }
@@ -422,7 +441,11 @@ impl<'a> Terminal<'a> {
         let Storage::World(exchange) = &self.storage else { return self.change_state(Input::Reset) };
         let (client, now) = (exchange.client(), self.clock.now());
         let Some(origin) = exchange.origin.clone() else {
-            return Ok(self.say(vec!["This file does not say how its world began.".to_owned()]));
+            return Ok(self.say(vec![
+                "Can't start over because this state file doesn't record the environment's \
+                initial settings. To replace the environment, run 'hsm-dojo init --force'."
+                    .to_owned(),
+            ]));
         };
         self.exchange(|lab| {
             let mut effects = lab.apply(now, FIRST_TERMINAL, Input::Reset);

@@ -165,7 +165,7 @@ impl StateFile {
     /// Opens the state file at a path. A file that exists must be a state file.
     pub fn open(path: &Path) -> Result<Self, Failure> {
         if path.as_os_str().is_empty() {
-            return Err(Failure::Usage("the name of the state file is empty.".to_owned()));
+            return Err(Failure::Usage("the state file name can't be empty.".to_owned()));
         }
         // Resolves symbolic links, so that replacing the file keeps the link.
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
@@ -241,7 +241,7 @@ impl StateFile {
     pub fn lock(&self) -> Result<FileLock<'_>, Failure> {
         self.check_writable()?;
         let (path, mut tries) = (self.beside("", ".lock"), 0);
-        let failed = |error| self.system("its lock file cannot be written", error);
+        let failed = |error| self.system("can't write the lock file", error);
         loop {
             if let Some(lock) = LockFile::try_take(&path).map_err(failed)? {
                 return Ok(FileLock { file: self, lock });
@@ -310,13 +310,13 @@ impl StateFile {
     fn contents(&self) -> Result<Option<Contents>, Failure> {
         let metadata = match fs::metadata(&self.path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(self.system("it cannot be read", error)),
+            Err(error) => return Err(self.system("can't read this file", error)),
             Ok(metadata) => metadata,
         };
         if !metadata.is_file() {
             return Err(self.error(StateError::NotAFile));
         }
-        let unreadable = |error| self.system("it cannot be read", error);
+        let unreadable = |error| self.system("can't read this file", error);
         let mut file = File::open(&self.path).map_err(unreadable)?;
         let mut bytes = Vec::new();
         (&file).take(journal::HEADER.len() as u64).read_to_end(&mut bytes).map_err(unreadable)?;
@@ -380,7 +380,7 @@ impl StateFile {
 
     fn read_format_2(&self, mut file: File) -> Result<SharedWorld, Failure> {
         let mut bytes = Vec::new();
-        file.read_to_end(&mut bytes).map_err(|error| self.system("it cannot be read", error))?;
+        file.read_to_end(&mut bytes).map_err(|error| self.system("can't read this file", error))?;
         let saved = format_2::Saved::read(&bytes).map_err(|error| self.unreadable(error))?;
         let mut shared = self.parse_world(&saved.text)?;
         saved.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
@@ -399,8 +399,12 @@ impl StateFile {
     /// Returns the error for a journal that cannot be read.
     fn unreadable(&self, error: journal::Error) -> Failure {
         match error {
-            journal::Error::System(error) => self.system("it cannot be read", error),
-            journal::Error::Damaged => self.error(StateError::Damaged("part of it is missing or corrupted".to_owned())),
+            journal::Error::System(error) => self.system("can't read this file", error),
+            journal::Error::Damaged => self.error(StateError::Damaged(
+                "part of it is missing or \
+                unreadable"
+                    .to_owned(),
+            )),
         }
     }
 
@@ -430,14 +434,24 @@ impl StateFile {
             }
         };
         let metadata = written.and_then(|()| fs::metadata(&self.path));
-        self.journal.borrow_mut().saved(metadata.map_err(|error| self.system("it cannot be written", error))?.ino());
+        self.journal.borrow_mut().saved(
+            metadata
+                .map_err(|error| {
+                    self.system(
+                        "can't write to this \
+            file",
+                        error,
+                    )
+                })?
+                .ino(),
+        );
         self.known.replace(Some(shared.clone()));
         Ok(())
     }
 
     fn write(&self, text: &str) -> Result<(), Failure> {
         self.check_reopens(text.len() as u64, saved::is_too_deep(text))?;
-        self.replace(text.as_bytes()).map_err(|error| self.system("it cannot be written", error))
+        self.replace(text.as_bytes()).map_err(|error| self.system("can't write to this file", error))
     }
 
     /// Rejects a save that couldn't be opened again, or that was computed from damaged data.
@@ -490,7 +504,13 @@ impl FileLock<'_> {
     pub fn enter(&self) -> Result<ProcessSlot, Failure> {
         for client in (FIRST_PROCESS..Client::ELSEWHERE.0).map(Client) {
             let taken = LockFile::try_take(&self.file.presence(client));
-            let taken = taken.map_err(|error| self.file.system("no file can be made beside it", error))?;
+            let taken = taken.map_err(|error| {
+                self.file.system(
+                    "can't create a lock file in the same \
+                directory",
+                    error,
+                )
+            })?;
             if let Some(lock) = taken {
                 return Ok(ProcessSlot { client, lock });
             }
@@ -629,12 +649,12 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("lab");
         for (bytes, words) in [
-            (&b"{\n\"program\": 7,,"[..], "it is not JSON (key must be a string at line 2 column 14)"),
-            (b"{\"a\":\xff}", "it is not JSON (invalid utf-8 sequence of 1 bytes from index 5)"),
-            (&[b'['; 200], "it is nested deeper than anything"),
-            (b"{\"program\":\"other\"}", "this is no state file of HSM Dojo. It was left"),
+            (&b"{\n\"program\": 7,,"[..], "isn't valid JSON (key must be a string at line 2 column 14)"),
+            (b"{\"a\":\xff}", "isn't valid JSON (invalid utf-8 sequence of 1 bytes from index 5)"),
+            (&[b'['; 200], "the JSON is nested deeper than HSM Dojo allows"),
+            (b"{\"program\":\"other\"}", "this isn't an HSM Dojo state file. The file wasn't changed"),
             (br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#, "choose “Save this lab” in the settings"),
-            (br#"{"program":"hsm-dojo","format":4}"#, "a later version of HSM Dojo wrote this (format 4)"),
+            (br#"{"program":"hsm-dojo","format":4}"#, "saved by a newer version of HSM Dojo (format 4)"),
         ] {
             fs::write(&path, bytes).unwrap();
             let opened = StateFile::open(&path).and_then(|file| file.read());

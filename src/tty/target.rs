@@ -29,7 +29,7 @@ impl Target {
             given.state = words.next().map(Into::into);
         }
         let settings = Settings::new(given, None)?;
-        let missing = || command.usage(&format!("{} needs a state file", command.name()));
+        let missing = || command.usage("missing a state file");
         let file = StateFile::open(settings.state.as_deref().ok_or_else(missing)?)?;
         let file = if command == Subcommand::Audit { file } else { file.recent_records_only() };
         let words = words.map(|word| word.to_string_lossy().into_owned()).collect();

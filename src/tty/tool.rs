@@ -315,9 +315,9 @@ mod tests {
         let missing = format!(
             "Could not read configuration-referenced file hsm_ca_file at location {path}: No such file or directory\n"
         );
-        assert!(list_users(file(&config), |_| {}).0.starts_with(&format!("{missing}There is no {path}")));
+        assert!(list_users(file(&config), |_| {}).0.starts_with(&format!("{missing}{path} is missing")));
         fs::write(path, bytes(assets::CLIENT_CRT)).unwrap();
-        let foreign = format!("Failed to initialize hsm1 context\n{path} is the certificate of ");
+        let foreign = format!("Failed to initialize hsm1 context\n{path} contains a certificate for ");
         assert!(list_users(file(&config), |_| {}).0.starts_with(&foreign));
         fs::write(path, bytes(assets::CUSTOMER_CA)).unwrap();
         assert!(list_users(file(&config), |_| {}).0.contains("unactivated-admin"));
@@ -329,7 +329,7 @@ mod tests {
         let unreadable = format!("Could not read configuration file at location {path}\n");
         for text in ["servers: none", r#"{"servers": []}"#] {
             let (shown, _) = list_users(file(text), |_| {});
-            let why = format!("{unreadable}{path} on this machine is no configuration that lists servers: ");
+            let why = format!("{unreadable}{path} on this computer isn't a valid configuration file: ");
             assert!(shown.starts_with(&why), "{text}: {shown}");
         }
         let (shown, _) = list_users(file(""), |_| {});
@@ -339,13 +339,13 @@ mod tests {
         assert_eq!(shown, "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n");
         let denied = LocalFile::Unreadable(std::io::ErrorKind::PermissionDenied.into());
         let (shown, _) = list_users(denied, |_| {});
-        assert_eq!(shown, format!("{unreadable}{path} on this machine cannot be read: permission denied."));
+        assert_eq!(shown, format!("{unreadable}Can't read {path} on this computer: permission denied."));
         let (shown, _) = list_users(LocalFile::Missing, |lab| {
             let mut world = lab.world().clone();
             world.instance.files.remove(&Flavour::Linux.style().path(path)).unwrap();
             lab.set_world(world);
         });
-        let nowhere = format!("There is no {path} that lists servers, neither on this machine nor in the lab.");
+        let nowhere = format!("Can't find the configuration file {path} on this computer or in the lab.");
         assert_eq!(shown, unreadable + &nowhere);
     }
 

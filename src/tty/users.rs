@@ -62,9 +62,9 @@ impl<'a> Row<'a> {
         let mut line = format!("{address:<15}  {id:>5}  {user_type:<5}  {name}");
         let notes = [
             (*login_failures > 0).then(|| format!("failed logins: {login_failures}")),
-            self.locked.then(|| "locked".to_owned()),
-            self.two_factor.then(|| "two-factor".to_owned()),
-            self.quorum_key.then(|| "quorum key".to_owned()),
+            self.locked.then(|| "locked out".to_owned()),
+            self.two_factor.then(|| "2FA enabled".to_owned()),
+            self.quorum_key.then(|| "quorum key registered".to_owned()),
             (self.sessions > 0).then(|| "logged in".to_owned()),
             self.elsewhere.then(|| "logged in elsewhere".to_owned()),
         ];

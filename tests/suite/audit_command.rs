@@ -151,16 +151,21 @@ fn wrong_arguments_and_files_are_reported() {
     let native = eventful();
     native.put("other", "shopping list\n");
     for (args, status, words) in [
-        (&["audit"][..], 2, "audit needs a state file"),
+        (&["audit"][..], 2, "missing a state file"),
         (&["audit", "none"], 1, "none"),
-        (&["audit", "other"], 1, "no state file"),
-        (&["audit", "world", "10.9.9.9"], 2, "there is no HSM at 10.9.9.9; there is 10.0.2.9, 10.0.3.11, 10.0.1.12"),
+        (&["audit", "other"], 1, "not an HSM Dojo state file"),
+        (
+            &["audit", "world", "10.9.9.9"],
+            2,
+            "there's no HSM at 10.9.9.9. The cluster's HSMs are at \
+            10.0.2.9, 10.0.3.11, 10.0.1.12",
+        ),
         (&["audit", "world", "--xml"], 2, "--xml"),
     ] {
         let run = run(native.dojo(args), "");
         assert_eq!((run.out.as_str(), run.status), ("", Some(status)), "{args:?}");
         assert!(run.words.contains(words), "{args:?}: {}", run.words);
     }
-    let help = run(native.dojo(&["--help"]), "").out;
+    let help = run(native.dojo(&["help", "all"]), "").out;
     assert!(help.contains("hsm-dojo audit FILE [ADDRESS] [--json]") && help.contains(":audit"), "{help}");
 }

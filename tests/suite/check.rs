@@ -36,7 +36,7 @@ fn each_fact_holds_where_it_is_so_and_only_there() {
     ] {
         let checked = run(native.dojo(&["check", "w.json", holds, fails]), "");
         let lines: Vec<_> = checked.out.lines().map(|line| line.split(" (").next().unwrap()).collect();
-        assert_eq!((lines, checked.status), (vec![&*format!("does not hold: {fails}")], Some(1)), "{}", checked.words);
+        assert_eq!((lines, checked.status), (vec![&*format!("check failed: {fails}")], Some(1)), "{}", checked.words);
         tried.push(holds);
     }
     let all = run(native.dojo(&[&["check", "w.json"], &tried[..]].concat()), "");
@@ -47,7 +47,7 @@ fn each_fact_holds_where_it_is_so_and_only_there() {
         assert!(tried.iter().any(|fact| fact.trim_start_matches("not ").starts_with(name)), "{name} is not tried");
     }
     let partly = native.bash("hsm-dojo check w.json 'user example_user'");
-    assert_eq!(partly.out, "does not hold: user example_user (because of 10.0.3.11)\n");
+    assert_eq!(partly.out, "check failed: user example_user (fails on 10.0.3.11)\n");
 }
 
 #[test]
@@ -59,27 +59,27 @@ fn a_refused_user_is_no_user() {
             --password Kiyomizu8 >/dev/null
         hsm-dojo check w.json 'user alice on all'",
     );
-    assert_eq!((checked.out.as_str(), checked.status), ("does not hold: user alice on all\n", Some(1)));
+    assert_eq!((checked.out.as_str(), checked.status), ("check failed: user alice on all\n", Some(1)));
 }
 
 #[test]
 fn what_is_no_fact_never_passes() {
     let native = Native::installed("--preset single");
     for (facts, cause) in [
-        ("", "check needs a fact"),
-        ("''", "a fact is missing"),
-        ("not", "a fact is missing"),
+        ("", "missing a condition"),
+        ("''", "the condition is empty"),
+        ("not", "the condition is empty"),
         ("user admin", "the fact user needs name"),
         ("'not usr admin'", "Did you mean user?"),
         ("'not state active'", "Did you mean ACTIVE?"),
-        ("'not user admin on 10.9.9.9'", "there is no HSM at 10.9.9.9"),
-        ("'not user admin type officer'", "there is no type"),
-        ("'not user admin,bob'", "is no name of a user"),
-        ("'no-other-users admin on all'", "is no name of a user"),
-        ("'not user admin on'", "expected user NAME"),
-        ("'not m-value 7 is 2'", "there is no service"),
-        ("'not logged-in'", "there is no fact"),
-        ("'not key label=card data'", "needs its own quotes"),
+        ("'not user admin on 10.9.9.9'", "there's no HSM at 10.9.9.9"),
+        ("'not user admin type officer'", "unknown type"),
+        ("'not user admin,bob'", "isn't a valid user name"),
+        ("'no-other-users admin on all'", "isn't a valid user name"),
+        ("'not user admin on'", "expected 'user NAME"),
+        ("'not m-value 7 is 2'", "unknown service"),
+        ("'not logged-in'", "unknown condition"),
+        ("'not key label=card data'", "a second pair of quotes"),
         ("'not key label=a,b'", "put quotes around it"),
         ("'not key label=\"card data'", "a closing quote is missing"),
         ("'not key label=\"card data\"x'", "must be followed by"),

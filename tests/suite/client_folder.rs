@@ -69,10 +69,16 @@ fn nothing_is_replaced_that_install_did_not_make() {
     let text = Config::new("/opt/cloudhsm/etc/customerCA.crt", "real.log", &["192.0.2.7"]).text();
     let real = native.put("etc/cloudhsm-cli.cfg", &text);
     let installed = native.bash("hsm-dojo init w.json; hsm-dojo install bin --state w.json");
-    assert!(installed.words.contains("nothing replaces them: cloudhsm-cli.cfg."), "{}", installed.words);
+    assert!(installed.words.contains("never overwrite them: cloudhsm-cli.cfg."), "{}", installed.words);
     for before in ["true", "hsm-dojo install bin --state w.json", "hsm-dojo init w.json --force"] {
         let said = refused(&native, &format!("{before} && configure-cli -a 10.0.1.12"));
-        assert!(said.contains("etc/cloudhsm-cli.cfg: hsm-dojo install did not make this file"), "{said}");
+        assert!(
+            said.contains(
+                "etc/cloudhsm-cli.cfg: can't overwrite this file because 'hsm-dojo install' didn't \
+            create it"
+            ),
+            "{said}"
+        );
         assert_eq!(fs::read_to_string(&real).unwrap(), text);
     }
     refused(&native, "echo real >etc/late.crt; hsm-dojo --state w.json <<<'sudo rm /opt/cloudhsm/etc/late.crt'");
@@ -103,7 +109,7 @@ fn forgotten_steps_get_the_real_errors() {
         assert_eq!(native.bash(&format!("cloudhsm_mgmt_util {CONFIG}")).status, Some(1));
         let missing = refused(&native, &format!("configure-cli -a 10.0.1.12 && {ACTIVATE}"));
         assert!(missing.starts_with("Could not read configuration-referenced file hsm_ca_file"), "{missing}");
-        assert!(missing.contains("hsm-dojo certificate prints it"), "{missing}");
+        assert!(missing.contains("'hsm-dojo certificate' to print it"), "{missing}");
         native.ok(&format!("hsm-dojo certificate w.json >etc/customerCA.crt; {ACTIVATE}"));
         native.ok("hsm-dojo check w.json 'state ACTIVE'");
     }
@@ -160,7 +166,7 @@ fn a_broken_edit_is_named_and_not_replaced() {
     let native = Native::installed("");
     let text = fs::read_to_string(native.path("etc/cloudhsm-cli.cfg")).unwrap();
     for (broken, cause) in
-        [(format!("\u{feff}{text}"), "byte-order mark"), ("{ broken".to_owned(), "is no configuration")]
+        [(format!("\u{feff}{text}"), "byte-order mark"), ("{ broken".to_owned(), "isn't a valid configuration")]
     {
         let file = native.put("etc/cloudhsm-cli.cfg", &broken);
         assert!(refused(&native, "configure-cli -a 10.0.1.12").contains(cause), "{cause}");
@@ -168,7 +174,7 @@ fn a_broken_edit_is_named_and_not_replaced() {
     }
     for (right, wrong) in [("hsm1", "hsm2m.medium"), ("2223", "2224"), ("true", "false")] {
         native.put("etc/cloudhsm-cli.cfg", text.replace(right, wrong));
-        assert!(refused(&native, ACTIVATE).contains("lacks an enabled server with the port 2223"), "{wrong}");
+        assert!(refused(&native, ACTIVATE).contains("must list an enabled server on port 2223"), "{wrong}");
     }
     native.ok(&format!("rm etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.12; {ACTIVATE}"));
 }

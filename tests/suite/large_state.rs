@@ -181,7 +181,7 @@ fn assert_reports_damage(native: &Native, run: impl FnOnce() -> Run) {
     let run = run();
     assert_eq!(run.status, Some(1), "{}", run.words);
     assert_eq!(run.out, "");
-    assert!(run.words.contains("this state file is damaged"), "{}", run.words);
+    assert!(run.words.contains("this state file is corrupted"), "{}", run.words);
     assert!(ok(native, "users world").contains("alice"));
 }
 

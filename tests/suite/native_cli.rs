@@ -153,7 +153,7 @@ fn errors_of_the_command_line_go_to_standard_error() {
     assert!(wrong.words.starts_with("error: unrecognized subcommand 'update'"), "{}", wrong.words);
     let cluster = configure(&["--cluster-id", "cluster-1"]);
     assert_eq!((cluster.out.as_str(), cluster.status), ("", Some(1)));
-    assert!(cluster.words.starts_with("hsm-dojo: This lab has one cluster, cluster-"), "{}", cluster.words);
+    assert!(cluster.words.starts_with("hsm-dojo: This lab has only one cluster, cluster-"), "{}", cluster.words);
 }
 
 #[test]
@@ -239,8 +239,8 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
     assert_eq!((failed.out.as_str(), failed.status), ("", Some(1)));
     assert_eq!(
         failed.words,
-        "Failed to initialize hsm1 context\nhsm-dojo: /opt/cloudhsm/etc/cloudhsm-cli.cfg in the lab lists the server \
-         10.0.9.9, which this world does not have. It has 10.0.1.12.\n"
+        "Failed to initialize hsm1 context\nhsm-dojo: /opt/cloudhsm/etc/cloudhsm-cli.cfg in the lab lists \
+         10.0.9.9, but there's no HSM at that IP address. The cluster's only HSM is at 10.0.1.12.\n"
     );
     configure(&["-a", "10.0.9.9", "10.0.1.12"]);
     assert_eq!(users(&native, "role").len(), 2);
@@ -255,6 +255,6 @@ fn what_is_not_simulated_ends_a_strict_run() {
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
         let later = cli_with(&native, variables, "", &words("quorum token-sign set-timeout --generated 5"));
         assert_eq!((later.out.as_str(), later.status), ("", Some(status)));
-        assert!(later.words.starts_with("hsm-dojo: The real tool knows quorum"), "{}", later.words);
+        assert!(later.words.starts_with("hsm-dojo: HSM Dojo doesn't simulate quorum"), "{}", later.words);
     }
 }

@@ -26,14 +26,22 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
     native.ok("if grep PRIVATE w.json; then false; fi; hsm-dojo init lab.json; hsm-dojo certificate lab.json >lab.crt");
     let certificates = "server 0\ngetCert own.pem 4\ngetCert cluster.pem 8\nquit\nquit";
     let fetched = native.bash(&format!("cloudhsm_mgmt_util {CONFIG} <<<'{certificates}'; cmp own.pem ours.crt"));
-    assert!(fetched.status == Some(0) && fetched.words.contains("does not have its key"), "{}", fetched.words);
+    assert!(
+        fetched.status == Some(0)
+            && fetched.words.contains(
+                "doesn't have your CA's private \
+        key"
+            ),
+        "{}",
+        fetched.words
+    );
     native.ok("cat theirs.crt ours.crt >two.crt
         openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt");
     for (file, cause) in [
-        ("two.crt", "counts, and that is one of O=theirs"),
-        ("same.crt", "is another certificate with the same subject"),
-        ("theirs.crt", "is the certificate of O=theirs"),
-        ("lab.crt", "is the certificate of"),
+        ("two.crt", "is used, and its subject is O=theirs"),
+        ("same.crt", "has the right subject, but it's a different certificate"),
+        ("theirs.crt", "contains a certificate for O=theirs"),
+        ("lab.crt", "contains a certificate for"),
         ("ours.key", "is a private key"),
     ] {
         let cli = native.bash(&format!("cp {file} etc/customerCA.crt; cloudhsm-cli user list"));
@@ -42,7 +50,7 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
         assert!(!cmu.out.contains("E2E enabled") && !cmu.out.contains("dojo"), "{}", cmu.out);
         for said in [cli.words, cmu.words, native.bash("configure --cmu 10.0.2.9").words] {
             assert!(said.contains(&format!("etc/customerCA.crt {cause}")), "{said}");
-            assert!(said.contains("trusts one certificate, of O=ours."), "{said}");
+            assert!(said.contains("trusts only one certificate, whose subject is O=ours."), "{said}");
         }
     }
 }
@@ -66,12 +74,12 @@ fn a_file_without_a_certificate_is_refused_with_its_cause() {
     native
         .ok("openssl x509 -in ours.crt -outform DER -out der; head -n 4 ours.crt >cut; printf '\\377\\376-\\0' >wide");
     for (file, cause) in [
-        ("none", "does not exist"),
+        ("none", "doesn't exist"),
         ("ours.key", "is a private key"),
         ("der", "is in DER"),
-        ("cut", "has no complete certificate"),
+        ("cut", "doesn't contain a complete certificate"),
         ("wide", "is in UTF-16"),
-        (".", "cannot be read"),
+        (".", "can't be read"),
     ] {
         let refused = native.bash(&format!("hsm-dojo init w.json --trust-anchor {file}"));
         assert!(refused.status == Some(2) && refused.words.contains(&format!("{file} {cause}")), "{}", refused.words);

@@ -445,19 +445,19 @@ fn wrong_state_files_are_refused_and_kept() {
     let of_format = |text: &str, format: u32| text.replacen("\"format\":1", &format!("\"format\":{format}"), 1);
     let damaged = |text: &str| text.replacen("\"clock\"", "\"clack\"", 1);
     let cases = [
-        ("HSM_DOJO_STATE", "shopping list\n".to_owned(), "no state file"),
-        ("HSM_DOJO_STATE", r#"{"program":"other","kind":"world","format":1}"#.to_owned(), "no state file"),
-        ("HSM_DOJO_STATE", world[..world.len() / 2].to_owned(), "damaged"),
-        ("HSM_DOJO_STATE", damaged(&world), "damaged"),
-        ("HSM_DOJO_STATE", of_format(&world, 2), "later version"),
-        ("--state", "shopping list\n".to_owned(), "no state file"),
-        ("--state", damaged(&lab), "damaged"),
-        ("--state", of_format(&lab, 4), "later version"),
+        ("HSM_DOJO_STATE", "shopping list\n".to_owned(), "an HSM Dojo state file"),
+        ("HSM_DOJO_STATE", r#"{"program":"other","kind":"world","format":1}"#.to_owned(), "an HSM Dojo state file"),
+        ("HSM_DOJO_STATE", world[..world.len() / 2].to_owned(), "corrupted"),
+        ("HSM_DOJO_STATE", damaged(&world), "corrupted"),
+        ("HSM_DOJO_STATE", of_format(&world, 2), "newer version"),
+        ("--state", "shopping list\n".to_owned(), "an HSM Dojo state file"),
+        ("--state", damaged(&lab), "corrupted"),
+        ("--state", of_format(&lab, 4), "newer version"),
         ("--state", of_format(&lab, 2), "“Save this lab”"),
         ("--state", "[".repeat(200), "nested deeper"),
-        ("--state", lab[..9].to_owned(), "not JSON (EOF while parsing a string at line 1 column 9)"),
-        ("--state", lab.replacen("\"stack\":[{", "\"stack\":[],\"x\":[{", 1), "damaged"),
-        ("--state", of_format(&world, 2), "later version"),
+        ("--state", lab[..9].to_owned(), "isn't valid JSON (EOF while parsing a string at line 1 column 9)"),
+        ("--state", lab.replacen("\"stack\":[{", "\"stack\":[],\"x\":[{", 1), "corrupted"),
+        ("--state", of_format(&world, 2), "newer version"),
     ];
     for (form, text, words) in cases {
         let file = native.put("state", &text);
@@ -486,7 +486,7 @@ fn paths_that_cannot_hold_state_are_refused() {
     let native = Native::new();
     fs::create_dir(native.path("folder")).unwrap();
     fs::set_permissions(native.put("fixed", ""), fs::Permissions::from_mode(0o444)).unwrap();
-    for (path, words) in [("folder", "not a plain file"), ("missing/world", "lock file"), ("fixed", "read-only")] {
+    for (path, words) in [("folder", "isn't a regular file"), ("missing/world", "lock file"), ("fixed", "read-only")] {
         let mut command = native.utility(CONFIG);
         command.env("HSM_DOJO_STATE", path);
         for command in [command, native.dojo(&["--state", path])] {
@@ -552,7 +552,15 @@ fn missing_and_malformed_configurations_end_it_with_the_reason() {
     let native = Native::new();
     native.put("bad.cfg", "servers: none");
     fs::create_dir(native.path("folder")).unwrap();
-    for (path, reason) in [("none.cfg", CONFIG), ("bad.cfg", "lists servers"), ("folder", "cannot be read")] {
+    for (path, reason) in [
+        ("none.cfg", CONFIG),
+        (
+            "bad.cfg",
+            "isn't a valid configuration \
+        file",
+        ),
+        ("folder", "Can't read folder"),
+    ] {
         let run = run(native.utility(path), "listUsers\n");
         assert_eq!((run.out, run.status), (format!("Failed to parse {path}\n"), Some(1)));
         assert!(run.words.contains(reason), "{path}: {}", run.words);
@@ -573,7 +581,11 @@ fn wrong_settings_and_options_are_explained() {
     }
     let wrong = run(native.dojo(&["--nonsense"]), "");
     assert_eq!((wrong.out.as_str(), wrong.status), ("", Some(2)));
-    assert_eq!(wrong.words, "hsm-dojo: invalid option '--nonsense'.\nhsm-dojo: Try hsm-dojo --help.\n");
+    assert_eq!(
+        wrong.words,
+        "hsm-dojo: invalid option '--nonsense'.\nhsm-dojo: For more information, run \
+        'hsm-dojo --help'.\n"
+    );
 }
 
 #[test]
@@ -583,7 +595,7 @@ fn lessons_and_presets_can_be_listed() {
     for id in course::catalogue().iter().map(|lesson| lesson.id).chain(["activation", "single", "three-hsms"]) {
         assert!(list.out.lines().any(|line| line.starts_with(&format!("  {id} "))), "{id}: {}", list.out);
     }
-    let help = run(native.dojo(&["--help"]), "");
+    let help = run(native.dojo(&["help", "all"]), "");
     for name in ["--lesson", "--sandbox", "--state", "HSM_DOJO_STATE", "HSM_DOJO_PRESET", "HSM_DOJO_SEED", ":undo"] {
         assert!(help.out.contains(name), "{name}");
     }
@@ -623,7 +635,7 @@ fn every_lesson_can_be_played_through_a_pipe() {
     for lesson in course::lessons() {
         let run = run(native.dojo(&["--lesson", &lesson.id]), solution(&lesson.id, 0, usize::MAX));
         assert_eq!(run.status, Some(0), "{}", run.words);
-        assert!(run.words.contains(&format!("The lesson '{}' is complete.", lesson.title)), "{}", run.words);
+        assert!(run.words.contains(&format!("Lesson complete: {}", lesson.title)), "{}", run.words);
         assert!(lesson.steps.iter().all(|step| run.words.contains(&format!("Done: {}\n", step.title))));
         assert!(run.words.lines().all(|line| line.starts_with("hsm-dojo:")) && !run.out.contains("hsm-dojo"));
         assert!(!run.out.contains('\x1b'), "{:?}", run.out);
@@ -638,7 +650,7 @@ fn a_second_terminal_opens_beside_the_first() {
     assert_eq!(run.out.matches("/home/ec2-user\n").count(), 2, "{}", run.out);
     assert_eq!(run.out.matches("/tmp\n").count(), 1, "{}", run.out);
     let [first, second] =
-        ["first", "second"].map(|name| run.words.matches(&format!("This is the {name} terminal")).count());
+        ["first", "second"].map(|name| run.words.matches(&format!("Switched to the {name} terminal")).count());
     assert_eq!((first, second), (1, 3), "{}", run.words);
 }
 
@@ -649,7 +661,7 @@ fn a_lesson_is_complete_without_its_optional_steps() {
     let steps = lesson.steps.iter().filter(|step| !step.optional);
     let lines: String = steps.flat_map(|step| step.solution.iter()).map(|line| format!("{line}\n")).collect();
     let run = run(native.dojo(&["--lesson", "activate-linux"]), lines + "pwd\n:undo\n:redo\n:skip\n");
-    assert_eq!(run.words.matches("is complete.").count(), 1, "{}", run.words);
+    assert_eq!(run.words.matches("Lesson complete: ").count(), 1, "{}", run.words);
     assert_eq!(run.words.matches("Done: Quit").count(), 1, "{}", run.words);
     assert_eq!(run.words.matches("Commands: 5. Skipped: Look at the users").count(), 1, "{}", run.words);
 }
@@ -663,7 +675,7 @@ fn a_lesson_continues_from_its_state_file() {
     let second =
         run(native.dojo(&["--state", "lab"]), ":steps\n:connect\n".to_owned() + &solution("activate-linux", 1, 99));
     assert!(second.words.contains(&format!("done  {}", steps[0].title)), "{}", second.words);
-    assert!(second.words.contains("is complete."), "{}", second.words);
+    assert!(second.words.contains("Lesson complete: "), "{}", second.words);
     let other = run(native.dojo(&["--lesson", "activate-windows", "--state", "lab"]), "");
     assert_eq!(other.status, Some(2));
     assert!(other.words.contains("activate-linux"), "{}", other.words);
@@ -680,7 +692,7 @@ fn the_audit_logs_are_shown_as_messages_in_lines_or_in_full() {
         assert_eq!(run.words.matches(&record).count(), 1, "{}", run.words);
     }
     assert_eq!(run.words.matches("Session Handle: 0x2010003\n").count(), 3, "{}", run.words);
-    assert!(run.words.contains("No record of that kind.") && !run.words.contains("CN_INIT_TOKEN"), "{}", run.words);
+    assert!(run.words.contains("No matching audit records.") && !run.words.contains("CN_INIT_TOKEN"), "{}", run.words);
     assert!(!run.out.contains("CN_LOGIN"), "{}", run.out);
 }
 
@@ -705,11 +717,11 @@ fn the_step_and_the_introduction_can_be_shown_again() {
     let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
     let input = format!(":step\n:sheet\n:connect\n{start}\n:hint\n:step\n:sheet\n:hint\nquit\n");
     let drill = run(native.dojo(&["--lesson", "drill-7"]), input).words;
-    assert_eq!(drill.matches("hsm-dojo: Step 1 of 2: Look at the cluster\n").count(), 3, "{drill}");
-    assert_eq!(drill.matches("hsm-dojo: The handover sheet:\n").count(), 3, "{drill}");
+    assert_eq!(drill.matches("hsm-dojo: Step 1 of 2: Inspect the cluster\n").count(), 3, "{drill}");
+    assert_eq!(drill.matches("hsm-dojo: The handoff sheet lists").count(), 3, "{drill}");
     assert!(drill.contains("Hint 1 of ") && drill.contains("Hint 2 of "), "showing the step keeps its hints: {drill}");
     let sandbox = run(native.dojo(&[]), ":step\n:sheet\n").words;
-    assert_eq!(sandbox.matches("This is the sandbox. It has no steps.").count(), 2, "{sandbox}");
+    assert_eq!(sandbox.matches("You're in the sandbox, which has no steps.").count(), 2, "{sandbox}");
 }
 
 #[test]
@@ -736,7 +748,7 @@ fn one_lab_has_one_terminal() {
     child.stdout.as_mut().unwrap().read_exact(&mut byte).unwrap();
     let second = run(native.dojo(&["--state", "lab"]), "");
     assert_eq!(second.status, Some(1));
-    assert!(second.words.contains("another hsm-dojo works on this file"), "{}", second.words);
+    assert!(second.words.contains("another hsm-dojo process is using this file"), "{}", second.words);
     drop(child.stdin.take());
     assert_eq!(child.wait().unwrap().code(), Some(0));
 }

@@ -125,7 +125,7 @@ fn an_installation_has_its_own_preset_and_can_be_made_again() {
     let first = run(bare(&native, "bin/cloudhsm_mgmt_util", &[CONFIG]), "listUsers\n");
     assert!(first.out.contains("PCO"), "{}", first.out);
     assert_eq!(run(bare(&native, "bin/configure", &["--ssl"]), "").status, NOT_SIMULATED);
-    assert!(dojo(&native, &["init", "later"]).words.contains("the preset old-cluster (linux, seed 9)"));
+    assert!(dojo(&native, &["init", "later"]).words.contains("(preset old-cluster, host linux, seed 9)"));
     // The folder may move with its state file.
     let text = fs::read_to_string(native.path("bin/hsm-dojo.json")).unwrap();
     let path: Value = serde_json::from_str(&text).unwrap();
@@ -144,7 +144,11 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
         ("{", "EOF"),
         ("[]", "hsm-dojo.json"),
         (r#"{"program":"hsm-dojo","kind":"installation","format":2,"settings":{}}"#, "hsm-dojo.json"),
-        (r#"{"program":"hsm-dojo","kind":"world","format":1,"settings":{"state":"world"}}"#, "did not write it"),
+        (
+            r#"{"program":"hsm-dojo","kind":"world","format":1,"settings":{"state":"world"}}"#,
+            "doesn't recognize \
+            this settings file",
+        ),
     ] {
         native.put("bin/hsm-dojo.json", text);
         let run = run(bare(&native, "bin/configure", &["-a", "10.0.2.9"]), "");
@@ -154,7 +158,7 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
     fs::create_dir(native.path("real")).unwrap();
     let refused = |made: &str| {
         let refused = dojo(&native, &["install", "real", "--state", "world"]);
-        assert!(refused.status == Some(1) && refused.words.contains("left as it is"), "{}", refused.words);
+        assert!(refused.status == Some(1) && refused.words.contains("can't overwrite this file"), "{}", refused.words);
         assert!(refused.words.contains(&format!("real/{made}: ")), "{}", refused.words);
         assert_eq!(fs::read_dir(native.path("real")).unwrap().count(), 1);
         fs::remove_file(native.path("real").join(made)).unwrap();
@@ -166,9 +170,9 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
     native.put("real/hsm-dojo.json", "shopping list");
     refused("hsm-dojo.json");
     for (args, words) in [
-        (&["install", "--state", "world"][..], "one folder"),
-        (&["install", "a", "b", "--state", "world"], "one folder"),
-        (&["install", "a"], "needs a state file"),
+        (&["install", "--state", "world"][..], "one directory"),
+        (&["install", "a", "b", "--state", "world"], "one directory"),
+        (&["install", "a"], "missing a state file"),
     ] {
         let refused = dojo(&native, args);
         assert!(refused.status == Some(2) && refused.words.contains(words), "{args:?}: {}", refused.words);
@@ -179,7 +183,7 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
 const CLI_PROMPT: &str = "aws-cloudhsm > ";
 /// A command that is not simulated, and what is said about it.
 const LATER: &str = "quorum token-sign set-timeout --generated 5";
-const KNOWN: &str = "The real tool knows quorum token-sign set-timeout";
+const KNOWN: &str = "HSM Dojo doesn't simulate quorum token-sign set-timeout";
 
 #[test]
 fn the_terminal_shows_the_output_of_the_utility_and_marked_notices() {
@@ -191,11 +195,17 @@ fn the_terminal_shows_the_output_of_the_utility_and_marked_notices() {
     terminal.ended(0);
     let mut cli = Terminal::on(Rc::clone(&native), "bin/cloudhsm-cli", &["interactive"]);
     cli.expect(CLI_PROMPT);
-    cli.type_line(LATER, &format!("hsm-dojo: {KNOWN}; HSM Dojo does not yet. Nothing was sent.\r\n{CLI_PROMPT}"));
+    cli.type_line(
+        LATER,
+        &format!(
+            "hsm-dojo: {KNOWN} in CloudHSM CLI. Nothing was sent to the \
+        cluster.\r\n{CLI_PROMPT}"
+        ),
+    );
     cli.type_line("quit", "");
     cli.ended(0);
     let mut ssl = Terminal::on(Rc::clone(&native), "bin/configure", &["--ssl", "--pkey", "a", "--cert", "b"]);
-    ssl.expect("hsm-dojo: HSM Dojo does not have configure --ssl yet. Nothing was changed.\r\n");
+    ssl.expect("hsm-dojo: HSM Dojo doesn't simulate configure --ssl. Nothing was changed.\r\n");
     ssl.ended(1);
     native.put("bom.cfg", "\u{feff}{}");
     let mut marked = Terminal::on(Rc::clone(&native), "bin/cloudhsm_mgmt_util", &["bom.cfg"]);
@@ -247,8 +257,8 @@ fn a_link_of_another_name_says_what_it_is() {
     assert_eq!((other.out.as_str(), other.status), ("", NOT_SIMULATED));
     assert_eq!(
         other.words,
-        "hsm-dojo: pkpspeed is a link to hsm-dojo. HSM Dojo simulates only cloudhsm_mgmt_util, \
-         configure, cloudhsm-cli, configure-cli, key_mgmt_util, aws. Nothing was run.\n"
+        "hsm-dojo: pkpspeed is a link to hsm-dojo, but HSM Dojo doesn't simulate that tool, so nothing was run. \
+         Simulated tools: cloudhsm_mgmt_util, configure, cloudhsm-cli, configure-cli, key_mgmt_util, aws.\n"
     );
     let copy = native.copy_program("renamed");
     assert_eq!(run(native.command(copy, &["--version"]), "").status, Some(0), "a copy, not a link");
@@ -262,14 +272,15 @@ fn init_begins_a_world_once() {
     assert_eq!(
         (first.words.as_str(), first.status),
         (
-            "hsm-dojo: world holds a world of the preset single (windows, seed 4). Its cluster is cluster-j7j2kg7yb2m.\n",
+            "hsm-dojo: Created an environment (preset single, host windows, seed 4) in world. The cluster ID \
+             is cluster-j7j2kg7yb2m.\n",
             Some(0)
         )
     );
     let bytes = || fs::read(native.path("world")).unwrap();
     let before = bytes();
     let again = init(&["--state", "world"]);
-    assert!(again.status == Some(1) && again.words.contains("--force replaces it"), "{}", again.words);
+    assert!(again.status == Some(1) && again.words.contains("--force to overwrite it"), "{}", again.words);
     assert_eq!(bytes(), before);
     for args in [
         &["users", "world", "--preset", "activation"][..],
@@ -280,7 +291,7 @@ fn init_begins_a_world_once() {
     ] {
         let other = dojo(&native, args);
         assert_eq!((other.out.as_str(), other.status), ("", Some(2)), "{args:?}");
-        assert!(other.words.contains("a world of the preset single (windows, seed 4)"), "{}", other.words);
+        assert!(other.words.contains("an environment (preset single, host windows, seed 4)"), "{}", other.words);
     }
     assert_eq!(bytes(), before);
     assert_eq!(dojo(&native, &["users", "world", "--preset", "single", "--seed", "4"]).status, Some(0));
@@ -356,7 +367,15 @@ fn a_lab_is_a_state_file_for_every_command_too() {
     let mut child = shell.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
     child.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
     let busy = dojo(&native, &["cmu", "--state", "lab", CONFIG]);
-    assert!(busy.status == Some(1) && busy.words.contains("another hsm-dojo works on this file"), "{}", busy.words);
+    assert!(
+        busy.status == Some(1)
+            && busy.words.contains(
+                "another hsm-dojo process is using this \
+        file"
+            ),
+        "{}",
+        busy.words
+    );
     drop(child.stdin.take());
     assert_eq!(child.wait().unwrap().code(), Some(0));
 }
@@ -372,7 +391,7 @@ fn worlds_of_earlier_versions_open_with_every_command() {
         assert_eq!(dojo(&native, &["users", "world"]).status, Some(0));
         let shell = run(native.dojo(&["--state", "world"]), ":reset\npwd\n");
         assert_eq!(shell.status, Some(0), "{}", shell.words);
-        let knows = !shell.words.contains("This file does not say how its world began.");
+        let knows = !shell.words.contains("doesn't record the environment's initial settings");
         assert_eq!(knows, start(text).is_object(), "{}", shell.words);
         let utility = run(native.shared(), "quit\n");
         assert!(!utility.words.contains("state file") && utility.status < Some(2), "{}", utility.words);
@@ -412,8 +431,8 @@ fn a_configuration_shapes_a_new_world_and_no_other() {
     assert_eq!(other.status, Some(1));
     assert_eq!(
         other.words,
-        "hsm-dojo: other.cfg on this machine lists the server 198.51.100.7, which this world does not have. It has \
-         192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4.\n"
+        "hsm-dojo: other.cfg on this computer lists 198.51.100.7, but there's no HSM at that IP address. The \
+         cluster's HSMs are at 192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4.\n"
     );
     assert_eq!(native.world().cluster.nodes().len(), 4);
     let reset = run(native.dojo(&["--state", "world"]), ":reset\n:fault\n");
@@ -440,16 +459,16 @@ fn only_a_missing_configuration_is_called_missing() {
     assert_eq!(unreachable.words, "", "the configuration is there");
     run(bare(&native, "bin/configure", &["-a", "10.9.9.9"]), "");
     let unknown = run(native.shared(), "listUsers\n").words;
-    assert!(unknown.contains("etc/cloudhsm_mgmt_util.cfg on this machine lists the server 10.9.9.9"), "{unknown}");
+    assert!(unknown.contains("etc/cloudhsm_mgmt_util.cfg on this computer lists 10.9.9.9"), "{unknown}");
     let mut missing = native.utility("/opt/cloudhsm/etc/none.cfg");
     missing.env("HSM_DOJO_STATE", "world");
     let missing = run(missing, "listUsers\n").words;
-    assert!(missing.contains("There is no /opt/cloudhsm/etc/none.cfg that lists servers"), "{missing}");
-    assert!(missing.contains(&format!("The lab has {CONFIG}.")), "{missing}");
+    assert!(missing.contains("Can't find the configuration file /opt/cloudhsm/etc/none.cfg"), "{missing}");
+    assert!(missing.contains(&format!("The lab's configuration file is {CONFIG}.")), "{missing}");
     let spoilt = format!("sudo cp /opt/cloudhsm/etc/client.crt {CONFIG}\n");
     assert_eq!(run(native.dojo(&["--state", "world"]), spoilt).status, Some(0));
     let spoilt = run(native.shared(), "").words;
-    assert!(spoilt.contains("etc/cloudhsm_mgmt_util.cfg on this machine is no configuration that lists servers: "));
+    assert!(spoilt.contains("etc/cloudhsm_mgmt_util.cfg on this computer isn't a valid configuration file: "));
     native.put("port.cfg", r#"{"servers": [{"name": "a", "hostname": "10.0.2.9", "port": "2225"}]}"#);
     let port = run(native.utility("port.cfg"), "");
     assert_eq!(port.out, "Failed to parse port.cfg\n");
@@ -470,13 +489,13 @@ fn a_strict_run_ends_at_what_is_not_simulated() {
         (native.dojo(&["cli", "--state", "world", "--strict", "interactive"]), lines, KNOWN),
         (strict(tool()), lines, KNOWN),
         (native.dojo(&["--strict", "--state", "world"]), &in_shell, KNOWN),
-        (strict(native.dojo(&["--preset", "single"])), "nosuch\nopenssl crl\nls\n", "A real machine has openssl crl"),
-        (strict(native.dojo(&[])), "x=(1 2)\nls\n", "A real bash has arrays"),
-        (strict(native.dojo(&[])), "ls -s\nls\n", "A real machine has ls -s"),
-        (strict(native.dojo(&[])), "ssh x\nls\n", "Only your own computer has ssh here"),
-        (strict(native.dojo(&["--host", "windows"])), "tree\ndir\n", "A real machine has tree"),
+        (strict(native.dojo(&["--preset", "single"])), "nosuch\nopenssl crl\nls\n", "doesn't simulate openssl crl"),
+        (strict(native.dojo(&[])), "x=(1 2)\nls\n", "doesn't simulate arrays in Bash"),
+        (strict(native.dojo(&[])), "ls -s\nls\n", "doesn't simulate ls -s"),
+        (strict(native.dojo(&[])), "ssh x\nls\n", "ssh is only available on your local computer"),
+        (strict(native.dojo(&["--host", "windows"])), "tree\ndir\n", "doesn't simulate the tree command"),
         (native.dojo(&["configure", "--strict", "--ssl"]), "", "configure --ssl"),
-        (strict(native.dojo(&["--lesson", "users"])), ":connect\nopenssl crl\n:steps\n", "A real machine has openssl"),
+        (strict(native.dojo(&["--lesson", "users"])), ":connect\nopenssl crl\n:steps\n", "doesn't simulate openssl"),
     ] {
         let ended = run(command, input);
         assert_eq!(ended.status, NOT_SIMULATED, "{words}: {} {}", ended.out, ended.words);
@@ -498,7 +517,7 @@ fn a_fault_that_is_set_already_is_no_error_and_writes_nothing() {
     for (change, words) in [
         (&["healthy"][..], "10.0.2.9 is healthy."),
         (&["slow"], "10.0.2.9 is slow."),
-        (&["login", "CO", "admin"], "10.0.2.9 has CO admin logged in elsewhere."),
+        (&["login", "CO", "admin"], "CO admin is logged in to 10.0.2.9 from another session."),
     ] {
         let args = [&["fault", "world", "10.0.2.9"], change].concat();
         dojo(&native, &args);
@@ -627,7 +646,7 @@ fn a_lab_that_is_just_being_made_is_busy() {
     let output = child.wait_with_output().unwrap();
     let words = String::from_utf8(output.stderr).unwrap();
     assert!(
-        words.contains("holds the lesson users") || words.contains("another hsm-dojo works on this file"),
+        words.contains("contains the lesson users") || words.contains("another hsm-dojo process is using this file"),
         "{words}"
     );
 }
@@ -644,13 +663,13 @@ fn a_world_that_is_removed_stays_so_and_one_that_is_emptied_is_reported() {
     child.stdin.as_mut().unwrap().write_all(b"listUsers\n").unwrap();
     let output = child.wait_with_output().unwrap();
     let words = String::from_utf8(output.stderr).unwrap();
-    assert!(output.status.code() == Some(1) && words.contains("was removed while hsm-dojo worked"), "{words}");
+    assert!(output.status.code() == Some(1) && words.contains("was deleted while hsm-dojo was using it"), "{words}");
     assert!(!native.path("world").exists());
 
     assert_eq!(run(native.shared(), "quit\n").status, Some(0));
     native.put("world", "");
     let emptied = run(native.shared(), "quit\n");
-    assert!(emptied.status == Some(1) && emptied.words.contains("held a state before"), "{}", emptied.words);
+    assert!(emptied.status == Some(1) && emptied.words.contains("used to contain saved state"), "{}", emptied.words);
     assert_eq!(fs::read(native.path("world")).unwrap(), b"");
 }
 
@@ -746,6 +765,6 @@ fn the_options_are_the_same_for_every_command() {
 fn a_world_that_shells_share_has_no_second_terminal() {
     let native = installed();
     let run = run(native.dojo(&["--state", "world"]), ":terminal\nhostname\n");
-    assert!(run.words.contains("Several shells can share this world."), "{}", run.words);
+    assert!(run.words.contains("run hsm-dojo with the same state file"), "{}", run.words);
     assert!(run.out.contains("ip-10-0-0-10"), "{}", run.out);
 }

@@ -19,7 +19,7 @@ fn after(native: &Native, line: &str, program: impl AsRef<Path>, args: &[&str]) 
 #[test]
 fn output_that_cannot_be_written_is_named() {
     let native = Native::new();
-    let said = "hsm-dojo: standard output cannot be written: No space left on device (os error 28).\n";
+    let said = "hsm-dojo: can't write to standard output: No space left on device (os error 28).\n";
     let full = "exec > /dev/full";
     let mut utility = after(&native, full, "cloudhsm_mgmt_util", &[CONFIG]);
     utility.env("HSM_DOJO_STATE", "world");
@@ -41,8 +41,12 @@ fn a_device_and_a_link_to_nothing_are_no_state_files() {
     let native = Native::new();
     symlink("nowhere/lab", native.path("link")).unwrap();
     for (file, words) in [
-        ("/dev/full", "hsm-dojo: /dev/full: this is not a plain file. Name a file.\n"),
-        ("link", "link: this is a link to nowhere/lab, which does not exist. Make that file or remove the link.\n"),
+        ("/dev/full", "hsm-dojo: /dev/full: this isn't a regular file. Specify the path to a state file.\n"),
+        (
+            "link",
+            "link: this is a symbolic link to nowhere/lab, which doesn't exist. Create \
+            that file or remove the link.\n",
+        ),
     ] {
         let mut utility = native.utility(CONFIG);
         utility.env("HSM_DOJO_STATE", file);
@@ -60,8 +64,8 @@ fn a_device_and_a_link_to_nothing_are_no_state_files() {
 fn a_file_size_limit_leaves_the_state_as_it_was() {
     let native = Native::new();
     let limited = |program: &str, args: &[&str]| after(&native, "ulimit -f 1", program, args);
-    let said = "it cannot be written: File too large (os error 27). What was saved before is unchanged. Raise the limit on \
-                the size of files (ulimit -f).\n";
+    let said = "can't write to this file: File too large (os error 27). The previously saved state is unchanged. \
+        Raise the file size limit (ulimit -f).\n";
     let fresh = run(limited(PROGRAM, &["--lesson", "users", "--state", "lab"]), "pwd\n");
     assert_eq!((fresh.out.as_str(), fresh.status), ("", Some(1)));
     assert!(fresh.words.ends_with(said), "{}", fresh.words);

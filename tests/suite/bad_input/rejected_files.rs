@@ -50,7 +50,7 @@ fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
         (utf_16(&key), "key is in UTF-16."),
         (der(&key), "key is in DER format"),
         (relabeled(&key, "CERTIFICATE"), "key is a certificate (BEGIN CERTIFICATE)."),
-        (key[..200].to_vec(), "key has no complete public key"),
+        (key[..200].to_vec(), "key doesn't contain a complete public key"),
     ]
 }
 
@@ -94,7 +94,7 @@ fn cloudhsm_cli_explains_rejected_token_files() {
         (with_mark(&signed), "token begins with a byte-order mark."),
         (utf_16(&signed), "token is in UTF-16."),
         (with_comma.into_bytes(), "token isn't valid JSON: key must be a string at line 2 column 20."),
-        (b"{}".to_vec(), "token is valid JSON, but not the token file that this command needs"),
+        (b"{}".to_vec(), "token is valid JSON, but it isn't the kind of token file this command expects"),
         (Vec::new(), "token is empty."),
     ] {
         write(&mut shell, "token", &bytes);
