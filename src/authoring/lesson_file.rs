@@ -29,21 +29,46 @@ pub struct Written {
     pub authored: Authored,
 }
 
-/// Reads the lesson in `text`, the content of `file`, and makes its changes once.
+/// Loads a lesson for the host named in its `host` field. See [`load_all`].
 ///
 /// # Errors
-/// The first error, with its line and its field.
+/// The first error in any version of the lesson.
 pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
-    let at = |line, message: &str| LessonError { file: visible(file).into(), line, message: visible(message).into() };
+    load_all(file, text).map(|mut versions| versions.remove(0))
+}
+
+/// Loads one version of a lesson for each host that `text` describes, and checks that each version can start.
+///
+/// # Errors
+/// The first error, with its line and field. `file` is the name that the error uses.
+pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
+    let at = |line, message: &str| error_at(file, line, message);
     if text.len() > BYTES_MAX {
         return Err(at(1, &format!("the file is larger than {} KB", BYTES_MAX / 1_000)));
     }
-    let authored = loader::load(file, text, SHARED).map_err(|error| match error.file == file {
+    let loaded = loader::load_all(file, text, SHARED).map_err(|error| match error.file == file {
         true => at(error.line, &error.message),
         false => {
             at(line_of(text, "shared"), &format!("shared: one of them does not fit this lesson ({})", error.message))
         }
     })?;
+    let mut versions = Vec::new();
+    for authored in loaded {
+        let host = authored.lesson.host.clone();
+        let is_default = versions.is_empty();
+        let version = validate(file, text, authored);
+        versions.push(version.map_err(|error| if is_default { error } else { error.on_host(&host) })?);
+    }
+    Ok(versions)
+}
+
+fn error_at(file: &str, line: usize, message: &str) -> LessonError {
+    LessonError { file: visible(file).into(), line, message: visible(message).into() }
+}
+
+/// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
+fn validate(file: &str, text: &str, authored: Authored) -> Result<Written, LessonError> {
+    let at = |line, message: &str| error_at(file, line, message);
     let (lesson, lines) = (&authored.lesson, &authored.lines);
     let own = Own::of_lesson(lesson.clone()).map_err(|why| {
         let first = if why.starts_with("changes") { lines.changes.first() } else { lines.steps.first() };

@@ -10,6 +10,6 @@ mod values;
 
 pub use aims::{AIMS, Aim, AimKind, aims_between};
 pub use handout::{EXAM_MINUTES, Handout, LINK_MAX};
-pub use lesson_file::{SCHEMA, TEMPLATE, Written, load};
+pub use lesson_file::{SCHEMA, TEMPLATE, Written, load, load_all};
 pub use task::{Draft, HIDDEN};
 pub use trial::{Flaw, RunJob, Trial};

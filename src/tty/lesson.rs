@@ -48,18 +48,23 @@ pub(super) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
 fn check(path: &Path) -> Result<bool, Failure> {
     let file = visible(&path.display().to_string()).into_owned();
     let print = |text: &str| Screen::new().print(&format!("{}\n", undirected(text)));
-    let written = match handed_file::read(path).map(|text| authoring::load(&file, &text)) {
-        Ok(Ok(written)) => written,
+    let versions = match handed_file::read(path).map(|text| authoring::load_all(&file, &text)) {
+        Ok(Ok(versions)) => versions,
         Ok(Err(error)) => return print(&error.to_string()).map(|()| false),
         Err(why) => {
             screen::say(&format!("{file} was not checked: {why}."));
             return Ok(false);
         }
     };
-    let trial = Trial::new(&written, Some(Rc::new(Certificates::built_in())), Some(dojo_jobs::run)).all();
-    trial.flaws.iter().try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
-    print(&format!("{file}: {}", trial.summary()))?;
-    Ok(trial.flaws.is_empty())
+    let mut passed = true;
+    for version in &versions {
+        let host = if versions.len() > 1 { format!(" ({})", version.own.lesson().host) } else { String::new() };
+        let trial = Trial::new(version, Some(Rc::new(Certificates::built_in())), Some(dojo_jobs::run)).all();
+        trial.flaws.iter().try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
+        print(&format!("{file}{host}: {}", trial.summary()))?;
+        passed &= trial.flaws.is_empty();
+    }
+    Ok(passed)
 }
 
 fn answers(id: &str) -> Result<String, Failure> {

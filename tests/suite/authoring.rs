@@ -59,7 +59,7 @@ fn the_examples_on_the_page_of_the_format_pass_with_the_template() {
 fn an_error_and_a_test_that_fails_name_line_and_field() {
     let users = "id = \"users\"";
     for (from, to, at, words) in [
-        ("format = 1", "format = 2\nnew = 1", "format = 1", "format: this program reads format 1, not 2"),
+        ("format = 1", "format = 3\nnew = 1", "format = 1", "reads formats 1 to 2, not 3"),
         ("\"three-hsms\"", "\"four\"", "world =", "world: one of activation"),
         ("minutes = 5", "minutes = 5\nnext = \"x\"", "audience", "next: there is no built-in lesson x"),
         ("title = \"A user", "title = \"\\u001b", "title = \"A user", "title: there are control characters"),

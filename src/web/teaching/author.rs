@@ -36,8 +36,6 @@ pub struct AuthorProps {
 #[function_component]
 pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
     let followed = use_followed();
-    // The revision of the file that was tested, with a sentence and the flaws.
-    let tested = use_state(|| None);
     let download = |label, name: &'static str, text: &'static str| {
         button(label, Callback::from(move |_| browser::download(name, text)))
     };
@@ -58,38 +56,91 @@ pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
         group("p", "row", buttons),
         status(&followed.as_ref().map(words).unwrap_or_default()),
     ];
-    if let Some(Followed { lesson: Ok(written), revision, .. }) = followed {
-        let (entered, played, own) = (Rc::clone(&written), Rc::clone(&written), Rc::clone(&written.own));
-        let (certificates, setter) = (certificates.clone(), tested.setter());
-        let play = Callback::from(move |_| setter.set(Some((revision, test(&played, certificates.clone())))));
-        let enter = Callback::from(move |_| browser::go(&following::enter(&entered).hash()));
-        let (said, flaws) =
-            tested.as_ref().filter(|(of, _)| *of == revision).map(|(_, outcome)| outcome.clone()).unwrap_or_default();
-        parts.push(group(
-            "section",
-            "form",
-            vec![
-                text_element("h2", "", &written.own.lesson().title),
-                group("p", "row", vec![primary_button("Open the lesson", enter), button("Play its tests", play)]),
-                status(&said),
-                if flaws.is_empty() {
-                    Html::default()
-                } else {
-                    list("ul", "cards", "Tests that fail", flaws.iter().map(flaw).collect())
-                },
-                text_element("h2", "", "Give it out"),
-                html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
-            ],
-        ));
+    if let Some(Followed { versions: Ok(versions), revision, .. }) = followed {
+        for index in 0..versions.len() {
+            let version = Version { all: Rc::clone(&versions), index, revision };
+            parts.push(html! { <VersionSection {version} certificates={certificates.clone()} /> });
+        }
     }
     titled("", "A lesson of your own", LEAD, parts)
 }
 
-fn words(Followed { name, lesson, is_live, .. }: &Followed) -> String {
+/// The version of the open lesson for one host.
+#[derive(Clone)]
+struct Version {
+    all: Rc<[Written]>,
+    index: usize,
+    /// Counts how often the file has been read.
+    revision: u64,
+}
+
+impl Version {
+    fn written(&self) -> &Written {
+        &self.all[self.index]
+    }
+
+    /// Returns the lesson's title, followed by its host if that's the only way to tell the versions apart.
+    fn heading(&self) -> String {
+        let lesson = self.written().own.lesson();
+        let same_title = self.all.iter().filter(|other| other.own.lesson().title == lesson.title).count();
+        if same_title > 1 { format!("{} ({})", lesson.title, lesson.host) } else { lesson.title.clone() }
+    }
+}
+
+impl PartialEq for Version {
+    fn eq(&self, other: &Self) -> bool {
+        self.index == other.index && self.revision == other.revision
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct VersionProps {
+    version: Version,
+    certificates: Option<Rc<Certificates>>,
+}
+
+/// Controls to open, test and share one version of the lesson.
+#[function_component]
+fn VersionSection(VersionProps { version, certificates }: &VersionProps) -> Html {
+    // The revision that was tested, with the summary and failures of that run.
+    let tested = use_state(|| None);
+    let revision = version.revision;
+    let run_tests = {
+        let version = version.clone();
+        let certificates = certificates.clone();
+        let tested = tested.setter();
+        Callback::from(move |_| tested.set(Some((revision, test(version.written(), certificates.clone())))))
+    };
+    let enter = {
+        let version = version.clone();
+        Callback::from(move |_| browser::go(&following::enter(version.written()).hash()))
+    };
+    let own = Rc::clone(&version.written().own);
+    let (summary, flaws) =
+        tested.as_ref().filter(|(of, _)| *of == revision).map(|(_, outcome)| outcome.clone()).unwrap_or_default();
+    group(
+        "section",
+        "form",
+        vec![
+            text_element("h2", "", &version.heading()),
+            group("p", "row", vec![primary_button("Open the lesson", enter), button("Play its tests", run_tests)]),
+            status(&summary),
+            if flaws.is_empty() {
+                Html::default()
+            } else {
+                list("ul", "cards", "Tests that fail", flaws.iter().map(flaw).collect())
+            },
+            text_element("h2", "", "Give it out"),
+            html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
+        ],
+    )
+}
+
+fn words(Followed { name, versions, is_live, .. }: &Followed) -> String {
     let live = if *is_live { " It is read again when you save it, also while you are in the lesson." } else { "" };
-    let words = match lesson {
-        Ok(written) => {
-            format!("{name} has {}, and no error.{live}", view::counted(written.own.lesson().steps.len(), "step"))
+    let words = match versions {
+        Ok(versions) => {
+            format!("{name} has {}, and no error.{live}", view::counted(versions[0].own.lesson().steps.len(), "step"))
         }
         Err(why) => format!("{name}: {why}."),
     };

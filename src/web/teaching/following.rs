@@ -43,8 +43,8 @@ pub enum Source {
 pub struct Followed {
     /// Its name.
     pub name: String,
-    /// Its lesson, or its first error.
-    pub lesson: Result<Rc<Written>, String>,
+    /// One version of the lesson for each host in the file, or the first error.
+    pub versions: Result<Rc<[Written]>, String>,
     /// A change is read by itself.
     pub is_live: bool,
     /// Rises each time that it is read.
@@ -56,8 +56,8 @@ struct State {
     followed: Option<Followed>,
     /// Rises with each file that is opened, which ends the following of the one before.
     opened: u64,
-    /// The lab of the version that the author has entered last, and the id in its file.
-    lab: Option<(LabAddress, String)>,
+    /// The lab that the author opened last, with the ID and host that its file gave it.
+    lab: Option<(LabAddress, (String, String))>,
     /// Draws the author's page.
     redraw: Option<Callback<()>>,
 }
@@ -135,7 +135,7 @@ pub fn follow(source: Source) {
                 _ if STATE.with_borrow(|state| state.opened) != own => return,
                 Some(last) if *last == text => {}
                 Some(_) if !is_live => return tell(&name, Err("it has changed. Open it again".to_owned()), is_live),
-                _ => tell(&name, text.clone().and_then(|text| super::read(&name, &text)).map(Rc::new), is_live),
+                _ => tell(&name, text.clone().and_then(|text| super::read(&name, &text)).map(Rc::from), is_live),
             }
             last = Some(text);
             sleep(PAUSE).await;
@@ -144,16 +144,20 @@ pub fn follow(source: Source) {
 }
 
 /// Tells the author's page, or the lab in which the author is, what the file has.
-fn tell(name: &str, lesson: Result<Rc<Written>, String>, is_live: bool) {
+fn tell(name: &str, versions: Result<Rc<[Written]>, String>, is_live: bool) {
     let (redraw, lab) = STATE.with_borrow_mut(|state| {
         let revision = state.followed.as_ref().map_or(0, |before| before.revision + 1);
-        state.followed = Some(Followed { name: name.to_owned(), lesson: lesson.clone(), is_live, revision });
+        state.followed = Some(Followed { name: name.to_owned(), versions: versions.clone(), is_live, revision });
         (state.redraw.clone(), state.lab.as_ref().map(|(address, _)| *address))
     });
     redraw.iter().for_each(|redraw| redraw.emit(()));
     let Some(open) = storage::save_now().filter(|open| Some(open.address()) == lab) else { return };
-    match lesson {
-        Ok(written) => browser::replace(&enter(&written).hash()),
+    match versions {
+        Ok(versions) => {
+            let host = lab.and_then(storage::own).map(|own| own.lesson().host.clone());
+            let same_host = versions.iter().find(|version| Some(&version.own.lesson().host) == host.as_ref());
+            browser::replace(&enter(same_host.unwrap_or(&versions[0])).hash());
+        }
         Err(why) => open.act(Action::Tell(format!("{name}: {why}. This is still the version before."))),
     }
 }
@@ -161,8 +165,9 @@ fn tell(name: &str, lesson: Result<Rc<Written>, String>, is_live: bool) {
 /// Returns the address of the lab of a version. The author goes on there as in the version before, which is removed.
 pub fn enter(Written { own, authored }: &Written) -> LabAddress {
     let address = storage::keep_handout(&Handout { own: Rc::clone(own), exam: None });
-    let before = STATE.with_borrow_mut(|state| state.lab.replace((address, authored.lesson.id.clone())));
-    let before = before.filter(|(_, id)| *id == authored.lesson.id).map(|(before, _)| before);
+    let identity = (authored.lesson.id.clone(), authored.lesson.host.clone());
+    let before = STATE.with_borrow_mut(|state| state.lab.replace((address, identity.clone())));
+    let before = before.filter(|(_, other)| *other == identity).map(|(before, _)| before);
     let Some(before) = before.filter(|before| *before != address && storage::own(*before).is_some()) else {
         return address;
     };

@@ -30,16 +30,16 @@ pub fn page(address: &str, certificates: Option<Rc<Certificates>>) -> Html {
     }
 }
 
-/// Reads a lesson from the text of its file.
+/// Reads a lesson from the text of its file. If the file describes two hosts, its `host` field picks the version.
 ///
 /// # Errors
 /// The first error, with its line and its field.
 pub fn load_lesson(file: &str, text: &str) -> Result<Rc<Own>, String> {
-    read(file, text).map(|written| written.own)
+    read(file, text).map(|mut versions| versions.remove(0).own)
 }
 
-fn read(file: &str, text: &str) -> Result<authoring::Written, String> {
-    authoring::load(file, text).map_err(|error| format!("line {}: {}", error.line, error.message))
+fn read(file: &str, text: &str) -> Result<Vec<authoring::Written>, String> {
+    authoring::load_all(file, text).map_err(|error| format!("line {}: {}", error.line, error.message))
 }
 
 /// Returns the address of one of these pages.

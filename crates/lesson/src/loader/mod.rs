@@ -1,5 +1,6 @@
 //! Reads a lesson from TOML, and its texts from Markdown. Errors name the file, the line and the field.
 
+mod hosts;
 mod markdown;
 mod missing;
 mod raw;
@@ -13,6 +14,8 @@ use std::{
     ops::Range,
 };
 
+use toml::de::{DeTable, Deserializer};
+
 pub use self::raw::RawRoute as Route;
 use self::raw::{
     RawAside, RawChange, RawFormat, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep, Spanned,
@@ -21,8 +24,8 @@ use self::raw::{
 pub use self::schema::schema;
 use crate::{Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step};
 
-/// Version of the lesson format.
-const FORMAT: u32 = 1;
+/// The newest lesson format. It adds per-host overrides to format 1.
+const FORMAT: u32 = 2;
 
 /// A lesson with the scripts that test it. The app has only the lesson.
 #[derive(Clone, Debug)]
@@ -86,6 +89,15 @@ pub struct LessonError {
     pub message: String,
 }
 
+impl LessonError {
+    /// Notes that the error occurs only in the version of the lesson for `host`.
+    #[must_use]
+    pub fn on_host(mut self, host: &str) -> Self {
+        self.message = format!("{} (in the {host} version)", self.message);
+        self
+    }
+}
+
 impl fmt::Display for LessonError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}: {}", self.file, self.line, self.message)
@@ -94,15 +106,41 @@ impl fmt::Display for LessonError {
 
 impl std::error::Error for LessonError {}
 
-/// Reads the lesson in `text`, the content of `file`. `shared` is the file of the notes and situations that several
-/// lessons share; a lesson names those that it takes.
+/// Loads a lesson for the host named in its `host` field. See [`load_all`].
+///
+/// # Errors
+/// The first error in any version of the lesson.
+pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<Authored, LessonError> {
+    load_all(file, text, shared).map(|mut versions| versions.remove(0))
+}
+
+/// Loads one version of a lesson for each host that `text` describes, starting with the host in its `host` field.
+///
+/// `file` is the name to use in errors. `shared` is the name and content of the file of shared notes and situations.
 ///
 /// # Errors
 /// The first error: invalid TOML, a missing, unknown or mistyped field, an empty text, Markdown other than paragraphs,
-/// lists, code and emphasis, an id that is used twice, an unknown step in `after`, or a later format.
-pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<Authored, LessonError> {
-    let from = Loader { file: shared.0, text: shared.1 };
-    Loader { file, text }.lesson(&from)
+/// lists, code and emphasis, a duplicate ID, an unknown step in `after`, or an unsupported format.
+pub fn load_all(file: &str, text: &str, shared: (&str, &str)) -> Result<Vec<Authored>, LessonError> {
+    let loader = Loader { file, text };
+    let shared = Loader { file: shared.0, text: shared.1 };
+    let tree = loader.parse()?;
+    // A newer format may have different fields, so check the version before reading anything else.
+    if loader.format(&loader.deserialize(tree.clone())?)? == 1 {
+        return Ok(vec![loader.lesson(loader.deserialize(tree)?, &shared)?]);
+    }
+    let locate = |(span, message): hosts::Error| loader.error(span, message);
+    let load_for = |host| {
+        let mut tree = tree.clone();
+        hosts::resolve(tree.get_mut(), host).map_err(locate)?;
+        loader.lesson(loader.deserialize(tree)?, &shared)
+    };
+    let mut versions = Vec::new();
+    for host in hosts::described(tree.get_ref()).map_err(locate)? {
+        let is_default = versions.is_empty();
+        versions.push(load_for(host).map_err(|error| if is_default { error } else { error.on_host(host) })?);
+    }
+    Ok(versions)
 }
 
 /// Returns the digest of a text, as 8 hexadecimal digits.
@@ -129,22 +167,24 @@ struct Loader<'a> {
 }
 
 impl Loader<'_> {
-    /// Parses the text.
-    fn parse<T: serde::de::DeserializeOwned>(&self) -> Result<T, LessonError> {
-        toml::from_str(self.text).map_err(|error| {
-            let span = error.span().unwrap_or_default();
-            // The span of a missing field is its whole table.
-            let field =
-                if error.message().starts_with("missing field") { String::new() } else { self.field_at(span.start) };
-            let message = format!("{field}{}{}", error.message(), self.advice(span.start, error.message()));
-            self.error(span, message)
-        })
+    fn parse(&self) -> Result<toml::Spanned<DeTable<'_>>, LessonError> {
+        DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
     }
 
-    fn lesson(&self, from: &Loader) -> Result<Authored, LessonError> {
-        // A later format may have other fields, so its number is read first.
-        self.check_format(&self.parse()?)?;
-        let raw: RawLesson = self.parse()?;
+    fn deserialize<T: serde::de::DeserializeOwned>(&self, tree: toml::Spanned<DeTable>) -> Result<T, LessonError> {
+        T::deserialize(Deserializer::from(tree)).map_err(|error| self.toml_error(&error))
+    }
+
+    fn toml_error(&self, error: &toml::de::Error) -> LessonError {
+        let span = error.span().unwrap_or_default();
+        // The span of a missing field is its whole table.
+        let field =
+            if error.message().starts_with("missing field") { String::new() } else { self.field_at(span.start) };
+        let message = format!("{field}{}{}", error.message(), self.advice(span.start, error.message()));
+        self.error(span, message)
+    }
+
+    fn lesson(&self, raw: RawLesson, from: &Loader) -> Result<Authored, LessonError> {
         self.check(&raw)?;
         let taken = self.taken(&raw, from)?;
         let known: BTreeSet<&str> = raw.steps.iter().map(|step| step.id.get_ref().as_str()).collect();
@@ -219,7 +259,7 @@ impl Loader<'_> {
 
     /// Returns the shared notes and situations that a lesson names, in the order of the shared file.
     fn taken(&self, raw: &RawLesson, from: &Loader) -> Result<RawShared, LessonError> {
-        let mut shared: RawShared = from.parse()?;
+        let mut shared: RawShared = from.deserialize(from.parse()?)?;
         let ids = || {
             let situations = shared.situations.iter().map(|one| one.id.get_ref());
             situations.chain(shared.coach.iter().map(|one| one.id.get_ref()))
@@ -257,14 +297,15 @@ impl Loader<'_> {
         }
     }
 
-    fn check_format(&self, RawFormat { format }: &RawFormat) -> Result<(), LessonError> {
-        match format.as_ref().map(|format| (*format.get_ref(), format.span())) {
-            Some((FORMAT, _)) => Ok(()),
-            Some((other, span)) => {
-                Err(self.error(span, format!("format: this program reads format {FORMAT}, not {other}")))
-            }
-            None => {
-                Err(self.error(0..0, format!("format: missing; a lesson of HSM Dojo begins with format = {FORMAT}")))
+    fn format(&self, RawFormat { format }: &RawFormat) -> Result<u32, LessonError> {
+        let Some(format) = format else {
+            return Err(self.error(0..0, format!("format: missing; start the file with format = {FORMAT}")));
+        };
+        match *format.get_ref() {
+            version @ 1..=FORMAT => Ok(version),
+            other => {
+                let message = format!("format: this version of HSM Dojo reads formats 1 to {FORMAT}, not {other}");
+                Err(self.error(format.span(), message))
             }
         }
     }
@@ -273,7 +314,7 @@ impl Loader<'_> {
         if let Some(route) = raw.routes.iter().find(|route| route.get_ref().lines.is_empty()) {
             return Err(self.error(route.span(), "routes.lines: at least one line".into()));
         }
-        if !matches!(raw.host.get_ref().as_str(), "linux" | "windows") {
+        if !hosts::HOSTS.contains(&raw.host.get_ref().as_str()) {
             return Err(self.error(raw.host.span(), "host: linux or windows".into()));
         }
         if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both" | "none") {
@@ -437,7 +478,7 @@ impl Loader<'_> {
         let start = self.text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |newline| newline + 1);
         let line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
         let key = line.split_once('=').map_or("", |(key, _)| key.trim());
-        let is_key = !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
+        let is_key = !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "_-.".contains(c));
         if is_key { format!("{key}: ") } else { String::new() }
     }
 

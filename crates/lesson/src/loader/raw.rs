@@ -24,7 +24,7 @@ impl<T> Deref for Spanned<T> {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(title = "Lesson"))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawLesson {
-    /// Version of the format: 1.
+    /// The format version: 2, or 1 for a file without per-host overrides.
     #[allow(dead_code, reason = "`RawFormat` reads it")]
     pub format: u32,
     /// A short name.

@@ -4,7 +4,10 @@ use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
 
-use super::raw::{RawGoal, RawLesson, Spanned};
+use super::{
+    hosts::{FIXED_FIELDS, HOSTS},
+    raw::{RawGoal, RawLesson, Spanned},
+};
 use crate::{
     EVENTS, FACTS,
     events::{AUDIT_FIELDS, ORIGIN_FIELDS},
@@ -12,7 +15,43 @@ use crate::{
 
 /// Returns the schema, in the draft that editors for TOML know.
 pub fn schema() -> Schema {
-    SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>()
+    let mut schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>();
+    for entry in ["RawChange", "RawStep", "RawSituation", "RawNote", "RawRoute"] {
+        let only = json_schema!({ "description": "Includes this entry on one host only.", "enum": HOSTS });
+        add_host_fields(&mut schema, &format!("/definitions/{entry}/properties"), ("only", only));
+    }
+    let vars = json_schema!({
+        "description": "Strings that differ between hosts. Write `{{name}}` in any string to use one.",
+        "type": "object",
+        "additionalProperties": {
+            "type": "object",
+            "propertyNames": { "enum": HOSTS },
+            "additionalProperties": { "type": "string" },
+        },
+    });
+    add_host_fields(&mut schema, "/properties", ("vars", vars));
+    schema
+}
+
+/// Adds the override tables and one `extra` field to the properties at `pointer`. The loader removes these fields
+/// before it deserializes a lesson, so they can't be derived from its types.
+fn add_host_fields(schema: &mut Schema, pointer: &str, extra: (&str, Schema)) {
+    let properties = schema.pointer_mut(pointer).and_then(|value| value.as_object_mut());
+    let properties = properties.expect("the loader's types define these properties");
+    let mut overrides = json_schema!({});
+    for name in properties.keys().filter(|name| !FIXED_FIELDS.contains(&name.as_str())) {
+        overrides.insert(name.clone(), json_schema!({ "$ref": format!("#{pointer}/{name}") }).into());
+    }
+    for host in HOSTS {
+        let table = json_schema!({
+            "description": format!("Fields that have a different value when the host is `{host}`."),
+            "type": "object",
+            "properties": overrides,
+            "additionalProperties": false,
+        });
+        properties.insert(host.to_owned(), table.into());
+    }
+    properties.insert(extra.0.to_owned(), extra.1.into());
 }
 
 impl<T: JsonSchema> JsonSchema for Spanned<T> {

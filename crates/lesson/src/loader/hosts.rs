@@ -1,0 +1,186 @@
+//! Per-host overrides, which let one format 2 file describe a lesson for both Linux and Windows.
+//!
+//! [`resolve`] turns such a file into the plain lesson for one host. It works on the parsed TOML tree, so every value
+//! keeps its position in the file for error messages. There are three mechanisms:
+//!
+//! - A `linux` or `windows` table replaces the fields next to it on that host.
+//! - `only = "windows"` leaves a list entry out on the other host.
+//! - `{{name}}` in a string expands to the host's value of `name` in the `vars` table.
+
+use std::{borrow::Cow, collections::BTreeMap, ops::Range};
+
+use toml::{
+    Spanned,
+    de::{DeArray, DeTable, DeValue},
+};
+
+/// The operating systems that a lesson can run on.
+pub(super) const HOSTS: [&str; 2] = ["linux", "windows"];
+
+/// The lists whose entries can have overrides and `only`.
+const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
+
+/// Fields that determine how overrides apply, and so can't be overridden themselves.
+pub(super) const FIXED_FIELDS: [&str; 4] = ["format", "host", "vars", "only"];
+
+/// Bytes that variables may add to a lesson. Without a limit, a small file could expand to gigabytes.
+const EXPANSION_MAX: usize = 500_000;
+
+/// An error message and the part of the file that it's about.
+pub(super) type Error = (Range<usize>, String);
+
+/// Lists the hosts that a file describes: its `host` first, then the other one if the file has a table for it.
+pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
+    let field = lesson.get("host").ok_or((0..0, "missing field `host`".to_owned()))?;
+    let default = host_named(field, "host")?;
+    let others = HOSTS.into_iter().filter(|host| *host != default && lesson.contains_key(*host));
+    Ok([default].into_iter().chain(others).collect())
+}
+
+/// Rewrites `lesson` as the plain lesson for `host`, which must be one of the hosts it [describes](described).
+pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Error> {
+    let hosts = described(lesson)?;
+    let mut variables = Variables::take(lesson, host)?;
+    apply_overrides(lesson, host, &hosts)?;
+    if let Some(field) = lesson.get_mut("host") {
+        *field.get_mut() = DeValue::String(host.into());
+    }
+    for name in LISTS {
+        if let Some(DeValue::Array(entries)) = lesson.get_mut(name).map(Spanned::get_mut) {
+            resolve_entries(entries, host, &hosts)?;
+        }
+    }
+    lesson.iter_mut().try_for_each(|(_, value)| variables.expand(value))
+}
+
+fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<(), Error> {
+    for mut entry in std::mem::replace(entries, DeArray::new()) {
+        if let DeValue::Table(table) = entry.get_mut() {
+            if let Some(field) = table.remove("only") {
+                let only = host_named(&field, "only")?;
+                require_described(only, hosts, field.span())?;
+                if only != host {
+                    continue;
+                }
+            }
+            apply_overrides(table, host, hosts)?;
+        }
+        entries.push(entry);
+    }
+    Ok(())
+}
+
+/// Removes the host tables from `table` and copies the fields of the one for `host` over their defaults.
+fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<(), Error> {
+    let overrides = HOSTS.map(|name| table.remove(name).map(|value| (name, value)));
+    for (name, value) in overrides.into_iter().flatten() {
+        let span = value.span();
+        require_described(name, hosts, span.clone())?;
+        let DeValue::Table(fields) = value.into_inner() else {
+            return Err((span, format!("{name}: must be a table of the fields that differ on this host")));
+        };
+        for (key, value) in fields {
+            if FIXED_FIELDS.contains(&key.get_ref().as_ref()) {
+                return Err((key.span(), format!("{name}.{}: this field can't be overridden", key.get_ref())));
+            }
+            if name == host {
+                table.insert(key, value);
+            }
+        }
+    }
+    Ok(())
+}
+
+fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Error> {
+    let host = HOSTS.into_iter().find(|host| value.get_ref().as_str() == Some(host));
+    host.ok_or_else(|| (value.span(), format!("{field}: must be linux or windows")))
+}
+
+/// Rejects text for a host that the lesson doesn't run on, which would otherwise be silently ignored.
+fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
+    if hosts.contains(&host) {
+        return Ok(());
+    }
+    Err((span, format!("{host}: the lesson has no version for this host; add a top-level [{host}] table")))
+}
+
+/// The values of `vars` for one host.
+struct Variables {
+    host: &'static str,
+    /// `None` for a variable that has no value on this host, which is an error only if the host uses it.
+    values: BTreeMap<String, Option<String>>,
+    expanded_bytes: usize,
+}
+
+impl Variables {
+    /// Removes the `vars` table from `lesson` and keeps the values for `host`.
+    fn take(lesson: &mut DeTable, host: &'static str) -> Result<Self, Error> {
+        let mut variables = Self { host, values: BTreeMap::new(), expanded_bytes: 0 };
+        let Some(vars) = lesson.remove("vars") else { return Ok(variables) };
+        let table = vars.get_ref().as_table().ok_or((vars.span(), "vars: must be a table".to_owned()))?;
+        for (key, value) in table {
+            let name = key.get_ref();
+            if !is_variable_name(name) {
+                return Err((key.span(), format!("vars.{name}: use only letters, digits, - and _ in the name")));
+            }
+            let Some(by_host) = value.get_ref().as_table().filter(|table| has_one_string_per_host(table)) else {
+                let example = r#"{ linux = "...", windows = "..." }"#;
+                return Err((value.span(), format!("vars.{name}: must have a string for each host, as in {example}")));
+            };
+            let text = by_host.get(host).and_then(|text| text.get_ref().as_str());
+            variables.values.insert(name.to_string(), text.map(str::to_owned));
+        }
+        Ok(variables)
+    }
+
+    /// Expands the variables in every string inside `value`.
+    fn expand(&mut self, value: &mut Spanned<DeValue>) -> Result<(), Error> {
+        let span = value.span();
+        match value.get_mut() {
+            DeValue::String(text) => {
+                *text = Cow::Owned(self.expand_text(text).map_err(|message| (span, message))?);
+                Ok(())
+            }
+            DeValue::Array(items) => items.iter_mut().try_for_each(|item| self.expand(item)),
+            DeValue::Table(fields) => fields.iter_mut().try_for_each(|(_, field)| self.expand(field)),
+            _ => Ok(()),
+        }
+    }
+
+    fn expand_text(&mut self, text: &str) -> Result<String, String> {
+        let mut expanded = String::new();
+        for piece in text.split_inclusive("}}") {
+            let reference = piece.strip_suffix("}}").and_then(|piece| piece.rsplit_once("{{"));
+            match reference.filter(|(_, name)| is_variable_name(name)) {
+                Some((before, name)) => {
+                    expanded.push_str(before);
+                    expanded.push_str(self.value(name)?);
+                }
+                None => expanded.push_str(piece),
+            }
+        }
+        Ok(expanded)
+    }
+
+    /// Looks up a variable and counts its value toward [`EXPANSION_MAX`].
+    fn value(&mut self, name: &str) -> Result<&str, String> {
+        let value = match self.values.get(name) {
+            Some(Some(value)) => value,
+            Some(None) => return Err(format!("vars.{name}: has no value for {}", self.host)),
+            None => return Err(format!("vars: there's no variable named {name}")),
+        };
+        self.expanded_bytes += value.len();
+        if self.expanded_bytes > EXPANSION_MAX {
+            return Err(format!("vars: the variables expand to more than {} KB", EXPANSION_MAX / 1_000));
+        }
+        Ok(value)
+    }
+}
+
+fn has_one_string_per_host(table: &DeTable) -> bool {
+    table.iter().all(|(host, text)| HOSTS.contains(&host.get_ref().as_ref()) && text.get_ref().is_str())
+}
+
+fn is_variable_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
+}
