@@ -1,6 +1,9 @@
 //! What a result says of one attempt.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use crate::{
     course::{Counter, Lesson},
@@ -33,6 +36,20 @@ pub struct Claim {
     pub checked_early: usize,
     /// The mistakes that the coach knows.
     pub mistakes: Vec<Mistake>,
+    /// The IDs behind the titles and sentences above. Results from the first release don't have them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ids: Option<ClaimIds>,
+}
+
+/// The steps and coach notes in a [`Claim`], identified in a way that survives rewording the lesson.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimIds {
+    /// The first required step that wasn't completed.
+    pub stopped_at: Option<String>,
+    /// The steps where the learner used `Show me`.
+    pub shown: Vec<String>,
+    /// How often each coach note that counts as a mistake appeared.
+    pub mistakes: BTreeMap<String, usize>,
 }
 
 /// A kind of mistake.
@@ -49,15 +66,23 @@ impl Claim {
     pub fn of(lesson: &Lesson, Outcome { tally, done, .. }: &Outcome) -> Self {
         let needed = lesson.steps.iter().filter(|step| !step.optional);
         // An undo after the end does not take the end back.
-        let mut open = needed.clone().filter(|step| !done.contains(&step.id) && tally.of(Counter::Closed) == 0);
+        let open = needed.clone().filter(|step| !done.contains(&step.id) && tally.of(Counter::Closed) == 0);
         let shown = lesson.steps.iter().filter(|step| tally.of(Counter::Shown(&step.id)) > 0);
         let mistakes = view::mistakes(lesson, tally).into_iter().map(|(teaches, times)| Mistake { teaches, times });
         let (steps, missed) = (needed.count(), open.clone().count());
+        let stopped_at = open.clone().next();
+        let notes = lesson.coach.iter().filter(|note| note.teaches.is_some());
+        let notes = notes.map(|note| (note.id.clone(), tally.of(Counter::Note(&note.id))));
+        let ids = ClaimIds {
+            stopped_at: stopped_at.map(|step| step.id.clone()),
+            shown: shown.clone().map(|step| step.id.clone()).collect(),
+            mistakes: notes.filter(|(_, times)| *times > 0).collect(),
+        };
         Self {
             complete: missed == 0,
             reached: steps - missed,
             steps,
-            stopped_at: open.next().map(|step| step.title.clone()),
+            stopped_at: stopped_at.map(|step| step.title.clone()),
             seconds: tally.of(Counter::Millis) / 1_000,
             commands: tally.of(Counter::Commands),
             hints: tally.of(Counter::Hints),
@@ -65,7 +90,36 @@ impl Claim {
             undone: tally.of(Counter::TakenBack),
             checked_early: tally.of(Counter::Checks),
             mistakes: mistakes.collect(),
+            ids: Some(ids),
         }
+    }
+
+    /// Describes the first way in which a replay contradicts this claim.
+    ///
+    /// Wording is never compared, because a lesson may have been reworded since the result was saved. A claim without
+    /// IDs is compared on completion and counts alone.
+    pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
+        let mut fields = self.comparable().into_iter().zip(replayed.comparable());
+        let ((name, claimed), (_, found)) = fields.find(|(claimed, found)| claimed != found)?;
+        Some(format!("{name}: the file says {claimed}, but the replay gives {found}"))
+    }
+
+    /// Lists the values that don't depend on wording, by field name. The IDs come last, if there are any.
+    fn comparable(&self) -> Vec<(&'static str, Value)> {
+        let mut fields = vec![
+            ("complete", json!(self.complete)),
+            ("reached", json!(self.reached)),
+            ("steps", json!(self.steps)),
+            ("seconds", json!(self.seconds)),
+            ("commands", json!(self.commands)),
+            ("hints", json!(self.hints)),
+            ("shown", json!(self.shown.len())),
+            ("undone", json!(self.undone)),
+            ("checked_early", json!(self.checked_early)),
+            ("mistakes", json!(self.mistake_count())),
+        ];
+        fields.extend(self.ids.as_ref().map(|ids| ("ids", json!(ids))));
+        fields
     }
 
     /// Returns how far the attempt has come, in a few words.

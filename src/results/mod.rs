@@ -11,12 +11,12 @@ mod seal;
 mod spreadsheet;
 mod verify;
 
-pub use claim::{Claim, Mistake};
+pub use claim::{Claim, ClaimIds, Mistake};
 pub use class::{Checked, Class, Common, Row};
 pub use file::{Dated, Entry, NAME_MAX, Opened, ResultFile, VERSION, typed_lines};
 pub use remarks::remarks;
 pub use seal::sealed;
 pub use spreadsheet::csv;
+pub use verify::{LIMITS, Runner, Verdict, check, verify};
 #[cfg(not(target_arch = "wasm32"))]
-pub use verify::verify_now;
-pub use verify::{LIMITS, Runner, Verdict, verify};
+pub use verify::{check_now, verify_now};

@@ -54,6 +54,8 @@ fn short(all: &str, place: &Place) -> String {
 }
 
 /// Returns the places of a result: each field, and in an attempt each count and each input.
+///
+/// The names are hashed into the seal, so rewording one would make every saved result look edited.
 fn places(tree: &Value) -> Vec<Place> {
     let mut places = Vec::new();
     for (name, value) in fields(tree).into_iter().filter(|(name, _)| ![SEAL, "version", "attempts"].contains(name)) {

@@ -4,12 +4,11 @@ use std::{fmt, rc::Rc};
 
 use dojo_base::{
     crypto::{Job, JobOutput},
-    saved,
     text::visible,
 };
 use dojo_cluster::assets::Certificates;
 
-use super::{Claim, Entry, Opened, ResultFile, VERSION};
+use super::{Checked, Claim, Entry, Opened, ResultFile, VERSION};
 use crate::{
     course::{Exercise, Lesson},
     lab::{Attempt, Done, FIRST_TERMINAL, Lab, Start},
@@ -55,7 +54,18 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Returns it in a word or two.
+    /// Returns the label to show to people.
+    pub const fn label(&self) -> &'static str {
+        match self {
+            Self::Follows(_) => "Verified",
+            Self::Edited(_) => "Edited",
+            Self::DoesNotFollow(_) => "Failed verification",
+            Self::OtherVersion(_) => "Different version",
+            Self::NotReplayed(_) => "Not replayed",
+        }
+    }
+
+    /// Returns the value used in JSON and CSV. Scripts depend on these, so they never change.
     pub const fn word(&self) -> &'static str {
         match self {
             Self::Follows(_) => "follows",
@@ -88,22 +98,34 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// Checks a result. `lesson` is that of its exercise in the catalogue, if there is one.
+/// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
 pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
-    let Opened { result, changed } = opened;
-    if let Some(place) = changed {
-        return Verdict::Edited(place.clone());
-    }
+    check(String::new(), opened.clone(), lesson, runner).await.verdict
+}
+
+/// Verifies the result that was read from `file`, and updates its wording to match the lesson.
+///
+/// Verification ignores titles and sentences, so the ones in the file can't be trusted. Replacing them also lets a
+/// class report group the same mistake across results that were saved before and after a lesson was reworded.
+pub async fn check(file: String, opened: Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Checked {
+    let Opened { mut result, changed } = opened;
+    let verdict = match changed {
+        Some(place) => Verdict::Edited(place),
+        None => replay_attempts(&mut result, lesson, runner).await,
+    };
+    Checked { file, result, verdict }
+}
+
+/// Replays every attempt, replacing each confirmed claim with the one from its replay.
+async fn replay_attempts(result: &mut ResultFile, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
     let lesson = result.own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
-    let Some(lesson) = lesson.filter(|lesson| (&lesson.id, &lesson.title) == (&result.exercise, &result.title)) else {
+    let Some(lesson) = lesson.filter(|lesson| lesson.id == result.exercise) else {
         return match result.version == VERSION {
-            true => Verdict::DoesNotFollow(format!(
-                "exercise: there is no {} with the title {:?}",
-                result.exercise, result.title
-            )),
+            true => Verdict::DoesNotFollow(format!("exercise: there's no exercise with the ID {}", result.exercise)),
             false => Verdict::OtherVersion(result.version.clone()),
         };
     };
+    result.title.clone_from(&lesson.title);
     let work = result
         .attempts
         .iter()
@@ -112,9 +134,10 @@ pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut im
         return Verdict::NotReplayed(format!("its attempts have more than {WORK_MAX} inputs"));
     }
     let mut verdict = Verdict::Follows(Vec::new());
-    for (index, entry) in result.attempts.iter().enumerate() {
+    for index in 0..result.attempts.len() {
+        let entry = &result.attempts[index];
         let (number, counts) = (index + 1, result.counting() == Some(index));
-        // Another version may word or simulate in another way, so a difference says nothing.
+        // Another version may simulate differently, so a mismatch isn't evidence of forgery.
         let other = [&result.version, &entry.version].into_iter().find(|version| *version != VERSION);
         // What keeps another attempt from being checked is a remark.
         let replayed = match entry.gap() {
@@ -123,7 +146,12 @@ pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut im
             None => replay(result, entry, &lesson, runner).await,
         };
         match (replayed, other) {
-            (Ok(lab), _) if counts && !entry.claim.complete => verdict = Verdict::Follows(lacks(lab)),
+            (Ok((lab, claim)), _) => {
+                if counts && !claim.complete {
+                    verdict = Verdict::Follows(lacks(lab));
+                }
+                result.attempts[index].claim = claim;
+            }
             (Err(Stop::NotReplayed(why)), _) => return Verdict::NotReplayed(format!("attempt {number} {why}")),
             (Err(Stop::Differs(how)), None) => return Verdict::DoesNotFollow(format!("attempt {number}, {how}")),
             (Err(Stop::Differs(_)), Some(other)) if counts || result.version != VERSION => {
@@ -143,13 +171,13 @@ enum Stop {
     NotReplayed(&'static str),
 }
 
-/// Replays an attempt, and returns its lab at the end.
+/// Replays an attempt, and returns the final lab and the claim that the replay supports.
 async fn replay(
     result: &ResultFile,
     entry: &Entry,
     lesson: &Rc<Lesson>,
     runner: &mut impl Runner,
-) -> Result<Lab, Stop> {
+) -> Result<(Lab, Claim), Stop> {
     let mut lab =
         begin(result, &entry.start, lesson).ok_or(Stop::Differs("start: it is not that of the exercise".to_owned()))?;
     for (number, recorded) in (1..).zip(&entry.inputs) {
@@ -173,12 +201,10 @@ async fn replay(
             }
         }
     }
-    let [claimed, found] = [&entry.claim, &Claim::of(lesson, &lab.outcome())].map(saved::write_tree);
-    match claimed.as_object().into_iter().flatten().find(|(name, value)| found[name] != **value) {
-        Some((name, value)) => {
-            Err(Stop::Differs(format!("{name}: the file says {value}, and the replay gives {}", found[name])))
-        }
-        None => Ok(lab),
+    let replayed = Claim::of(lesson, &lab.outcome());
+    match entry.claim.contradiction(&replayed) {
+        Some(how) => Err(Stop::Differs(how)),
+        None => Ok((lab, replayed)),
     }
 }
 
@@ -197,9 +223,15 @@ fn lacks(lab: Lab) -> Vec<String> {
     lab.missing_parts(FIRST_TERMINAL, true).iter().map(|said| view::plain_sentence(said)).collect()
 }
 
-/// Checks a result at once. `run` does the cryptographic jobs.
+/// The blocking form of [`verify`]. `run` performs the cryptographic jobs.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn verify_now(opened: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
+    check_now(String::new(), opened.clone(), run).verdict
+}
+
+/// The blocking form of [`check`]. `run` performs the cryptographic jobs.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn check_now(file: String, opened: Opened, run: fn(&Job) -> JobOutput) -> Checked {
     use std::task::{Context, Poll, Waker};
 
     struct InPlace(Rc<Certificates>, fn(&Job) -> JobOutput);
@@ -216,8 +248,8 @@ pub fn verify_now(opened: &Opened, run: fn(&Job) -> JobOutput) -> Verdict {
 
     let lesson = crate::course::built_in(&opened.result.exercise).map(Rc::new);
     let mut runner = InPlace(Rc::new(Certificates::built_in()), run);
-    match std::pin::pin!(verify(opened, lesson, &mut runner)).poll(&mut Context::from_waker(Waker::noop())) {
-        Poll::Ready(verdict) => verdict,
+    match std::pin::pin!(check(file, opened, lesson, &mut runner)).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(checked) => checked,
         Poll::Pending => unreachable!("this runner never waits"),
     }
 }

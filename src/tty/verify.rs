@@ -35,9 +35,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     for path in request.words.iter().map(Path::new) {
         let file = path.display().to_string();
         match handed_file::read(path).and_then(|text| ResultFile::read(&text)) {
-            Ok(opened) => {
-                all.push(Checked { file, verdict: results::verify_now(&opened, dojo_jobs::run), result: opened.result })
-            }
+            Ok(opened) => all.push(results::check_now(file, opened, dojo_jobs::run)),
             Err(why) => screen::say(&shown(&format!("{file} was not checked: {why}."))),
         }
     }

@@ -328,7 +328,10 @@ fn a_claim_with_a_new_seal_is_found_by_the_replay() {
     let mut paths = Vec::new();
     leaves(&tree["attempts"][0]["claim"], "/attempts/0/claim", &mut paths);
     leaves(&tree["attempts"][1]["claim"], "/attempts/1/claim", &mut paths);
-    for path in paths.iter().filter(|path| !path.ends_with("mistakes")) {
+    // Titles and sentences aren't compared. `reworded_results` tests what happens to them.
+    let is_wording =
+        |path: &str| ["claim/stopped_at", "claim/shown/0", "/teaches"].iter().any(|end| path.ends_with(end));
+    for path in paths.iter().filter(|path| !path.ends_with("mistakes") && !is_wording(path)) {
         let mut edited = tree.clone();
         change(edited.pointer_mut(path).unwrap());
         let Verdict::DoesNotFollow(how) = verdict(&results::sealed(edited)) else { panic!("{path}") };
@@ -337,7 +340,8 @@ fn a_claim_with_a_new_seal_is_found_by_the_replay() {
     for (path, value, how) in [
         ("/attempts/1/start/preset", json!("single"), "attempt 2, start"),
         ("/attempts/1/inputs/0/input", json!("add-hsm"), "attempt 2, input 1"),
-        ("/exercise", json!("users"), "exercise"),
+        ("/exercise", json!("no-such-lesson"), "exercise"),
+        ("/exercise", json!("users"), "attempt 1, start"),
     ] {
         let mut edited = tree.clone();
         *edited.pointer_mut(path).unwrap() = value;
@@ -536,7 +540,7 @@ fn a_class_has_a_row_for_each_person_and_the_common_mistake_first() {
     let first = class.mistakes.iter().find(|common| !common.text.contains("was not finished")).unwrap();
     assert_eq!(
         (first.text.as_str(), first.people.join(" ")),
-        ("help lists the commands of the utility.", "Ann Bob Cem".to_owned())
+        ("Run help to list CMU's commands.", "Ann Bob Cem".to_owned())
     );
     assert!(
         class.remarks[0].starts_with("a2 is left out") && class.remarks[1].starts_with("Bob and Cem"),
