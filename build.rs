@@ -160,13 +160,12 @@ pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
+/// Loads a lesson. Its Linux and Windows versions share a file, which is named after the ID without the host.
 fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {
-    let file = format!("static/courses/{id}.toml");
-    let lesson = loader::load(&file, &fs::read_to_string(&file)?, (SHARED, &fs::read_to_string(SHARED)?))?.lesson;
-    match lesson.id == id {
-        true => Ok(lesson),
-        false => Err(format!("{file}: id: must be {id}, as the file is called").into()),
-    }
+    let file = format!("static/courses/{}.toml", id.trim_end_matches("-linux").trim_end_matches("-windows"));
+    let versions = loader::load_all(&file, &fs::read_to_string(&file)?, (SHARED, &fs::read_to_string(SHARED)?))?;
+    let lesson = versions.into_iter().map(|version| version.lesson).find(|lesson| lesson.id == id);
+    Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
 }
 
 /// Returns what the catalogue says of a lesson, as Rust.

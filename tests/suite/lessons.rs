@@ -218,7 +218,8 @@ fn the_solutions_reach_every_goal_in_order() {
 fn assert_passed(part: fn(&mut Trial)) {
     let mut flaws = Flaws::default();
     for id in ids() {
-        let written = authoring::load(&id, &text(&id)).unwrap();
+        let versions = authoring::load_all(&id, &text(&id)).unwrap();
+        let written = versions.into_iter().find(|version| version.authored.lesson.id == id).unwrap();
         let mut trial = Trial::new(&written, Some(Certificates::built_in().into()), Some(support::run_job));
         trial.with_shared = true;
         part(&mut trial);
@@ -600,9 +601,9 @@ fn loader_errors_name_file_line_and_field() {
     for (from, to, line, field) in [
         ("minutes = 10", "minutes = \"ten\"", line_of("minutes"), "minutes"),
         ("audience =", "audiense =", line_of("audience"), "audiense"),
-        ("format = 1", "format = 2", line_of("format"), "format"),
+        ("format = 2", "format = 3", line_of("format"), "format"),
         ("host = \"linux\"", "host = \"beos\"", line_of("host"), "host"),
-        ("title = \"Quit\"", "title = \" \"", line_of("title = \"Quit\""), "steps.title"),
+        ("id = \"quit\"\ntitle =", "id = \"quit\"\ntitle = \" \" #", line_of("id = \"quit\"") + 1, "steps.title"),
         ("id = \"quit\"", "id = \"prove\"", line_of("id = \"prove\""), "steps.id"),
         (
             "after = \"change-password\"",
@@ -612,8 +613,8 @@ fn loader_errors_name_file_line_and_field() {
         ),
         ("event = \"connected\"", "evnt = \"connected\"", line_of("goal = { event = \"connected\""), "a goal"),
         ("solution = [\"quit\"]", "solution = []", line_of("solution = [\"quit\"]"), "solution"),
-        ("Leave the utility", "# Leave", line_of("text = \"Leave"), "steps.text"),
-        ("irreversible = \"There", "irreversible = \" \" #", line_of("irreversible ="), "steps.irreversible"),
+        ("\ntext = \"\"\"\n", "\ntext = \"\"\"\n# ", line_of("text = \"\"\""), "text"),
+        ("irreversible =", "irreversible = \" \" #", line_of("irreversible ="), "steps.irreversible"),
         ("id = \"in-the-shell\"", "id = \"locked\"", line_of("id = \"in-the-shell\""), "situations.id"),
         (
             "steps = [\"change-password\"]",

@@ -45,13 +45,14 @@ fn lesson(start: &Start) -> Option<Rc<Lesson>> {
 pub fn authored(id: &str) -> Option<Authored> {
     let text = course_file(id)?;
     let shared = course_file("shared")?;
-    let loaded = loader::load(&format!("{id}.toml"), &text, ("shared.toml", &shared));
-    Some(loaded.unwrap_or_else(|error| panic!("{error}")))
+    let loaded = loader::load_all(&format!("{id}.toml"), &text, ("shared.toml", &shared));
+    loaded.unwrap_or_else(|error| panic!("{error}")).into_iter().find(|version| version.lesson.id == id)
 }
 
-/// The text of a file of `static/courses`.
+/// Reads the file in `static/courses` that defines a lesson. Its Linux and Windows versions share one file.
 pub fn course_file(id: &str) -> Option<String> {
-    std::fs::read_to_string(format!("{}/static/courses/{id}.toml", env!("CARGO_MANIFEST_DIR"))).ok()
+    let name = id.trim_end_matches("-linux").trim_end_matches("-windows");
+    std::fs::read_to_string(format!("{}/static/courses/{name}.toml", env!("CARGO_MANIFEST_DIR"))).ok()
 }
 
 /// Opens a saved lab with its lesson.
