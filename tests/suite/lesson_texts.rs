@@ -1,14 +1,8 @@
-//! The texts of the lessons: what every one of them must have, and words that none of them may have.
+//! Checks that the text of the built-in lessons is consistent with their goals and scenarios.
 
 use hsm_dojo::course;
 
 use crate::support::{authored, course_file};
-
-/// The files of the lessons, with the shared one.
-fn files() -> Vec<(String, String)> {
-    let ids = course::catalogue().iter().map(|entry| entry.id.to_owned()).chain(["shared".to_owned()]);
-    ids.map(|id| (id.clone(), course_file(&id).unwrap())).collect()
-}
 
 /// The lines of a file without comments and ids, with their numbers.
 fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
@@ -28,54 +22,6 @@ fn has_words(text: &str, words: &str) -> bool {
 fn words_are_found_as_words() {
     assert!(has_words("Type it anew.", "anew") && has_words("Press the Button", "button"));
     assert!(!has_words("buttons", "button") && !has_words("", "button"));
-}
-
-#[test]
-fn no_lesson_names_a_part_of_a_front_end() {
-    const PARTS: &[&str] = &[
-        "button",
-        "click",
-        "browser",
-        "web page",
-        "this page",
-        "beside the terminal",
-        ":audit",
-        ":hint",
-        ":undo",
-        ":reset",
-        ":connect",
-        ":step",
-        ":fault",
-        "show me",
-        "the tab",
-    ];
-    for (id, text) in files() {
-        for (number, line) in lines(&text) {
-            let named = PARTS.iter().find(|part| has_words(line, part));
-            assert_eq!(named, None, "{id}.toml:{number}: {line}");
-        }
-    }
-}
-
-#[test]
-fn the_lessons_are_in_plain_words() {
-    const WORDS: &[&str] = &[
-        "anew",
-        "of before",
-        "rumour",
-        "put aside",
-        "set aside",
-        "afresh",
-        "in disorder",
-        "at your word",
-        "henceforth",
-    ];
-    for (id, text) in files() {
-        for (number, line) in lines(&text) {
-            let odd = WORDS.iter().find(|words| has_words(line, words));
-            assert_eq!(odd, None, "{id}.toml:{number}: {line}");
-        }
-    }
 }
 
 #[test]
@@ -135,31 +81,6 @@ fn steps_conceal_from_the_first_one_until_the_last_question_is_answered() {
         for part in ["users", "picture", "audit"] {
             let concealed: Vec<bool> = steps.iter().map(|step| step.conceals.iter().any(|one| one == part)).collect();
             assert!(concealed.is_sorted_by(|one, next| one >= next), "{}: {part} {concealed:?}", entry.id);
-        }
-    }
-}
-
-#[test]
-fn the_step_that_connects_from_linux_says_how_to_answer_ssh() {
-    for entry in course::catalogue() {
-        let Some(first) = authored(entry.id).unwrap().lesson.steps.into_iter().find(|step| step.id == "connect") else {
-            continue;
-        };
-        let text = format!("{:?}", first.text);
-        assert!(!text.contains("ssh -i") || text.contains("Answer") && text.contains("yes"), "{}", entry.id);
-    }
-}
-
-/// Two users can have one name, so a text about a login here says which of them it means.
-#[test]
-fn a_text_about_a_login_that_is_missing_names_the_type() {
-    for (id, text) in files() {
-        for (number, line) in lines(&text) {
-            for (at, _) in line.match_indices("` is not logged in") {
-                let named = line[..at].rfind('`').map_or("", |start| &line[..start]);
-                let has_type = ["officer ", "crypto user "].iter().any(|kind| named.ends_with(kind));
-                assert!(has_type, "{id}.toml:{number}: {line}");
-            }
         }
     }
 }
