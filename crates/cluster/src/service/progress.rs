@@ -32,7 +32,7 @@ pub const QUERY_MICROS: u64 = 110 * SECOND;
 pub struct Pending {
     /// When it is done.
     pub due: LabTime,
-    /// What is so then, such as `The HSM is ready`.
+    /// What will happen, such as `The HSM will be ready`.
     pub result: &'static str,
 }
 
@@ -40,13 +40,13 @@ impl Record {
     /// Returns its change that is done first. `cluster` is its own, wherever that is kept.
     pub fn pending(&self, cluster: &Cluster) -> Option<Pending> {
         let result = match cluster.state() {
-            ClusterState::CreateInProgress => "The cluster is created",
-            ClusterState::InitializeInProgress => "The cluster is initialized",
-            _ => "The cluster is deleted",
+            ClusterState::CreateInProgress => "The cluster will be created",
+            ClusterState::InitializeInProgress => "The cluster will be initialized",
+            _ => "The cluster will be deleted",
         };
         let of_hsms = self.slots.iter().filter_map(|slot| match slot.phase {
-            Phase::Creating(due) => Some(Pending { due, result: "The HSM is ready" }),
-            Phase::Deleting(due) => Some(Pending { due, result: "The HSM is deleted" }),
+            Phase::Creating(due) => Some(Pending { due, result: "The HSM will be ready" }),
+            Phase::Deleting(due) => Some(Pending { due, result: "The HSM will be deleted" }),
             Phase::Unclaimed | Phase::Degraded => None,
         });
         of_hsms.chain(self.due.map(|due| Pending { due, result })).min()
