@@ -114,7 +114,7 @@ fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
     let outcome = run(native.utility(CONFIG), format!("server 0\n{lines}getCert no/folder.crt 1\ngetCert . 1\nquit\n"));
     assert_eq!(outcome.out.matches("getCert Success\n").count(), 5, "{}", outcome.out);
     assert!(outcome.out.contains("Failed to open no/folder.crt\n") && outcome.out.contains("Failed to open .\n"));
-    assert!(outcome.words.contains("no/folder.crt on this machine cannot be written: "), "{}", outcome.words);
+    assert!(outcome.words.contains("Can't write to no/folder.crt on this computer: "), "{}", outcome.words);
     let world = Preset::Activation.world(Flavour::Linux, 1);
     for kind in KINDS {
         let saved = fs::read_to_string(native.path(&format!("{kind}.crt"))).unwrap();

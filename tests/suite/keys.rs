@@ -595,9 +595,9 @@ fn the_tab_and_the_picture_tell_who_has_a_key_and_where() {
         let row = rows.iter().find(|row| row.key.label == label).unwrap();
         format!("{}; {}; {}; {}; {}; {}", row.handle, row.kind, row.uses.join(" "), row.leaves, row.place, row.is_odd)
     };
-    assert_eq!(told("payments"), "11 (0xb); secp256r1, private; sign; never leaves; on both HSMs; false");
+    assert_eq!(told("payments"), "11 (0xb); secp256r1, private; sign; not extractable; on both HSMs; false");
     assert_eq!(told("statements-public"), "8 (0x8); RSA 2048, public; verify wrap; ; on both HSMs; false");
-    assert_eq!(told("half"), "16 (0x10); AES 128; encrypt decrypt wrap unwrap; may leave; on 10.0.1.10 only; true");
+    assert_eq!(told("half"), "16 (0x10); AES 128; encrypt decrypt wrap unwrap; extractable; on 10.0.1.10 only; true");
     for wide in [false, true] {
         let cards = view::picture(&shell.0.lab, wide).cards;
         let lines: Vec<_> = cards

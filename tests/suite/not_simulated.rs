@@ -138,7 +138,7 @@ fn every_kind_of_unsupported_call_is_recorded() {
             let native = Native::installed("--preset keys");
             native.ok(&format!("export HSM_DOJO_STATE=w.json; HSM_DOJO_STRICT={strict} {call} 2>/dev/null || true"));
             let checked = native.bash("hsm-dojo check w.json all-simulated");
-            assert_eq!(checked.out, "does not hold: all-simulated\n", "{call}");
+            assert_eq!(checked.out, "check failed: all-simulated\n", "{call}");
             assert_eq!(checked.status, Some(1), "{call}");
             assert!(checked.words.starts_with("hsm-dojo: 1 call wasn't simulated"), "{call}: {}", checked.words);
             assert!(checked.words.contains(listed), "{call}: {}", checked.words);

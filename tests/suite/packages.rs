@@ -87,8 +87,8 @@ fn the_same_page_gives_the_same_bytes() {
 #[test]
 fn an_unknown_lesson_and_another_page_are_refused() {
     for (page, lesson, why) in [
-        (PAGE, vec!["no-such-lesson"], "there is no lesson no-such-lesson"),
-        ("<html>", vec![], "the page should have connect-src 'none' once"),
+        (PAGE, vec!["no-such-lesson"], "unknown lesson no-such-lesson"),
+        ("<html>", vec![], "expected exactly one occurrence of connect-src 'none' in the page"),
     ] {
         let (_, output) = package(page, &lesson);
         assert!(!output.status.success());

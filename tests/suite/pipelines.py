@@ -108,7 +108,7 @@ class Pipelines(unittest.TestCase):
         self.run_dojo("--state", "world", "cli", "interactive", input=later)
         os.symlink(PROGRAM, os.path.join(self.folder, "bin/pkpspeed"))
         child = self.spawn("bin/pkpspeed")
-        child.expect_exact("pkpspeed is a link to hsm-dojo.")
+        child.expect_exact("pkpspeed is a link to hsm-dojo, but")
         self.assert_ended(child, 69)
 
     def test_a_configuration_of_the_machine_decides_what_it_may(self):

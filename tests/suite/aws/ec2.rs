@@ -109,7 +109,11 @@ fn a_rejected_rule_or_group_list_is_explained() {
     let mut shell = Shell::empty();
     let modify = "aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d";
     for (line, message, cause) in [
-        (format!("{AUTHORIZE} --protocol tcp --port 90-80 --cidr 10.0.0.0/8"), "'90-80'", "lower port: 80-90"),
+        (
+            format!("{AUTHORIZE} --protocol tcp --port 90-80 --cidr 10.0.0.0/8"),
+            "'90-80'",
+            "lower port first in a port range: 80-90",
+        ),
         (format!("{AUTHORIZE} --protocol tcp --port 22"), "specify a source", "--cidr or --source-group"),
         (format!("{REVOKE} --protocol tcp --cidr 10.0.0.0/8"), "specify a port", "Add --port"),
         (format!("{AUTHORIZE} --port 22 --cidr 10.0.0.0/8"), "specify a protocol", "Add --protocol"),
