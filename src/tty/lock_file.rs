@@ -1,8 +1,10 @@
-//! Lock files beside a state file. The system gives a lock back when its process ends: also when it is killed, before
-//! its parent has asked for its status, and in another container.
+//! Lock files that sit next to a state file.
 //!
-//! Each process takes the smallest free number and locks `.NAME.hsm-dojo-NUMBER`. So no process id is in a state file,
-//! and equal runs leave equal bytes.
+//! The operating system releases a lock as soon as its process exits, even if the process was killed, hasn't been
+//! reaped yet, or ran in another container.
+//!
+//! Each process takes the lowest free number and locks `.NAME.hsm-dojo-NUMBER`. This keeps process IDs out of the state
+//! file, so identical runs produce identical files.
 
 use std::{
     fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError},

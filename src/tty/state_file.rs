@@ -1,9 +1,24 @@
-//! State files: reads the two kinds, a world and a lab, locks them, and replaces them atomically. A large world is a
-//! [`Journal`], to which a save appends.
+//! Reads, locks and atomically replaces state files.
 //!
-//! A file that cannot be read as a state file is refused and left as it is, byte for byte. Processes that share a state
-//! file use a lock file beside it. Each that may hold device sessions also keeps a small file of its own locked there,
-//! so that the others know when it has ended.
+//! A state file holds either a world, which processes can share, or the lab of a lesson or drill. A large world is
+//! stored as a [`Journal`], which saves append to. A file that isn't a valid state file is rejected and left untouched.
+//! Reading and saving enforce the same limits, so anything that's saved can be opened again.
+//!
+//! # Locking
+//!
+//! Processes that share a state file coordinate through a lock file next to it. For each change, a process takes the
+//! lock, loads the world, drops the sessions of processes that have exited, applies the change, saves and unlocks. It
+//! doesn't hold the lock while it waits or accesses a real file. A lab includes its terminal, so a lab's file stays
+//! locked until the shell exits.
+//!
+//! A process that can hold HSM sessions also keeps its own small file locked, so that the others can tell when it has
+//! exited (see [`lock_file`](super::lock_file)).
+//!
+//! # Durability
+//!
+//! Saves aren't flushed to disk, because that would take longer than the command itself. A power failure can therefore
+//! leave an empty state file. The lock file distinguishes it from a new file, so it's rejected instead of
+//! reinitialized.
 
 use std::{
     cell::RefCell,

@@ -7,11 +7,15 @@
 //! | Chunk | Holds | Refers to |
 //! | --- | --- | --- |
 //! | log | 64 audit records | the log chunk before it |
-//! | user page | up to 64 users | nothing |
-//! | key page | up to 64 keys | nothing |
+//! | user page | up to 64 users with neighboring IDs | nothing |
+//! | key page | up to 64 keys with neighboring IDs | nothing |
 //! | key index | nothing else | one HSM's key pages |
-//! | backup | a cluster without its chunks | that cluster's chunks |
+//! | backup | a cluster's certificates and settings | its user pages and key index |
 //! | backup list | the ID, dates and tags of every backup | the backups |
+//!
+//! Because of this sharing, a backup of 16,666 unchanged keys adds only one small chunk. Backups stay inline as long as
+//! there are at most four and none has more than 64 users or keys. Past that point, or once an HSM has more than 64
+//! keys, a lab that's saved to a file becomes a bundle (see [`parts`](super::parts)).
 //!
 //! A [`ChunkWriter`] detaches this data from a world and returns references to it. A [`ChunkSource`], such as a
 //! [`ChunkReader`], attaches it again. A chunk's name covers the names it refers to, so references can't form a cycle.

@@ -1,4 +1,4 @@
-//! The users, keys and backups that have been read from a journal, kept as text until something uses them.
+//! Caches the users, keys and backups read from a journal. They stay unparsed until something uses them.
 
 use std::{
     cell::{Cell, RefCell},

@@ -1,4 +1,4 @@
-//! Reads a journal of format 2, whose logs have numbers in place of keys. The next save replaces it.
+//! Reads format 2 journals, which identify logs by number instead of by key. The next save converts the file.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":2}

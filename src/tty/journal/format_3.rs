@@ -1,4 +1,4 @@
-//! Reads a journal of format 3, which keeps backups inline and finds pages by position. The next save replaces it.
+//! Reads format 3 journals, which keep backups inline and locate pages by position. The next save converts the file.
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":3}

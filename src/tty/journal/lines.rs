@@ -1,4 +1,4 @@
-//! Reading and writing the individual lines of a journal.
+//! Reads and writes the individual lines of a journal.
 
 use std::{
     fs::File,

@@ -1,7 +1,8 @@
-//! The state file of a world with long audit logs, many users, many keys or many backups.
+//! The append-only state file format for large worlds.
 //!
-//! A save appends whatever has changed. Once the file has doubled in size, it's compacted: rewritten with only what the
-//! latest save needs.
+//! A world is saved as a single JSON document until an audit log reaches 64 records, an HSM has more than 64 users or
+//! keys, or its backups no longer fit inline. After that, it's a journal, and each save appends the new chunks, the
+//! rest of the world and a footer. (A lab is never a journal, and it keeps all of its audit records.)
 //!
 //! ```text
 //! {"program":"hsm-dojo","kind":"world","format":4}     the header
@@ -10,12 +11,29 @@
 //! {"devices":[...],"account":{...},"spans":[...],...}  the footer, which says which chunks belong where
 //! ```
 //!
-//! The last complete footer counts, along with the line before it and the chunks it refers to. Anything after it is
-//! left over from an interrupted save, so readers ignore it and the next save removes it.
+//! The current state is the last complete footer, along with the line before it and the chunks it refers to. Anything
+//! after it is left over from an interrupted save, so readers ignore it and the next save removes it.
 //!
-//! The footer locates the users and keys of every cluster and the list of backups, so reading them takes no search. Old
-//! audit records and the contents of backups are found by scanning the file, which a process does only if its [`Scope`]
-//! includes them.
+//! Once the file has doubled in size and grown by more than 1 MB, it's compacted. Only what the latest save needs is
+//! written to `.NAME.hsm-dojo-new`, which is then renamed over the original.
+//!
+//! # What a command reads
+//!
+//! The footer locates the users and keys of every cluster and the list of backups, so reading them doesn't require a
+//! search. Old audit records and the contents of backups are found by scanning the file, which a process does only if
+//! its [`Scope`] includes them.
+//!
+//! | Data | Read from the file | Parsed |
+//! | --- | --- | --- |
+//! | Users, and everything that isn't in a chunk | Always | Always |
+//! | Every cluster's keys, and the backup list | Always | On first use |
+//! | The contents of backups | By the shell, `audit`, and two `aws` commands (see below) | On first use |
+//! | Audit records in chunks | By the shell and `audit` | When read |
+//!
+//! The two `aws` commands are `cloudhsmv2 create-cluster` and `kms update-custom-key-store`.
+//!
+//! A chunk is checked against its digest when it's parsed. If it's corrupted, the command prints no result, saves
+//! nothing and exits with status 1. Commands that don't need that chunk keep working.
 
 mod cache;
 pub(super) mod format_2;

@@ -1,4 +1,4 @@
-//! Tests of the journal, through the state file.
+//! Tests the journal through the state file API.
 
 mod backups;
 

@@ -1,5 +1,10 @@
-//! The attempts at lessons, each in a record of its own. A record is replaced only by what goes on from it, so nothing
-//! that happens to a lab removes an attempt.
+//! Stores each attempt at a lesson in its own record.
+//!
+//! A record is only ever replaced by the same attempt with more inputs, so nothing that happens to a lab can remove an
+//! attempt. If two tabs or an older file continue the same attempt differently, both branches are kept.
+//!
+//! When a lab is opened, it's matched to its attempt by its start, clock, counts and steps. If there's no match, a new
+//! attempt begins with a gap in its inputs and can't be replayed.
 
 use std::rc::Rc;
 

@@ -1,6 +1,6 @@
-//! The browser's storage, which may be blocked or full.
+//! Wraps the browser's local storage, which may be blocked or full.
 //!
-//! `gloo-storage` panics where it is blocked.
+//! We don't use `gloo-storage` because it panics when storage is blocked.
 
 use std::{
     cell::OnceCell,

@@ -1,4 +1,6 @@
-//! The task that is being made in a sandbox. Its start has a record of its own, because it is large and changes seldom.
+//! Stores the draft of a task that is being created in a sandbox.
+//!
+//! The task's starting point has its own record because it's large and rarely changes.
 
 use dojo_base::saved::Value;
 

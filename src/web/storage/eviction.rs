@@ -1,4 +1,8 @@
-//! Which records are removed when the storage is full.
+//! Frees up space when browser storage is full.
+//!
+//! Records are removed one at a time until the write succeeds: first the undo histories and screens of other drills,
+//! then the current lab's undo history, and finally its screens. If the write still fails, they're all put back. Labs
+//! and progress are never evicted, and evicted records aren't quarantined.
 
 use super::{
     BrowserStorage, StorageError,

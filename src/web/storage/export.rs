@@ -1,7 +1,8 @@
-//! Saved work as files: plain JSON with the name of the program and the version of the format.
+//! Exports saved work as plain JSON files that include the program name and a format version.
 //!
-//! The file of one lab is the lab in one text, so that the native program opens it, with its screens added. The file of
-//! everything has the records of this browser as they are.
+//! A *lab file* is a self-contained lab with added `screens` and `attempts` fields, so the `hsm-dojo` command can open
+//! it too. A *records file* (`RecordsFile`, from "Export everything") contains this browser's records as they're
+//! stored.
 
 use dojo_base::saved;
 use serde::{Serialize, Serializer};

@@ -1,4 +1,4 @@
-//! The format version of a record.
+//! Checks a record's format version. [`dojo_base::saved`] explains when a version has to change.
 
 use dojo_base::{saved, saved::Value};
 

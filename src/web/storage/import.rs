@@ -1,4 +1,4 @@
-//! Import of files. A file may come from anywhere, so it is checked as a whole before anything changes.
+//! Imports exported files. A file could come from anywhere, so it's fully validated before anything changes.
 
 use dojo_base::{
     saved,

@@ -1,4 +1,27 @@
-//! The keys of the records.
+//! The browser storage keys.
+//!
+//! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill, task, exam or sandbox.
+//! `docs/saving.md` lists the format versions. Chunks and pieces are named by their content and have no version, and
+//! neither does `learner`.
+//!
+//! | Key | Contents | Type |
+//! | --- | --- | --- |
+//! | `lab.<name>` | A lab, or its head if it has chunks | `Saved` in `lab/save.rs`, `Head` in `lab/parts.rs` |
+//! | `trail.<name>` | Its undo history | Same as the lab |
+//! | `log.<name>.<digest>` | A chunk of either one | See `lab/chunks/` |
+//! | `screen.<name>` | Its terminal output | `SavedScreens` in `screens.rs` |
+//! | `output.<name>.<digest>` | A piece of that output | A list of `view::Block` |
+//! | `progress` | Progress in all lessons | `ProgressBook` in `progress.rs` |
+//! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `Dated` in `results/file.rs` |
+//! | `exam.<name>` | An exam's start time and status | `Sitting` in `sitting.rs` |
+//! | `own.<id>` | A task or custom lesson (also in its lab's `own` field) | `Own` in `lab/own.rs` |
+//! | `draft.<name>.text` | A task draft | `Draft` in `authoring/task.rs` |
+//! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
+//! | `platform.<name>` | What is reported to a learning platform | `Record` in `platform/record.rs` |
+//! | `learner` | The platform's learner | A digest |
+//! | `settings` | The settings | `SavedSettings` in `view/settings.rs` |
+//!
+//! [Quarantined](super::quarantine) records start with `hsm-dojo.aside.` instead.
 
 use crate::web::addresses::LabAddress;
 

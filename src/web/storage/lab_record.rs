@@ -1,4 +1,4 @@
-//! The record of a lab: its head under the lab's key, and the sealed chunks of its audit logs.
+//! Stores a lab as a head under the lab's key, plus the chunks that the head refers to.
 
 use super::{
     BrowserStorage, QuarantineReason, StorageError,

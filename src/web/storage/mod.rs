@@ -1,12 +1,14 @@
-//! What is kept between visits, in the browser's storage and in files.
+//! Saves work between visits, in browser storage and in exported files. `docs/saving.md` describes this for users.
 //!
-//! Each concern has a record of its own under a key with a version: progress, settings, and for each lab the lab
-//! itself, the output of its terminals, and what can be taken back. What only grows is written in parts ([`parts`]):
-//! the record names them, and each is written once.
+//! Each kind of data has its own record under a versioned key ([`keys`] lists them). A lab has three records: the lab
+//! itself, its terminal output ("screens") and its undo history. Data that only grows is split into [`parts`] that are
+//! written once, so the cost of a save doesn't depend on how many commands have run. The exception is the current
+//! attempt at a lesson, which is always written in full.
 //!
-//! **Quarantine** means: a text that cannot be used, or that another text replaces, is kept under
-//! `hsm-dojo.aside.<key>.<number>`, followed by a word for the reason. The app does not read it again; the settings
-//! list it. Without room for quarantine, the text stays under its key and is not overwritten.
+//! A save either succeeds completely or leaves the storage unchanged, so the last saved lab always opens. [`saver`]
+//! decides when to write, [`eviction`] frees space when the storage is full, and [`quarantine`] keeps records that
+//! can't be read or are about to be replaced. Anything that the browser won't store stays in memory ([`unsaved`] and
+//! [`shelf`]), and the browser asks for confirmation before the page closes.
 
 mod attempts;
 mod browser_storage;

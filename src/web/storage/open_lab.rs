@@ -1,4 +1,6 @@
-//! Opens a lab as it was left. Records that cannot be used go into quarantine.
+//! Restores a saved lab, and quarantines any record that can't be used.
+//!
+//! An undo history that is older than its lab is ignored, because undoing would skip commands.
 
 use std::{cell::RefCell, rc::Rc};
 

@@ -1,4 +1,4 @@
-//! The tasks and lessons that were opened in this browser and are not in the catalogue.
+//! Stores the tasks and custom lessons that have been opened in this browser.
 
 use std::{cell::RefCell, rc::Rc};
 

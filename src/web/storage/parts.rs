@@ -1,7 +1,7 @@
-//! Parts of records: texts that only grow in number. Each is named by its content and written once.
+//! Stores the write-once parts of a record, each named by a digest of its content.
 //!
-//! The sealed chunks of audit logs belong to a lab's record and to its undo record; pieces of output belong to the
-//! record of its screens. Parts that no record names any more are removed.
+//! A lab and its undo history share their chunks, and terminal output is stored in pieces. A part is removed once no
+//! record refers to it.
 
 use std::collections::BTreeSet;
 

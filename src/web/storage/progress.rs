@@ -1,4 +1,4 @@
-//! The record of progress in all lessons: small and important, so entries are only added.
+//! Stores progress in all lessons. The record is small and important, so entries are only ever added.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,13 @@
-//! Quarantine: texts that are kept unchanged under keys of their own, and never overwritten.
+//! Keeps records that can't be read or are about to be replaced. Settings lists them as recovery copies.
+//!
+//! A lab or the progress record is copied here before it's removed or replaced, unless the learner erases everything.
+//! The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the [`QuarantineReason`]: `.replaced`, `.tabs`,
+//! `.failure`, `.platform`, or none if the record was unreadable. The app never overwrites or reopens a copy. If
+//! there's no room for one, the original stays under its own key and isn't overwritten.
+//!
+//! An unreadable record is copied unchanged. A readable lab is copied with its screens but without its undo history, in
+//! one of the [export](super::export) formats: a lab file normally, or a records file if the app hasn't finished
+//! loading.
 
 use super::{
     BrowserStorage, StorageError,

@@ -1,9 +1,13 @@
-//! Decides when a lab is written, and whether this tab may write it. The browser's events and timers are in
+//! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are handled in
 //! [`saving`](super::saving).
 //!
-//! Attempts, progress and lab are written at once. Output and undo follow a moment later, and so does a large
-//! lab. A record that another tab has changed is never overwritten: then this tab stops, and what only it has goes into
-//! quarantine when it is left.
+//! Attempts, progress and the lab are written immediately, with progress ahead of the lab. Screens, undo history and
+//! large labs are written 300 ms after the input, or as soon as the page is hidden or closed. The first save also asks
+//! the browser to make the storage persistent.
+//!
+//! A tab may write a lab's records only if it was the last tab to read or write them. If another tab has changed them,
+//! this tab stops saving and asks the learner which version to keep. Work that exists only in the other version is
+//! quarantined, and so is this tab's unsaved work if the learner leaves without choosing.
 
 use std::rc::Rc;
 

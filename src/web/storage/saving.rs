@@ -1,4 +1,5 @@
-//! Saves the open lab after every input, when the page is hidden or left, and listens to other tabs.
+//! Connects the [saver](super::saver) to the browser. Saves the open lab after every input and when the page is hidden
+//! or closed, and watches for changes from other tabs.
 
 use std::{
     cell::{Cell, RefCell},

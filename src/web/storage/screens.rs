@@ -1,7 +1,7 @@
-//! The record of the output of a lab's terminals, secrets masked.
+//! Stores a lab's terminal output, with passwords masked.
 //!
-//! Closed commands do not change, so runs of them are sealed pieces that are written once. The record names them and
-//! has the rest of the output itself.
+//! The output of a finished command never changes, so it's written once, in pieces of 16 commands. The main record
+//! lists those pieces and holds the remaining output.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

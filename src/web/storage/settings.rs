@@ -1,4 +1,4 @@
-//! The record of what the learner has chosen about the page.
+//! Stores the learner's settings.
 
 use super::{BrowserStorage, keys::SETTINGS};
 use crate::view::Settings;

@@ -1,5 +1,5 @@
-//! Small records that stay in memory where the browser does not store them: attempts, examinations and tasks. So an
-//! examination can be taken and handed in without any storage.
+//! Stores attempts, exams and tasks, and falls back to memory if the browser won't store them. This lets a learner take
+//! and submit an exam without any browser storage.
 
 use std::cell::RefCell;
 

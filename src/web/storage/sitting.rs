@@ -1,4 +1,4 @@
-//! When an examination has begun, and whether it is over.
+//! Records when an exam started and whether it has ended.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! The record of the undo history of a lab. It is the least important record, and its size is bounded.
+//! Stores a lab's undo history. This is the least important record, so its size is capped.
 
 use super::{BrowserStorage, StorageError, keys::undo_key, parts::Parts};
 use crate::{

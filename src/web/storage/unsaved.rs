@@ -1,4 +1,4 @@
-//! Labs that the browser did not store. They are kept in memory while the page is open.
+//! Keeps labs that the browser couldn't store in memory until the page is closed.
 
 use std::cell::RefCell;
 

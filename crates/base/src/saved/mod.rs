@@ -1,8 +1,18 @@
-//! Saved state as JSON: written, and read from a text that anybody may have changed.
+//! Writes saved state as JSON and reads it back from untrusted text.
 //!
-//! A record comes from a browser's storage, from a file or from an editor. So its size is checked first, then its
-//! syntax and its depth, and only then its content. Reading changes nothing: an error leaves the record as it is, and
-//! says what is wrong.
+//! A record can come from browser storage, a file or a text editor, so reading checks its size first, then its depth
+//! and syntax, and only then its types. Reading never modifies the record, and an error gives the path to the invalid
+//! value. If a field appears twice, the last value wins.
+//!
+//! # When to change a format version
+//!
+//! A reader supports every format version up to its own and rejects newer ones, so saved work opens in every later
+//! release. **Increase a record's version only if an older release would misread the new form.** Adding a field with
+//! `#[serde(default)]` normally doesn't qualify, because an older release ignores the unknown field and drops it the
+//! next time it saves. Where a record has both a single-document format and a chunked one, write the single document
+//! whenever it's sufficient.
+//!
+//! `docs/saving.md` lists the current versions.
 
 mod lazy;
 mod tree;

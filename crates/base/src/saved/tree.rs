@@ -1,13 +1,13 @@
-//! A deserializer of trees whose errors name the path to the mistake, and whose code is small.
+//! A compact deserializer for JSON trees whose errors include the path to the invalid value.
 //!
-//! serde derives two ways to read a struct: from a map, which compares every name with every field, and from a
-//! sequence of its fields. The second is much less code. A tree can look fields up by name, so this deserializer gives
-//! a struct its fields in their order; in the same way it gives an enum the index of its variant. A struct is accepted
-//! as an object only. Wrapping serde_json's own deserializer in `serde_path_to_error` names paths as well, and makes
-//! the page a seventh larger.
+//! serde derives two ways to read a struct: from a map, which compares every name against every field, and from a
+//! sequence of fields, which takes much less code. Because a tree can look up fields by name, this deserializer feeds a
+//! struct its fields in declaration order, and likewise gives an enum its variant index. A struct must still be a JSON
+//! object in the input. Wrapping serde_json's deserializer in `serde_path_to_error` would also report paths, but it
+//! makes the web app about a seventh larger.
 //!
-//! What needs the names of a file is not there: `alias`, `other`, `deny_unknown_fields`, and a `default` of its own for
-//! an option. `tests/suite/tidy.rs` keeps them away.
+//! Attributes that depend on seeing the input's field names aren't supported: `alias`, `other`, `deny_unknown_fields`,
+//! and a custom `default` on an `Option`. `tests/suite/tidy.rs` rejects them.
 
 use std::{fmt, slice};
 

@@ -1,4 +1,5 @@
-//! Worlds with keys, backups and several clusters: what a command parses, and that every save opens again.
+//! Tests worlds with keys, backups and multiple clusters: what each command parses, and that every save can be
+//! reopened.
 
 use std::fs;
 
