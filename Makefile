@@ -28,9 +28,9 @@ help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Not in dist/, so that dist/ has only release builds.
-serve: ## Build the app, serve it at http://127.0.0.1:8080/ and rebuild it at every change
+serve: ## Serve the web app at http://127.0.0.1:8080/ and rebuild it on every change
 	@scripts/setup rust
-	@echo 'HSM Dojo: http://127.0.0.1:8080/ as soon as it is built; Ctrl-C ends it'
+	@echo 'HSM Dojo will be at http://127.0.0.1:8080/ when the build finishes. Press Ctrl-C to stop.'
 	@# The app is compiled while the tools are built.
 	@for package in hsm-dojo dojo-jobs; do cargo build --locked --target $(WASM) --package $$package || exit; done & \
 		scripts/setup wasm-bindgen trunk || { wait; exit 1; }; wait
@@ -40,38 +40,38 @@ serve: ## Build the app, serve it at http://127.0.0.1:8080/ and rebuild it at ev
 # Cargo separates these options by the character 31, so a path may have blanks.
 build: export CARGO_ENCODED_RUSTFLAGS := $(shell printf '%s\037%s\037%s\037%s' --cfg=in_parts '--cfg=sha2_backend_soft="compact"' \
 	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
-build: ## Build the app as it ships, into dist/
+build: ## Build the web app for release in dist/
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl
 	trunk build --release --dist target/page
 	scripts/seal target/page dist
 
-single: build ## The app in one file, packages/hsm-dojo.html: open it in a browser
+single: build ## Build the web app as a single HTML file, packages/hsm-dojo.html
 	@mkdir -p packages
 	@scripts/single dist packages/hsm-dojo.html
-	@echo 'Made packages/hsm-dojo.html'
+	@echo 'Created packages/hsm-dojo.html'
 
 # LESSON=activate-linux makes packages of that lesson alone.
-scorm: single ## Make packages for learning platforms, in packages/: SCORM 1.2, SCORM 2004 and cmi5
+scorm: single ## Build SCORM 1.2, SCORM 2004 and cmi5 packages for learning platforms in packages/
 	@scripts/setup python
 	scripts/scorm packages/hsm-dojo.html packages $(LESSON) <target/page/lessons.jsonl
 
-dist: single scorm ## A release in packages/: archives with digests, and a test of them
+dist: single scorm ## Build and smoke-test the release archives, with checksums, in packages/
 	@scripts/setup rust static cargo-cyclonedx
 	@scripts/dist
 
 # Each stage compiles its code once, and would only pay for what makes a second time faster.
 test: export CARGO_INCREMENTAL ?= 0
-test: ## Run all tests: everything below, from check to test-webkit
+test: ## Run the full test suite: the targets from check through test-webkit below
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny expect pexpect jq python browser firefox $(WEBKIT) audits platforms
 	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick
-quick: ## What needs no browser, with a share of the cases: for the time between two small changes
+quick: ## Run the lints and native tests with fewer test cases, for fast feedback
 	@scripts/setup rust openssl expect pexpect jq python
 	cargo fmt --all --check
 	$(LINTED) cargo test --locked --workspace
 
-check: ## Formatting, lints on both targets, licences and sources of the dependencies
+check: ## Check formatting, native and wasm32 lints, and dependency licenses and sources
 	@scripts/setup rust cargo-deny
 	cargo fmt --all --check
 	$(LINTED) cargo build --locked --workspace --all-targets
@@ -80,64 +80,64 @@ check: ## Formatting, lints on both targets, licences and sources of the depende
 	$(LINTED) cargo build --locked --target $(WASM) --package dojo-jobs
 	cargo deny --locked --workspace check bans licenses sources
 
-test-native: ## The simulator and the native terminal; needs no browser
+test-native: ## Test the simulator and the hsm-dojo command (no browser needed)
 	@scripts/setup rust openssl expect pexpect jq python
 	$(LINTED) scripts/slowest --locked --workspace --lib --bins --test suite
 	$(LINTED) cargo test --locked --workspace --doc
 
-test-web: ## The app's parts, in headless Chromium
+test-web: ## Test the web app's components in headless Chromium
 	@scripts/setup rust wasm-bindgen browser
 	$(DRIVER) CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER=wasm-bindgen-test-runner WASM_BINDGEN_TEST_TIMEOUT=300 \
 		$(LINTED) cargo test --locked --target $(WASM) --test browser $(COMPONENT_TESTS) $(ONLY)
 
-test-plain: ## The page as Trunk alone builds it: an activation and a signature, in headless Chromium
+test-plain: ## Test activation and signing on a development build in headless Chromium
 	@$(MAKE) --no-print-directory test-journey ONLY='activate_with_cloudhsm_cli_on_linux an_officer_logs_in_with_a_key'
 
 # The browser needs less time for the small build, so the journeys that any build passes run on it too.
-test-shipped: scorm ## The whole page as it ships, with offline use, one file and platforms, in headless Chromium
+test-shipped: scorm ## Test the release build, offline mode, single file and LMS packages in headless Chromium
 	@scripts/setup browser platforms
 	$(DRIVER) $(SHIPPED) --skip page_audits:: $(ONLY)
 
-audit: build ## axe-core on every page in every theme, and Lighthouse on the page as it ships
+audit: build ## Run axe-core on every page in every theme, and Lighthouse on the release build
 	@scripts/setup browser audits
 	$(DRIVER) $(SHIPPED) page_audits::
 
-test-firefox: single ## Both activation lessons as they ship, by keyboard, by touch and from one file, in headless Firefox
+test-firefox: single ## Test both activation lessons in headless Firefox (keyboard, touch and single file)
 	@scripts/setup firefox
 	HSM_DOJO_BROWSER=firefox $(SHIPPED) every_browser:: one_file::
 
 # There is no WebKitGTK for macOS, and Safari cannot be driven without a window and the consent of its user.
 ifeq ($(shell uname),Darwin)
 test-webkit:
-	@echo 'SKIPPED: test-webkit needs WebKitGTK, which there is not for macOS'
+	@echo 'SKIPPED: test-webkit needs WebKitGTK, which is not available on macOS'
 else
 WEBKIT = webkit
-test-webkit: single ## The same in WebKit, on a virtual screen
+test-webkit: single ## Run the Firefox tests in WebKit on a virtual display
 	@scripts/setup webkit
 	HSM_DOJO_BROWSER=webkit $(SHIPPED) every_browser:: one_file::
 endif
 
-test-journey: ## The journeys that need no release build, or those whose names have ONLY in them
+test-journey: ## Run the end-to-end tests on a development build (filter with ONLY=NAME)
 	@scripts/setup rust wasm-bindgen trunk browser
 	$(LINTED) trunk build $(COMPONENT_TESTS) --dist target/plain
 	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/target/plain" $(JOURNEY) --skip shipped:: --skip page_audits:: $(ONLY)
 
 test-long: export HSM_DOJO_TEST_EFFORT := full
-test-long: test-native test-shipped ## All cases of the long searches, and every fault of every file in a browser: for the night
+test-long: test-native test-shipped ## Run every randomized test case and inject every file failure in a browser (slow)
 
 # The suite compares the lab with a record of these programs, and starts none of them. RENEW=1 records new lines.
-oracle: ## Compare the record of bash, jq, openssl and others with the programs of this machine
+oracle: ## Compare the recorded output of bash, jq, openssl and others with this machine's
 	@scripts/setup rust jq openssl unix
 	cargo test --locked --test oracle $(if $(RENEW),-- --renew)
 
-bench: build ## Measure the budgets: commands per second, and the page in headless Chromium
+bench: build ## Benchmark the simulator, the hsm-dojo command and the web app
 	@scripts/setup browser audits
 	$(DRIVER) HSM_DOJO_DIST="$(CURDIR)/dist" cargo bench --locked
 
 # Findings are in fuzz/artifacts/. The suite runs the same entry points with other input. The stable toolchain has no
 # sanitizers, and the program has no unsafe code that would need them.
 FUZZ_SECONDS ?= 60
-fuzz: ## Give random input to the command lines, to saved state and to keys, for FUZZ_SECONDS each
+fuzz: ## Fuzz command lines, saved state and key files for FUZZ_SECONDS per target
 	@scripts/setup rust cargo-fuzz
 	for target in lines lab world files pem; do \
 		mkdir -p fuzz/corpus/$$target && \
@@ -146,29 +146,29 @@ fuzz: ## Give random input to the command lines, to saved state and to keys, for
 	done
 
 # The tests must notice each mutant. A survivor needs a reason in .cargo/mutants.toml.
-mutants: ## Make small changes to the code since MUTANTS_BASE, or MUTANTS_SAMPLE ones, and see that a test fails
+mutants: ## Run mutation tests on changes since MUTANTS_BASE, or on MUTANTS_SAMPLE mutants
 	@scripts/setup rust cargo-mutants
 	@scripts/mutants
 
 # Not part of `make test`, which must not depend on the network or on the day.
-advisories: ## Known flaws of the dependencies, where the database of them can be fetched
+advisories: ## Check dependencies for known vulnerabilities (needs the RustSec database)
 	@scripts/setup rust cargo-deny
 	@if cargo deny --locked fetch db 2>/dev/null; then cargo deny --frozen --workspace check advisories; \
-	else echo 'SKIPPED: advisories needs the database of RustSec, which cannot be fetched here'; fi
+	else echo 'SKIPPED: advisories could not download the RustSec database'; fi
 
-reproducible: ## Build the last commit twice, with all dependencies, and see that both give the same bytes
+reproducible: ## Build the last commit twice from scratch and check that the results are identical
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl
 	@scripts/reproducible
 
-picture: build ## Write the moving picture of the README anew
+picture: build ## Regenerate the README's animated demo
 	@scripts/setup browser
 	$(DRIVER) $(SHIPPED) --ignored picture::
 
-renew: ## Lock the tools from npm and pip to their newest versions
+renew: ## Update the pinned npm and pip tools to their latest versions
 	@scripts/renew
 
-clean: ## Remove what was built
+clean: ## Remove build output
 	rm -rf dist packages target fuzz/target fuzz/corpus fuzz/artifacts
 
-clean-tools: ## Remove the tools that were installed here
+clean-tools: ## Remove the tools installed in .tools/
 	rm -rf .tools

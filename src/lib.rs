@@ -1,11 +1,12 @@
-//! A training simulator for hardware security module clusters.
+//! HSM Dojo, a training simulator for AWS CloudHSM clusters.
 //!
-//! The library is deterministic and does no input or output: no clock, no network, no files, no randomness. A front end
-//! passes in what happened together with the time, and carries out the effects that it gets back. The world and its
-//! terminals are plain values, which makes saving, undo and tests simple.
+//! The library is deterministic and does no I/O. It never reads a clock, the network, a file or a source of randomness.
+//! Instead, a front end passes in each input with a timestamp and performs the effects it gets back. The simulated
+//! environment and its terminals are plain values, which keeps saving, undo and testing simple.
 //!
-//! Calling order: make a [`lab::Lab`] from a [`lab::Start`], paint what [`lab::Lab::resume`] gives, then call
-//! [`lab::Lab::apply`] for everything that happens; when an effect asks to be woken, apply a tick at that time.
+//! To drive the simulator, create a [`lab::Lab`] from a [`lab::Start`], render the effects from [`lab::Lab::resume`],
+//! and then call [`lab::Lab::apply`] for each input. When an effect requests a wake-up, apply a tick at that time. This
+//! example activates a cluster:
 //!
 //! ```
 //! use hsm_dojo::{
@@ -32,7 +33,7 @@
 //! assert!(!lab.save().contains("Kiyomizu7"));
 //! ```
 //!
-//! What this example uses stays as it is in later versions. `ARCHITECTURE.md` has the map of the rest.
+//! The API used in this example is stable across versions. See `ARCHITECTURE.md` for a guide to the rest of the code.
 
 pub mod authoring;
 pub mod course;

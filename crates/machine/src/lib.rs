@@ -1,8 +1,8 @@
-//! An emulated computer that can be saved in the middle of anything: files, users, processes, pipes, terminals, bash,
-//! cmd, PowerShell and about a hundred programs. It does no input or output, and has no clock of its own.
+//! An emulated computer with files, users, processes, pipes, terminals, Bash, cmd, PowerShell and about a hundred
+//! programs. It does no I/O and has no clock of its own, and its state can be saved at any point, even mid-command.
 //!
-//! A [`World`] has two machines: a laptop, and an instance to log in to. A [`Session`] is the processes of one
-//! terminal. Both are plain values.
+//! A [`World`] contains two machines: a laptop and an instance to log in to. A [`Session`] holds the processes running
+//! in one terminal. Both are plain values.
 //!
 //! ```
 //! use dojo_base::{console::{Console, Effect}, saved};
@@ -25,8 +25,8 @@
 //! assert_eq!(printed.plain(), "APPLE\nPEAR\n");
 //! ```
 //!
-//! A simulator implements [`World`] for a type of its own, and adds programs, services and packages by an
-//! [`Extension`]. Source of what is printed: `docs/reference/host.md`.
+//! To build a simulator on this crate, implement [`World`] for your own type and add programs, services and packages
+//! through an [`Extension`]. The sources for the emulated output are in `docs/reference/host.md`.
 
 pub mod files;
 mod kernel;
