@@ -413,7 +413,7 @@ async fn a_draft_that_the_lab_refuses_stays_in_the_editor() {
     let large = "x".repeat(70_000);
     editor(&page).set_value(&large);
     page.press("Save").await;
-    assert!(page.notes().contains("was not saved"), "{}", page.notes());
+    assert!(page.notes().contains("Couldn't save"), "{}", page.notes());
     assert_eq!((editor(&page).value(), focused()), (large, "file-text".to_owned()));
     editor(&page).set_value(BROKEN);
     page.press("Save").await;

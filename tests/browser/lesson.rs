@@ -143,9 +143,9 @@ async fn the_first_hint_explains_the_situation() {
     page.submit(CMU).await;
     assert_eq!(hints(), "", "what no longer fits goes");
     page.press("Hint").await;
-    assert!(hints().contains("Nobody is logged in"), "{}", hints());
+    assert!(hints().contains("You aren't logged in"), "{}", hints());
     page.press("Hint").await;
-    assert!(hints().contains("the type it has"), "then the step's own: {}", hints());
+    assert!(hints().contains("identify the user by name"), "then the step's own: {}", hints());
 }
 
 #[wasm_bindgen_test]
@@ -279,7 +279,7 @@ async fn the_result_lists_counts_and_what_the_mistakes_teach() {
     let page = page.reload().await;
     page.submit_all(&["loginHSM PRECO admin password", "changePswd PRECO admin new-one-1", "y", "quit"]).await;
     let result = || page.text("[aria-label='Lesson result']");
-    for part in ["Commands7", "Hints1", "Undos1", "SkippedLook at the users", "counted", "2 times"] {
+    for part in ["Commands7", "Hints1", "Undos1", "SkippedList the users", "counts failed login attempts", "2 times"] {
         assert!(result().contains(part), "{part}: {}", result());
     }
     page.press("Try again").await;
@@ -305,7 +305,7 @@ async fn each_new_step_is_announced_once_and_in_every_pane() {
     let said = || page.text("[role='status'][aria-label='Lesson progress']");
     assert_eq!(said(), "Step 1 of 8: Connect to the client instance");
     page.press(CONNECT).await;
-    assert_eq!(said(), "Step 2 of 8: Start the management utility");
+    assert_eq!(said(), "Step 2 of 8: Start CMU");
     assert!(page.find(".pane [aria-label='Lesson progress']").is_none());
 }
 
@@ -355,7 +355,11 @@ async fn an_open_step_says_what_is_missing_once_it_was_tried() {
     assert!(page.find(".missing").is_none(), "nothing was tried");
     page.submit("loginHSM PRECO admin wrong-one").await;
     assert!(page.text(".missing").starts_with("Still to do:"), "{}", page.text(".missing"));
-    assert!(page.text(".missing").contains("admin is not logged in"), "{}", page.text(".missing"));
+    assert!(
+        page.text(".missing").contains("You aren't logged in as the PRECO user admin"),
+        "{}",
+        page.text(".missing")
+    );
     page.submit("loginHSM PRECO admin password").await;
     assert!(page.find(".missing").is_none(), "the next step was not tried");
 }

@@ -21,12 +21,12 @@ async fn made() -> TestPage {
     fill(&page, "Title", TITLE).await;
     fill(&page, "Instructions", "Create `bob`.").await;
     page.press("Download file").await;
-    sees(&page, "The task needs a goal.").await;
+    sees(&page, "Add at least one goal condition.").await;
     page.submit_all(&SOLUTION).await;
     // The draft and its start outlast a reload.
     let page = page.reload().await;
     page.press("Capture goal from lab").await;
-    sees(&page, "Every HSM has bob as a CU.").await;
+    sees(&page, "bob exists on every HSM with the user type CU.").await;
     page
 }
 
@@ -41,7 +41,7 @@ async fn a_task_opens_beside_the_learners_work_and_hides_how_it_was_prepared() {
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;
     choose(&page, &[("cut.json", &file[..500])]);
-    sees(&page, "Couldn't open cut.json: it is cut or damaged").await;
+    sees(&page, "Couldn't open cut.json: the file is truncated or corrupted").await;
     choose(&page, &[("task.json", &file)]);
     in_lab(&page).await;
     assert_eq!((page.text("h1"), page.output(), page.find("main b")), (TITLE.to_owned(), String::new(), None));
@@ -94,10 +94,10 @@ async fn a_fact_is_chosen_from_the_list_and_a_task_can_be_removed() {
     let (_yes, page) = (agreeing(), made().await);
     fill(&page, "User", "no body").await;
     page.press("Add condition").await;
-    sees(&page, "no body is no name of a user").await;
+    sees(&page, "\"no body\" isn't a valid user name").await;
     fill(&page, "User", "carol").await;
     page.press("Add condition").await;
-    sees(&page, "Every HSM has carol as a CU.At the start: not met. Now: not met.").await;
+    sees(&page, "carol exists on every HSM with the user type CU.At the start: not met. Now: not met.").await;
     page.press("Preview").await;
     sees(&page, "I'm done").await;
     page.submit("pwd").await;

@@ -32,14 +32,10 @@ async fn a_class_is_checked_and_shown_and_nothing_is_stored() {
     sees(&page, "2 of 4 files verified.").await;
     let warnings = page.text(".note.warning");
     assert!(
-        warnings.contains("Couldn't open d.json") && warnings.contains("change is at: attempt 1, commands"),
+        warnings.contains("Couldn't open d.json") && warnings.contains("first change: attempt 1, commands"),
         "{warnings}"
     );
-    assert!(
-        page.text("section li").starts_with("help lists the commands of the utility.2 of 3"),
-        "{}",
-        page.text("section")
-    );
+    assert!(page.text("section li").starts_with("Run help to list CMU's commands.2 of 3"), "{}", page.text("section"));
     assert!(page.text(".class-table").contains("<img src=x>") && page.find("main img").is_none());
     page.press("Details").await;
     sees(&page, "frobnicate").await;
@@ -70,20 +66,20 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     let _picker = Override::of(&js_sys::global(), "showOpenFilePicker", |_| script(picker, &[&file]));
     save(&TEMPLATE.replace("minutes = 5", "minutes = \"five\""));
     let page = TestPage::fresh("#/instructors/lesson").await;
-    assert_eq!(download(&page, "Download the template").await, TEMPLATE);
-    page.press("Open a file and follow its changes").await;
+    assert_eq!(download(&page, "Download template").await, TEMPLATE);
+    page.press("Open and watch file").await;
     sees(&page, "x.toml: line 7: minutes:").await;
     save(TEMPLATE);
-    sees(&page, "x.toml has 3 steps, and no error.").await;
-    page.press("Play its tests").await;
+    sees(&page, "Loaded x.toml: 3 steps, no errors.").await;
+    page.press("Run tests").await;
     sees(&page, "14 tests passed.").await;
-    page.press("Open the lesson").await;
+    page.press("Open lesson").await;
     in_lab(&page).await;
     page.press(CONNECT).await;
     page.submit("echo mine").await;
     save("format = 1");
-    until("the error", || page.notes().contains("This is still the version before.")).await;
-    save(&TEMPLATE.replace("Log in as the officer", "Show who you are"));
+    until("the error", || page.notes().contains("You're still using the previous version.")).await;
+    save(&TEMPLATE.replace("Log in as the crypto officer", "Show who you are"));
     until("the new title", || {
         page.find("#current-step-title").and_then(|title| title.text_content()).as_deref() == Some("Show who you are")
     })
@@ -98,12 +94,12 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     );
     // This ends the following, and is how a learner gets such a file.
     browser::go("#/instructors/lesson");
-    sees(&page, "Open a lesson file").await;
+    sees(&page, "Open lesson file").await;
     choose(&page, &[("y.toml", "")]);
-    sees(&page, "y.toml: it is empty.").await;
+    sees(&page, "y.toml: the file is empty.").await;
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;
     choose(&page, &[("z.toml", TEMPLATE)]);
-    sees(&page, "A user for a new application").await;
+    sees(&page, "Create a user for a new application").await;
     in_lab(&page).await;
 }

@@ -175,6 +175,6 @@ fn show_me_names_the_way_on_in_another_terminal() {
     let lines = [[LINUX.start, "loginHSM CO kim password1"].as_slice(), &["loginHSM CO admin wrong-1"; 6]].concat();
     lines.into_iter().for_each(|line| page.run(line, "aws-cloudhsm>"));
     page.click("Show me");
-    page.await_text("Log out there.");
-    assert!(!page.text().contains("cannot continue"));
+    page.await_text("Log out in the other terminal first.");
+    assert!(!page.text().contains("can't unlock anyone from here"));
 }

@@ -53,7 +53,7 @@ fn an_examination_with_a_key_is_replayed_natively_and_in_another_browser() {
     let has_loader = "performance.getEntriesByType('resource').some(({ name }) => name.includes('-later-teaching-'))";
     assert!(!page.ask::<bool>(has_loader), "the loader of lessons comes on demand");
     drop(page);
-    assert!(verify(&path).contains("attempt 1, examination of 30 minutes: Complete;"));
+    assert!(verify(&path).contains("attempt 1, 30-minute exam: Complete;"));
 
     let page = Page::open("#/instructors/results");
     page.await_text("Open result files");
