@@ -102,7 +102,9 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
         Some(_) => "The same number gives a different drill at each level, so choose the level you were assigned.",
-        None if number.is_empty() => "Choose a level or topic to start.",
+        None if number.is_empty() => {
+            "Choose a level or topic. To get the same drill as someone else, enter its number first."
+        }
         None => "That isn't a valid drill number, so you'll get a random drill.",
     };
     let without_level = entered.map(|number| {
