@@ -1,6 +1,6 @@
 //! The texts that no public source attests: what the real tools probably print.
 //!
-//! The reference marks them `[INF]`. All of them are in this table, so that better knowledge changes one line. [`fill`]
+//! The reference marks them `[INF]`. Most of them are in this table, so that a correction changes one line. [`fill`]
 //! replaces `{name}` in a text. Attested texts are in the modules that print them.
 //!
 //! They are not marked on the screen, because a mark would not look like the tool.
