@@ -69,7 +69,7 @@ fn what_is_no_fact_never_passes() {
         ("", "missing a condition"),
         ("''", "the condition is empty"),
         ("not", "the condition is empty"),
-        ("user admin", "the fact user needs name"),
+        ("user admin", "missing field \"name\" for user"),
         ("'not usr admin'", "Did you mean user?"),
         ("'not state active'", "Did you mean ACTIVE?"),
         ("'not user admin on 10.9.9.9'", "there's no HSM at 10.9.9.9"),
@@ -83,7 +83,7 @@ fn what_is_no_fact_never_passes() {
         ("'not key label=a,b'", "put quotes around it"),
         ("'not key label=\"card data'", "a closing quote is missing"),
         ("'not key label=\"card data\"x'", "must be followed by"),
-        ("'officers many'", "a number from 1"),
+        ("'officers many'", "a number greater than 0"),
     ] {
         let refused = native.bash(&format!("hsm-dojo check w.json {facts}"));
         assert!(refused.status == Some(2) && refused.words.contains(cause), "{facts}: {}", refused.words);

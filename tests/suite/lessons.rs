@@ -290,7 +290,7 @@ fn a_start_of_the_utility_that_fails_late_is_a_try() {
     assert_eq!(terminal.lab.current_step().unwrap().id, id);
     terminal.play(&[line]);
     let missing = format!("{:?}", terminal.lab.missing(FIRST_TERMINAL, false));
-    assert!(missing.contains("has not started"), "{missing}\n{}", terminal.screen);
+    assert!(missing.contains("haven't started"), "{missing}\n{}", terminal.screen);
 }
 
 /// Number of random walks through each lesson.
@@ -588,7 +588,7 @@ fn a_lesson_can_name_every_kind_of_prompt_and_no_other() {
     let good = text("activate-linux");
     let error = load(&good.replacen("is = \"retry\"", "is = \"nothing\"", 1)).unwrap_err();
     let (_, known) = error.message.split_once("one of ").unwrap();
-    let known: Vec<_> = known.strip_suffix(", not nothing").unwrap().split(", ").collect();
+    let known: Vec<_> = known.strip_suffix(", not \"nothing\"").unwrap().split(", ").collect();
     assert_eq!(known, [PROMPTS, &["host-key", "rest", "input"]].concat());
 }
 
@@ -638,11 +638,11 @@ fn loader_errors_name_file_line_and_field() {
         (locked, "fact = \"locked\", name = \"admin\", on = \"there\"", locked_line, "situations.when: on"),
         (locked, "fact = \"failures\", name = \"admin\", least = 0", locked_line, "least"),
         (locked, "fact = \"officers\", on = \"10.0.1.12\"", locked_line, "least"),
-        (locked, "fact = \"servers-agree\", in = \"names\"", locked_line, "in: one of"),
-        (locked, "fact = \"configured\", on = \"here\"", locked_line, "field on"),
-        (locked, "fact = \"mode\", is = \"local\"", locked_line, "is: one of"),
-        (locked, "fact = \"logged-in-as\", name = \"admin\"", locked_line, "needs type"),
-        (locked, "fact = \"user\", name = \"admin\", type = \"co\"", locked_line, "type: one of"),
+        (locked, "fact = \"servers-agree\", in = \"names\"", locked_line, "in: must be one of"),
+        (locked, "fact = \"configured\", on = \"here\"", locked_line, "unknown field \"on\""),
+        (locked, "fact = \"mode\", is = \"local\"", locked_line, "is: must be one of"),
+        (locked, "fact = \"logged-in-as\", name = \"admin\"", locked_line, "missing field \"type\""),
+        (locked, "fact = \"user\", name = \"admin\", type = \"co\"", locked_line, "type: must be one of"),
     ] {
         assert!(good.contains(from), "{from}");
         let error = load(&good.replacen(from, to, 1)).unwrap_err();

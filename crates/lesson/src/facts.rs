@@ -232,28 +232,31 @@ impl Quantifier {
 /// What the fact `road` can ask about the cluster at hand, each with the sentence for when it is not so. A file is
 /// saved anywhere in the learner's home on the client instance. It is in place under the name that the guide gives it.
 pub const ROAD: &[(&str, &str)] = &[
-    ("cluster", "The account has no cluster."),
-    ("waiting", "No change is under way."),
-    ("hsm-ordered", "The cluster has no HSM that is ready or on its way."),
-    ("hsm-ready", "No HSM of the cluster is `ACTIVE`."),
-    ("hsm-degraded", "No HSM of the cluster is `DEGRADED`."),
-    ("two-zones", "The cluster does not have two HSMs that are `ACTIVE` in different zones."),
-    ("request-saved", "No file in your home folder has the present CSR of the cluster."),
-    ("request-in-place", "`{cluster}_ClusterCsr.csr` does not have the present CSR of the cluster."),
-    ("identity-saved", "Your home folder lacks the certificate of the HSM, or one of the two hardware certificates."),
-    ("key-saved", "No file in your home folder has a private key."),
-    ("root-saved", "No file in your home folder has the certificate of a CA of your own."),
-    ("root-in-place", "`customerCA.crt` is no certificate, or is older than `customerCA.key`."),
-    ("signed", "No file in your home folder has a certificate of your own for the key of the cluster."),
-    ("signed-in-place", "`{cluster}_CustomerHsmCertificate.crt` is not for the present CSR and your present CA."),
-    ("claimed", "The service has not accepted your certificates."),
-    ("anchor-in-place", "`customerCA.crt` in your home folder is not the trust anchor of the cluster."),
-    ("client-installed", "CloudHSM CLI is not installed."),
-    ("ports-open", "The security group of the cluster does not let the client instance in."),
-    ("availability-checked", "CloudHSM CLI is configured to use a key that is on one HSM only."),
-    ("key-store", "The account has no key store."),
-    ("key-store-connected", "The key store is not `CONNECTED`."),
-    ("key-store-failed", "The key store is not `FAILED`."),
+    ("cluster", "Your account doesn't have a cluster."),
+    ("waiting", "No cluster operation is in progress."),
+    ("hsm-ordered", "The cluster doesn't have an HSM that's ready or being created."),
+    ("hsm-ready", "The cluster doesn't have an `ACTIVE` HSM."),
+    ("hsm-degraded", "The cluster doesn't have a `DEGRADED` HSM."),
+    ("two-zones", "The cluster doesn't have two `ACTIVE` HSMs in different Availability Zones."),
+    ("request-saved", "You haven't saved the cluster's current CSR in your home directory."),
+    ("request-in-place", "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR."),
+    ("identity-saved", "Your home directory is missing the HSM certificate or one of the two hardware certificates."),
+    ("key-saved", "There's no private key in your home directory."),
+    ("root-saved", "There's no certificate for your own CA in your home directory."),
+    ("root-in-place", "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."),
+    ("signed", "Your home directory doesn't contain a certificate that you signed for the cluster's key."),
+    (
+        "signed-in-place",
+        "`{cluster}_CustomerHsmCertificate.crt` wasn't issued from the current CSR by your current CA.",
+    ),
+    ("claimed", "AWS CloudHSM hasn't accepted your certificates."),
+    ("anchor-in-place", "The `customerCA.crt` in your home directory isn't the cluster's trust anchor."),
+    ("client-installed", "CloudHSM CLI isn't installed."),
+    ("ports-open", "The cluster's security group doesn't allow traffic from the client instance."),
+    ("availability-checked", "CloudHSM CLI is configured to allow keys that exist on only one HSM."),
+    ("key-store", "Your account doesn't have a custom key store."),
+    ("key-store-connected", "The custom key store isn't in the `CONNECTED` state."),
+    ("key-store-failed", "The custom key store isn't in the `FAILED` state."),
 ];
 
 /// The names of what a terminal may wait for.
@@ -368,10 +371,10 @@ impl Fact {
         let kind = FACTS
             .iter()
             .find(|kind| kind.name == name)
-            .ok_or_else(|| format!("there is no fact {name}{}", meant(name)))?;
+            .ok_or_else(|| format!("unknown fact \"{name}\"{}", meant(name)))?;
         let fact = (kind.read)(&Fields { name, fields });
         match fields.iter().find(|(key, _)| !kind.fields.contains(&key.as_str())) {
-            Some((key, _)) => Err(format!("the fact {name} has no field {key}{}", offered(kind.fields))),
+            Some((key, _)) => Err(format!("unknown field \"{key}\" for {name}{}", offered(kind.fields))),
             None => fact,
         }
     }
@@ -394,17 +397,17 @@ impl Fields<'_> {
     }
 
     fn text(&self, key: &str) -> Result<String, String> {
-        self.optional(key).ok_or_else(|| format!("the fact {} needs {key}", self.name))
+        self.optional(key).ok_or_else(|| format!("missing field \"{key}\" for {}", self.name))
     }
 
     fn number(&self, key: &str) -> Result<u16, String> {
-        self.text(key)?.parse().map_err(|_| format!("{key}: a number"))
+        self.text(key)?.parse().map_err(|_| format!("{key}: must be a number"))
     }
 
     fn one_of(&self, key: &str, words: &[&str]) -> Result<String, String> {
         match self.text(key)? {
             word if words.contains(&word.as_str()) => Ok(word),
-            other => Err(format!("{key}: one of {}, not {other}", words.join(", "))),
+            other => Err(format!("{key}: must be one of {}, not \"{other}\"", words.join(", "))),
         }
     }
 
@@ -413,7 +416,11 @@ impl Fields<'_> {
     }
 
     fn least(&self) -> Result<u32, String> {
-        self.text("least")?.parse().ok().filter(|least| *least > 0).ok_or_else(|| "least: a number from 1".to_owned())
+        self.text("least")?
+            .parse()
+            .ok()
+            .filter(|least| *least > 0)
+            .ok_or_else(|| "least: must be a number greater than 0".to_owned())
     }
 
     fn on(&self) -> Result<Quantifier, String> {
@@ -421,7 +428,7 @@ impl Fields<'_> {
             None | Some("everywhere") => Ok(Quantifier::Everywhere),
             Some("somewhere") => Ok(Quantifier::Somewhere),
             Some(address) if address.parse::<Ipv4Addr>().is_ok() => Ok(Quantifier::At(address.to_owned())),
-            Some(other) => Err(format!("on: everywhere, somewhere or an address, not {other}")),
+            Some(other) => Err(format!("on: must be everywhere, somewhere, or an HSM's IP address, not \"{other}\"")),
         }
     }
 }

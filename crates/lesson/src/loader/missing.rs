@@ -26,106 +26,105 @@ fn plain_sentence(goal: &Goal) -> Option<String> {
 /// Says that a fact does not hold.
 fn opposite(fact: &Fact) -> Option<String> {
     Some(match fact {
-        Fact::ClusterState(state) => format!("The cluster is not `{state}`."),
+        Fact::ClusterState(state) => format!("The cluster isn't in the `{state}` state."),
         Fact::UserIs { name, user_type, on } => match on {
-            Quantifier::Everywhere => format!("Not every HSM has `{name}` as a `{user_type}`."),
-            Quantifier::Somewhere => format!("There is no `{user_type}` called `{name}`."),
-            Quantifier::At(address) => format!("`{address}` has no `{user_type}` called `{name}`."),
+            Quantifier::Everywhere => format!("The `{user_type}` user `{name}` is missing from at least one HSM."),
+            _ => format!("There's no `{user_type}` user named `{name}`{}.", not_on(on)),
         },
         Fact::Road(name) => ROAD.iter().find(|(known, _)| known == name)?.1.to_owned(),
         Fact::KeyWith { .. } => return None,
-        Fact::NoOtherUsers(_) => "At least one HSM has another user.".to_owned(),
-        Fact::LockedOut { name, on } => format!("`{name}` is not locked{}.", not_on(on)),
+        Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
+        Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", not_on(on)),
+        Fact::Failures { name, least: 1, on } => format!("`{name}` doesn't have a failed login attempt{}.", not_on(on)),
         Fact::Failures { name, least, on } => {
-            format!("`{name}` has fewer than {least} failed logins in a row{}.", not_on(on))
+            format!("`{name}` hasn't reached {least} consecutive failed login attempts{}.", not_on(on))
         }
         Fact::Officers { least, on } => {
             let place = match on {
-                Quantifier::Everywhere => "on at least one HSM".to_owned(),
-                Quantifier::Somewhere => "on every HSM".to_owned(),
-                Quantifier::At(address) => format!("on `{address}`"),
+                Quantifier::Everywhere => "On at least one HSM".to_owned(),
+                Quantifier::Somewhere => "On every HSM".to_owned(),
+                Quantifier::At(address) => format!("On `{address}`"),
             };
             match least {
-                1 => format!("No officer can log in {place}."),
-                least => format!("Fewer than {least} officers can log in {place}."),
+                1 => format!("{place}, no crypto officer can log in."),
+                least => format!("{place}, fewer than {least} crypto officers can log in."),
             }
         }
-        Fact::OfficerLoggedIn(on) => format!("No officer is logged in{}.", not_on(on)),
-        Fact::PasswordIs { name, on, .. } => match on {
-            Quantifier::Everywhere => format!("`{name}` does not have that password on every HSM."),
-            Quantifier::Somewhere => format!("`{name}` does not have that password."),
-            Quantifier::At(address) => format!("`{name}` does not have that password on `{address}`."),
-        },
-        Fact::PasswordIsPlaceholder { name } => format!("The password of `{name}` is not in angle brackets."),
+        Fact::OfficerLoggedIn(Quantifier::Everywhere) => "At least one HSM has no crypto officer logged in.".to_owned(),
+        Fact::OfficerLoggedIn(on) => format!("No crypto officer is logged in{}.", not_on(on)),
+        Fact::PasswordIs { name, on, .. } => format!("`{name}` doesn't have the expected password{}.", not_on(on)),
+        Fact::PasswordIsPlaceholder { name } => format!("The password for `{name}` isn't enclosed in angle brackets."),
         Fact::ServersAgree { what, name: Some(name) } => match what.as_str() {
-            "ids" => format!("Not every HSM has `{name}` with the same id."),
-            "passwords" => format!("Not every HSM has `{name}` with the same password."),
-            _ => format!("Not every HSM has the same `{name}`."),
+            "ids" => format!("`{name}` doesn't have the same user ID on every HSM."),
+            "passwords" => format!("`{name}` doesn't have the same password on every HSM."),
+            _ => format!("`{name}` doesn't exist with the same user type on every HSM."),
         },
         Fact::ServersAgree { what, name: None } => match what.as_str() {
-            "ids" => "The HSMs do not have the same users with the same ids.".to_owned(),
-            "passwords" => "The HSMs do not have the same users with the same passwords.".to_owned(),
-            _ => "The HSMs do not have the same users.".to_owned(),
+            "ids" => "The HSMs don't all have the same users and user IDs.".to_owned(),
+            "passwords" => "The HSMs don't all have the same users and passwords.".to_owned(),
+            _ => "The HSMs don't all have the same users.".to_owned(),
         },
-        Fact::Configured => "The configuration does not list exactly the HSMs of this cluster.".to_owned(),
+        Fact::Configured => "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned(),
         Fact::CliConfigured => {
-            "The configuration of CloudHSM CLI does not have an HSM of this cluster and the right certificate."
-                .to_owned()
+            "CloudHSM CLI isn't configured with one of this cluster's HSMs and the correct certificate.".to_owned()
         }
-        Fact::CertificateRight => "The issuing certificate on the instance is not that of the cluster.".to_owned(),
-        Fact::TrustAnchor(path) => format!("`{path}` is not the issuing certificate of the cluster."),
-        Fact::Copied { path, folder } => format!("There is no copy of `{path}` in `{folder}`."),
-        Fact::KeyUnprotected => "Only you may read the key file for `ssh`.".to_owned(),
-        Fact::LinesSaved(text) => format!("There is no file in which every line has `{text}`."),
-        Fact::FileWith { name: Some(name), newer: Some(other), .. } => format!("`{name}` is older than `{other}`."),
+        Fact::CertificateRight => "The client instance doesn't have this cluster's issuing certificate.".to_owned(),
+        Fact::TrustAnchor(path) => format!("The cluster's issuing certificate isn't at `{path}`."),
+        Fact::Copied { path, folder } => format!("There's no copy of `{path}` in `{folder}`."),
+        Fact::KeyUnprotected => "Your SSH key file is readable only by you.".to_owned(),
+        Fact::LinesSaved(text) => format!("You haven't saved a file in which every line contains `{text}`."),
+        Fact::FileWith { name: Some(name), newer: Some(other), .. } => {
+            format!("`{name}` is missing or older than `{other}`.")
+        }
         Fact::FileWith { name: Some(name), text, .. } if text.is_empty() => {
-            format!("There is no file `{name}` in your folder on the client instance.")
+            format!("There's no file named `{name}` in your home directory on the client instance.")
         }
-        Fact::FileWith { name: Some(name), text, .. } => format!("The file `{name}` does not have `{text}`."),
-        Fact::FileWith { name: None, text, .. } => format!("No file of the client instance has `{text}`."),
+        Fact::FileWith { name: Some(name), text, .. } => format!("The file `{name}` doesn't contain `{text}`."),
+        Fact::FileWith { name: None, text, .. } => format!("No file on the client instance contains `{text}`."),
         Fact::KeyRegistered { name, file: Some(file), .. } => {
-            format!("The key in `{file}` is not the one that `{name}` has registered.")
+            format!("`{name}` hasn't registered the key in `{file}`.")
         }
         Fact::KeyRegistered { name, purpose, on, .. } => {
-            let purpose = if purpose == "quorum" { "quorum" } else { "its login" };
-            format!("`{name}` has not registered a key for {purpose}{}.", not_on(on))
+            let purpose = if purpose == "quorum" { "quorum" } else { "two-factor" };
+            format!("`{name}` hasn't registered a key for {purpose} authentication{}.", not_on(on))
         }
         Fact::MValue { service, value, on } => {
-            format!("The m value of service {service} is not {value}{}.", not_on(on))
+            format!("The quorum minimum value for service {service} isn't set to {value}{}.", not_on(on))
         }
-        Fact::HasToken { approvals: 0, .. } => "This login has no token on at least one HSM.".to_owned(),
+        Fact::HasToken { approvals: 0, .. } => "Your session doesn't have a quorum token on every HSM.".to_owned(),
         Fact::HasToken { approvals, .. } => {
-            format!("This login has no token that {approvals} officers have approved, on at least one HSM.")
+            let plural = if *approvals == 1 { "" } else { "s" };
+            format!("Your session doesn't have a quorum token with {approvals} approval{plural} on every HSM.")
         }
         Fact::AllSimulated => "You used a command or option that HSM Dojo doesn't simulate.".to_owned(),
-        Fact::EachHealthy => "Not every HSM is healthy.".to_owned(),
+        Fact::EachHealthy => "At least one HSM isn't healthy.".to_owned(),
         Fact::Planned { .. }
         | Fact::ServerNumber { .. }
         | Fact::Restorable
         | Fact::EnoughApprovers
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
-            Quantifier::Everywhere => "The utility is not connected to all HSMs of the cluster.".to_owned(),
-            Quantifier::Somewhere => "The utility is not connected to any HSM.".to_owned(),
-            Quantifier::At(address) => format!("The utility is not connected to `{address}`."),
+            Quantifier::Everywhere => "You aren't connected to every HSM in the cluster.".to_owned(),
+            Quantifier::Somewhere => "You aren't connected to any HSM.".to_owned(),
+            Quantifier::At(address) => format!("You aren't connected to the HSM at `{address}`."),
         },
-        Fact::TopProgram(program) if program == "shell" => "You are not in the shell.".to_owned(),
-        Fact::TopProgram(program) => format!("{} is not running in this terminal.", tool(program)),
-        Fact::OnMachine(machine) if machine == "laptop" => "You are not on your own computer.".to_owned(),
-        Fact::OnMachine(_) => "You are not on the client instance.".to_owned(),
-        Fact::InFolder(folder) => format!("The current folder is not `{folder}`."),
-        Fact::AtPrompt(prompt) if prompt == "command" => "A question of the utility is still open.".to_owned(),
+        Fact::TopProgram(program) if program == "shell" => "You aren't at a shell prompt.".to_owned(),
+        Fact::TopProgram(program) => format!("{} isn't running in this terminal.", tool(program)),
+        Fact::OnMachine(machine) if machine == "laptop" => "You aren't on your local computer.".to_owned(),
+        Fact::OnMachine(_) => "You aren't on the client instance.".to_owned(),
+        Fact::InFolder(folder) => format!("Your current directory isn't `{folder}`."),
+        Fact::AtPrompt(prompt) if prompt == "command" => {
+            "The terminal is still waiting for you to answer a prompt.".to_owned()
+        }
         Fact::AtPrompt(_) => return None,
         Fact::Mode(mode) if mode == "limited" => return None,
-        Fact::Mode(mode) => format!("The utility is not in {mode} mode."),
-        Fact::LoggedIn => "Not every server has somebody logged in.".to_owned(),
-        Fact::OfficerHere(on) => format!("No officer is logged in here{}.", not_on(on)),
-        Fact::LoggedInElsewhere { name, .. } => format!("`{name}` is not logged in from another terminal."),
-        Fact::LoggedInAs { name, user_type, on } => match on {
-            Quantifier::Everywhere => format!("`{name}` is not logged in as `{user_type}` on every server."),
-            Quantifier::Somewhere => format!("`{name}` is not logged in as `{user_type}`."),
-            Quantifier::At(address) => format!("`{name}` is not logged in as `{user_type}` on `{address}`."),
-        },
+        Fact::Mode(mode) => format!("CMU isn't in {mode} mode."),
+        Fact::LoggedIn => "You aren't logged in on every HSM.".to_owned(),
+        Fact::OfficerHere(on) => format!("You aren't logged in as a crypto officer{}.", not_on(on)),
+        Fact::LoggedInElsewhere { name, .. } => format!("`{name}` isn't logged in from another terminal."),
+        Fact::LoggedInAs { name, user_type, on } => {
+            format!("You aren't logged in as the `{user_type}` user `{name}`{}.", not_on(on))
+        }
     })
 }
 
@@ -133,27 +132,32 @@ fn opposite(fact: &Fact) -> Option<String> {
 fn present(fact: &Fact) -> Option<String> {
     Some(match fact {
         Fact::UserIs { name, user_type, on } => match on {
-            Quantifier::Everywhere => format!("Every HSM has `{name}` as a `{user_type}`."),
-            Quantifier::Somewhere => format!("There is still a `{user_type}` called `{name}`."),
-            Quantifier::At(address) => format!("`{address}` still has a `{user_type}` called `{name}`."),
+            Quantifier::Somewhere => format!("The `{user_type}` user `{name}` still exists."),
+            _ => format!("The `{user_type}` user `{name}` still exists{}.", on_some(on)),
         },
-        Fact::LockedOut { name, on } => format!("`{name}` is locked{}.", on_some(on)),
-        Fact::Failures { name, on, .. } => format!("`{name}` has failed logins{}.", on_some(on)),
-        Fact::TopProgram(program) if program == "shell" => "You are in the shell.".to_owned(),
+        Fact::LockedOut { name, on } => format!("`{name}` is locked out{}.", on_some(on)),
+        Fact::Failures { name, on, .. } => format!("`{name}` has failed login attempts{}.", on_some(on)),
+        Fact::TopProgram(program) if program == "shell" => "You're still at the shell prompt.".to_owned(),
         Fact::TopProgram(program) => format!("{} is still running.", tool(program)),
         Fact::LoggedInAs { name, on, .. } => format!("`{name}` is still logged in{}.", on_some(on)),
-        Fact::OfficerLoggedIn(on) => format!("An officer is still logged in{}.", on_some(on)),
+        Fact::OfficerLoggedIn(on) => format!("A crypto officer is still logged in{}.", on_some(on)),
         Fact::LoggedInElsewhere { name, .. } => format!("`{name}` is still logged in from another terminal."),
         Fact::PasswordIs { name, .. } => format!("`{name}` still has the old password."),
-        Fact::PasswordIsPlaceholder { name } => format!("The password of `{name}` is still in angle brackets."),
+        Fact::PasswordIsPlaceholder { name } => format!("The password for `{name}` still includes the angle brackets."),
         Fact::KeyRegistered { name, on, .. } => format!("`{name}` still has a registered key{}.", on_some(on)),
         _ => return None,
     })
 }
 
-/// Returns the name of a tool at the beginning of a sentence.
-fn tool(program: &str) -> &'static str {
-    if program == "cloudhsm-cli" { "CloudHSM CLI" } else { "The management utility" }
+/// Returns a program's name for use in a sentence.
+fn tool(program: &str) -> String {
+    match program {
+        "cloudhsm-cli" => "CloudHSM CLI".to_owned(),
+        "cloudhsm_mgmt_util" => "CMU".to_owned(),
+        "key_mgmt_util" => "KMU".to_owned(),
+        "powershell" => "PowerShell".to_owned(),
+        other => format!("`{other}`"),
+    }
 }
 
 fn not_on(on: &Quantifier) -> String {
@@ -175,34 +179,42 @@ fn on_some(on: &Quantifier) -> String {
 /// Says that an event has not happened.
 fn not_yet(pattern: &EventPattern) -> String {
     let field = |key: &str| pattern.fields.iter().find(|(name, _)| name == key).map(|(_, value)| value.as_str());
-    let user = field("user").map_or(String::new(), |user| format!(" of `{user}`"));
-    let by = field("by").map_or(String::new(), |by| format!(" by `{by}`"));
-    let at = field("address").map_or(String::new(), |address| format!(" on `{address}`"));
-    let program = tool(field("program").unwrap_or_default());
-    let what = match (pattern.stream, pattern.name.as_str()) {
-        (Stream::Keyboard, "connected") => "You have not connected to the client instance".to_owned(),
-        (Stream::Keyboard, "program-started") => format!("{program} has not started"),
-        (Stream::Keyboard, "program-ended") => format!("{program} has not been left in the way that is asked"),
-        (Stream::Keyboard, "script-ended") => format!("{program} has not read its lines from a here-document"),
+    let user = field("user").map_or("a user".to_owned(), |user| format!("`{user}`"));
+    let by = field("by").map_or(String::new(), |by| format!(" while logged in as `{by}`"));
+    let hsm = |preposition| field("address").map_or(String::new(), |address| format!(" {preposition} `{address}`"));
+    let at = hsm("on");
+    let program = field("program").map_or("the tool".to_owned(), tool);
+    let action = match (pattern.stream, pattern.name.as_str()) {
+        (Stream::Keyboard, "connected") => "connected to the client instance".to_owned(),
+        (Stream::Keyboard, "program-started") => format!("started {program}"),
+        (Stream::Keyboard, "program-ended") => format!("exited {program} as instructed"),
+        (Stream::Keyboard, "script-ended") => format!("run {program} with input from a here-document, file, or pipe"),
         (Stream::Keyboard, "status-read") => match field("failed") {
-            Some("true") => "You have not asked for the exit status of a command that has failed".to_owned(),
-            _ => "You have not asked for the exit status of a command".to_owned(),
+            Some("true") => "checked the exit status of a failed command".to_owned(),
+            _ => "checked a command's exit status".to_owned(),
         },
-        (Stream::Keyboard, "users-listed") => format!("The users{at} have not been listed"),
-        (Stream::Keyboard, "server-info-shown") => {
-            format!("`info` has not been used{}", field("address").map_or(String::new(), |at| format!(" for `{at}`")))
+        (Stream::Keyboard, "users-listed") => format!("listed the users{at}"),
+        (Stream::Keyboard, "server-info-shown") => format!("run `info`{}", hsm("for")),
+        (Stream::Keyboard, "hsm-info-shown") => "run `getHSMInfo`".to_owned(),
+        (Stream::Keyboard, "m-value-shown") => format!("checked the quorum minimum value{at}"),
+        (Stream::Keyboard, "tokens-listed") => format!("listed the quorum tokens{at}"),
+        (Stream::Keyboard, "token-issued") => format!("requested a quorum token{at}{by}"),
+        (Stream::Keyboard, "token-approved") => format!("submitted an approval for a quorum token{at}"),
+        (Stream::Keyboard, "printed") => "run a command that prints the expected output".to_owned(),
+        (Stream::Keyboard, "certificate-saved") => "saved the required certificate".to_owned(),
+        (Stream::Keyboard, "user-created") => format!("created {user}{at}{by}"),
+        (Stream::Keyboard, "user-deleted") => format!("deleted {user}{at}{by}"),
+        (Stream::Keyboard, "user-synced") => format!("synchronized {user}{}", hsm("to")),
+        (Stream::Keyboard, "password-set") => format!("changed {user}'s password{at}{by}"),
+        (Stream::AuditLog, "CN_LOGIN") => {
+            let user = field("user").map_or(String::new(), |user| format!(" as `{user}`"));
+            let verb = if field("response") == Some("0") { "logged in" } else { "made the required login attempt" };
+            format!("{verb}{user}{at}")
         }
-        (Stream::Keyboard, "hsm-info-shown") => "`getHSMInfo` has not been used".to_owned(),
-        (Stream::Keyboard, "certificate-saved") => "No such certificate has been saved".to_owned(),
-        (Stream::Keyboard, "user-created") => format!("The creation{user} has not succeeded{by}{at}"),
-        (Stream::Keyboard, "user-deleted") => format!("The deletion{user} has not succeeded{by}{at}"),
-        (Stream::Keyboard, "user-synced") => format!("The copy{user} has not succeeded{at}"),
-        (Stream::Keyboard, "password-set") => format!("A change of the password{user} has not succeeded{by}{at}"),
-        (Stream::AuditLog, "CN_LOGIN") => format!("The audit log has no such login{user}{at}"),
-        _ => "That has not happened".to_owned(),
+        _ => "performed the required action".to_owned(),
     };
     match &pattern.after {
-        Some(_) => format!("{what} since the steps before."),
-        None => format!("{what} yet."),
+        Some(_) => format!("In this step, you haven't {action} yet."),
+        None => format!("You haven't {action} yet."),
     }
 }
