@@ -46,60 +46,66 @@ const fn kind(
 
 /// Every kind, in the order in which they are offered.
 pub static AIMS: &[AimKind] = &[
-    kind("user", "Every HSM has `{0}` as a `{1}`.", &[USER, ("Type", &TYPES)], |given| {
+    kind("user", "`{0}` exists on every HSM with the user type `{1}`.", &[USER, ("Type", &TYPES)], |given| {
         fact("user", &[("name", &given[0]), ("type", &given[1])])
     }),
-    kind("no-user", "No HSM has a user `{0}`.", &[USER], |given| Ok(not(exists(&given[0], "somewhere")?))),
+    kind("no-user", "No HSM has a user named `{0}`.", &[USER], |given| Ok(not(exists(&given[0], "somewhere")?))),
     kind("users", "Every HSM has these users: `{0}`.", &[("Users", &[])], |given| {
         names(&given[0]).map(|name| exists(name, "everywhere")).collect::<Result<_, _>>().map(Goal::AllOf)
     }),
-    kind("no-other-users", "No HSM has other users than these: `{0}`.", &[("Users", &[])], |given| {
+    kind("no-other-users", "No HSM has any users other than `{0}`.", &[("Users", &[])], |given| {
         fact("no-other-users", &[("names", &names(&given[0]).collect::<Vec<_>>().join(" "))])
     }),
     kind("password", "`{0}` has the password `{1}` on every HSM.", &[USER, ("Password", &[])], |given| {
         fact("password", &[("name", &given[0]), ("is", &given[1])])
     }),
     // To delete a user is no way to unlock it.
-    kind("unlocked", "`{0}` is on every HSM, and is locked on none.", &[USER], |given| {
+    kind("unlocked", "`{0}` exists on every HSM and isn't locked out on any of them.", &[USER], |given| {
         let locked = fact("locked", &[("name", &given[0]), ("on", "somewhere")])?;
         Ok(Goal::AllOf(vec![exists(&given[0], "everywhere")?, not(locked)]))
     }),
-    kind("locked", "`{0}` is locked on every HSM.", &[USER], |given| fact("locked", &[("name", &given[0])])),
-    kind("officers", "At least {0} officers can log in on every HSM.", &[("Number", &[])], |given| {
+    kind("locked", "`{0}` is locked out on every HSM.", &[USER], |given| fact("locked", &[("name", &given[0])])),
+    kind("officers", "On every HSM, {0} or more crypto officers can log in.", &[("Number", &[])], |given| {
         fact("officers", &[("least", &given[0])])
     }),
-    kind("agree", "All HSMs have the same {0}.", &[("Compared", &["users", "ids", "passwords"])], |given| {
+    kind("agree", "All HSMs have the same {0}.", &[("What to compare", &["users", "ids", "passwords"])], |given| {
         fact("servers-agree", &[("in", &given[0])])
     }),
     kind("state", "The cluster is `{0}`.", &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])], |given| {
         fact("cluster-state", &[("is", &given[0])])
     }),
     kind("healthy", "No HSM has a fault.", &[], |_| fact("healthy", &[])),
-    kind("configured", "The configuration of CMU lists exactly the HSMs of the cluster.", &[], |_| {
+    kind("configured", "The HSMs in CMU's configuration file match the HSMs in the cluster.", &[], |_| {
         fact("configured", &[])
     }),
     kind("cli-configured", "CloudHSM CLI is configured for the cluster.", &[], |_| fact("cli-configured", &[])),
-    kind("certificate", "The issuing certificate on the instance is that of the cluster.", &[], |_| {
+    kind("certificate", "The client instance has the cluster's issuing certificate.", &[], |_| {
         fact("certificate-right", &[])
     }),
-    kind("registered", "`{0}` has registered a key for {1}.", &[USER, ("Use", &["quorum", "login"])], |given| {
+    kind("registered", "`{0}` has registered a key for {1}.", &[USER, ("Purpose", &["quorum", "login"])], |given| {
         fact("key-registered", &[("name", &given[0]), ("for", &given[1])])
     }),
-    kind("m-value", "The m value of service {0} is {1}.", &[("Service", &["3", "4"]), ("Value", &[])], |given| {
-        fact("m-value", &[("service", &given[0]), ("is", &given[1])])
-    }),
-    kind("key", "Every HSM has a key with `{0}`.", &[("Attributes, such as label=a owner=alice", &[])], |given| {
-        keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0])]))
-    }),
-    kind("no-key", "No HSM has a key with `{0}`.", &[("Attributes, such as label=a", &[])], |given| {
+    kind(
+        "m-value",
+        "The quorum minimum value for service {0} is {1}.",
+        &[("Service", &["3", "4"]), ("Value", &[])],
+        |given| fact("m-value", &[("service", &given[0]), ("is", &given[1])]),
+    ),
+    kind(
+        "key",
+        "Every HSM has a key that matches `{0}`.",
+        &[("Attributes, such as label=a owner=alice", &[])],
+        |given| keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0])])),
+    ),
+    kind("no-key", "No HSM has a key that matches `{0}`.", &[("Attributes, such as label=a", &[])], |given| {
         keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0]), ("on", "somewhere")])).map(not)
     }),
-    kind("file", "The home folder on the instance has the file `{0}`.", &[("File", &[])], |given| {
+    kind("file", "The file `{0}` exists in the home directory on the client instance.", &[("File", &[])], |given| {
         fact("file", &[("name", &given[0])])
     }),
     kind(
         "file-with",
-        "The file `{0}` in the home folder has the text `{1}`.",
+        "The file `{0}` in the home directory contains `{1}`.",
         &[("File", &[]), ("Text", &[])],
         |given| fact("file", &[("name", &given[0]), ("with", &given[1])]),
     ),
@@ -112,7 +118,7 @@ fn fact(name: &str, fields: &[(&str, &str)]) -> Result<Goal, String> {
         .filter(|(field, _)| is_about_users(field))
         .flat_map(|(field, value)| value.split(move |c| c == ' ' && *field == "names"));
     if let Some(wrong) = users.find(|user| !is_user_name(user)) {
-        return Err(format!("{wrong} is no name of a user, which has 1 to 31 letters, digits and underscores"));
+        return Err(format!("\"{wrong}\" isn't a valid user name (use 1 to 31 letters, digits, or underscores)"));
     }
     let fields: Vec<_> = fields.iter().map(|(field, value)| ((*field).to_owned(), (*value).to_owned())).collect();
     Fact::read(name, &fields).map(Goal::Holds)
@@ -166,9 +172,9 @@ impl Aim {
     /// # Errors
     /// What is wrong with a value.
     pub fn goal(&self) -> Result<Goal, String> {
-        let kind = self.find_kind().ok_or_else(|| format!("there is no fact {}", self.kind))?;
+        let kind = self.find_kind().ok_or_else(|| format!("unknown condition \"{}\"", self.kind))?;
         match kind.fields.iter().zip(&self.values).find(|(_, value)| value.is_empty()) {
-            Some(((label, _), _)) => Err(format!("the field “{label}” is empty")),
+            Some(((label, _), _)) => Err(format!("the \"{label}\" field is empty")),
             None => (kind.goal)(&self.values),
         }
     }

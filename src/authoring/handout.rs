@@ -61,11 +61,13 @@ impl Handout {
     /// Why it cannot be opened.
     pub fn read(text: &str) -> Result<Self, String> {
         let tree = handed::tree(text, KIND, FORMAT)?;
-        let damaged = |why: &str| format!("it was edited or damaged ({})", visible(why));
+        let damaged = |why: &str| format!("the task was edited or corrupted ({})", visible(why));
         let Saved { id, exam, own, .. } = saved::read_tree(&tree).map_err(|error| damaged(&error.to_string()))?;
         match exam {
-            Some(minutes) if !EXAM_MINUTES.contains(&minutes) => Err(damaged(&format!("exam: {minutes} minutes"))),
-            _ if id != own.id() => Err(damaged("own: it is not what its id names")),
+            Some(minutes) if !EXAM_MINUTES.contains(&minutes) => {
+                Err(damaged(&format!("invalid exam time limit of {minutes} minutes")))
+            }
+            _ if id != own.id() => Err(damaged("its contents don't match its ID")),
             _ => Ok(Self { own, exam }),
         }
     }
@@ -81,10 +83,8 @@ impl Handout {
     /// Why it cannot be opened.
     pub fn read_link(text: &str) -> Result<Self, String> {
         let unpacked = BASE64.decode(text).ok().and_then(|bytes| packing::unpack(&bytes));
-        Self::read(
-            &unpacked.ok_or_else(|| {
-                format!("it is cut or damaged (it has {} characters behind task/)", text.chars().count())
-            })?,
-        )
+        Self::read(&unpacked.ok_or_else(|| {
+            format!("the link is truncated or corrupted (it has {} characters after task/)", text.chars().count())
+        })?)
     }
 }

@@ -49,7 +49,7 @@ pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
     let loaded = loader::load_all(file, text, SHARED).map_err(|error| match error.file == file {
         true => at(error.line, &error.message),
         false => {
-            at(line_of(text, "shared"), &format!("shared: one of them does not fit this lesson ({})", error.message))
+            at(line_of(text, "shared"), &format!("shared: an entry can't be used in this lesson ({})", error.message))
         }
     })?;
     let mut versions = Vec::new();
@@ -75,7 +75,7 @@ fn validate(file: &str, text: &str, authored: Authored) -> Result<Written, Lesso
         at(first.copied().filter(|_| !why.starts_with("world")).unwrap_or(lines.world), &why)
     })?;
     if let Some(next) = lesson.next.as_ref().filter(|next| Exercise::find(next).is_none()) {
-        return Err(at(line_of(text, "next"), &format!("next: there is no built-in lesson {next}")));
+        return Err(at(line_of(text, "next"), &format!("next: unknown built-in lesson \"{next}\"")));
     }
     let start = own.start(0);
     let mut world = start.preset.world_with(Software::find(&lesson.client).unwrap_or_default(), start.flavour, 0);

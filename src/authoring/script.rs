@@ -29,7 +29,7 @@ const LINES_MAX: usize = 5_000;
 const DEPTH_MAX: usize = 10;
 
 const WORDS: &str =
-    "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, ^elsewhere, ^C, ^D and ^done";
+    "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, ^elsewhere, ^C, ^D, ^done";
 
 /// Where lines are played.
 pub trait Stage {
@@ -81,7 +81,8 @@ impl Player<'_> {
     fn lines(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
         (self.played, self.depth) = (self.played + lines.len(), self.depth + 1);
         if self.depth > DEPTH_MAX || self.played > LINES_MAX {
-            return Err("the lines never end: a solution names its own step, or there are too many".to_owned());
+            return Err("the test never ends, because a solution refers to its own step or there are too many lines."
+                .to_owned());
         }
         lines.iter().try_for_each(|line| self.line(line.as_ref()))?;
         self.depth -= 1;
@@ -114,7 +115,7 @@ impl Player<'_> {
             Some(_) => {
                 let solution = self
                     .solution(&line[1..])
-                    .ok_or_else(|| format!("{line}: there is no such step, and it is none of {WORDS}"))?;
+                    .ok_or_else(|| format!("{line} isn't a step ID or a shortcut ({WORDS})."))?;
                 return self.attempt(&solution);
             }
             None => {
@@ -187,7 +188,7 @@ impl Player<'_> {
         let index = solutions
             .iter()
             .position(|(id, _)| id == step)
-            .ok_or_else(|| format!("^before {step}: there is no such step"))?;
+            .ok_or_else(|| format!("^before {step} refers to a step that doesn't exist."))?;
         match self.stage.jump_before(step) {
             true => Ok(()),
             false => solutions[..index].iter().try_for_each(|(_, solution)| self.lines(solution)),

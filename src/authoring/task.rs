@@ -12,10 +12,10 @@ use crate::{
 /// What a task can hide from the learner, each with its title.
 pub const HIDDEN: [(&str, &str); 5] = [
     ("history", "Terminal history"),
-    ("faults", "The tab Faults"),
-    ("users", "The tab Users"),
-    ("audit", "The tab Audit log"),
-    ("picture", "The picture of the cluster"),
+    ("faults", "Faults tab"),
+    ("users", "Users tab"),
+    ("audit", "Audit log tab"),
+    ("picture", "Cluster diagram"),
 ];
 
 /// Characters of a title, and of a text.
@@ -57,14 +57,17 @@ impl Draft {
     /// What is missing or wrong, as a sentence.
     pub fn task(&self, start: &Lab, screens: Option<Value>) -> Result<Own, String> {
         let flaws = [
-            (self.title.trim().is_empty(), "The task needs a title.".to_owned()),
-            (self.title.chars().count() > TITLE_MAX, format!("The title may have {TITLE_MAX} characters.")),
-            (self.text.trim().is_empty(), "The task needs a text that says what to do.".to_owned()),
-            (self.text.chars().count() > TEXT_MAX, format!("The text may have {TEXT_MAX} characters.")),
-            (self.aims.is_empty(), "The task needs a goal.".to_owned()),
+            (self.title.trim().is_empty(), "Enter a title for the task.".to_owned()),
+            (self.title.chars().count() > TITLE_MAX, format!("The title can't be longer than {TITLE_MAX} characters.")),
+            (self.text.trim().is_empty(), "Enter instructions for the task.".to_owned()),
+            (
+                self.text.chars().count() > TEXT_MAX,
+                format!("The instructions can't be longer than {TEXT_MAX} characters."),
+            ),
+            (self.aims.is_empty(), "Add at least one goal condition.".to_owned()),
             (
                 self.aims.iter().all(|aim| aim.holds(start.world())),
-                "All of the goal holds at the start, so there is nothing to do.".to_owned(),
+                "Every goal condition is already true at the start, so learners would have nothing to do.".to_owned(),
             ),
         ];
         if let Some((_, why)) = flaws.into_iter().find(|(holds, _)| *holds) {
@@ -73,16 +76,16 @@ impl Draft {
         let preparation =
             Preparation { screens: screens.filter(|_| !self.hides("history")), has_faults: !self.hides("faults") };
         let made = self.lesson(start).and_then(|lesson| Own::of_task(lesson, start, preparation));
-        made.map_err(|why| format!("The task cannot be made: {why}."))
+        made.map_err(|why| format!("Couldn't create the task: {why}."))
     }
 
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
         let worded =
-            |aim: &Aim| Ok(Goal::Worded(Box::new(aim.goal()?), words(&format!("The goal asks: {}", aim.sentence()))));
+            |aim: &Aim| Ok(Goal::Worded(Box::new(aim.goal()?), words(&format!("Goal not met: {}", aim.sentence()))));
         let title = visible(self.title.trim()).into_owned();
         let step = Step {
             id: "task".to_owned(),
-            title: "The task".to_owned(),
+            title: "Complete the task".to_owned(),
             optional: false,
             irreversible: None,
             text: document(&self.text),
@@ -105,7 +108,8 @@ impl Draft {
             chooses: None,
             changes: Vec::new(),
             text: document(
-                "Somebody has prepared this lab for you. Your other work stays as it is. Say when you are done.",
+                "This lab was set up for you and doesn't affect your other work. When you finish the task, choose \
+                 I'm done.",
             ),
             shows: None,
             findings: Vec::new(),

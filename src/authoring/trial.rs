@@ -104,21 +104,24 @@ impl Run {
 
     /// Checks the texts of the step that is current.
     fn check_texts(&self, step: &Step, claims: &[(String, Goal)]) -> Tested {
-        require(self.holds(claims, &step.id), || "the facts of `states` do not hold when the step begins.".to_owned())?;
+        require(self.holds(claims, &step.id), || "the `states` condition is false when the step begins.".to_owned())?;
         let texts = [&step.text].into_iter().chain(step.hints.iter().map(|hint| &hint.text));
         let filled: String = texts.map(|text| saved::write(&self.lab.filled(text, FIRST_TERMINAL))).collect();
         let has_address =
             |words: &&str| words.rsplit_once(' ').is_some_and(|(_, last)| last.parse::<Ipv4Addr>().is_ok());
         let open = filled.split('{').filter_map(|rest| Some(rest.split_once('}')?.0)).find(has_address);
-        open.map_or(Ok(()), |words| Err(format!("{{{words}}} is not filled in: check its word and its address.")))
+        open.map_or(Ok(()), |words| {
+            Err(format!("couldn't fill in {{{words}}}. Check the placeholder name and IP address."))
+        })
     }
 
     /// Returns that lines do not reach a step, with what is missing.
     fn misses(&self, step: &str) -> String {
         let is_current = self.lab.current_step().is_some_and(|current| current.id == step);
         let missing = self.lab.missing(FIRST_TERMINAL, true).into_iter().filter(|_| is_current);
-        missing
-            .fold(format!("does not reach the step {step}."), |words, said| words + " " + &view::plain_sentence(&said))
+        missing.fold(format!("doesn't complete the step \"{step}\"."), |words, said| {
+            words + " " + &view::plain_sentence(&said)
+        })
     }
 
     fn situation(&self) -> Option<&str> {
@@ -175,8 +178,8 @@ impl<'a> Trial<'a> {
         let steps = self.written.authored.lesson.steps.len();
         let [steps, tests] = [(steps, "step"), (self.played, "test")].map(|(count, one)| view::counted(count, one));
         match self.flaws.len() {
-            0 => format!("{steps}; {tests} passed."),
-            failed => format!("{steps}; {failed} of {tests} failed."),
+            0 => format!("{steps}, {tests} passed."),
+            failed => format!("{steps}, {failed} of {tests} failed."),
         }
     }
 
@@ -217,25 +220,30 @@ impl<'a> Trial<'a> {
         self.test(self.before[0].clone(), authored.lines.steps[0], "goal:", |run| {
             script::play(run, &[""])?;
             let reached = steps.iter().find(|step| run.has_reached(&step.id));
-            reached.map_or(Ok(()), |step| Err(format!("that of the step {} holds before anything is typed.", step.id)))
+            reached.map_or(Ok(()), |step| {
+                Err(format!("the step \"{}\" is already complete before the learner does anything.", step.id))
+            })
         });
         for (index, (step, line)) in steps.iter().zip(&authored.lines.steps).enumerate() {
             let before = self.before[index].clone();
             self.test(before.clone(), *line, "text:", |run| run.check_texts(step, &authored.step_claims));
             let solved = self.test(before.clone(), *line, "solution:", |run| {
                 if let Some(own) = step.solution.iter().find(|line| line.starts_with('^') && *line != "^D") {
-                    return Err(format!("Show me types these lines as they are, so {own} has no place here."));
+                    return Err(format!(
+                        "{own} only works in tests, because Show me enters a solution exactly as written."
+                    ));
                 }
                 run.notes.clear();
                 script::attempt(run, &step.solution)?;
-                require(run.has_reached(&step.id), || format!("it {}", run.misses(&step.id)))?;
+                require(run.has_reached(&step.id), || run.misses(&step.id))?;
                 let early = steps[index + 1..].iter().find(|later| run.has_reached(&later.id));
                 early.map_or(Ok(()), |later| {
-                    Err(format!("it also reaches the later step {}. Give its goal `after`.", later.id))
+                    Err(format!("also completes the later step \"{}\". Add `after` to that step's goal.", later.id))
                 })?;
                 let mistake =
                     run.notes.iter().find(|id| authored.lesson.note(id).is_some_and(|note| note.teaches.is_some()));
-                mistake.map_or(Ok(()), |id| Err(format!("the coach takes it for the mistake {id}.")))
+                mistake
+                    .map_or(Ok(()), |id| Err(format!("triggers the coach note \"{id}\", which counts as a mistake.")))
             });
             let Some(solved) = solved else { return };
             let changes = authored.lesson.changes.iter().zip(&authored.lines.changes);
@@ -275,7 +283,7 @@ impl<'a> Trial<'a> {
                         script::attempt(run, lines)?;
                         require(run.has_reached(&step.id) == must_reach, || match must_reach {
                             true => run.misses(&step.id),
-                            false => format!("reaches the step {}.", step.id),
+                            false => format!("completes the step \"{}\", but it shouldn't.", step.id),
                         })
                     },
                 );
@@ -296,20 +304,21 @@ impl<'a> Trial<'a> {
             let never = authored.silences[index].iter().map(|lines| (lines, false));
             for (lines, is_example) in [(&authored.examples[index], true)].into_iter().chain(never) {
                 let (run, rest) = self.begin(lines);
-                let what = format!("coach.{}: the note {}", if is_example { "example" } else { "never" }, note.id);
+                let what = format!("coach.{}: the note \"{}\"", if is_example { "example" } else { "never" }, note.id);
                 self.test(run, line, &what, |run| {
                     let (first, last) = rest.split_at(rest.len().saturating_sub(1));
                     script::play(run, first)?;
                     require(!is_example || !run.notes.contains(&note.id), || {
-                        "is said before the last line.".to_owned()
+                        "appears before the last line of its example.".to_owned()
                     })?;
                     run.notes.clear();
                     script::play(run, last)?;
-                    require(run.notes.contains(&note.id) == is_example, || {
-                        format!("is {}said after {lines:?}.", if is_example { "not " } else { "" })
+                    require(run.notes.contains(&note.id) == is_example, || match is_example {
+                        true => format!("doesn't appear after {lines:?}."),
+                        false => format!("appears after {lines:?}, but it shouldn't."),
                     })?;
                     require(!is_example || run.holds(&authored.note_claims, &note.id), || {
-                        "states what is not so.".to_owned()
+                        "has a `states` condition that's false after its example.".to_owned()
                     })
                 });
             }
@@ -322,17 +331,20 @@ impl<'a> Trial<'a> {
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
             let Some(line) = self.tested(authored.lines.situations[index]) else { continue };
             let (run, rest) = self.begin(&authored.arrivals[index]);
-            self.test(run, line, &format!("situations: {}", situation.id), |run| {
+            self.test(run, line, &format!("situations: \"{}\"", situation.id), |run| {
                 script::play(run, rest)?;
                 let is_left_out =
                     |step: &&Step| step.optional && !situation.steps.is_empty() && !situation.steps.contains(&step.id);
                 while let Some(step) = run.lab.current_step().filter(is_left_out) {
                     run.enter(FIRST_TERMINAL, Input::Skip(step.id.clone()));
                 }
-                require(run.situation() == Some(&situation.id), || {
-                    format!("is not found after its example; {} is.", run.situation().unwrap_or("no other"))
+                require(run.situation() == Some(&situation.id), || match run.situation() {
+                    Some(other) => format!("isn't detected after its example, but \"{other}\" is."),
+                    None => "isn't detected after its example.".to_owned(),
                 })?;
-                require(run.holds(&authored.situation_claims, &situation.id), || "states what is not so.".to_owned())?;
+                require(run.holds(&authored.situation_claims, &situation.id), || {
+                    "has a `states` condition that's false after its example.".to_owned()
+                })?;
                 // Who has kept the angle brackets of a placeholder has them in the password.
                 let has_brackets = run.lab.current_step().is_some_and(|step| step.id == "change-password");
                 let password =
@@ -340,7 +352,7 @@ impl<'a> Trial<'a> {
                 let way: Vec<_> = situation.way.iter().map(|line| line.replace(course::YOURS, &password)).collect();
                 script::play(run, &way)?;
                 require(way.is_empty() || run.situation() != Some(&situation.id), || {
-                    "is still there after its way.".to_owned()
+                    "still applies after running the lines in `way`.".to_owned()
                 })
             });
         }
@@ -351,20 +363,22 @@ impl<'a> Trial<'a> {
         let authored = &self.written.authored;
         for (Route { lines, reaches, misses, says }, line) in authored.routes.iter().zip(&authored.lines.routes) {
             let (run, rest) = self.begin(lines);
-            self.test(run, *line, "routes: this one", |run| {
+            self.test(run, *line, "routes: this route", |run| {
                 let unknown = reaches.iter().chain(misses).find(|id| authored.lesson.step(id).is_none());
-                unknown.map_or(Ok(()), |id| Err(format!("names {id}, and there is no such step.")))?;
+                unknown.map_or(Ok(()), |id| Err(format!("refers to the unknown step \"{id}\".")))?;
                 let unknown = says.iter().flatten().find(|id| authored.lesson.note(id).is_none());
-                unknown.map_or(Ok(()), |id| Err(format!("names {id}, and there is no such note.")))?;
+                unknown.map_or(Ok(()), |id| Err(format!("refers to the unknown note \"{id}\".")))?;
                 let (first, last) = rest.split_at(rest.len().saturating_sub(1));
                 script::play(run, first)?;
                 run.notes.clear();
                 script::attempt(run, last)?;
                 require(says.as_ref().is_none_or(|says| *says == run.notes), || {
-                    format!("ends with the notes {:?}.", run.notes)
+                    format!("ends with the notes {:?}, which doesn't match `says`.", run.notes)
                 })?;
                 reaches.iter().try_for_each(|id| require(run.has_reached(id), || run.misses(id)))?;
-                misses.iter().try_for_each(|id| require(!run.has_reached(id), || format!("reaches the step {id}.")))
+                misses.iter().try_for_each(|id| {
+                    require(!run.has_reached(id), || format!("completes the step \"{id}\", but it shouldn't."))
+                })
             });
         }
     }

@@ -18,19 +18,19 @@ fn address(address: &str, world: &World) -> Result<(), String> {
     let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
     match known.contains(&address) || world.account.is_some() {
         true => Ok(()),
-        false => Err(format!("there is no HSM at {address}; there is {}", known.join(", "))),
+        false => Err(format!("there's no HSM at {address} (valid addresses: {})", known.join(", "))),
     }
 }
 
 fn fault(words: &str) -> Result<(), String> {
     Fault::find_all(words)
         .map(drop)
-        .ok_or_else(|| format!("there is no fault {words}; there is slow, unreachable, healthy, fails and drops"))
+        .ok_or_else(|| format!("unknown fault \"{words}\" (use slow, unreachable, healthy, fails, or drops)"))
 }
 
 fn program(name: &str) -> Result<(), String> {
     match ["cmu", "cli", "kmu"].contains(&&*name.to_lowercase()) {
-        true => Err(format!("the tools are cloudhsm_mgmt_util, cloudhsm-cli and key_mgmt_util, not {name}")),
+        true => Err(format!("unknown program \"{name}\" (use cloudhsm_mgmt_util, cloudhsm-cli, or key_mgmt_util)")),
         false => Ok(()),
     }
 }
@@ -44,7 +44,7 @@ pub(super) fn goal(checked: &Goal, world: &World) -> Result<(), String> {
         Goal::Worded(part, _) => goal(part, world),
         Goal::Holds(held) => fact(held, world),
         Goal::Happened(event) if event.stream == Stream::AuditLog && Opcode::find(&event.name).is_none() => {
-            Err(format!("the audit log has no {}", event.name))
+            Err(format!("unknown audit log opcode \"{}\"", event.name))
         }
         Goal::Happened(event) => event.fields.iter().try_for_each(|(field, value)| match field.as_str() {
             "address" => address(value, world),
@@ -60,7 +60,7 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
         Fact::Planned { fault: words, at } => fault(words).and(address(at, world))?,
         Fact::TopProgram(name) => program(name)?,
         Fact::MValue { service, .. } if Service::find((*service).into()).is_none() => {
-            return Err(format!("there is no service {service}"));
+            return Err(format!("unknown quorum service {service}"));
         }
         _ => {}
     }
@@ -89,20 +89,26 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
 pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
     change.server.iter().try_for_each(|server| address(server, world))?;
     let why = match &change.what {
-        WorldChange::HasFault(words) => fault(words).map(|()| "this world has no HSM for the fault".to_owned())?,
-        WorldChange::HasUser { user_type, .. } if parse_user_type(user_type).is_none() => {
-            format!("type: CO or CU, not {user_type}")
+        WorldChange::HasFault(words) => {
+            fault(words).map(|()| "this scenario has no HSM to apply the fault to".to_owned())?
         }
-        WorldChange::HasUser { name, .. } if !is_user_name(name) => return Err(format!("{name} is no name of a user")),
-        WorldChange::HasUser { with: Condition::Password(_), .. } => "this world has no HSM for the user".to_owned(),
+        WorldChange::HasUser { user_type, .. } if parse_user_type(user_type).is_none() => {
+            format!("type: must be CO or CU, not \"{user_type}\"")
+        }
+        WorldChange::HasUser { name, .. } if !is_user_name(name) => {
+            return Err(format!("\"{name}\" isn't a valid user name"));
+        }
+        WorldChange::HasUser { with: Condition::Password(_), .. } => {
+            "this scenario has no HSM to create the user on".to_owned()
+        }
         WorldChange::HasUser { user_type, name, .. } => {
-            format!("there is no {user_type} {name}; a change with a password creates one")
+            format!("the {user_type} user {name} doesn't exist; create it first with a change that sets a password")
         }
         WorldChange::HasKey(words) => {
-            format!("key: {words} does not fit NUMBERS LABEL OWNER NAME=VALUE, or no HSM has that owner")
+            format!("key: \"{words}\" isn't in the form MATERIAL LABEL OWNER NAME=VALUE, or the owner doesn't exist")
         }
-        WorldChange::Road(_) => "road: these parts do not follow each other in this world".to_owned(),
-        _ => "this cannot be done in this world".to_owned(),
+        WorldChange::Road(_) => "road: these stages can't run in this order in this scenario".to_owned(),
+        _ => "this change can't be applied to this scenario".to_owned(),
     };
     if staging::apply(change, world) { Ok(()) } else { Err(why) }
 }

@@ -86,16 +86,20 @@ impl TryFrom<Value> for Own {
         sorted.sort_all_objects();
         let text = saved::write(&sorted);
         if text.len() > BYTES_MAX {
-            return Err(format!("it has {} KB, and may have {}", text.len() / 1_000, BYTES_MAX / 1_000));
+            return Err(format!(
+                "the exercise is {} KB, and the limit is {} KB",
+                text.len() / 1_000,
+                BYTES_MAX / 1_000
+            ));
         }
         if depth(&tree) > DEPTH_MAX {
-            return Err("its goals are nested too deep".to_owned());
+            return Err("the goals are nested too deeply".to_owned());
         }
         let Saved { mut lesson, mut state, faults, .. } = saved::read_tree(&tree).map_err(|error| error.to_string())?;
         let (preset, flavour) = check(&lesson)?;
         state.iter_mut().for_each(State::serve_files);
         if state.as_ref().is_some_and(|state| !state.is_sound() || state.progress.is_none()) {
-            return Err("state: nothing runs in its terminal".to_owned());
+            return Err("state: the terminal has no running program".to_owned());
         }
         lesson.id = OWN_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
         Ok(Self { tree, lesson: Rc::new(lesson), preset, flavour, state, has_faults: faults })
@@ -115,25 +119,25 @@ fn check(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let presets = Preset::ALL.into_iter().filter(|preset| *preset != Preset::Big);
     let Some(preset) = presets.clone().find(|preset| preset.id() == lesson.world) else {
         return Err(format!(
-            "world: one of {}, not {}",
+            "world: must be one of {}, not \"{}\"",
             presets.map(Preset::id).collect::<Vec<_>>().join(", "),
             lesson.world
         ));
     };
-    let flavour = Flavour::find(&lesson.host).ok_or("host: linux or windows")?;
+    let flavour = Flavour::find(&lesson.host).ok_or("host: must be linux or windows")?;
     let typed = lesson
         .changes
         .iter()
         .map(|change| if let WorldChange::WasTyped(lines) = &change.what { lines.len() } else { 1 });
     let mut ids = BTreeSet::new();
     match lesson.steps.iter().find(|step| !ids.insert(&step.id)) {
-        Some(step) => Err(format!("steps.id: {} is used twice", step.id)),
+        Some(step) => Err(format!("steps.id: duplicate ID \"{}\"", step.id)),
         None if lesson.steps.iter().all(|step| step.optional) => {
-            Err("steps: at least one that is not optional".to_owned())
+            Err("steps: a lesson needs at least one required step".to_owned())
         }
-        None if lesson.steps.len() > PARTS_MAX => Err(format!("steps: at most {PARTS_MAX}")),
+        None if lesson.steps.len() > PARTS_MAX => Err(format!("steps: a lesson can have at most {PARTS_MAX} steps")),
         None if lesson.changes.len().max(typed.sum()) > PARTS_MAX => {
-            Err(format!("changes: at most {PARTS_MAX}, with their typed lines"))
+            Err(format!("changes: a lesson can have at most {PARTS_MAX} changes, counting each line in `typed` as one"))
         }
         None => Ok((preset, flavour)),
     }

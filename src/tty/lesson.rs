@@ -18,10 +18,10 @@ use crate::{
 
 /// What follows `hsm-dojo lesson`, with what each does.
 pub(super) const FORMS: &[(&str, &str)] = &[
-    ("check FILE...", "read lessons, and play their solutions, alternatives, near misses and examples"),
-    ("template", "print a small lesson to begin with"),
-    ("schema", "print the JSON Schema of lessons, for an editor"),
-    ("answers DRILL...", "print what is wrong in drills, such as drill-medium-4711"),
+    ("check FILE...", "Validate lesson files and run their tests"),
+    ("template", "Print a starter lesson"),
+    ("schema", "Print the JSON Schema for lesson files, for use in an editor"),
+    ("answers DRILL...", "Print the answer key for a drill, such as drill-medium-4711"),
 ];
 
 /// Exit status where a lesson has an error, or a test of it fails.
@@ -29,8 +29,7 @@ const HAS_FLAWS: i32 = 1;
 
 /// Runs `hsm-dojo lesson` and returns the exit status.
 pub(super) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
-    let (what, rest) =
-        words.split_first().ok_or_else(|| Subcommand::Lesson.usage("lesson needs to know what to do"))?;
+    let (what, rest) = words.split_first().ok_or_else(|| Subcommand::Lesson.usage("lesson requires a subcommand"))?;
     let text = match (what.to_str(), rest) {
         (Some("check"), [_, ..]) => {
             let passed: Vec<_> = rest.iter().map(|file| check(Path::new(file))).collect::<Result<_, _>>()?;
@@ -39,7 +38,7 @@ pub(super) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
         (Some("template"), []) => authoring::TEMPLATE.to_owned(),
         (Some("schema"), []) => authoring::SCHEMA.to_owned(),
         (Some("answers"), [_, ..]) => rest.iter().map(|id| answers(&id.to_string_lossy())).collect::<Result<_, _>>()?,
-        _ => return Err(Subcommand::Lesson.usage(&format!("lesson {what:?} is not understood with these arguments"))),
+        _ => return Err(Subcommand::Lesson.usage(&format!("unknown subcommand or wrong arguments for {what:?}"))),
     };
     Screen::new().print(&text).map(|()| 0)
 }
@@ -52,7 +51,7 @@ fn check(path: &Path) -> Result<bool, Failure> {
         Ok(Ok(versions)) => versions,
         Ok(Err(error)) => return print(&error.to_string()).map(|()| false),
         Err(why) => {
-            screen::say(&format!("{file} was not checked: {why}."));
+            screen::say(&format!("Couldn't check {file}: {why}."));
             return Ok(false);
         }
     };
@@ -71,7 +70,7 @@ fn answers(id: &str) -> Result<String, Failure> {
     let Some(drill) = course::built_in(id).filter(|lesson| !lesson.findings.is_empty()) else {
         let levels = super::lookup::levels().join(", ");
         return Err(Failure::Usage(format!(
-            "{id:?} is no drill; say drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
+            "unknown drill {id:?}. Use drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
         )));
     };
     let findings: String = drill.findings.iter().map(|said| format!("  {}\n", view::plain_sentence(said))).collect();

@@ -273,12 +273,12 @@ fn the_loader_says_what_is_wrong_with_a_change() {
         ("server = \"10.0.2.9\"", "one of fault"),
         ("fault = \"slow\"\ncertificate = \"missing\"", "one of fault"),
         ("fault = [1]", "expected a string"),
-        ("certificate = \"old\"", "missing, foreign or to-install"),
-        ("user = { type = \"CU\", name = \"bob\", key = \"alice\" }", "there is no alice"),
+        ("certificate = \"old\"", "missing, foreign, or to-install"),
+        ("user = { type = \"CU\", name = \"bob\", key = \"alice\" }", "unknown key pair \"alice\""),
         ("file = { name = \"a\" }", "one of text"),
         ("user = { type = \"CU\", name = \"bob\" }", "one of password"),
         ("user = { type = \"CU\", name = \"bob\", failures = 1, absent = true }", "one of password"),
-        ("after = \"two\"\nfault = \"slow\"", "no step two"),
+        ("after = \"two\"\nfault = \"slow\"", "after: unknown step \"two\""),
         ("when = \"one\"\nfault = \"slow\"", "when"),
     ] {
         let error = lesson(change).unwrap_err();

@@ -65,10 +65,10 @@ fn a_solved_copy_gives_the_goal() {
     assert_eq!(
         sentences,
         [
-            "`bob` is on every HSM, and is locked on none.",
-            "No HSM has a user `intern`.",
+            "`bob` exists on every HSM and isn't locked out on any of them.",
+            "No HSM has a user named `intern`.",
             "Every HSM has these users: `admin, bob`.",
-            "No HSM has other users than these: `admin, bob`."
+            "No HSM has any users other than `admin, bob`."
         ]
     );
     assert_eq!(aims_between(prepared().lab.world(), prepared().lab.world()), []);
@@ -81,7 +81,7 @@ fn a_task_is_solved_by_its_goal_and_its_result_is_replayed() {
     cheap.play(&REPAIR[..2]).play(&["deleteUser CU bob", "deleteUser CU intern", "^done"]);
     assert!(!cheap.lab.is_complete(), "to delete a user does not unlock it");
     let Verdict::Follows(missing) = verdict(&cheap.result("Bob").write()) else { panic!("it follows") };
-    assert_eq!(missing[0], "The goal asks: bob is on every HSM, and is locked on none.");
+    assert_eq!(missing[0], "Goal not met: bob exists on every HSM and isn't locked out on any of them.");
     cheap.press(Input::Reset).play(&REPAIR);
     assert!(!cheap.lab.is_complete(), "the learner says when it is done");
     assert!(cheap.press(Input::Check).lab.is_complete());
@@ -130,7 +130,7 @@ fn a_lab_carries_its_task_in_one_text_and_in_parts() {
         assert_eq!(saved.unwrap().open(None).save(), text);
     }
     let error = SavedLab::read(&text.replace("Monday", "Friday")).unwrap_err();
-    assert_eq!(error.to_string(), "this lab is damaged (the lesson that it carries is another one)");
+    assert_eq!(error.to_string(), "this lab is corrupted (the embedded lesson doesn't match the lab)");
 }
 
 #[test]
@@ -139,20 +139,20 @@ fn a_file_and_a_link_give_the_same_task_and_a_damaged_one_is_refused() {
     let (text, link) = (handout.write(), handout.link().unwrap());
     assert_eq!([Handout::read(&text), Handout::read_link(&link)], [Ok(handout.clone()), Ok(handout)]);
     for length in (0..link.len()).step_by(13) {
-        assert!(Handout::read_link(&link[..length]).unwrap_err().contains("cut or damaged"), "{length}");
+        assert!(Handout::read_link(&link[..length]).unwrap_err().contains("truncated or corrupted"), "{length}");
         let other = if &link[length..=length] == "A" { "B" } else { "A" };
         let changed = Handout::read_link(&format!("{}{other}{}", &link[..length], &link[length + 1..]));
         assert!(changed.is_err() || changed.is_ok_and(|changed| changed.own == task()), "{length}");
     }
     for (other, why) in [
-        (text[..999].to_owned(), "cut or damaged"),
-        (text.replace("Monday", "Friday"), "own: it is not what its id names"),
-        (text.replace("\"exam\":30", "\"exam\":0"), "exam: 0 minutes"),
-        (text.replacen("\"format\":1", "\"format\":2", 1), "later version"),
-        (text.replace("\"three-hsms\"", "\"big\""), "own: world: one of activation"),
-        (text.replace("\"optional\":false", "\"optional\":true"), "steps: at least one"),
-        (text.replace("Monday", &"x".repeat(1_100_000)), "KB, and may have 1000"),
-        (prepared().lab.save(), "saved work, and no task"),
+        (text[..999].to_owned(), "truncated or corrupted"),
+        (text.replace("Monday", "Friday"), "its contents don't match its ID"),
+        (text.replace("\"exam\":30", "\"exam\":0"), "exam time limit of 0 minutes"),
+        (text.replacen("\"format\":1", "\"format\":2", 1), "newer version"),
+        (text.replace("\"three-hsms\"", "\"big\""), "own: world: must be one of activation"),
+        (text.replace("\"optional\":false", "\"optional\":true"), "steps: a lesson needs at least one required step"),
+        (text.replace("Monday", &"x".repeat(1_100_000)), "KB, and the limit is 1000 KB"),
+        (prepared().lab.save(), "saved work, not a task"),
     ] {
         assert!(Handout::read(&other).unwrap_err().contains(why), "{why}: {:?}", Handout::read(&other).err());
     }
@@ -183,12 +183,12 @@ fn a_lab_with_many_keys_is_too_large_for_a_link() {
 #[test]
 fn a_draft_says_what_it_lacks() {
     for (draft, why) in [
-        (Draft { title: " ".into(), ..draft() }, "needs a title"),
-        (Draft { text: String::new(), ..draft() }, "needs a text"),
-        (Draft { aims: Vec::new(), ..draft() }, "needs a goal"),
+        (Draft { title: " ".into(), ..draft() }, "Enter a title"),
+        (Draft { text: String::new(), ..draft() }, "Enter instructions"),
+        (Draft { aims: Vec::new(), ..draft() }, "at least one goal condition"),
         (Draft { aims: vec![Aim::new("healthy", &[])], ..draft() }, "nothing to do"),
-        (Draft { aims: vec![Aim::new("no-user", &["b ob"])], ..draft() }, "b ob is no name of a user"),
-        (Draft { aims: vec![Aim::new("password", &["bob", ""])], ..draft() }, "“Password” is empty"),
+        (Draft { aims: vec![Aim::new("no-user", &["b ob"])], ..draft() }, "\"b ob\" isn't a valid user name"),
+        (Draft { aims: vec![Aim::new("password", &["bob", ""])], ..draft() }, "the \"Password\" field is empty"),
     ] {
         assert!(draft.task(&prepared().lab, None).unwrap_err().contains(why), "{why}");
     }

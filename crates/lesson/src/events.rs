@@ -142,11 +142,11 @@ pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Ite
         (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
         (Stream::Keyboard, Some(kind)) if kind.has_origin => [kind.fields, ORIGIN_FIELDS].concat(),
         (Stream::Keyboard, Some(kind)) => kind.fields.to_vec(),
-        (Stream::Keyboard, None) => return Err(format!("there is no event {name}{}", meant(name))),
+        (Stream::Keyboard, None) => return Err(format!("unknown event \"{name}\"{}", meant(name))),
     };
     fields
         .find(|field| !known.contains(field))
-        .map_or(Ok(()), |field| Err(format!("the event {name} has no field {field}{}", offered(&known))))
+        .map_or(Ok(()), |field| Err(format!("unknown field \"{field}\" for {name}{}", offered(&known))))
 }
 
 /// Returns the fact or the event that an unknown name is most like, for the end of an error.
@@ -156,7 +156,7 @@ pub(crate) fn meant(name: &str) -> String {
         .map(|(key, known)| (strsim::levenshtein(name, known), key, known))
         .filter(|(distance, ..)| *distance <= 2)
         .min();
-    near.map_or_else(String::new, |(_, key, known)| format!("; there is {key} = \"{known}\""))
+    near.map_or_else(String::new, |(_, key, known)| format!(" (did you mean {key} = \"{known}\"?)"))
 }
 
 /// Checks the value of a field of an event, where only a few are possible.
@@ -174,13 +174,13 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
     if possible.contains(&value) {
         Ok(())
     } else {
-        Err(format!("{field}: one of {}, not {value}", possible.join(", ")))
+        Err(format!("{field}: must be one of {}, not \"{value}\"", possible.join(", ")))
     }
 }
 
 /// Returns the fields that there are, for the end of an error.
 pub(crate) fn offered(fields: &[&str]) -> String {
-    if fields.is_empty() { String::new() } else { format!("; it has {}", fields.join(", ")) }
+    if fields.is_empty() { String::new() } else { format!(" (valid fields: {})", fields.join(", ")) }
 }
 
 #[cfg(test)]
@@ -191,19 +191,19 @@ mod tests {
     fn a_misspelt_event_or_field_is_named() {
         for (stream, name, field, error) in [
             (Stream::Keyboard, "user-created", "by", None),
-            (Stream::Keyboard, "user-made", "by", Some("there is no event user-made")),
+            (Stream::Keyboard, "user-made", "by", Some("unknown event \"user-made\"")),
             (
                 Stream::Keyboard,
                 "users-listed",
                 "by",
-                Some("the event users-listed has no field by; it has program, address"),
+                Some("unknown field \"by\" for users-listed (valid fields: program, address)"),
             ),
             (Stream::AuditLog, "CN_LOGIN", "type", None),
             (
                 Stream::AuditLog,
                 "CN_LOGIN",
                 "user-type",
-                Some("the event CN_LOGIN has no field user-type; it has response, address, user, type"),
+                Some("unknown field \"user-type\" for CN_LOGIN (valid fields: response, address, user, type)"),
             ),
         ] {
             assert_eq!(check_event(stream, name, [field].into_iter()).err().as_deref(), error);

@@ -20,10 +20,11 @@ use crate::{
     },
 };
 
-const LEAD: &str = "A lesson is one text file in TOML. Begin with the template. The page docs/lesson-format.md of the project explains every field, fact and event.";
+const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open it here to test and \
+    share it. For every field, fact, and event, see docs/lesson-format.md in the HSM Dojo documentation.";
 
-const NEEDS_KEYS: &str =
-    "This lesson makes keys or signatures, so its tests do not run here. Play them with: hsm-dojo lesson check FILE";
+const NEEDS_KEYS: &str = "This lesson generates keys or signatures, so its tests can't run in the browser. \
+    Run them from the command line instead: hsm-dojo lesson check FILE";
 
 /// The properties of the page.
 #[derive(Clone, PartialEq, Properties)]
@@ -40,17 +41,17 @@ pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
         button(label, Callback::from(move |_| browser::download(name, text)))
     };
     let open = Callback::from(|files: Vec<_>| files.into_iter().take(1).map(Source::File).for_each(following::follow));
-    let mut buttons = vec![file_button("Open a lesson file", ".toml", false, open)];
+    let mut buttons = vec![file_button("Open lesson file", ".toml", false, open)];
     if following::has_handles() {
-        buttons.insert(0, primary_button("Open a file and follow its changes", Callback::from(|_| following::pick())));
+        buttons.insert(0, primary_button("Open and watch file", Callback::from(|_| following::pick())));
     }
     let mut parts = vec![
         group(
             "p",
             "row",
             vec![
-                download("Download the template", "lesson.toml", TEMPLATE),
-                download("Download the JSON Schema", "lesson.schema.json", SCHEMA),
+                download("Download template", "lesson.toml", TEMPLATE),
+                download("Download JSON Schema", "lesson.schema.json", SCHEMA),
             ],
         ),
         group("p", "row", buttons),
@@ -62,7 +63,7 @@ pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
             parts.push(html! { <VersionSection {version} certificates={certificates.clone()} /> });
         }
     }
-    titled("", "A lesson of your own", LEAD, parts)
+    titled("", "Write a custom lesson", LEAD, parts)
 }
 
 /// The version of the open lesson for one host.
@@ -123,26 +124,26 @@ fn VersionSection(VersionProps { version, certificates }: &VersionProps) -> Html
         "form",
         vec![
             text_element("h2", "", &version.heading()),
-            group("p", "row", vec![primary_button("Open the lesson", enter), button("Play its tests", run_tests)]),
+            group("p", "row", vec![primary_button("Open lesson", enter), button("Run tests", run_tests)]),
             status(&summary),
             if flaws.is_empty() {
                 Html::default()
             } else {
-                list("ul", "cards", "Tests that fail", flaws.iter().map(flaw).collect())
+                list("ul", "cards", "Failed tests", flaws.iter().map(flaw).collect())
             },
-            text_element("h2", "", "Give it out"),
+            text_element("h2", "", "Share the lesson"),
             html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
         ],
     )
 }
 
 fn words(Followed { name, versions, is_live, .. }: &Followed) -> String {
-    let live = if *is_live { " It is read again when you save it, also while you are in the lesson." } else { "" };
+    let live = if *is_live { " The file reloads whenever you save it, even while you're in the lesson." } else { "" };
     let words = match versions {
         Ok(versions) => {
-            format!("{name} has {}, and no error.{live}", view::counted(versions[0].own.lesson().steps.len(), "step"))
+            format!("Loaded {name}: {}, no errors.{live}", view::counted(versions[0].own.lesson().steps.len(), "step"))
         }
-        Err(why) => format!("{name}: {why}."),
+        Err(why) => format!("Couldn't load {name}: {why}."),
     };
     visible(&words).into_owned()
 }

@@ -113,7 +113,10 @@ impl Source {
         match self {
             Self::File(file) => browser::read_handed(file).await,
             Self::Handle(handle) => {
-                browser::read_handed(&call(handle, "getFile").await.ok_or("it is gone")?.unchecked_into()).await
+                browser::read_handed(
+                    &call(handle, "getFile").await.ok_or("the file is no longer available")?.unchecked_into(),
+                )
+                .await
             }
         }
     }
@@ -134,7 +137,9 @@ pub fn follow(source: Source) {
             match &last {
                 _ if STATE.with_borrow(|state| state.opened) != own => return,
                 Some(last) if *last == text => {}
-                Some(_) if !is_live => return tell(&name, Err("it has changed. Open it again".to_owned()), is_live),
+                Some(_) if !is_live => {
+                    return tell(&name, Err("the file has changed, so you need to open it again".to_owned()), is_live);
+                }
                 _ => tell(&name, text.clone().and_then(|text| super::read(&name, &text)).map(Rc::from), is_live),
             }
             last = Some(text);
@@ -158,7 +163,9 @@ fn tell(name: &str, versions: Result<Rc<[Written]>, String>, is_live: bool) {
             let same_host = versions.iter().find(|version| Some(&version.own.lesson().host) == host.as_ref());
             browser::replace(&enter(same_host.unwrap_or(&versions[0])).hash());
         }
-        Err(why) => open.act(Action::Tell(format!("{name}: {why}. This is still the version before."))),
+        Err(why) => {
+            open.act(Action::Tell(format!("Couldn't reload {name}: {why}. You're still using the previous version.")))
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::{Block, Document, Inline};
 /// Turns Markdown into a document. The error names what a lesson may not have.
 pub(super) fn document(text: &str) -> Result<Document, String> {
     if text.chars().any(|c| c.is_control() && c != '\n') {
-        return Err("there are control characters or tabs in it".into());
+        return Err("can't contain tabs or control characters".into());
     }
     let mut markdown = Markdown::default();
     Parser::new(text).try_for_each(|event| markdown.add_event(event))?;
@@ -56,16 +56,16 @@ impl Markdown {
             Event::Code(code) => return self.add(Inline::Code(code.to_string())),
             Event::SoftBreak | Event::HardBreak => return self.add_words(" "),
             Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
-                return Err("a lesson has no HTML; put what is in angle brackets between backticks".into());
+                return Err("HTML isn't supported; put backticks around any text in angle brackets".into());
             }
-            _ => return Err("a lesson has paragraphs, plain lists, code and emphasis, and no other Markdown".into()),
+            _ => return Err("unsupported Markdown; use only paragraphs, flat lists, code, and emphasis".into()),
         }
         Ok(())
     }
 
     fn open_point(&mut self) -> Result<(), String> {
         let Some(Block::Points(points)) = self.blocks.last_mut() else {
-            return Err("a point of a list has no code in front of it".into());
+            return Err("a list can't continue after a code block".into());
         };
         points.push(Vec::new());
         Ok(())
@@ -101,7 +101,7 @@ impl Markdown {
             Some(Block::Points(points)) => points.last_mut(),
             Some(Block::Listing(_)) | None => None,
         };
-        let inlines = inlines.ok_or("text has to stand in a paragraph or in a point of a list")?;
+        let inlines = inlines.ok_or("text must be in a paragraph or a list item")?;
         match (inlines.last_mut(), &inline) {
             (Some(Inline::Words(before)), Inline::Words(words))
             | (Some(Inline::Strong(before)), Inline::Strong(words))
@@ -116,6 +116,6 @@ impl Markdown {
 pub(super) fn sentence(text: &str) -> Result<Vec<Inline>, String> {
     match document(text)?.0.as_mut_slice() {
         [Block::Paragraph(inlines)] => Ok(std::mem::take(inlines)),
-        _ => Err("because: one sentence".into()),
+        _ => Err("the explanation must be a single paragraph, with no lists or code blocks".into()),
     }
 }

@@ -265,7 +265,8 @@ impl Loader<'_> {
             situations.chain(shared.coach.iter().map(|one| one.id.get_ref()))
         };
         if let Some(name) = raw.shared.iter().find(|name| !ids().any(|id| id == name.get_ref())) {
-            return Err(self.error(name.span(), format!("shared: {}: there is no {}", from.file, name.get_ref())));
+            return Err(self
+                .error(name.span(), format!("shared: {} has no entry with the ID \"{}\"", from.file, name.get_ref())));
         }
         let named = |id: &Spanned<String>| raw.shared.iter().any(|name| name.get_ref() == id.get_ref());
         shared.situations.retain(|one| named(&one.id));
@@ -293,7 +294,7 @@ impl Loader<'_> {
         let goal = self.goal(raw, known, field)?;
         match goal.event_patterns().is_empty() {
             true => Ok(goal),
-            false => Err(self.error(raw.span(), format!("{field}: facts only, for what happened is over"))),
+            false => Err(self.error(raw.span(), format!("{field}: can only use facts, not events"))),
         }
     }
 
@@ -312,16 +313,16 @@ impl Loader<'_> {
 
     fn check(&self, raw: &RawLesson) -> Result<(), LessonError> {
         if let Some(route) = raw.routes.iter().find(|route| route.get_ref().lines.is_empty()) {
-            return Err(self.error(route.span(), "routes.lines: at least one line".into()));
+            return Err(self.error(route.span(), "routes.lines: must have at least one line".into()));
         }
         if !hosts::HOSTS.contains(&raw.host.get_ref().as_str()) {
-            return Err(self.error(raw.host.span(), "host: linux or windows".into()));
+            return Err(self.error(raw.host.span(), "host: must be linux or windows".into()));
         }
         if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both" | "none") {
-            return Err(self.error(raw.client.span(), "client: sdk-3, sdk-5, both or none".into()));
+            return Err(self.error(raw.client.span(), "client: must be sdk-3, sdk-5, both, or none".into()));
         }
         if let Some(part) = raw.shows.as_ref().filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture")) {
-            return Err(self.error(part.span(), "shows: audit or picture".into()));
+            return Err(self.error(part.span(), "shows: must be audit or picture".into()));
         }
         self.distinct(raw.steps.iter().map(|step| &step.id), "steps.id")
     }
@@ -329,9 +330,9 @@ impl Loader<'_> {
     fn change(&self, raw: &Spanned<RawChange>, known: &BTreeSet<&str>, keys: &[RawKey]) -> Result<Change, LessonError> {
         let RawChange { after, until, server, .. } = raw.get_ref();
         let at = |what: String| self.error(raw.span(), format!("changes: {what}"));
-        for step in [after, until].into_iter().flatten() {
-            if !known.contains(step.as_str()) {
-                return Err(at(format!("after, until: there is no step {step}")));
+        for (field, step) in [("after", after), ("until", until)] {
+            if let Some(step) = step.as_deref().filter(|step| !known.contains(step)) {
+                return Err(at(format!("{field}: unknown step \"{step}\"")));
             }
         }
         let what = raw.get_ref().what(keys).map_err(at)?;
@@ -340,16 +341,18 @@ impl Loader<'_> {
 
     fn step(&self, raw: &RawStep, known: &BTreeSet<&str>) -> Result<Step, LessonError> {
         if raw.solution.get_ref().is_empty() {
-            return Err(self.error(raw.solution.span(), "solution: at least one line".into()));
+            return Err(self.error(raw.solution.span(), "solution: must have at least one line".into()));
         }
         if raw.solution.get_ref().iter().any(|line| line.contains('\n')) {
-            return Err(self.error(raw.solution.span(), "solution: each line is a text of its own".into()));
+            return Err(self.error(raw.solution.span(), "solution: put each line in a separate string".into()));
         }
         if raw.alternatives.iter().chain(&raw.near_misses).any(Vec::is_empty) {
-            return Err(self.error(raw.id.span(), "alternatives, near_misses: each has at least one line".into()));
+            return Err(
+                self.error(raw.id.span(), "alternatives, near_misses: each test needs at least one line".into())
+            );
         }
         if raw.hints.get_ref().is_empty() {
-            return Err(self.error(raw.hints.span(), "hints: at least one".into()));
+            return Err(self.error(raw.hints.span(), "hints: must have at least one hint".into()));
         }
         let hint = |text| Ok(Aside { when: Goal::AllOf(Vec::new()), text: self.document(text, "hints")? });
         let aside = |aside: &RawAside| {
@@ -357,7 +360,7 @@ impl Loader<'_> {
             Ok(Aside { when, text: self.document(&aside.text, "asides.text")? })
         };
         if let Some(part) = raw.conceals.iter().find(|part| !CONCEALED.contains(&part.get_ref().as_str())) {
-            return Err(self.error(part.span(), format!("conceals: one of {}", CONCEALED.join(", "))));
+            return Err(self.error(part.span(), format!("conceals: must be one of {}", CONCEALED.join(", "))));
         }
         Ok(Step {
             id: self.filled(&raw.id, "steps.id")?,
@@ -377,7 +380,7 @@ impl Loader<'_> {
     fn situation(&self, raw: &RawSituation, all: &[RawStep]) -> Result<Situation, LessonError> {
         let known: BTreeSet<&str> = all.iter().map(|step| step.id.get_ref().as_str()).collect();
         if let Some(step) = raw.steps.iter().find(|step| !known.contains(step.get_ref().as_str())) {
-            return Err(self.error(step.span(), format!("situations.steps: there is no step {}", step.get_ref())));
+            return Err(self.error(step.span(), format!("situations.steps: unknown step \"{}\"", step.get_ref())));
         }
         let steps = match raw.except.is_empty() {
             true => raw.steps.iter().map(|step| step.get_ref().clone()).collect(),
@@ -397,7 +400,7 @@ impl Loader<'_> {
 
     fn note(&self, raw: &RawNote, known: &BTreeSet<&str>) -> Result<Note, LessonError> {
         if raw.example.get_ref().is_empty() {
-            return Err(self.error(raw.example.span(), "coach.example: at least one line".into()));
+            return Err(self.error(raw.example.span(), "coach.example: must have at least one line".into()));
         }
         Ok(Note {
             id: self.filled(&raw.id, "coach.id")?,
@@ -425,7 +428,7 @@ impl Loader<'_> {
         let goal = goal(raw.get_ref()).map_err(at)?;
         let unknown = goal.event_patterns().into_iter().filter_map(|pattern| pattern.after.as_deref());
         match unknown.into_iter().find(|after| !known.contains(after)) {
-            Some(after) => Err(self.error(raw.span(), format!("{field}.after: there is no step {after}"))),
+            Some(after) => Err(self.error(raw.span(), format!("{field}.after: unknown step \"{after}\""))),
             None => Ok(goal),
         }
     }
@@ -434,7 +437,7 @@ impl Loader<'_> {
         match text.get_ref().trim() {
             "" => Err(self.error(text.span(), format!("{field}: must not be empty"))),
             filled if filled.contains(|c: char| c.is_control() && c != '\n') => {
-                Err(self.error(text.span(), format!("{field}: there are control characters or tabs in it")))
+                Err(self.error(text.span(), format!("{field}: can't contain tabs or control characters")))
             }
             filled => Ok(filled.to_owned()),
         }
@@ -444,7 +447,7 @@ impl Loader<'_> {
         let mut seen = BTreeSet::new();
         for id in ids {
             if !seen.insert(id.get_ref()) {
-                return Err(self.error(id.span(), format!("{field}: {} is used twice", id.get_ref())));
+                return Err(self.error(id.span(), format!("{field}: duplicate ID \"{}\"", id.get_ref())));
             }
         }
         Ok(())
@@ -463,11 +466,11 @@ impl Loader<'_> {
     fn advice(&self, offset: usize, error: &str) -> &'static str {
         match self.text.lines().nth(self.line(offset..offset) - 1).unwrap_or_default() {
             _ if error.contains("escape") || error.contains("unicode") => {
-                "; write a backslash twice, or the text in single quotes"
+                "; double each backslash, or put the string in single quotes"
             }
-            _ if error.contains("multi-line") => "; a text above may lack its closing quotes",
+            _ if error.contains("multi-line") => "; an earlier string might be missing its closing quotes",
             line if error.contains("quoted") && line.contains(['“', '”', '„', '\u{a0}']) => {
-                "; the line has curly quotes or a no-break space"
+                "; this line contains curly quotes or a nonbreaking space"
             }
             _ => "",
         }
