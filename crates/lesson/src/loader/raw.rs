@@ -19,7 +19,7 @@ impl<T> Deref for Spanned<T> {
     }
 }
 
-/// A lesson of HSM Dojo.
+/// An HSM Dojo lesson. For a full guide, see docs/lesson-format.md.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(title = "Lesson"))]
 #[serde(deny_unknown_fields)]
@@ -27,49 +27,49 @@ pub(super) struct RawLesson {
     /// The format version: 2, or 1 for a file without per-host overrides.
     #[allow(dead_code, reason = "`RawFormat` reads it")]
     pub format: u32,
-    /// A short name.
+    /// A short identifier for the lesson, such as `new-application`.
     pub id: Spanned<String>,
-    /// The title.
+    /// The title that learners see.
     pub title: Spanned<String>,
-    /// One or two sentences.
+    /// One or two sentences that describe what the lesson covers.
     pub summary: Spanned<String>,
-    /// How long it takes.
+    /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
-    /// For whom it is.
+    /// Who the lesson is for.
     pub audience: Spanned<String>,
-    /// The machines: `linux` or `windows`.
+    /// The operating system of the learner's computer and the client instance: `linux` or `windows`.
     pub host: Spanned<String>,
-    /// The preset in which it begins.
+    /// The preset scenario that the lesson starts in, such as `single` or `three-hsms`.
     pub world: Spanned<String>,
-    /// The software on the client instance: `sdk-3` (CMU), `sdk-5` (CloudHSM CLI), `both` or `none`.
+    /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI), `both`, or `none`.
     #[serde(default = "sdk_3")]
     pub client: Spanned<String>,
-    /// The user and the password that the solutions choose.
+    /// A password that Show me sets for a user and then reveals to the learner.
     pub chooses: Option<RawChoice>,
-    /// Changes to the preset, in their order.
+    /// Changes to the preset scenario, applied in order.
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
-    /// The introduction, in Markdown.
+    /// The introduction, in Markdown. Include any user names and passwords that the learner needs.
     pub text: Spanned<String>,
-    /// What a projector shows besides the step: `audit` or `picture`.
+    /// What projector view shows next to the step: `audit` (the audit log) or `picture` (the cluster diagram).
     pub shows: Option<Spanned<String>>,
-    /// What was wrong, a sentence for each thing. It is said at the end.
+    /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is complete.
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
-    /// Id of the built-in lesson that follows.
+    /// The ID of the built-in lesson to suggest next.
     pub next: Option<String>,
-    /// Ids of built-in notes and situations that it takes.
+    /// The IDs of built-in coach notes and situations to include.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
-    /// The steps in their order.
+    /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
-    /// States in which the solution of a step does not work, with the way out.
+    /// States in which a step's solution won't work, each with a way to recover.
     #[serde(default)]
     pub situations: Vec<RawSituation>,
-    /// The notes of the coach.
+    /// Notes that the coach shows in response to what the learner does.
     #[serde(default)]
     pub coach: Vec<RawNote>,
-    /// Tests of other orders.
+    /// Tests for other paths through the lesson.
     #[serde(default)]
     pub routes: Vec<Spanned<RawRoute>>,
 }
@@ -108,194 +108,213 @@ pub(super) struct RawKey {
     pub public: String,
 }
 
-/// Lines from the start of a lesson, with the steps that they reach, and steps that they do not reach.
+/// A test that runs from the start of the lesson and checks which steps are completed.
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RawRoute {
-    /// The lines.
+    /// The lines to enter, starting from the beginning of the lesson.
     pub lines: Vec<String>,
-    /// Ids of steps that they reach.
+    /// The IDs of steps that must be complete afterward.
     #[serde(default)]
     pub reaches: Vec<String>,
-    /// Ids of steps that they do not reach.
+    /// The IDs of steps that must not be complete afterward.
     #[serde(default)]
     pub misses: Vec<String>,
-    /// Ids of all notes that the coach says after the last line.
+    /// The IDs of all the coach notes that must appear after the last line, in order.
     pub says: Option<Vec<String>>,
 }
 
+/// A password that Show me sets for a user.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChoice {
+    /// The user whose password is set.
     pub name: String,
+    /// The password that the solutions use.
     pub password: String,
 }
 
-/// A change as it is written: exactly one of the last nine keys is set.
+/// A change to the preset scenario. Apart from `after`, `until`, and `server`, set exactly one kind of change.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
-    /// Id of the step after which it is made. Without one it is made at the start.
+    /// Applies the change when the step with this ID is completed. By default, changes apply at the start.
     pub after: Option<String>,
-    /// Id of the step that ends a planned fault.
+    /// Clears any remaining planned fault when the step with this ID is completed.
     pub until: Option<String>,
-    /// Address of the HSM that is changed. Without one all are.
+    /// The IP address of the HSM to change. By default, the change applies to every HSM.
     pub server: Option<String>,
-    /// A fault, such as `slow` or `unreachable`.
+    /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as `fails createUser 1 invalid-input`.
     pub fault: Option<String>,
-    /// A user.
+    /// Creates, changes, or deletes a user.
     pub user: Option<RawUser>,
-    /// The addresses in the configurations of the tools.
+    /// Sets the HSM IP addresses in the client tools' configuration files.
     pub lists: Option<Vec<String>>,
-    /// The issuing certificate: `missing`, `foreign` or `to-install`.
+    /// Makes the issuing certificate `missing`, `foreign` (from another CA), or `to-install`.
     pub certificate: Option<String>,
-    /// A file in the learner's home on the client instance.
+    /// Creates a file in the learner's home directory on the client instance.
     pub file: Option<RawFile>,
-    /// Every quorum token has expired.
+    /// Expires every quorum token.
     #[serde(default)]
     pub tokens_expired: bool,
-    /// Lines that somebody else has typed on the client instance.
+    /// Lines to run on the client instance as if someone else had entered them. They leave audit log records.
     pub typed: Option<Vec<String>>,
-    /// Parts of the road from an empty account that are done.
+    /// The cluster setup stages that are already complete, in order, such as `["cluster", "hsm"]`.
     pub road: Option<Vec<String>>,
-    /// A key in the HSMs: `NUMBERS LABEL OWNER`, followed by attributes.
+    /// Creates a key, given as `MATERIAL LABEL OWNER` and any attributes: `aes-1 transport alice extractable=false`.
     pub key: Option<String>,
 }
 
-/// A file of a change: with a text, or with the private or the public key of this name.
+/// A file to create. Set exactly one of `text`, `key`, or `public`.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawFile {
+    /// The file's name in the learner's home directory.
     pub name: String,
+    /// The file's contents.
     pub text: Option<String>,
+    /// Writes the private key of a built-in key pair, `officer1` through `officer4`.
     pub key: Option<String>,
+    /// Writes the public key of a built-in key pair, `officer1` through `officer4`.
     pub public: Option<String>,
 }
 
-/// A user of a change: exactly one of the last five keys is set.
+/// A change to a user. Set exactly one of `password`, `failures`, `absent`, `elsewhere`, or `key`.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawUser {
+    /// The user type, such as `CO` or `CU`.
     #[serde(rename = "type")]
     pub user_type: String,
+    /// The user name.
     pub name: String,
+    /// Sets the user's password, creating the user if necessary.
     pub password: Option<String>,
+    /// Sets the number of failed login attempts for an existing user. Six failures lock the user out.
     pub failures: Option<u32>,
+    /// Deletes the user. The HSM doesn't reuse the user's ID.
     #[serde(default)]
     pub absent: bool,
+    /// Logs the user in from another session.
     #[serde(default)]
     pub elsewhere: bool,
-    /// Name of the key pair that the user has registered for quorum.
+    /// Registers a built-in key pair, `officer1` through `officer4`, for quorum authentication.
     pub key: Option<String>,
 }
 
+/// A step in the lesson, with instructions, hints, a solution, and a goal.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawStep {
-    /// A short name.
+    /// A short identifier that's unique among the lesson's steps.
     pub id: Spanned<String>,
-    /// The title.
+    /// The title that learners see.
     pub title: Spanned<String>,
-    /// It may be left out.
+    /// Lets the learner skip the step.
     #[serde(default)]
     pub optional: bool,
-    /// Why it cannot be undone on real hardware.
+    /// A warning that explains why the step can't be undone on a real cluster.
     pub irreversible: Option<Spanned<String>>,
-    /// What to do, in Markdown.
+    /// The instructions, in Markdown.
     pub text: Spanned<String>,
-    /// More text, which is shown while its facts hold.
+    /// Extra instructions that appear only while a condition is true.
     #[serde(default)]
     pub asides: Vec<RawAside>,
-    /// What the page hides meanwhile: `users`, `audit` or `picture`.
+    /// What to hide during the step: `users`, `audit` (the audit log), or `picture` (the cluster diagram).
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,
-    /// The learner says when it is done.
+    /// Adds an I'm done button. The learner doesn't see what's missing until they choose it.
     #[serde(default)]
     pub by_word: bool,
-    /// The facts that its text claims.
+    /// Facts that the instructions assume. The tests check that they are true when the step begins.
     pub states: Option<Spanned<RawGoal>>,
-    /// At least one hint, from a nudge to the command.
+    /// One or more hints, ordered from a gentle nudge to the exact command.
     pub hints: Spanned<Vec<Spanned<String>>>,
-    /// The lines that `Show me` types.
+    /// The lines that Show me enters, including answers to prompts.
     pub solution: Spanned<Vec<String>>,
-    /// When it is reached.
+    /// The condition that completes the step.
     pub goal: Spanned<RawGoal>,
-    /// Other lines that must reach the goal.
+    /// Tests: other sequences of lines that must also complete the step.
     #[serde(default)]
     pub alternatives: Vec<Vec<String>>,
-    /// Lines that must not reach it.
+    /// Tests: sequences of lines that must not complete the step.
     #[serde(default)]
     pub near_misses: Vec<Vec<String>>,
 }
 
+/// Extra instructions that appear only while a condition is true.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawAside {
+    /// When to show the text. Use facts only, not events.
     pub when: Spanned<RawGoal>,
+    /// The extra instructions, in Markdown.
     pub text: Spanned<String>,
 }
 
+/// A state in which a step's solution won't work, with a way to recover.
 #[derive(Clone, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawSituation {
-    /// A short name.
+    /// A short identifier that's unique among the lesson's situations.
     pub id: Spanned<String>,
-    /// Ids of the steps in which it counts. Without any it counts in all.
+    /// The IDs of the steps where the situation applies. By default, it applies in every step.
     #[serde(default)]
     pub steps: Vec<Spanned<String>>,
-    /// Ids of steps in which it does not count.
+    /// The IDs of steps where the situation doesn't apply. Use this instead of `steps`.
     #[serde(default)]
     pub except: Vec<Spanned<String>>,
-    /// The facts that its text claims.
+    /// Facts that the text assumes. The tests check that they are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// The facts by which it is found.
+    /// The condition that identifies the situation. Use facts only, not events.
     pub when: Spanned<RawGoal>,
-    /// The hint, in Markdown.
+    /// The first hint that the learner gets in this situation, in Markdown.
     pub text: Spanned<String>,
-    /// The lines that lead out.
+    /// The lines that Show me enters to recover before it runs the step's solution.
     pub way: Vec<String>,
-    /// Lines from the start of the lesson that lead into it.
+    /// A test: lines that lead to this situation from the start of the lesson.
     pub example: Spanned<Vec<String>>,
 }
 
+/// A note that the coach shows in response to what the learner does.
 #[derive(Clone, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawNote {
-    /// A short name.
+    /// A short identifier that's unique among the lesson's notes.
     pub id: Spanned<String>,
-    /// When it is said. Its events are those of the last input.
+    /// When to show the note. Events match only if the most recent input caused them.
     pub when: Spanned<RawGoal>,
     /// The note, in Markdown.
     pub text: Spanned<String>,
-    /// What the mistake teaches. With this sentence the note counts as a mistake.
+    /// A one-sentence takeaway for the learner's result. Setting this makes the note count as a mistake.
     pub teaches: Option<Spanned<String>>,
-    /// No line leads further.
+    /// Offers Undo, for mistakes that the learner can't fix with a command.
     #[serde(default)]
     pub dead_end: bool,
-    /// It names the true cause, so other notes on mistakes are not said with it.
+    /// Suppresses other notes about mistakes, because this note explains the root cause.
     #[serde(default)]
     pub overrides: bool,
-    /// The facts that its text claims.
+    /// Facts that the note assumes. The tests check that they are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// Lines from the start of the lesson. It is said after the last one.
+    /// A test: lines from the start of the lesson. The note must appear after the last line and no earlier.
     pub example: Spanned<Vec<String>>,
-    /// Lines after which it must not be said.
+    /// Tests: sequences of lines that must not end with this note appearing.
     #[serde(default)]
     pub never: Vec<Vec<String>>,
 }
 
 /// A goal as it is written: exactly one of the first six keys is set, with its fields.
 #[derive(Clone, Deserialize)]
-#[serde(expecting = "one goal in braces; join several with all")]
+#[serde(expecting = "a single goal in braces (use `all` to combine goals)")]
 pub(super) struct RawGoal {
     pub all: Option<Vec<RawGoal>>,
     pub any: Option<Vec<RawGoal>>,
@@ -347,14 +366,16 @@ impl RawChange {
         .flatten();
         match (set.next(), set.next()) {
             (Some(what), None) => what,
-            _ => Err("one of fault, user, lists, certificate, file, tokens_expired, typed, road and key".into()),
+            _ => Err("each change must set exactly one of fault, user, lists, certificate, file, tokens_expired, \
+                      typed, road, or key"
+                .into()),
         }
     }
 }
 
 fn road_change(parts: &[String]) -> Result<WorldChange, String> {
     match parts.iter().find(|part| !STAGES.contains(&part.as_str())) {
-        Some(other) => Err(format!("road: any of {}, not {other}", STAGES.join(", "))),
+        Some(other) => Err(format!("road: each stage must be one of {}, not \"{other}\"", STAGES.join(", "))),
         None => Ok(WorldChange::Road(parts.to_vec())),
     }
 }
@@ -362,12 +383,12 @@ fn road_change(parts: &[String]) -> Result<WorldChange, String> {
 fn certificate_change(which: &str) -> Result<WorldChange, String> {
     match which {
         "missing" | "foreign" | "to-install" => Ok(WorldChange::HasCertificate(which.to_owned())),
-        _ => Err(format!("certificate: missing, foreign or to-install, not {which}")),
+        _ => Err(format!("certificate: must be missing, foreign, or to-install, not \"{which}\"")),
     }
 }
 
 fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
-    keys.iter().find(|key| key.name == name).ok_or_else(|| format!("key: there is no {name}"))
+    keys.iter().find(|key| key.name == name).ok_or_else(|| format!("key: unknown key pair \"{name}\""))
 }
 
 impl RawFile {
@@ -376,7 +397,7 @@ impl RawFile {
             (Some(text), None, None) => text.clone(),
             (None, Some(name), None) => key(keys, name)?.private.clone(),
             (None, None, Some(name)) => key(keys, name)?.public.clone(),
-            _ => return Err("file: one of text, key and public".into()),
+            _ => return Err("file: must set exactly one of text, key, or public".into()),
         };
         Ok(WorldChange::HasFile { name: self.name.clone(), text })
     }
@@ -390,7 +411,7 @@ impl RawUser {
             (None, None, true, false, None) => Condition::Absent,
             (None, None, false, true, None) => Condition::Elsewhere,
             (None, None, false, false, Some(name)) => Condition::QuorumKey(key(keys, name)?.public.clone()),
-            _ => return Err("user: one of password, failures, absent, elsewhere and key".into()),
+            _ => return Err("user: must set exactly one of password, failures, absent, elsewhere, or key".into()),
         };
         Ok(WorldChange::HasUser { user_type: self.user_type.clone(), name: self.name.clone(), with })
     }
@@ -398,7 +419,8 @@ impl RawUser {
 
 /// Adds the sentence that follows from a goal.
 fn with_sentence(goal: Goal) -> Result<Goal, String> {
-    let words = super::missing::sentence(&goal).ok_or("because: this goal needs a sentence of its own")?;
+    let words = super::missing::sentence(&goal)
+        .ok_or("this goal has no default message, so add a `because` that tells the learner what's missing")?;
     Ok(Goal::Worded(Box::new(goal), super::markdown::sentence(&words)?))
 }
 
@@ -435,10 +457,12 @@ impl RawGoal {
             (None, None, None, Some(name), None, None) => self.happened(Stream::Keyboard, name),
             (None, None, None, None, Some(name), None) => self.happened(Stream::AuditLog, name),
             (None, None, None, None, None, Some(name)) => match Fact::read(name, &self.texts())? {
-                _ if after.is_some() => Err("after: only an event has it, because a fact holds now".into()),
+                _ if after.is_some() => Err("after: applies only to events, not to facts".into()),
                 fact => Ok(Goal::Holds(fact)),
             },
-            _ => Err("a goal has exactly one of all, any, not, event, audit, fact, with the fields of that one; no list is empty".into()),
+            _ => Err("a goal must have exactly one of all, any, not, event, audit, or fact, plus only the fields \
+                      that go with it, and its lists can't be empty"
+                .into()),
         }
     }
 

@@ -13,6 +13,59 @@ use crate::{
     events::{AUDIT_FIELDS, ORIGIN_FIELDS},
 };
 
+/// The description of every field that a fact or event can have.
+const GOAL_FIELDS: &[(&str, &str)] = &[
+    ("address", "The HSM's IP address."),
+    ("after", "Counts the event only after the step with this ID is completed."),
+    ("alone", "Whether the change was made in server mode. For `password-shown`, whether it was the whole line."),
+    ("answer", "The answer to the prompt, in lowercase, or `invalid`."),
+    ("approvals", "The number of approvals on the quorum token. For the `token` fact, this is a minimum."),
+    ("at", "The path of a file on the client instance."),
+    ("because", "The message that the learner sees while this part of the goal isn't met."),
+    ("by", "The logged-in user who made the change."),
+    ("class", "The key class: `secret`, `public`, or `private`."),
+    ("command", "The name of the command that failed."),
+    ("failed", "Whether the exit status was nonzero."),
+    ("file", "A file in the learner's home directory that must contain the registered public key."),
+    ("for", "What the key is registered for: `quorum` or `login` (two-factor authentication)."),
+    ("id", "The user ID."),
+    ("in", "For `servers-agree`, what to compare: `users`, `ids`, or `passwords`. For `copied`, the directory."),
+    ("is", "The expected value."),
+    ("kind", "The type of certificate that was saved."),
+    ("label", "The key's label."),
+    ("least", "The minimum count, 1 or greater."),
+    ("length", "The number of certificates in the chain."),
+    ("line", "Words that must all appear on at least one line of the output."),
+    ("lines", "Words that must all appear on every line of the output."),
+    ("mode", "The CMU mode: `global`, `server`, or `limited`."),
+    ("name", "The user name. For the `file` fact, the file name."),
+    ("names", "The allowed user names, separated by spaces."),
+    ("new", "Whether this login attempt caused the lockout."),
+    ("newer", "Another file in the home directory. The file in `name` must be at least as recent."),
+    ("of", "The OpenSSL command that printed the public key: `req` or `x509`."),
+    ("on", "Which HSMs to check: `everywhere` (the default), `somewhere`, or one HSM's IP address."),
+    ("operation", "The AWS CLI operation, such as `describe-clusters`."),
+    ("path", "The path of the original file on the client instance."),
+    ("placeholder", "Whether the password was enclosed in angle brackets."),
+    ("program", "The program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`."),
+    ("prompt", "The kind of prompt, such as `confirm` or `host-key`."),
+    ("reason", "Why the command failed, such as `login-failure` or `not-logged-in`."),
+    ("response", "The response code in the audit log record. 0 means success."),
+    ("result", "The last word of the output."),
+    ("right-password", "Whether the password was correct on at least one HSM."),
+    ("root", "The common name of the chain's root certificate."),
+    ("service", "The quorum service: 3 for user management or 4 for quorum settings."),
+    ("single", "Whether CloudHSM CLI ran in single command mode."),
+    ("status", "The program's exit status."),
+    ("type", "The user type: `PRECO`, `CO`, `PCO`, `CU`, or `AU`."),
+    ("unchanged", "Whether the new password is the same as the old one."),
+    ("user", "The name of the user that the event is about."),
+    ("user-type", "The user type as the tool names it, such as `CU` in CMU or `crypto-user` in CloudHSM CLI."),
+    ("value", "The new quorum minimum value."),
+    ("verbose", "Whether the keys were listed with their details."),
+    ("with", "The text that the file must contain. For the `key` fact, attributes such as `label=x sign=true`."),
+];
+
 /// Returns the schema, in the draft that editors for TOML know.
 pub fn schema() -> Schema {
     let mut schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>();
@@ -30,7 +83,18 @@ pub fn schema() -> Schema {
         },
     });
     add_host_fields(&mut schema, "/properties", ("vars", vars));
+    add_goal_fields(&mut schema);
     schema
+}
+
+/// Defines each field of a goal once, because many facts and events share the same fields.
+fn add_goal_fields(schema: &mut Schema) {
+    let definitions = schema.get_mut("definitions").and_then(|value| value.as_object_mut());
+    let definitions = definitions.expect("the loader's types have definitions");
+    for (name, description) in GOAL_FIELDS {
+        let types: &[&str] = if *name == "because" { &["string"] } else { &["string", "integer", "boolean"] };
+        definitions.insert(format!("Goal.{name}"), json_schema!({ "description": description, "type": types }).into());
+    }
 }
 
 /// Adds the override tables and one `extra` field to the properties at `pointer`. The loader removes these fields
@@ -74,24 +138,33 @@ impl JsonSchema for RawGoal {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let (goal, named) = (generator.subschema_for::<Self>(), |name: &str| json_schema!({ "const": name }));
-        let goals = json_schema!({ "type": "array", "items": goal, "minItems": 1 });
-        let mut forms = vec![form("all", &goals, &[]), form("any", &goals, &[]), form("not", &goal, &[])];
-        forms.extend(FACTS.iter().map(|fact| form("fact", &named(fact.name), fact.fields)));
+        let goal = generator.subschema_for::<Self>();
+        let goals = |text: &str| json_schema!({ "description": text, "type": "array", "items": goal, "minItems": 1 });
+        let named = |name: &str, text: &str| json_schema!({ "description": text, "const": name });
+        let mut forms = vec![
+            form("all", &goals("Goals that must all be met."), &[]),
+            form("any", &goals("Alternative goals. At least one must be met."), &[]),
+            form("not", &json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] }), &[]),
+        ];
+        forms.extend(
+            FACTS.iter().map(|fact| form("fact", &named(fact.name, "A condition that must be true now."), fact.fields)),
+        );
         forms.extend(EVENTS.iter().map(|event| {
             let origin = if event.has_origin { ORIGIN_FIELDS } else { &[] };
-            form("event", &named(event.name), &[event.fields, origin, &["after"]].concat())
+            let name = named(event.name, "Something that must have happened.");
+            form("event", &name, &[event.fields, origin, &["after"]].concat())
         }));
-        forms.push(form("audit", &json_schema!({ "type": "string" }), &[AUDIT_FIELDS, &["after"]].concat()));
-        json_schema!({ "description": "A fact, an event, or goals that are joined.", "anyOf": forms })
+        let opcode = json_schema!({ "description": "An audit log opcode, such as `CN_LOGIN`.", "type": "string" });
+        forms.push(form("audit", &opcode, &[AUDIT_FIELDS, &["after"]].concat()));
+        json_schema!({ "description": "A fact, an event, or a combination of goals.", "anyOf": forms })
     }
 }
 
 /// Returns the form of a goal with this key, and with these fields besides.
 fn form(key: &str, value: &Schema, fields: &[&str]) -> Schema {
-    let mut properties = json_schema!({ key: value, "because": { "type": "string" } });
-    for field in fields {
-        properties.insert((*field).to_owned(), json_schema!({ "type": ["string", "integer", "boolean"] }).into());
+    let mut properties = json_schema!({ key: value });
+    for field in fields.iter().chain(&["because"]) {
+        properties.insert((*field).to_owned(), json_schema!({ "$ref": format!("#/definitions/Goal.{field}") }).into());
     }
     json_schema!({ "type": "object", "properties": properties, "required": [key], "additionalProperties": false })
 }
