@@ -38,20 +38,33 @@ fn line_of(text: &str) -> usize {
 fn the_template_passes_also_as_windows_saves_it() {
     assert_eq!(lesson("", &["template"]), (0, TEMPLATE.to_owned()));
     for text in [TEMPLATE.to_owned(), format!("\u{feff}{}", TEMPLATE.replace('\n', "\r\n"))] {
-        assert_eq!(lesson(&text, &["check", "x.toml"]), (0, "x.toml: 3 steps; 14 tests passed.\n".to_owned()));
+        assert_eq!(lesson(&text, &["check", "x.toml"]), (0, "x.toml: 3 steps, 14 tests passed.\n".to_owned()));
+    }
+}
+
+/// Returns the code blocks in the lesson format guide that are marked with `language`.
+fn guide_blocks(language: &str) -> impl Iterator<Item = &'static str> {
+    let blocks = include_str!("../../docs/lesson-format.md").split("```").skip(1).step_by(2);
+    blocks.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
+}
+
+#[test]
+fn the_complete_lessons_in_the_guide_pass_with_the_output_shown() {
+    let lessons: Vec<_> = guide_blocks("toml").filter(|block| block.starts_with("format = ")).collect();
+    let sessions: Vec<_> = guide_blocks("console").collect();
+    assert_eq!((lessons.len(), sessions.len()), (2, 2));
+    for (text, session) in lessons.into_iter().zip(sessions) {
+        let output = session.strip_prefix("$ hsm-dojo lesson check lesson.toml\n").unwrap();
+        assert_eq!(lesson(text, &["check", "x.toml"]), (0, output.replace("lesson.toml", "x.toml")));
     }
 }
 
 #[test]
 fn the_examples_on_the_page_of_the_format_pass_with_the_template() {
-    let blocks = include_str!("../../docs/lesson-format.md")
-        .split("```toml\n")
-        .skip(1)
-        .filter_map(|rest| rest.split("```").next());
-    let tables: String = blocks.filter(|block| block.starts_with("[[")).collect();
+    let tables: String = guide_blocks("toml").filter(|block| block.starts_with("[[")).collect();
     assert_eq!(
         lesson(&format!("{TEMPLATE}{tables}"), &["check", "x.toml"]),
-        (0, "x.toml: 3 steps; 16 tests passed.\n".to_owned())
+        (0, "x.toml: 3 steps, 16 tests passed.\n".to_owned())
     );
 }
 
@@ -59,69 +72,79 @@ fn the_examples_on_the_page_of_the_format_pass_with_the_template() {
 fn an_error_and_a_test_that_fails_name_line_and_field() {
     let users = "id = \"users\"";
     for (from, to, at, words) in [
-        ("format = 1", "format = 3\nnew = 1", "format = 1", "reads formats 1 to 2, not 3"),
-        ("\"three-hsms\"", "\"four\"", "world =", "world: one of activation"),
-        ("minutes = 5", "minutes = 5\nnext = \"x\"", "audience", "next: there is no built-in lesson x"),
-        ("title = \"A user", "title = \"\\u001b", "title = \"A user", "title: there are control characters"),
+        ("format = 2", "format = 3\nnew = 1", "format = 2", "reads formats 1 to 2, not 3"),
+        ("\"three-hsms\"", "\"four\"", "world =", "world: must be one of activation"),
+        ("minutes = 5", "minutes = 5\nnext = \"x\"", "audience", "next: unknown built-in lesson \"x\""),
         (
-            "user = { type",
-            "server = \"10.9.9.9\"\nuser = { type",
-            "[[changes]]",
-            "changes: there is no HSM at 10.9.9.9",
+            "title = \"Create a user",
+            "title = \"\\u001b",
+            "title = \"Create a user",
+            "title: can't contain tabs or control characters",
         ),
-        ("Then delete `old_app`.", "<b>x</b>", "Then delete", "steps.text: a lesson has no HTML"),
-        ("user = \"billing\"", "name = \"billing\"", "when = {", "no field name; it has user-type, user"),
+        ("user = { type", "server = \"10.9.9.9\"\nuser = { type", "[[changes]]", "changes: there's no HSM at 10.9.9.9"),
+        ("Then delete `old_app`.", "<b>x</b>", "Then delete", "steps.text: HTML isn't supported"),
+        (
+            "user = \"billing\"",
+            "name = \"billing\"",
+            "when = {",
+            "unknown field \"name\" for user-created (valid fields: user-type, user",
+        ),
         (
             "\"y\", \"deleteUser CU old_app\"]\n",
             "\"y\"]\n",
             users,
-            "solution: it does not reach the step users. There is still",
+            "solution: doesn't complete the step \"users\". The CU user old_app still exists.",
         ),
-        ("\"y\", \"deleteUser CU old_app\"]\n", "\"^users\"]\n", users, "so ^users has no place here"),
+        ("\"y\", \"deleteUser CU old_app\"]\n", "\"^users\"]\n", users, "^users only works in tests"),
         (
             "[\"deleteUser CU old_app\", ",
             "[",
             users,
-            "alternatives: [\"createUser CU billing Another-1\", \"y\"] does not",
+            "alternatives: [\"createUser CU billing Another-1\", \"y\"] doesn't complete",
         ),
-        ("[\"deleteUser CU old_app\", ", "[\"^nothing\", ", users, "^nothing: there is no such step"),
+        ("[\"deleteUser CU old_app\", ", "[\"^nothing\", ", users, "^nothing isn't a step ID"),
         (
             "[[changes]]",
             "[[changes]]\nfault = \"unreachble\"\n[[changes]]",
             "[[changes]]",
-            "there is no fault unreachble",
+            "unknown fault \"unreachble\"",
         ),
         (
             "password = \"password1\" }",
             "password = \"password1\" }\n[[changes]]\nafter = \"connect\"\nuser = { type = \"CU\", name = \"bbo\", failures = 6 }\n#",
             "",
-            "there is no CU bbo",
+            "the CU user bbo doesn't exist",
         ),
-        ("on = \"somewhere\"", "on = \"10.0.1.13\"", users, "goal: there is no HSM at 10.0.1.13"),
-        ("Then delete `old_app`.", "`{sever 10.0.1.12}`", users, "text: {sever 10.0.1.12} is not filled in"),
-        ("user-type = \"CO\"", "user-type = \"officer\"", "when = {", "user-type: one of PRECO"),
+        ("on = \"somewhere\"", "on = \"10.0.1.13\"", users, "goal: there's no HSM at 10.0.1.13"),
+        ("Then delete `old_app`.", "`{sever 10.0.1.12}`", users, "text: couldn't fill in {sever 10.0.1.12}"),
+        ("user-type = \"CO\"", "user-type = \"officer\"", "when = {", "user-type: must be one of PRECO"),
         (
             "{ event = \"connected\" }",
             "{ fact = \"users-listed\" }",
             "goal = { event",
-            "there is event = \"users-listed\"",
+            "did you mean event = \"users-listed\"",
         ),
-        ("{ event = \"connected\" }", "{ audit = \"CN_LOGN\" }", "id = \"connect\"", "the audit log has no CN_LOGN"),
-        ("{ event = \"connected\" }", "[{ event = \"connected\" }]", "goal = { event", "join several with all"),
-        ("Officers of", "C:\\Users of", "audience", "write a backslash twice"),
-        ("wrong-one", "co12345", "id = \"log-in\"", "co12345\"] reaches the step log-in."),
-        ("{ event = \"connected\" }", "{ fact = \"healthy\" }", "id = \"connect\"", "holds before anything is typed"),
         (
-            "user-type = \"CO\"",
-            "user-type = \"CU\"",
-            users,
-            "the coach takes it for the mistake officer-for-application",
+            "{ event = \"connected\" }",
+            "{ audit = \"CN_LOGN\" }",
+            "id = \"connect\"",
+            "unknown audit log opcode \"CN_LOGN\"",
         ),
+        ("{ event = \"connected\" }", "[{ event = \"connected\" }]", "goal = { event", "use `all` to combine goals"),
+        ("Crypto officers on", "C:\\Users of", "audience", "double each backslash"),
+        ("wrong-one", "co12345", "id = \"log-in\"", "co12345\"] completes the step \"log-in\", but it shouldn't."),
+        (
+            "{ event = \"connected\" }",
+            "{ fact = \"healthy\" }",
+            "id = \"connect\"",
+            "is already complete before the learner does anything",
+        ),
+        ("user-type = \"CO\"", "user-type = \"CU\"", users, "triggers the coach note \"officer-for-application\""),
         (
             "user-type = \"CO\"",
             "user-type = \"AU\"",
             "id = \"officer-for",
-            "coach.example: the note officer-for-application is not said",
+            "coach.example: the note \"officer-for-application\" doesn't appear",
         ),
     ] {
         let (status, printed) = lesson(&TEMPLATE.replacen(from, to, 1), &["check", "x.toml"]);
@@ -173,13 +196,13 @@ fn an_own_lesson_is_learned_and_handed_in_and_its_author_goes_on_in_the_next_ver
     let result = learner.result("Ann");
     assert_eq!(
         result.attempts[0].claim.mistakes[0].teaches,
-        "An application gets a crypto user, and never an officer."
+        "Applications should log in as crypto users, never as crypto officers."
     );
     assert!(matches!(verdict(&result.write()), Verdict::Follows(missing) if missing.len() == 2));
     let version = |from, to| learner.lab.with_version(authoring::load("x", &TEMPLATE.replace(from, to)).unwrap().own);
-    let next = version("Create one user", "Make one user").unwrap();
+    let next = version("Replace the old user", "Swap the users").unwrap();
     assert!(
-        next.current_step().unwrap().title.starts_with("Make one user")
+        next.current_step().unwrap().title.starts_with("Swap the users")
             && next.start().lesson != learner.lab.start().lesson
     );
     assert!(version("password1", "password3").is_none(), "that one begins in another world");

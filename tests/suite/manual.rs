@@ -58,18 +58,18 @@ fn every_fact_and_event_is_listed_with_its_fields() {
         rows.map(row).collect::<BTreeSet<_>>()
     };
     let facts = FACTS.iter().map(|fact| format!("`{}`|{}", fact.name, fact.fields.join(" ")));
-    assert_eq!(listed("| fact |", 2), facts.collect());
+    assert_eq!(listed("| Fact |", 2), facts.collect());
     let mark = |has_origin| if has_origin { "✓" } else { "" };
     let events =
         EVENTS.iter().map(|event| format!("`{}`|{}|{}", event.name, event.fields.join(" "), mark(event.has_origin)));
-    assert_eq!(listed("| event |", 3), events.collect());
+    assert_eq!(listed("| Event |", 3), events.collect());
 }
 
 #[test]
 fn a_lesson_can_take_all_that_the_page_of_the_format_offers_to_share() {
     let text = read("docs/lesson-format.md");
-    let rows = text.lines().skip_while(|line| !line.starts_with("| for | ids |")).take_while(|line| !line.is_empty());
-    let ids: Vec<_> = rows.flat_map(|row| row.split('`').skip(1).step_by(2)).filter(|id| *id != "connect").collect();
+    let rows = text.lines().skip_while(|line| !line.starts_with("| Topic | IDs |")).take_while(|line| !line.is_empty());
+    let ids: Vec<_> = rows.flat_map(|row| row.split('`').skip(1).step_by(2)).collect();
     let taken = TEMPLATE.lines().find(|line| line.starts_with("shared")).unwrap();
     let written = authoring::load("x", &TEMPLATE.replace(taken, &format!("shared = {ids:?}"))).unwrap();
     assert!(ids.len() > 30 && Trial::new(&written, None, None).all().flaws.is_empty());
