@@ -19,18 +19,18 @@ pub fn text(bytes: &[u8]) -> Result<String, String> {
         let text = char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>();
         text.ok()
             .filter(|_| rest.is_empty())
-            .ok_or_else(|| "it is cut or damaged: it is not UTF-16 to its end".to_owned())
+            .ok_or_else(|| "the file is truncated or corrupted (invalid UTF-16)".to_owned())
     };
     let text = match bytes {
-        _ if bytes.len() > BYTES_MAX => Err(format!("it is larger than {} MB", BYTES_MAX / 1_000_000)),
+        _ if bytes.len() > BYTES_MAX => Err(format!("the file is larger than the {} MB limit", BYTES_MAX / 1_000_000)),
         [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes),
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => str::from_utf8(rest).map(str::to_owned).map_err(|error| {
             let line = rest[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-            format!("line {line} is not text in UTF-8")
+            format!("line {line} isn't valid UTF-8 text")
         }),
     }?;
-    if text.trim().is_empty() { Err("it is empty".to_owned()) } else { Ok(text.replace("\r\n", "\n")) }
+    if text.trim().is_empty() { Err("the file is empty".to_owned()) } else { Ok(text.replace("\r\n", "\n")) }
 }
 
 /// Reads the JSON of a file of this kind, such as `result`, in a format up to `format`.
@@ -39,20 +39,22 @@ pub fn text(bytes: &[u8]) -> Result<String, String> {
 /// What it is instead.
 pub fn tree(text: &str, kind: &str, format: u32) -> Result<Value, String> {
     let tree = saved::parse(text).map_err(|error| match error {
-        Error::NotJson(why) if text.trim_start().starts_with('{') => format!("it is cut or damaged ({why})"),
-        Error::NotJson(why) => format!("it is no {kind} of HSM Dojo: it is not JSON ({why})"),
+        Error::NotJson(why) if text.trim_start().starts_with('{') => {
+            format!("the file is truncated or corrupted ({why})")
+        }
+        Error::NotJson(why) => format!("the file isn't an HSM Dojo {kind} (invalid JSON: {why})"),
         other => other.to_string(),
     })?;
     match (tree["program"].as_str(), tree["kind"].as_str(), tree["format"].as_u64()) {
         (Some(PROGRAM), Some(other @ ("result" | "task")), _) if other != kind => {
-            Err(format!("it is a {other}, and no {kind}"))
+            Err(format!("the file is a {other}, not a {kind}"))
         }
-        (Some(PROGRAM), found, _) if found != Some(kind) => Err(format!("it is saved work, and no {kind}")),
-        (Some(PROGRAM), _, Some(found)) if found > format.into() => {
-            Err(format!("a later version of HSM Dojo wrote it (format {found}; this one reads {format})"))
-        }
+        (Some(PROGRAM), found, _) if found != Some(kind) => Err(format!("the file contains saved work, not a {kind}")),
+        (Some(PROGRAM), _, Some(found)) if found > format.into() => Err(format!(
+            "the file needs a newer version of HSM Dojo (it uses format {found}, and this version reads {format})"
+        )),
         (Some(PROGRAM), ..) => Ok(tree),
-        _ => Err(format!("it is no {kind} of HSM Dojo")),
+        _ => Err(format!("the file isn't an HSM Dojo {kind}")),
     }
 }
 
@@ -72,9 +74,9 @@ mod tests {
         for bytes in ["ä\nb".into(), "\u{feff}ä\r\nb".into(), wide(u16::to_le_bytes), wide(u16::to_be_bytes)] {
             assert_eq!(text(&bytes).as_deref(), Ok("ä\nb"));
         }
-        assert_eq!(text(b"a\n\xe4").unwrap_err(), "line 2 is not text in UTF-8");
-        assert!(text(b"\xff\xfea").unwrap_err().contains("cut"));
-        assert_eq!(text(b" \n").unwrap_err(), "it is empty");
+        assert_eq!(text(b"a\n\xe4").unwrap_err(), "line 2 isn't valid UTF-8 text");
+        assert!(text(b"\xff\xfea").unwrap_err().contains("truncated"));
+        assert_eq!(text(b" \n").unwrap_err(), "the file is empty");
     }
 
     #[test]

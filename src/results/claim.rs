@@ -125,9 +125,9 @@ impl Claim {
     /// Returns how far the attempt has come, in a few words.
     pub fn words(&self) -> String {
         match (self.complete, self.steps) {
-            (true, _) if !self.shown.is_empty() => "Complete, with Show me".to_owned(),
+            (true, _) if !self.shown.is_empty() => "Complete (used Show me)".to_owned(),
             (true, _) => "Complete".to_owned(),
-            (false, 1) => "Not complete".to_owned(),
+            (false, 1) => "Incomplete".to_owned(),
             (false, steps) => format!("{} of {steps} steps", self.reached),
         }
     }

@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use dojo_base::text::visible;
 
 use super::{Entry, ResultFile, Verdict, remarks};
-use crate::view;
 
 /// A result with what its check has found.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,7 +58,7 @@ impl Checked {
         }
         let Some(index) = self.result.counting() else { return ["No attempt".to_owned(), String::new()] };
         let (Entry { claim, start, .. }, all) = (&self.result.attempts[index], self.result.attempts.len());
-        let exam = start.exam.map(|minutes| format!("; examination of {}", view::counted(minutes as usize, "minute")));
+        let exam = start.exam.map(|minutes| format!("; {minutes}-minute exam"));
         let number = (all > 1).then(|| format!("; attempt {} of {all}", index + 1));
         [claim.words(), claim.counts() + &exam.unwrap_or_default() + &number.unwrap_or_default()]
     }
@@ -111,11 +110,10 @@ impl Class {
         let twins: Vec<_> =
             self.standing().map(|other| &all[other]).filter(|other| other.shares_lab(checked)).collect();
         if let Some(later) = twins.iter().find(|twin| twin.replaces(checked)) {
-            return self
-                .remark(&format!("{file} is left out: {} has the same attempts, and is not older.", later.file));
+            return self.remark(&format!("Skipped {file}: all of its attempts are already in {}.", later.file));
         }
         if let Some(twin) = twins.iter().find(|twin| !twin.is_of(name)) {
-            self.remark(&format!("{} and {name} have handed in attempts from the same browser.", twin.result.name));
+            self.remark(&format!("{} and {name} submitted attempts from the same browser.", twin.result.name));
         }
         remarks(result).iter().for_each(|remark| self.remark(&format!("{name} ({file}): {remark}")));
         let column = self.exercises.iter().position(|(id, _)| *id == result.exercise).unwrap_or_default();
@@ -138,7 +136,7 @@ impl Class {
         let mut mistakes: Vec<_> = made.map(|mistake| (mistake.teaches.clone(), mistake.times)).collect();
         if let Verdict::Follows(missing) = verdict {
             mistakes
-                .extend(missing.iter().map(|sentence| (format!("“{}” was not finished. {sentence}", result.title), 1)));
+                .extend(missing.iter().map(|sentence| (format!("Didn't finish \"{}\": {sentence}", result.title), 1)));
         }
         for (text, times) in mistakes {
             let known = self.mistakes.iter().position(|common| common.text == text);

@@ -141,9 +141,9 @@ impl ResultFile {
         match (saved::read_tree(&tree), tree["version"].as_str()) {
             (Ok(result), _) => Ok(Opened { result, changed }),
             (Err(error), Some(version)) if version != VERSION => {
-                Err(format!("version {} of HSM Dojo wrote it, and this one cannot read it ({error})", visible(version)))
+                Err(format!("this version can't read a result saved by HSM Dojo {} ({error})", visible(version)))
             }
-            (Err(error), _) => Err(format!("it was edited or damaged ({error})")),
+            (Err(error), _) => Err(format!("the result was edited or corrupted ({error})")),
         }
     }
 
@@ -165,8 +165,8 @@ impl Entry {
     /// Returns why it cannot be replayed, as the end of a sentence about it.
     pub fn gap(&self) -> Option<&'static str> {
         Some(match self.inputs.iter().position(|recorded| recorded.input == Done::Gap)? {
-            0 => "went on from a lab that was saved elsewhere, or by an earlier version",
-            _ => "has inputs that were not recorded",
+            0 => "was resumed from a lab saved elsewhere or by an earlier version",
+            _ => "includes input that wasn't recorded",
         })
     }
 }
@@ -179,21 +179,21 @@ pub fn typed_lines(entry: &Entry) -> Vec<(String, String)> {
         micros = micros.saturating_add(recorded.after);
         let words = match &recorded.input {
             Done::Line(line) => secret::masked(line),
-            Done::Hidden(_) => "(a hidden entry)".to_owned(),
+            Done::Hidden(_) => "(hidden input)".to_owned(),
             Done::Show(line) => format!("(Show me) {}", secret::masked(line)),
-            Done::Hint => "(a hint)".to_owned(),
-            Done::Check => "(I am done)".to_owned(),
+            Done::Hint => "(Hint)".to_owned(),
+            Done::Check => "(I'm done)".to_owned(),
             Done::Interrupt => "(Ctrl-C)".to_owned(),
             Done::EndOfInput => "(Ctrl-D)".to_owned(),
-            Done::Connect => "(the shortcut to the client instance)".to_owned(),
-            Done::Skip(step) => format!("(skips {step})"),
-            Done::PutFile(_, path, _) => format!("(changes {path} in the tab Files)"),
-            Done::File(Some(_)) => "(saves a file in the editor)".to_owned(),
-            Done::Fault(address, _) => format!("(changes {address} in the tab Faults)"),
-            Done::AddHsm => "(adds an HSM in the tab Faults)".to_owned(),
+            Done::Connect => "(Connect to the client instance)".to_owned(),
+            Done::Skip(step) => format!("(skipped step {step})"),
+            Done::PutFile(_, path, _) => format!("(changed {path} in the Files tab)"),
+            Done::File(Some(_)) => "(saved a file in the editor)".to_owned(),
+            Done::Fault(address, _) => format!("(changed {address} in the Faults tab)"),
+            Done::AddHsm => "(added an HSM in the Faults tab)".to_owned(),
             Done::Undo => "(Undo)".to_owned(),
             Done::Redo => "(Redo)".to_owned(),
-            Done::Gap => "(here something was not recorded)".to_owned(),
+            Done::Gap => "(gap in the recording)".to_owned(),
             Done::File(None)
             | Done::Tick
             | Done::Job

@@ -12,13 +12,13 @@ const GRACE: i64 = 30;
 pub fn remarks(result: &ResultFile) -> Vec<String> {
     let mut remarks = Vec::new();
     if result.version != VERSION {
-        remarks.push(format!("Version {} of HSM Dojo made it, and this is version {VERSION}.", result.version));
+        remarks.push(format!("This result was saved with HSM Dojo {}. You're using {VERSION}.", result.version));
     }
     let Some((counts, counting)) = result.counting().map(|index| (index, &result.attempts[index])) else {
         return remarks;
     };
     if let Some(minutes) = counting.start.exam.filter(|minutes| seconds(counting) > i64::from(*minutes) * 60 + GRACE) {
-        remarks.push(format!("Attempt {} took longer than its {minutes} minutes.", counts + 1));
+        remarks.push(format!("Attempt {} exceeded the {minutes}-minute time limit.", counts + 1));
     }
     let others = result.attempts.iter().enumerate().filter(|(index, _)| *index != counts);
     remarks.extend(
@@ -34,15 +34,15 @@ fn beside(result: &ResultFile, entry: &Entry, counting: &Entry) -> Option<String
     let is_during = |time: &String| (&counting.began..=&counting.ended).contains(&time);
     match entry.gap() {
         _ if is_exam && entry.is_way_of(counting) => {
-            Some("is another way through the examination, from a second tab or a saved lab".to_owned())
+            Some("is a separate run of the same exam, from a second tab or a saved lab".to_owned())
         }
-        _ if is_exam && entry.start.exam.is_some() => Some("is a later examination, which does not count".to_owned()),
+        _ if is_exam && entry.start.exam.is_some() => Some("is a retake of the exam and doesn't count".to_owned()),
         _ if is_exam && (is_during(&entry.began) || is_during(&entry.ended)) => {
-            Some("is practice during the examination".to_owned())
+            Some("is a practice attempt made during the exam".to_owned())
         }
-        Some(why) => Some(format!("was not replayed: it {why}")),
+        Some(why) => Some(format!("wasn't replayed because it {why}")),
         None if entry.version != result.version => {
-            Some(format!("was recorded by version {}, and is not checked", entry.version))
+            Some(format!("was recorded with HSM Dojo {} and wasn't verified", entry.version))
         }
         None => None,
     }

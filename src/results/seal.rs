@@ -35,9 +35,10 @@ pub(super) fn first_change(tree: &Value) -> Option<String> {
     match (0..places.len()).find(|index| !is_kept(index)) {
         None if whole(&places) == all && parts.len() == places.len() * DIGITS => None,
         Some(index) if whole(&places) != all && (0..places.len()).any(|index| is_kept(&index)) => {
-            Some(places[index].0.clone())
+            // Place names are hashed into the seal, so this one can only be reworded for display.
+            Some(places[index].0.replace("the end of its inputs", "the number of inputs"))
         }
-        _ => Some("the seal".to_owned()),
+        _ => Some("the checksum".to_owned()),
     }
 }
 

@@ -16,7 +16,10 @@ use crate::{
 };
 
 /// What a result proves and what not, for whoever reads one.
-pub const LIMITS: &str = "A check shows that the recorded inputs lead to this result, and that nobody has edited the file by hand. It does not show who has typed, with whose help, or what was tried in another browser. The dates are those of the learner's computer. Somebody who can program can make a result that passes.";
+pub const LIMITS: &str = "Verification confirms that the recorded commands produce this result and that the file \
+    wasn't edited by hand. It doesn't show who typed the commands, whether they had help, or what they tried in \
+    another browser. Dates come from the learner's computer. Someone with programming skills could forge a result \
+    that passes verification.";
 
 /// Inputs of one result that are replayed, and as how many the start of an attempt counts. A small file could ask for
 /// work without end.
@@ -85,14 +88,16 @@ impl Verdict {
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words = match self {
-            Self::Follows(_) => "The result follows from its inputs.".to_owned(),
-            Self::Edited(place) => format!("The file was edited after it was saved. The first change is at: {place}."),
-            Self::DoesNotFollow(how) => format!("The result does not follow from its inputs: {how}."),
+            Self::Follows(_) => "Verified. Replaying the recorded commands produces this result.".to_owned(),
+            Self::Edited(place) => format!("The file was edited after it was saved (first change: {place})."),
+            Self::DoesNotFollow(how) => format!("Failed verification. The result doesn't match its replay ({how})."),
             Self::OtherVersion(version) => format!(
-                "Version {version} of HSM Dojo made this result, and this is version {VERSION}. It cannot be checked here. \
-                 Check it with the version that made it."
+                "This result was recorded with HSM Dojo {version} and can't be verified with this version ({VERSION}). \
+                 Verify it with the version that recorded it."
             ),
-            Self::NotReplayed(why) => format!("The file is as it was saved, but not all of it was replayed: {why}."),
+            Self::NotReplayed(why) => {
+                format!("The file hasn't been edited, but it couldn't be fully replayed because {why}.")
+            }
         };
         f.write_str(&visible(&words))
     }
@@ -131,7 +136,7 @@ async fn replay_attempts(result: &mut ResultFile, lesson: Option<Rc<Lesson>>, ru
         .iter()
         .fold(0_usize, |work, entry| work.saturating_add(Attempt::count(&entry.inputs)).saturating_add(START_WORK));
     if work > WORK_MAX {
-        return Verdict::NotReplayed(format!("its attempts have more than {WORK_MAX} inputs"));
+        return Verdict::NotReplayed(format!("its attempts exceed the limit of {WORK_MAX} inputs"));
     }
     let mut verdict = Verdict::Follows(Vec::new());
     for index in 0..result.attempts.len() {
@@ -178,11 +183,11 @@ async fn replay(
     lesson: &Rc<Lesson>,
     runner: &mut impl Runner,
 ) -> Result<(Lab, Claim), Stop> {
-    let mut lab =
-        begin(result, &entry.start, lesson).ok_or(Stop::Differs("start: it is not that of the exercise".to_owned()))?;
+    let mut lab = begin(result, &entry.start, lesson)
+        .ok_or(Stop::Differs("start: the starting state doesn't match the exercise".to_owned()))?;
     for (number, recorded) in (1..).zip(&entry.inputs) {
         if matches!(recorded.input, Done::Fault(..) | Done::AddHsm) && !lab.offers_faults() {
-            return Err(Stop::Differs(format!("input {number}: this exercise has no tab Faults")));
+            return Err(Stop::Differs(format!("input {number}: the Faults tab isn't available in this exercise")));
         }
         for _ in 0..=recorded.again {
             let job = match lab.awaited_job(recorded.terminal).filter(|_| recorded.input == Done::Job) {
@@ -190,14 +195,14 @@ async fn replay(
                     let answer = runner.run(&job).await;
                     Some((
                         job,
-                        answer.ok_or(Stop::NotReplayed("needs the part that makes keys, which does not work here"))?,
+                        answer.ok_or(Stop::NotReplayed("needs the cryptography module, which isn't available"))?,
                     ))
                 }
                 None => None,
             };
             lab.replay(recorded, job, runner.certificates());
             if !runner.pause().await {
-                return Err(Stop::NotReplayed("was given up"));
+                return Err(Stop::NotReplayed("was interrupted during replay"));
             }
         }
     }

@@ -14,10 +14,7 @@ use super::{
     options::{Request, Subcommand},
     screen::{self, Screen},
 };
-use crate::{
-    results::{self, Checked, Class, ResultFile, Verdict},
-    view,
-};
+use crate::results::{self, Checked, Class, ResultFile, Verdict};
 
 /// Exit status where a file cannot be read, was edited, or does not follow.
 const WRONG: i32 = 1;
@@ -28,7 +25,11 @@ const UNCHECKED: i32 = 3;
 /// Runs `hsm-dojo verify` and returns the exit status.
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
     if request.words.is_empty() || request.json && request.csv {
-        let why = if request.words.is_empty() { "verify needs a file" } else { "--json and --csv exclude each other" };
+        let why = if request.words.is_empty() {
+            "verify requires a result file"
+        } else {
+            "--json and --csv can't be used together"
+        };
         return Err(Subcommand::Verify.usage(why));
     }
     let mut all = Vec::new();
@@ -36,7 +37,7 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
         let file = path.display().to_string();
         match handed_file::read(path).and_then(|text| ResultFile::read(&text)) {
             Ok(opened) => all.push(results::check_now(file, opened, dojo_jobs::run)),
-            Err(why) => screen::say(&shown(&format!("{file} was not checked: {why}."))),
+            Err(why) => screen::say(&shown(&format!("Couldn't verify {file}: {why}."))),
         }
     }
     let text = match (request.json, request.csv) {
@@ -62,9 +63,9 @@ fn lines(Checked { file, result, verdict }: &Checked) -> Vec<String> {
         format!("  {}: {} ({}), saved {}", result.name, result.title, result.exercise, result.date),
     ];
     for (index, entry) in result.attempts.iter().enumerate() {
-        let exam =
-            entry.start.exam.map(|minutes| format!(", examination of {}", view::counted(minutes as usize, "minute")));
-        let counts = if result.counting() == Some(index) && result.attempts.len() > 1 { ", counts" } else { "" };
+        let exam = entry.start.exam.map(|minutes| format!(", {minutes}-minute exam"));
+        let counts =
+            if result.counting() == Some(index) && result.attempts.len() > 1 { " (this attempt counts)" } else { "" };
         let (exam, claim) = (exam.unwrap_or_default(), &entry.claim);
         lines.push(format!("  attempt {}{exam}{counts}: {}; {}", index + 1, claim.words(), claim.counts()));
     }
@@ -76,7 +77,7 @@ fn class_lines(all: &[Checked]) -> Vec<String> {
     let Class { mistakes, remarks, .. } = Class::of(all);
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
-        lines.extend([String::new(), "Mistakes, the most common first:".to_owned()]);
+        lines.extend([String::new(), "Mistakes, most common first:".to_owned()]);
         lines.extend(mistakes.iter().map(|common| format!("  {} ({})", common.text, common.people.join(", "))));
     }
     lines.extend(remarks.first().map(|_| String::new()));

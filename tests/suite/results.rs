@@ -228,7 +228,7 @@ fn place(path: &str) -> String {
         ["attempts", attempt, "claim", field, ..] | ["attempts", attempt, field, ..] => {
             format!("attempt {}, {field}", from_one(attempt))
         }
-        ["seal", ..] => "the seal".to_owned(),
+        ["seal", ..] => "the checksum".to_owned(),
         ref other => other[0].to_owned(),
     }
 }
@@ -307,7 +307,7 @@ fn what_is_removed_or_added_is_found() {
     for (list, index, place) in [
         ("/attempts", 0, "the number of attempts".to_owned()),
         ("/attempts/0/inputs", 2, "attempt 1, input 3".to_owned()),
-        ("/attempts/0/inputs", count - 1, "attempt 1, the end of its inputs".to_owned()),
+        ("/attempts/0/inputs", count - 1, "attempt 1, the number of inputs".to_owned()),
         ("/attempts/0/claim/shown", 0, "attempt 1, shown".to_owned()),
     ] {
         let mut edited = tree.clone();
@@ -316,7 +316,7 @@ fn what_is_removed_or_added_is_found() {
     }
     let mut edited = tree.clone();
     edited.as_object_mut().unwrap().remove("seal");
-    assert_eq!(verdict(&saved::write(&edited)), Verdict::Edited("the seal".to_owned()));
+    assert_eq!(verdict(&saved::write(&edited)), Verdict::Edited("the checksum".to_owned()));
     let mut sorted = tree;
     sorted.sort_all_objects();
     assert!(matches!(verdict(&saved::write(&sorted)), Verdict::Follows(_)), "blanks and order are no edit");
@@ -358,7 +358,9 @@ fn another_version_is_named_and_never_called_edited() {
     tree["version"] = "0.0.9+1234abcd".into();
     let text = saved::write(&tree);
     assert!(matches!(verdict(&text), Verdict::Follows(_)), "it comes out the same here");
-    assert!(results::remarks(&ResultFile::read(&text).unwrap().result)[0].starts_with("Version 0.0.9+1234abcd"));
+    assert!(
+        results::remarks(&ResultFile::read(&text).unwrap().result)[0].contains("saved with HSM Dojo 0.0.9+1234abcd")
+    );
     tree["attempts"][1]["claim"]["commands"] = 1.into();
     assert_eq!(
         verdict(&saved::write(&tree)),
@@ -404,7 +406,7 @@ fn what_was_not_recorded_is_said_and_is_no_edit() {
     let mut learner = two_attempts();
     learner.lab.record_after(Vec::new());
     let Verdict::NotReplayed(why) = verdict(&learner.result("Ann").write()) else { panic!("a lab from elsewhere") };
-    assert!(why.starts_with("attempt 1 went on from a lab"), "{why}");
+    assert!(why.starts_with("attempt 1 was resumed from a lab"), "{why}");
     let mut learner = Learner::at("activate-linux", 1, None);
     for _ in 0..100 {
         learner.play(&[&format!("# {}", "x".repeat(4_000))]);
@@ -417,7 +419,7 @@ fn what_was_not_recorded_is_said_and_is_no_edit() {
     assert!(saved::write(attempt).len() < 310_000);
     assert_eq!(
         verdict(&learner.result("Ann").write()),
-        Verdict::NotReplayed("attempt 1 has inputs that were not recorded".into())
+        Verdict::NotReplayed("attempt 1 includes input that wasn't recorded".into())
     );
 }
 
@@ -469,7 +471,7 @@ fn what_an_instructor_should_know_about_an_examination_is_remarked() {
             && result.attempts[result.counting().unwrap()].claim.reached == 1
     );
     let remarks = results::remarks(&result);
-    let starts = ["3 took longer than its 30", "1 was not replayed", "2 is another way", "4 is practice during"];
+    let starts = ["3 exceeded the 30-minute", "1 wasn't replayed", "2 is a separate run", "4 is a practice attempt"];
     assert!(
         remarks.len() == 4 && remarks.iter().zip(starts).all(|(remark, start)| remark[8..].starts_with(start)),
         "{remarks:?}"
@@ -498,15 +500,15 @@ fn an_undo_history_that_is_older_than_its_lab_is_left_out() {
 fn a_file_that_is_no_result_is_refused_with_the_reason() {
     let text = two_attempts().result("Ann").write();
     for length in (1..text.len() - 1).step_by(97) {
-        assert!(ResultFile::read(&text[..length]).unwrap_err().contains("cut or damaged"), "{length}");
+        assert!(ResultFile::read(&text[..length]).unwrap_err().contains("truncated or corrupted"), "{length}");
     }
     for (other, why) in [
-        ("<html>".to_owned(), "not JSON"),
-        ("{}".to_owned(), "no result of HSM Dojo"),
+        ("<html>".to_owned(), "invalid JSON"),
+        ("{}".to_owned(), "isn't an HSM Dojo result"),
         ("[".repeat(100_000), "nested deeper"),
         (two_attempts().lab.save(), "saved work"),
-        (text.replace("\"kind\": \"result\"", "\"kind\": \"task\""), "it is a task"),
-        (text.replace("\"format\": 1", "\"format\": 2"), "later version"),
+        (text.replace("\"kind\": \"result\"", "\"kind\": \"task\""), "is a task, not a result"),
+        (text.replace("\"format\": 1", "\"format\": 2"), "newer version"),
         (text.replace("\"hints\": 1", "\"hints\": -1"), "attempts.0.claim.hints"),
     ] {
         assert!(ResultFile::read(&other).unwrap_err().contains(why), "{why}");
@@ -537,13 +539,13 @@ fn a_class_has_a_row_for_each_person_and_the_common_mistake_first() {
     let rows: Vec<_> = class.rows.iter().map(|row| (row.name.as_str(), row.results.clone())).collect();
     let (ann, only) = (vec![Some(3), Some(1)], |index| vec![None, Some(index)]);
     assert_eq!(rows, [("Ann", ann), ("Bob", only(0)), ("Bob", only(5)), ("Cem", only(4))]);
-    let first = class.mistakes.iter().find(|common| !common.text.contains("was not finished")).unwrap();
+    let first = class.mistakes.iter().find(|common| !common.text.contains("Didn't finish")).unwrap();
     assert_eq!(
         (first.text.as_str(), first.people.join(" ")),
         ("Run help to list CMU's commands.", "Ann Bob Cem".to_owned())
     );
     assert!(
-        class.remarks[0].starts_with("a2 is left out") && class.remarks[1].starts_with("Bob and Cem"),
+        class.remarks[0].starts_with("Skipped a2:") && class.remarks[1].starts_with("Bob and Cem"),
         "{:?}",
         class.remarks
     );
@@ -588,13 +590,18 @@ fn verify_says_what_it_has_found_and_ends_with_its_status() {
     endless["attempts"][0]["inputs"][0]["again"] = u32::MAX.into();
     let endless = results::sealed(endless);
     for (bytes, option, status, said) in [
-        (text.clone().into(), "--", 0, "a.json: The result follows from its inputs.\n  Ann^[[2J: Activate a cluster"),
+        (
+            text.clone().into(),
+            "--",
+            0,
+            "a.json: Verified. Replaying the recorded commands produces this result.\n  Ann^[[2J: Activate a cluster",
+        ),
         (wide, "--json", 0, r#""check":"follows""#),
         (text.clone().into(), "--csv", 0, r#""follows","1","no""#),
-        (text.replace("\"hints\": 1", "\"hints\": 0").into(), "--", 1, "The first change is at: attempt 1, hints."),
-        (text.replace(VERSION, "9.9.9").into(), "--", 0, "Version 9.9.9 of HSM Dojo made it"),
-        (endless.into(), "--", 3, "its attempts have more than 30000 inputs"),
-        (text[..500].into(), "--", 1, "a.json was not checked: it is cut or damaged"),
+        (text.replace("\"hints\": 1", "\"hints\": 0").into(), "--", 1, "(first change: attempt 1, hints)."),
+        (text.replace(VERSION, "9.9.9").into(), "--", 0, "This result was saved with HSM Dojo 9.9.9."),
+        (endless.into(), "--", 3, "its attempts exceed the limit of 30000 inputs"),
+        (text[..500].into(), "--", 1, "Couldn't verify a.json: the file is truncated or corrupted"),
     ] {
         std::fs::write(folder.path().join("a.json"), bytes).unwrap();
         let mut command = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"));

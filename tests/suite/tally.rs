@@ -109,8 +109,8 @@ fn the_summary_has_time_commands_and_what_the_mistakes_teach() {
             ("Time", "less than a minute"),
             ("Commands", "5"),
             ("Hints", "1"),
-            ("Shown to you", "Log in as the PRECO"),
-            ("Skipped", "Look at the users; See the new user type"),
+            ("Completed by Show me", "Log in as the PRECO"),
+            ("Skipped", "List the users; Verify the new user type"),
         ]
     );
     assert_eq!(summary.mistakes, [(lesson.note("wrong-password").unwrap().teaches.clone().unwrap(), 2)]);
@@ -130,5 +130,5 @@ fn the_summary_says_once_what_two_notes_teach() {
         assert_eq!(terminal.lab.tally().of(Counter::Note(note)), 1, "{note}");
     }
     let said: Vec<_> = view::summary(&terminal.lab).unwrap().lessons().collect();
-    assert_eq!(said, ["A change to users needs a login first. (2 times)"]);
+    assert_eq!(said, ["You must log in before you can create, change or delete users. (2 times)"]);
 }
