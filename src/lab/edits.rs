@@ -11,21 +11,21 @@ pub const FILE_MAX: usize = 64 * 1024;
 
 impl Lab {
     pub(super) fn put_file(&mut self, machine: MachineId, path: &str, text: Option<String>, console: &mut Console) {
-        let (label, done) = match text {
-            Some(_) => ("Edit", "Saved"),
-            None => ("Remove", "Removed"),
+        let (label, done, verb) = match text {
+            Some(_) => ("Edit", "Saved", "save"),
+            None => ("Delete", "Deleted", "delete"),
         };
         if text.as_ref().is_some_and(|text| text.len() > FILE_MAX) {
-            return console.notice(format!("A file may have up to {FILE_MAX} bytes here. {path} was not saved."));
+            return console.notice(format!("Couldn't save {path}: the file is larger than the {FILE_MAX}-byte limit."));
         }
         let mut world = self.state.world.clone();
         match world.put_file(machine, path, text) {
             Ok(()) => {
                 self.push_undo(format!("{label} {path}"));
                 self.state.world = world;
-                console.notice(format!("{done}: {path}. You can undo this."));
+                console.notice(format!("{done} {path}. You can undo this."));
             }
-            Err(error) => console.notice(format!("{path} stays as it is: {}.", reason(error))),
+            Err(error) => console.notice(format!("Couldn't {verb} {path}: {}.", reason(error))),
         }
     }
 
@@ -42,17 +42,17 @@ impl Lab {
                 self.push_undo(done);
                 self.set_world(world);
             }
-            Err(unchanged) => console.notice(format!("Nothing has changed: {}.", unchanged.why)),
+            Err(unchanged) => console.notice(format!("Nothing was changed: {}.", unchanged.why)),
         }
     }
 }
 
 fn reason(error: FileError) -> &'static str {
     match error {
-        FileError::Missing => "there is no such file",
-        FileError::NotAFolder => "a part of that path is a file",
-        FileError::IsAFolder => "that is a folder",
-        FileError::Denied => "that is a program, or a name that the machine does not take",
+        FileError::Missing => "the file doesn't exist",
+        FileError::NotAFolder => "part of the path is a file, not a directory",
+        FileError::IsAFolder => "it's a directory",
+        FileError::Denied => "the file is a program, or its name isn't allowed on this computer",
         FileError::Full => "the disk is full",
     }
 }

@@ -89,7 +89,9 @@ impl Lab {
     pub fn missing(&self, terminal: TerminalId, asks: bool) -> Vec<Vec<Inline>> {
         match self.missing_parts(terminal, asks) {
             parts if !self.is_exam() || parts.is_empty() => parts,
-            _ => asks.then(|| vec![Inline::Words("The goal is not reached yet.".to_owned())]).into_iter().collect(),
+            _ => {
+                asks.then(|| vec![Inline::Words("You haven't reached the goal yet.".to_owned())]).into_iter().collect()
+            }
         }
     }
 
@@ -198,8 +200,9 @@ impl Lab {
         // A lesson has a note of its coach for this. The tools say only that the input is invalid.
         if self.lesson.is_none() && console.events().iter().any(|event| event.field("reason") == Some("bad-user-name"))
         {
-            console
-                .notice("A user name has 1 to 31 letters, digits and underscores. A hyphen and a dot are not allowed.");
+            console.notice(
+                "User names must be 1 to 31 letters, digits, or underscores. Hyphens and periods aren't allowed.",
+            );
         }
         if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {
             if !reached.is_empty() {

@@ -168,7 +168,7 @@ impl Lab {
         if !(is_help && self.is_exam()) {
             return input;
         }
-        console.notice("An examination has no hints and no undo.");
+        console.notice("Hints, Show me, Undo, Redo, and Start over aren't available during an exam.");
         Input::WaitUntil(LabTime::default())
     }
 

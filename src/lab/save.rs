@@ -54,8 +54,8 @@ pub(super) struct SavedHead {
     pub format: u32,
 }
 
-const IN_PARTS: &str = "this is a part of a lab, as a browser keeps it, and the rest is not in it. In that browser, open the lab, choose “Save \
-     this lab” in the settings, and use that file";
+const IN_PARTS: &str = "this is only part of a lab, copied from a browser's storage. To get a complete file, open the \
+    lab in that browser and choose \"Export this lab\" in Settings";
 
 /// Why a saved lab was not opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,18 +87,19 @@ impl fmt::Display for LoadError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreadable(saved::Error::NotJson(why)) => {
-                write!(f, "this is not a lab that HSM Dojo saved, or a damaged one: it is not JSON ({why})")
+                write!(f, "this isn't an HSM Dojo lab, or it's corrupted (invalid JSON: {why})")
             }
-            Self::Unreadable(error) => write!(f, "this is not a lab that HSM Dojo saved: {error}"),
-            Self::Foreign => write!(f, "this is not a lab that HSM Dojo saved"),
+            Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo lab: {error}"),
+            Self::Foreign => write!(f, "this isn't an HSM Dojo lab"),
             Self::InParts => f.write_str(IN_PARTS),
             Self::Newer(format) => {
                 write!(
                     f,
-                    "a later version of HSM Dojo saved this (format {format}; this one reads up to format {BACKUPS_FORMAT})"
+                    "this lab was saved by a newer version of HSM Dojo (it uses format {format}, and this version \
+                     reads up to format {BACKUPS_FORMAT})"
                 )
             }
-            Self::Damaged(what) => write!(f, "this lab is damaged ({what})"),
+            Self::Damaged(what) => write!(f, "this lab is corrupted ({what})"),
         }
     }
 }
@@ -146,19 +147,19 @@ impl SavedLab {
         own: Option<Rc<Own>>,
     ) -> Result<Self, LoadError> {
         match &own {
-            Some(own) if !own.has_start(&start) => return Err(damaged("the lesson that it carries is another one")),
+            Some(own) if !own.has_start(&start) => return Err(damaged("the embedded lesson doesn't match the lab")),
             None if start.lesson.as_deref().is_some_and(|id| Exercise::find(id).is_none()) => {
-                return Err(damaged("its lesson is not known"));
+                return Err(damaged("it refers to an unknown lesson"));
             }
             _ => {}
         }
         if start.lesson.is_some() != state.progress.is_some() {
-            return Err(damaged("lesson and progress do not belong together"));
+            return Err(damaged("the saved progress doesn't match the lesson"));
         }
         state.serve_files();
         match state.is_sound() {
             true => Ok(Self { start, state, tally, own }),
-            false => Err(damaged("nothing runs in its terminal")),
+            false => Err(damaged("its terminal has no running program")),
         }
     }
 
@@ -229,15 +230,15 @@ impl Lab {
         let files = [instance.files.masked_paths(), laptop.files.masked_paths()].concat().join(", ");
         let mut advice = String::new();
         if !files.is_empty() {
-            advice += &format!(" Check these files, and write them again where a word is missing: {files}.");
+            advice += &format!(" Check these files and restore any missing text: {files}.");
         }
         if has_mask(saved::write(&self.state.sessions).as_bytes()) {
-            advice += " Check the variables and the history of your shell. Cancel an unfinished command with Ctrl-C.";
+            advice += " Check your shell variables and history, and press Ctrl-C to cancel any unfinished command.";
         }
         (!advice.is_empty()).then(|| {
             format!(
-                "An earlier version of HSM Dojo saved this lab, and wrote {MASK} in place of words that it took for \
-                 passwords.{advice}"
+                "This lab was saved by an earlier version of HSM Dojo, which replaced anything that looked like a \
+                 password with {MASK}.{advice}"
             )
         })
     }
@@ -259,7 +260,7 @@ impl Lab {
         mut history: UndoHistory,
     ) -> Result<(), LoadError> {
         if *start != self.start {
-            return Err(damaged("it belongs to another lab"));
+            return Err(damaged("the undo history belongs to another lab"));
         }
         // The lab has gone on since, so an undo would skip commands. The first records have no counts.
         if *tally != self.tally && *tally != Tally::default() {
@@ -272,7 +273,7 @@ impl Lab {
             state.is_sound() && state.progress.is_some() == self.state.progress.is_some()
         };
         if !history.snapshots().all(is_sound) {
-            return Err(damaged("nothing runs in one of its terminals"));
+            return Err(damaged("one of its terminals has no running program"));
         }
         history.renumber(self.history.last_number());
         self.history = history;

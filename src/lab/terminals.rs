@@ -143,7 +143,7 @@ impl Lab {
         let had_token = has_token(session, world);
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
-                console.notice("The program is still working. What you typed was not passed on.");
+                console.notice("The program is still running, so your input was ignored.");
             }
             Input::Line(line) | Input::Show(line) => {
                 let line = first_line(&line);

@@ -143,7 +143,7 @@ impl Lab {
     }
 
     pub(super) fn undo(&mut self, terminal: TerminalId, console: &mut Console) {
-        let Some(snapshot) = self.history.undo.pop() else { return console.notice("There is nothing to undo.") };
+        let Some(snapshot) = self.history.undo.pop() else { return console.notice("There's nothing to undo.") };
         console.notice(format!("Undone: {}", snapshot.label));
         let left = self.restore(snapshot, terminal);
         let is_within_attempt = left.tally.is_none();
@@ -153,7 +153,7 @@ impl Lab {
     }
 
     pub(super) fn redo(&mut self, terminal: TerminalId, console: &mut Console) {
-        let Some(snapshot) = self.history.redo.pop() else { return console.notice("There is nothing to redo.") };
+        let Some(snapshot) = self.history.redo.pop() else { return console.notice("There's nothing to redo.") };
         console.notice(format!("Redone: {}", snapshot.label));
         let left = self.restore(snapshot, terminal);
         self.history.undo.push(left);
@@ -180,7 +180,7 @@ impl Lab {
         let prepared = self.own.as_ref().and_then(|own| own.state.clone());
         self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref(), staging::apply));
         self.record_change_of_attempt(terminal, true);
-        console.notice("Started over. You can undo this.");
+        console.notice("The lab was reset to its starting state. You can undo this.");
         console.ask(Effect::Clear);
         console.ask(Effect::Progress);
     }

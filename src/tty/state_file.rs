@@ -668,7 +668,7 @@ mod tests {
             (b"{\"a\":\xff}", "isn't valid JSON (invalid utf-8 sequence of 1 bytes from index 5)"),
             (&[b'['; 200], "the JSON is nested deeper than HSM Dojo allows"),
             (b"{\"program\":\"other\"}", "this isn't an HSM Dojo state file. The file wasn't changed"),
-            (br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#, "choose “Save this lab” in the settings"),
+            (br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#, "choose \"Export this lab\" in Settings"),
             (br#"{"program":"hsm-dojo","format":4}"#, "saved by a newer version of HSM Dojo (format 4)"),
         ] {
             fs::write(&path, bytes).unwrap();

@@ -157,7 +157,7 @@ fn an_impossible_change_of_an_hsm_changes_nothing_and_says_why() {
         (SECOND, NodeChange::LogOut, "10.0.3.11 has no users logged in from another session"),
     ] {
         let said = change(&mut terminal, address, what);
-        assert!(said.starts_with("Nothing has changed: ") && said.contains(words), "{said}");
+        assert!(said.starts_with("Nothing was changed: ") && said.contains(words), "{said}");
     }
     assert_eq!((terminal.lab.world(), terminal.lab.undo_labels().count()), (&before, steps));
 }
@@ -192,7 +192,7 @@ fn a_cluster_has_up_to_28_hsms_at_different_addresses() {
         add(&mut terminal);
     }
     let said = add(&mut terminal);
-    assert_eq!(said, "Nothing has changed: the cluster has no room for another HSM.");
+    assert_eq!(said, "Nothing was changed: the cluster has no room for another HSM.");
     let (mut all, mut ids) = (addresses(&terminal), Vec::new());
     all.sort_unstable();
     all.dedup();
@@ -271,7 +271,7 @@ fn the_last_hsm_is_restored_from_its_backup() {
     }
     assert_eq!((addresses(&terminal), terminal.state()), (vec![], "ACTIVE"));
     let said = change(&mut terminal, SECOND, NodeChange::Remove);
-    assert_eq!(said, "Nothing has changed: there is no HSM at 10.0.3.11.");
+    assert_eq!(said, "Nothing was changed: there is no HSM at 10.0.3.11.");
     terminal.play(&["listUsers"]);
     assert!(terminal.screen.contains("listUsers failed"), "{}", terminal.screen);
     let mut terminal = Terminal { lab: load(&terminal.lab.save()).unwrap(), ..terminal };
@@ -283,7 +283,7 @@ fn the_last_hsm_is_restored_from_its_backup() {
 #[test]
 fn a_cluster_that_was_never_activated_has_one_hsm() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    assert_eq!(add(&mut terminal), "Nothing has changed: the cluster must be ACTIVE before you can add another HSM.");
+    assert_eq!(add(&mut terminal), "Nothing was changed: the cluster must be ACTIVE before you can add another HSM.");
     change(&mut terminal, "10.0.1.12", NodeChange::Remove);
     add(&mut terminal);
     assert_eq!(terminal.state(), "INITIALIZED");
@@ -297,7 +297,7 @@ fn a_user_logged_in_elsewhere_is_busy_until_logged_out() {
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Cu, "Example_User"));
     assert_eq!(said, "CU Example_User is logged in to 10.0.2.9 from another session. You can undo this.");
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Cu, "example_user"));
-    assert_eq!(said, "Nothing has changed: CU example_user is logged in to 10.0.2.9 from another session.");
+    assert_eq!(said, "Nothing was changed: CU example_user is logged in to 10.0.2.9 from another session.");
     // Lost processes do not end this login.
     terminal.lab.drop_lost_clients(|client| client == Client(FIRST_TERMINAL));
     terminal.play(&["loginHSM CO admin co12345", "changePswd CU example_user fresh-one", "y", "A"]);
@@ -322,9 +322,9 @@ fn locked_users_and_appliance_users_cannot_log_in_elsewhere() {
     let mut terminal = Terminal::cmu(Preset::Single);
     terminal.play(&["loginHSM CO admin wrong"; 6]);
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Co, "admin"));
-    assert_eq!(said, "Nothing has changed: CO admin can't log in to 10.0.2.9 (login-failure).");
+    assert_eq!(said, "Nothing was changed: CO admin can't log in to 10.0.2.9 (login-failure).");
     let said = change(&mut terminal, "10.0.2.9", log_in(UserType::Au, "app_user"));
-    assert_eq!(said, "Nothing has changed: AU app_user can't log in to 10.0.2.9 (not-permitted).");
+    assert_eq!(said, "Nothing was changed: AU app_user can't log in to 10.0.2.9 (not-permitted).");
 }
 
 #[test]

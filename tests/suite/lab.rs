@@ -78,7 +78,7 @@ fn an_interrupt_and_a_skipped_step_can_be_undone() {
     terminal.apply(Input::Skip("list-users".into()));
     terminal.play(&["help"]);
     terminal.apply(Input::Undo);
-    assert_eq!(terminal.lab.undo_labels().next(), Some("Skip: Look at the users"));
+    assert_eq!(terminal.lab.undo_labels().next(), Some("Skip: List the users"));
 }
 
 #[test]
@@ -303,10 +303,10 @@ fn a_file_that_cannot_be_written_stays_and_a_notice_says_why() {
     let before = terminal.lab.save();
     for (path, why) in [
         ("/opt/cloudhsm/bin/cloudhsm_mgmt_util", "a program"),
-        ("/opt/cloudhsm/etc", "a folder"),
-        ("/", "a folder"),
+        ("/opt/cloudhsm/etc", "it's a directory"),
+        ("/", "it's a directory"),
         ("/etc/security/limits.d/cloudhsm.conf/x", "is a file"),
-        ("/home/\u{0}", "does not take"),
+        ("/home/\u{0}", "name isn't allowed"),
     ] {
         let text = Some("x".to_owned());
         terminal.apply(Input::PutFile { machine: MachineId::Instance, path: path.into(), text });
@@ -317,9 +317,9 @@ fn a_file_that_cannot_be_written_stays_and_a_notice_says_why() {
         path: "big".into(),
         text: Some("x".repeat(FILE_MAX + 1)),
     });
-    assert!(terminal.notices.last().unwrap().contains("65536 bytes"));
+    assert!(terminal.notices.last().unwrap().contains("65536-byte limit"));
     terminal.apply(Input::PutFile { machine: MachineId::Laptop, path: "gone".into(), text: None });
-    assert!(terminal.notices.last().unwrap().contains("no such file"));
+    assert!(terminal.notices.last().unwrap().contains("doesn't exist"));
     assert_eq!(terminal.lab.save(), before);
     assert_eq!(terminal.lab.undo_labels().count(), 0);
 }

@@ -453,7 +453,7 @@ fn wrong_state_files_are_refused_and_kept() {
         ("--state", "shopping list\n".to_owned(), "an HSM Dojo state file"),
         ("--state", damaged(&lab), "corrupted"),
         ("--state", of_format(&lab, 4), "newer version"),
-        ("--state", of_format(&lab, 2), "“Save this lab”"),
+        ("--state", of_format(&lab, 2), "\"Export this lab\""),
         ("--state", "[".repeat(200), "nested deeper"),
         ("--state", lab[..9].to_owned(), "isn't valid JSON (EOF while parsing a string at line 1 column 9)"),
         ("--state", lab.replacen("\"stack\":[{", "\"stack\":[],\"x\":[{", 1), "corrupted"),
@@ -663,7 +663,7 @@ fn a_lesson_is_complete_without_its_optional_steps() {
     let run = run(native.dojo(&["--lesson", "activate-linux"]), lines + "pwd\n:undo\n:redo\n:skip\n");
     assert_eq!(run.words.matches("Lesson complete: ").count(), 1, "{}", run.words);
     assert_eq!(run.words.matches("Done: Quit").count(), 1, "{}", run.words);
-    assert_eq!(run.words.matches("Commands: 5. Skipped: Look at the users").count(), 1, "{}", run.words);
+    assert_eq!(run.words.matches("Commands: 5. Skipped: List the users").count(), 1, "{}", run.words);
 }
 
 #[test]
@@ -705,7 +705,7 @@ fn simulator_commands_work_at_command_prompts_only() {
     );
     let run = run(native.dojo(&["--sandbox", "activation"]), input);
     assert!(run.words.contains("hsm-dojo: Undone: pwd\n") && run.words.contains(":connect"), "{}", run.words);
-    assert!(run.words.contains("There is nothing to undo.") && run.words.contains("sandbox"), "{}", run.words);
+    assert!(run.words.contains("There's nothing to undo.") && run.words.contains("sandbox"), "{}", run.words);
     assert!(run.words.contains("hsm-dojo: Undone: listUsers\n"), "{}", run.words);
     assert!(run.out.contains("(y/n)?Invalid option") && run.out.ends_with("logout\n"), "{}", run.out);
     assert_eq!(run.status, Some(0));

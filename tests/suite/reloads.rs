@@ -76,7 +76,7 @@ fn a_lab_of_an_earlier_version_says_so_where_only_its_shell_has_masks() {
     let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
     terminal.play(&["rm approval.txt hello.txt"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
-    assert!(notice.contains("passwords. Check the variables"), "{notice}");
+    assert!(notice.contains("********. Check your shell variables"), "{notice}");
 }
 
 #[test]

@@ -222,17 +222,17 @@ fn a_head_without_its_chunks_is_called_so() {
     assert!(head.contains("\"format\":2") && SAVE_FORMAT == 1);
     assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::InParts);
     assert_eq!(lab.load_undo_history(&undo), Err(LoadError::InParts));
-    assert!(LoadError::InParts.to_string().contains("“Save this lab”"));
+    assert!(LoadError::InParts.to_string().contains("\"Export this lab\""));
 }
 
 #[test]
 fn what_is_no_head_is_told_apart() {
     let store = Store::default();
     for (text, error) in [
-        ("[".repeat(200), "HSM Dojo saved: the JSON is nested deeper than HSM Dojo allows"),
-        (" ".repeat(saved::BYTES_MAX + 1), "HSM Dojo saved: the data is larger than the 32 MB limit"),
-        ("{\n?".to_owned(), "it is not JSON (key must be a string at line 2 column 1)"),
-        ("{}".to_owned(), "this is not a lab that HSM Dojo saved"),
+        ("[".repeat(200), "HSM Dojo lab: the JSON is nested deeper than HSM Dojo allows"),
+        (" ".repeat(saved::BYTES_MAX + 1), "HSM Dojo lab: the data is larger than the 32 MB limit"),
+        ("{\n?".to_owned(), "(invalid JSON: key must be a string at line 2 column 1)"),
+        ("{}".to_owned(), "this isn't an HSM Dojo lab"),
     ] {
         for told in [store.read(&text).unwrap_err(), SavedLab::read(&text).unwrap_err()] {
             assert!(told.to_string().ends_with(error), "{told}");

@@ -338,7 +338,7 @@ fn shells_and_utilities_work_on_one_world_at_the_same_time() {
     let mut rest = String::new();
     words.read_to_string(&mut rest).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(0));
-    assert!(rest.contains("There is nothing to undo.") && rest.contains("10.0.3.11  slow"), "{rest}");
+    assert!(rest.contains("There's nothing to undo.") && rest.contains("10.0.3.11  slow"), "{rest}");
     assert!(dojo(&native, &["users", "world"]).out.contains("alice"));
     talk.quit();
 

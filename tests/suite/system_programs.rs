@@ -237,7 +237,7 @@ fn the_sandbox_says_why_a_name_is_refused() {
         "/opt/cloudhsm/bin/cloudhsm-cli user create --username cu-web-outbound --role crypto-user --password Kiyomizu8",
     ]);
     assert!(terminal.screen.contains("Invalid input data/params"), "{}", terminal.screen);
-    assert!(matches!(&terminal.notices[..], [notice] if notice.contains("letters, digits and underscores")));
+    assert!(matches!(&terminal.notices[..], [notice] if notice.contains("letters, digits, or underscores")));
 }
 
 #[test]
