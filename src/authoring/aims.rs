@@ -118,7 +118,7 @@ fn fact(name: &str, fields: &[(&str, &str)]) -> Result<Goal, String> {
         .filter(|(field, _)| is_about_users(field))
         .flat_map(|(field, value)| value.split(move |c| c == ' ' && *field == "names"));
     if let Some(wrong) = users.find(|user| !is_user_name(user)) {
-        return Err(format!("\"{wrong}\" isn't a valid user name (use 1 to 31 letters, digits, or underscores)"));
+        return Err(format!("\"{wrong}\" isn't a valid username (use 1 to 31 letters, digits, or underscores)"));
     }
     let fields: Vec<_> = fields.iter().map(|(field, value)| ((*field).to_owned(), (*value).to_owned())).collect();
     Fact::read(name, &fields).map(Goal::Holds)

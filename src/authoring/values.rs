@@ -96,7 +96,7 @@ pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
             format!("type: must be CO or CU, not \"{user_type}\"")
         }
         WorldChange::HasUser { name, .. } if !is_user_name(name) => {
-            return Err(format!("\"{name}\" isn't a valid user name"));
+            return Err(format!("\"{name}\" isn't a valid username"));
         }
         WorldChange::HasUser { with: Condition::Password(_), .. } => {
             "this scenario has no HSM to create the user on".to_owned()

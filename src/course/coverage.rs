@@ -157,7 +157,7 @@ impl Drill {
         let place = match trouble {
             Trouble::Locked { .. } => "Run `user list` and check each user's `locked` field.",
             _ => {
-                "Run `user list`, check each user's `cluster-coverage` field, and compare the user names with the \
+                "Run `user list`, check each user's `cluster-coverage` field, and compare the usernames with the \
                  worksheet."
             }
         };

@@ -223,7 +223,7 @@ impl Trouble {
     fn place(self) -> &'static str {
         match self {
             Self::Missing { .. } | Self::Leftover { .. } => {
-                "Run `listUsers` and compare the user names on each server with the handoff sheet."
+                "Run `listUsers` and compare the usernames on each server with the handoff sheet."
             }
             Self::LockedOut { .. } => {
                 "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six failed login \

@@ -171,7 +171,7 @@ impl Claim {
                 ("on", "all" | "everywhere") if is_negated => *value = "somewhere".into(),
                 ("name" | "names", names) => {
                     if let Some(wrong) = names.split(' ').find(|name| !is_name(name)) {
-                        return Err(format!("{wrong:?} isn't a valid user name. Expected '{form}'."));
+                        return Err(format!("{wrong:?} isn't a valid username. Expected '{form}'."));
                     }
                 }
                 ("type", word) if !TYPES.contains(&word) => return Err(lookup::not_among("type", word, &TYPES)),

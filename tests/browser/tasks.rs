@@ -94,7 +94,7 @@ async fn a_fact_is_chosen_from_the_list_and_a_task_can_be_removed() {
     let (_yes, page) = (agreeing(), made().await);
     fill(&page, "User", "no body").await;
     page.press("Add condition").await;
-    sees(&page, "\"no body\" isn't a valid user name").await;
+    sees(&page, "\"no body\" isn't a valid username").await;
     fill(&page, "User", "carol").await;
     page.press("Add condition").await;
     sees(&page, "carol exists on every HSM with the user type CU.At the start: not met. Now: not met.").await;

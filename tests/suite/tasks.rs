@@ -187,7 +187,7 @@ fn a_draft_says_what_it_lacks() {
         (Draft { text: String::new(), ..draft() }, "Enter instructions"),
         (Draft { aims: Vec::new(), ..draft() }, "at least one goal condition"),
         (Draft { aims: vec![Aim::new("healthy", &[])], ..draft() }, "nothing to do"),
-        (Draft { aims: vec![Aim::new("no-user", &["b ob"])], ..draft() }, "\"b ob\" isn't a valid user name"),
+        (Draft { aims: vec![Aim::new("no-user", &["b ob"])], ..draft() }, "\"b ob\" isn't a valid username"),
         (Draft { aims: vec![Aim::new("password", &["bob", ""])], ..draft() }, "the \"Password\" field is empty"),
     ] {
         assert!(draft.task(&prepared().lab, None).unwrap_err().contains(why), "{why}");

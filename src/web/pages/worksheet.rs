@@ -15,7 +15,7 @@ const FIELDS: [(&str, &str, &str); 8] = [
     ("sheet-cluster", "Cluster", HERE),
     ("sheet-date", "Date changed", ""),
     ("sheet-type", "User type", "CO (admin)"),
-    ("sheet-name", "User name", "admin"),
+    ("sheet-name", "Username", "admin"),
     ("sheet-holder", "Password custodian", ""),
     ("sheet-copy", "Location of sealed copy", ""),
     ("sheet-off-site", "Location of off-site copy", ""),
