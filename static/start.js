@@ -41,7 +41,7 @@
         try {
             const answer = await fetch(address, { cache: 'reload', signal: AbortSignal.timeout(4000) });
             if (!answer.ok) return `The server returned HTTP ${answer.status} for ${name}.`;
-            if (answer.redirected) return `The server redirected ${name} to another page, possibly a sign-in page.`;
+            if (answer.redirected) return `The server redirected the request for ${name} to another page. You may need to sign in.`;
             const type = answer.headers.get('Content-Type');
             const isRefused = /\.(js|css)$/.test(name) && !/javascript|css/.test(type);
             if (isRefused) return `The server sent ${name} with the wrong content type (${type}), so your browser blocked it.`;
@@ -77,7 +77,7 @@
             if (!kept.length) return [];
             const file = new Blob([JSON.stringify({ program: 'hsm-dojo', format: 1, records: Object.fromEntries(kept) })]);
             return [
-                make('p', 'Your work is still saved in this browser. If you download it, anyone with the download can read your lab files.'),
+                make('p', 'Your work is still saved in this browser. If you download it, anyone who has the file can read your lab files.'),
                 link('Download saved work', URL.createObjectURL(file), 'hsm-dojo-everything.json'),
             ];
         } catch {

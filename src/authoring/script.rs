@@ -81,8 +81,9 @@ impl Player<'_> {
     fn lines(&mut self, lines: &[impl AsRef<str>]) -> Result<(), String> {
         (self.played, self.depth) = (self.played + lines.len(), self.depth + 1);
         if self.depth > DEPTH_MAX || self.played > LINES_MAX {
-            return Err("the test never ends, because a solution refers to its own step or there are too many lines."
-                .to_owned());
+            return Err(
+                "the test never ends. Either a solution refers to its own step or there are too many lines.".to_owned()
+            );
         }
         lines.iter().try_for_each(|line| self.line(line.as_ref()))?;
         self.depth -= 1;
@@ -115,7 +116,7 @@ impl Player<'_> {
             Some(_) => {
                 let solution = self
                     .solution(&line[1..])
-                    .ok_or_else(|| format!("{line} isn't a step ID or a shortcut ({WORDS})."))?;
+                    .ok_or_else(|| format!("\"{line}\" isn't a step ID or a shortcut ({WORDS})."))?;
                 return self.attempt(&solution);
             }
             None => {
@@ -188,7 +189,7 @@ impl Player<'_> {
         let index = solutions
             .iter()
             .position(|(id, _)| id == step)
-            .ok_or_else(|| format!("^before {step} refers to a step that doesn't exist."))?;
+            .ok_or_else(|| format!("\"^before {step}\" refers to a step that doesn't exist."))?;
         match self.stage.jump_before(step) {
             true => Ok(()),
             false => solutions[..index].iter().try_for_each(|(_, solution)| self.lines(solution)),

@@ -109,7 +109,7 @@ impl Draft {
             changes: Vec::new(),
             text: document(
                 "This lab was set up for you and doesn't affect your other work. When you finish the task, choose \
-                 I'm done.",
+                 \"I'm done.\"",
             ),
             shows: None,
             findings: Vec::new(),

@@ -230,7 +230,7 @@ impl<'a> Trial<'a> {
             let solved = self.test(before.clone(), *line, "solution:", |run| {
                 if let Some(own) = step.solution.iter().find(|line| line.starts_with('^') && *line != "^D") {
                     return Err(format!(
-                        "{own} only works in tests, because Show me enters a solution exactly as written."
+                        "\"{own}\" works only in tests, because \"Show me\" enters a solution exactly as written."
                     ));
                 }
                 run.notes.clear();

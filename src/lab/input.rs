@@ -37,9 +37,9 @@ impl fmt::Display for LineError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::TooLong(length) => {
-                write!(f, "That line has {length} characters and the limit is {LINE_MAX}, so it wasn't run.")
+                write!(f, "The line wasn't run because it has {length} characters. The limit is {LINE_MAX}.")
             }
-            Self::Nul => f.write_str("That line contains a NUL character, so it wasn't run."),
+            Self::Nul => f.write_str("The line wasn't run because it contains a NUL character."),
         }
     }
 }

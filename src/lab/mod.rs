@@ -168,7 +168,7 @@ impl Lab {
         if !(is_help && self.is_exam()) {
             return input;
         }
-        console.notice("Hints, Show me, Undo, Redo, and Start over aren't available during an exam.");
+        console.notice("You can't use \"Hint,\" \"Show me,\" \"Undo,\" \"Redo,\" or \"Start over\" during an exam.");
         Input::WaitUntil(LabTime::default())
     }
 

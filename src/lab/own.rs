@@ -136,9 +136,9 @@ fn check(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
             Err("steps: a lesson needs at least one required step".to_owned())
         }
         None if lesson.steps.len() > PARTS_MAX => Err(format!("steps: a lesson can have at most {PARTS_MAX} steps")),
-        None if lesson.changes.len().max(typed.sum()) > PARTS_MAX => {
-            Err(format!("changes: a lesson can have at most {PARTS_MAX} changes, counting each line in `typed` as one"))
-        }
+        None if lesson.changes.len().max(typed.sum()) > PARTS_MAX => Err(format!(
+            "changes: a lesson can have at most {PARTS_MAX} changes (each line in `typed` counts as one change)"
+        )),
         None => Ok((preset, flavour)),
     }
 }

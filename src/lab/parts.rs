@@ -154,7 +154,7 @@ impl Detached {
 }
 
 fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
-    let damaged = || LoadError::Damaged("its audit logs, keys or backups don't match its HSMs".to_owned());
+    let damaged = || LoadError::Damaged("its audit logs, keys, or backups don't match its HSMs".to_owned());
     (one == other).then_some(()).ok_or_else(damaged)
 }
 

@@ -54,8 +54,8 @@ pub(super) struct SavedHead {
     pub format: u32,
 }
 
-const IN_PARTS: &str = "this is only part of a lab, copied from a browser's storage. To get a complete file, open the \
-    lab in that browser and choose \"Export this lab\" in Settings";
+const IN_PARTS: &str = "this is only part of a lab that was copied from a browser's storage. To get a complete file, \
+    open the lab in that browser and choose \"Export this lab\" in Settings";
 
 /// Why a saved lab was not opened.
 #[derive(Clone, Debug, PartialEq, Eq)]

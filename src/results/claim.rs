@@ -101,7 +101,7 @@ impl Claim {
     pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
         let mut fields = self.comparable().into_iter().zip(replayed.comparable());
         let ((name, claimed), (_, found)) = fields.find(|(claimed, found)| claimed != found)?;
-        Some(format!("{name}: the file says {claimed}, but the replay gives {found}"))
+        Some(format!("{name}: the file says {claimed}, but the replay produces {found}"))
     }
 
     /// Lists the values that don't depend on wording, by field name. The IDs come last, if there are any.
@@ -125,7 +125,7 @@ impl Claim {
     /// Returns how far the attempt has come, in a few words.
     pub fn words(&self) -> String {
         match (self.complete, self.steps) {
-            (true, _) if !self.shown.is_empty() => "Complete (used Show me)".to_owned(),
+            (true, _) if !self.shown.is_empty() => "Complete (used \"Show me\")".to_owned(),
             (true, _) => "Complete".to_owned(),
             (false, 1) => "Incomplete".to_owned(),
             (false, steps) => format!("{} of {steps} steps", self.reached),

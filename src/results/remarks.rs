@@ -34,7 +34,7 @@ fn beside(result: &ResultFile, entry: &Entry, counting: &Entry) -> Option<String
     let is_during = |time: &String| (&counting.began..=&counting.ended).contains(&time);
     match entry.gap() {
         _ if is_exam && entry.is_way_of(counting) => {
-            Some("is a separate run of the same exam, from a second tab or a saved lab".to_owned())
+            Some("is a separate run of the same exam that came from a second tab or a saved lab".to_owned())
         }
         _ if is_exam && entry.start.exam.is_some() => Some("is a retake of the exam and doesn't count".to_owned()),
         _ if is_exam && (is_during(&entry.began) || is_during(&entry.ended)) => {

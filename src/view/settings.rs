@@ -35,7 +35,7 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "terminal",
         title: "Terminal text size",
-        help: "Applies on top of the overall text size.",
+        help: "Adjusts the terminal text relative to the overall text size.",
         options: &[("100", "Default"), ("85", "Small"), ("115", "Large"), ("135", "Larger"), ("160", "Largest")],
     },
     Setting {

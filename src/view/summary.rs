@@ -44,7 +44,7 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         ("Hints", counted(Counter::Hints)),
         ("Failed checks", counted(Counter::Checks)),
         ("Undos", counted(Counter::TakenBack)),
-        ("Completed by Show me", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
+        ("Completed by \"Show me\"", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
         ("Skipped", titles(&|_, state| state == StepState::Skipped)),
     ];
     let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();

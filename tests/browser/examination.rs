@@ -96,7 +96,7 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
     page.press("Submit").await;
     sees(&page, "Exam result").await;
     browser::go("#/lesson/activate-linux?exam=31");
-    sees(&page, "Only that first exam counts").await;
+    sees(&page, "Only the first exam attempt counts").await;
     browser::go(EXAM);
     until("the result again", || browser::hash() == "#/result/activate-linux").await;
     let (result, text) = hand_in(&page, ID, "Ann").await;

@@ -166,7 +166,7 @@ async fn show_me_types_every_step_to_the_end_and_leaves_no_line_in_the_history()
     until_drawn().await;
     assert_eq!(page.input().value(), "");
     let result = page.text("[aria-label='Lesson result']");
-    assert!(result.contains("Completed by Show me") && !result.contains("Commands"), "{result}");
+    assert!(result.contains("Completed by \"Show me\"") && !result.contains("Commands"), "{result}");
 }
 
 #[wasm_bindgen_test]

@@ -70,7 +70,7 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     page.press("Open and watch file").await;
     sees(&page, "x.toml: line 7: minutes:").await;
     save(TEMPLATE);
-    sees(&page, "Loaded x.toml: 3 steps, no errors.").await;
+    sees(&page, "Loaded x.toml (3 steps) with no errors.").await;
     page.press("Run tests").await;
     sees(&page, "14 tests passed.").await;
     page.press("Open lesson").await;

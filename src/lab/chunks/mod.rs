@@ -230,5 +230,5 @@ fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError
 }
 
 fn damaged() -> LoadError {
-    LoadError::Damaged("some of its audit records, users, keys or backups are missing or corrupted".to_owned())
+    LoadError::Damaged("some of its audit records, users, keys, or backups are missing or corrupted".to_owned())
 }

@@ -140,8 +140,8 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
     };
     let is_vim = handle.model().lab().session(handle.terminal_id()).is_some_and(|session| session.program() == "vim");
     let keys = if is_vim {
-        "Just start typing. You don't need to press i first. On a new last line, enter :wq to save and quit, or :q! \
-         to quit without saving."
+        "Just start typing. You don't need to press \"i\" first. When you're finished, add a line at the end and \
+         enter \":wq\" to save and quit, or \":q!\" to quit without saving."
     } else {
         "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't changed anything, press Ctrl-X to close \
          it."
@@ -169,7 +169,7 @@ fn end(handle: &LabHandle, how: End) {
     let text = match how {
         End::Save => Some(typed.into_bytes()),
         End::LeaveUnchanged if typed != browser::as_in_field(&editing.text) => {
-            return say(handle, "You have unsaved changes. Choose Save or Discard.".to_owned());
+            return say(handle, "You have unsaved changes. Choose \"Save\" or \"Discard.\"".to_owned());
         }
         End::Leave | End::LeaveUnchanged => None,
     };

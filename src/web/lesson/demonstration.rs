@@ -16,14 +16,14 @@ pub fn demonstration(handle: &LabHandle) -> Html {
             "p",
             "shown row",
             vec![
-                text_node("Show me is typing the commands."),
+                text_node("\"Show me\" is typing the commands."),
                 button("Stop", handle.on_click(Action::StopDemonstration)),
             ],
         )
     });
     let chosen = model.lab().shown_password().map(|(user, password)| {
         let chosen = format!(
-            "Show me set the password for {user} to {password}. In production, record passwords only on paper."
+            "\"Show me\" set the password for {user} to {password}. In production, record passwords only on paper."
         );
         text_element("p", "shown", &chosen)
     });

@@ -34,7 +34,7 @@ fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
         // What was wrong, and what the mistakes teach, would help those who are still at work.
         return vec![
             text_element("h2", "", "Lesson complete"),
-            text_element("p", "", "Choose Submit to see your result."),
+            text_element("p", "", "Choose \"Submit\" to see your result."),
         ];
     }
     let findings = lab.lesson().into_iter().flat_map(|lesson| &lesson.findings).map(|said| item(said));

@@ -125,8 +125,8 @@ fn save(handout: &Handout) -> Outcome {
     browser::download(&handout.file_name(), &handout.write());
     let (name, purpose) = (handout.file_name(), purpose(handout));
     format!(
-        "Downloaded {name}, set up {purpose}. To open it, learners choose \"Open a task\" at the bottom of the home \
-         page."
+        "Downloaded {name}. It's set up {purpose}. To open it, learners choose \"Open a task\" at the bottom of the \
+         home page."
     )
     .into()
 }
@@ -143,8 +143,10 @@ fn link(handout: &Handout) -> Outcome {
             .into();
     };
     let link = format!("{}#/task/{end}", browser::page_address());
-    let mut said =
-        format!("This link contains the entire task, set up {}. Be sure to copy the whole link.", purpose(handout));
+    let mut said = format!(
+        "This link contains the entire task, so be sure to copy all of it. The task is set up {}.",
+        purpose(handout)
+    );
     if !link.starts_with("http") {
         said += " The link points to a file on your computer, so learners have to replace everything before the # \
             with the path to their own copy of HSM Dojo. It's easier to share the task as a file.";

@@ -75,7 +75,7 @@ fn other_tab(handle: &LabHandle) -> Vec<Html> {
         })
     };
     let words = "This lab was changed in another tab or window. To avoid overwriting those changes, this tab has \
-        stopped saving. Choose \"Load other version\" to switch to the work from the other tab, or \"Keep this \
+        stopped saving. Choose \"Load other version\" to switch to the work from the other tab. Choose \"Keep this \
         version\" to continue here and save the other tab's work as a recovery copy.";
     let reload = button("Load other version", Callback::from(|_| browser::reload()));
     vec![text_element("p", "", words), group("div", "row", vec![reload, button("Keep this version", go_on)])]

@@ -20,7 +20,8 @@ use crate::{
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let here = handle.address();
     let first = "Experiment freely on the client instance, with no steps to follow. Your work in each scenario is \
-        saved separately, except for the largest scenario, which isn't saved. To reset a scenario, choose Start over.";
+        saved separately, but work in the largest scenario isn't saved at all. To reset a scenario, choose \"Start \
+        over.\"";
     let tools = view::installed_tools(handle.model().lab().world());
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
     let second = vec![

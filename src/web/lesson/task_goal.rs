@@ -52,8 +52,8 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
     let (solved, start) = (handle.clone(), start.clone());
     let take = add.reform(move |_| match aims_between(&start, solved.model().lab().world()) {
         aims if aims.is_empty() => {
-            Err("There's nothing to capture yet, because none of the available conditions has become true since the \
-                starting point. Solve the task first."
+            Err("There's nothing to capture yet. Your changes since the starting point don't match any of the \
+                available goal conditions. Solve the task first."
                 .to_owned())
         }
         aims => Ok(aims),

@@ -81,19 +81,21 @@ fn Back(BackProps { exam }: &BackProps) -> Html {
 fn introduction(address: LabAddress, lesson: &Lesson, minutes: u32, begin: &Callback<()>) -> Html {
     let rules = [
         &format!(
-            "You have {}. The timer starts when you choose Start exam, and it keeps running if you leave or reload \
-             the page.",
+            "You have {}. The timer starts when you choose \"Start exam,\" and it keeps running if you leave or \
+             reload the page.",
             view::counted(minutes as usize, "minute")
         ),
-        "Hints, Show me, the coach, and Undo are turned off. Every command counts, just as it does on a real HSM.",
-        "Only your first attempt counts. Choose Submit when you're finished. If time runs out, the exam is submitted \
-         automatically.",
+        "Hints, the coach, \"Show me,\" and \"Undo\" are turned off. Every command counts, just as it does on a real \
+         HSM.",
+        "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, the exam is \
+         submitted automatically.",
         "After the exam, enter your name and download a result file to send to your instructor.",
         "The result file includes everything you type, along with your earlier attempts at this exercise, so use only \
          made-up passwords.",
     ];
-    let earlier = "This exercise has already been taken as an exam in this browser. Only that first exam counts. A \
-        new attempt is listed in the result but doesn't replace it.";
+    let earlier = "This exercise has already been taken as an exam in this browser. Only the first exam attempt \
+        counts. If you take the exam again, your new attempt is listed in the result but doesn't replace the first \
+        one.";
     let earlier = (!Sitting::all(address).is_empty()).then_some(earlier);
     let begin = begin.reform(|_| when_drawn(|| browser::focus("main")));
     page(

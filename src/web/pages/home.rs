@@ -101,7 +101,7 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let setter = number.setter();
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
-        Some(_) => "The same number gives a different drill at each level, so choose the level you were assigned.",
+        Some(_) => "The same number produces a different drill at each level, so choose the level you were assigned.",
         None if number.is_empty() => {
             "Choose a level or topic. To get the same drill as someone else, enter its number first."
         }
@@ -126,7 +126,7 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
             "p",
             "",
             "Each drill gives you a different broken cluster to diagnose and fix. Coverage drills use CloudHSM CLI, \
-             and the others use CloudHSM Management Utility (CMU).",
+             and the others use the CloudHSM Management Utility (CMU).",
         ),
         html! {
             <label class="row drill-number">
@@ -144,7 +144,7 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
 }
 
 fn attempt_words(attempt: &Attempt) -> String {
-    let shown = if attempt.shown { ", used Show me" } else { "" };
+    let shown = if attempt.shown { ", used \"Show me\"" } else { "" };
     let (commands, hints) = (view::counted(attempt.commands, "command"), view::counted(attempt.hints, "hint"));
     format!("{}, {commands}, {hints}{shown}", view::time_words(attempt.millis))
 }

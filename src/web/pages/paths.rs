@@ -147,7 +147,7 @@ fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
     let record = book.lesson(lesson.id);
     let (state, said) = match (record.complete, record.done.len().min(lesson.steps)) {
         (true, _) => ("complete", "Completed".to_owned()),
-        (false, 0) if is_next => ("next", format!("Up next, {} min", lesson.minutes)),
+        (false, 0) if is_next => ("next", format!("Next (takes {} min)", lesson.minutes)),
         (false, 0) => ("new", format!("{} min", lesson.minutes)),
         (false, done) => ("next", format!("{done} of {} steps", lesson.steps)),
     };

@@ -64,7 +64,8 @@ pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
     ];
     if unread > 0 {
         let words = format!(
-            "Couldn't read {}, possibly saved by a newer version of HSM Dojo. Nothing was deleted from this browser.",
+            "Couldn't read {}. The data may have been saved by a newer version of HSM Dojo. Nothing was deleted from \
+             this browser.",
             view::counted(unread, "attempt")
         );
         parts.push(text_element("p", "note warning", &words));

@@ -53,7 +53,7 @@ fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Ent
         ("Mistakes", claim.mistake_count().to_string()),
         ("Failed checks", if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() }),
         (
-            "Completed by Show me",
+            "Completed by \"Show me\"",
             if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) },
         ),
         ("Stopped at", shown(claim.stopped_at.as_deref().filter(|_| claim.steps > 1).unwrap_or_default())),

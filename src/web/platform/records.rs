@@ -101,7 +101,7 @@ fn clear(address: LabAddress, why: &str) -> Option<String> {
 
 fn not_read(why: &str) -> String {
     format!(
-        "Couldn't open the progress that the learning platform saved for this lesson: {why}. To avoid overwriting \
+        "Couldn't load your saved progress for this lesson from the learning platform: {why}. To avoid overwriting \
          that progress, HSM Dojo will save your new work in this browser only and won't report it to the platform."
     )
 }

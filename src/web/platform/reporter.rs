@@ -30,8 +30,8 @@ use crate::{
 const DELAY: u32 = 15_000;
 
 const NO_ANSWER: &str = "The learning platform isn't responding, but you can keep working. Your progress is saved in \
-    this browser and will be reported the next time you open a lesson from the platform, as long as no one else opens \
-    one in this browser first.";
+    this browser and will be reported the next time you open a lesson from the platform. If someone else opens a \
+    lesson from the platform in this browser first, your progress won't be reported.";
 
 const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. It's saved in this browser and \
     will be sent as soon as the platform accepts it.";
@@ -39,11 +39,11 @@ const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning plat
 const OTHER_LESSON: &str =
     "The learning platform isn't tracking this lesson. To get credit for it, open it from the platform.";
 
-const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, as it does after you \
-    finish an attempt, so your work isn't being reported. To get credit, go back to the course and start a new \
+const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, so your work isn't \
+    being reported. This can happen after you finish an attempt. To get credit, go back to the course and start a new \
     attempt. If you don't see that option, contact the course administrator.";
 
-const TOO_LOW: &str = "Your score is below the passing score because Show me completed too many steps for you. To \
+const TOO_LOW: &str = "Your score is below the passing score because \"Show me\" completed too many steps for you. To \
     pass, choose \"Try again\" and complete those steps yourself before you leave. If you leave now, this attempt is \
     recorded as failed.";
 

@@ -61,14 +61,20 @@ fn keyboard() -> Html {
     const KEYS: [(&str, &str); 10] = [
         ("↑ ↓", "Browse command history"),
         ("Ctrl-R", "Search command history"),
-        ("Tab", "Complete a command or path. On an empty line, or with Shift, move the focus instead."),
+        (
+            "Tab",
+            "Complete a command or path. To move the focus instead, press Shift-Tab, or press Tab on an empty line.",
+        ),
         ("Ctrl-C", "Interrupt the command, or copy the selected text"),
         ("Ctrl-D", "Send end of input (EOF)"),
         ("Ctrl-L", "Clear the screen"),
         ("Ctrl-A, Ctrl-E", "Move to the start or end of the line"),
-        ("Ctrl-U, Ctrl-K, Ctrl-W", "Delete to the start of the line, to the end of the line, or the previous word"),
-        ("F6, Shift-F6", "Move to the next or previous panel (app shortcut, can be turned off)"),
-        ("Any letter", "Jump to the terminal when you aren't in a text field (app shortcut, can be turned off)"),
+        (
+            "Ctrl-U, Ctrl-K, Ctrl-W",
+            "Delete to the start of the line, delete to the end of the line, or delete the previous word",
+        ),
+        ("F6, Shift-F6", "Move to the next or previous panel (unless app keyboard shortcuts are off)"),
+        ("Any letter", "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are off)"),
     ];
     let row = |(keys, what): &(&str, &str)| {
         [group("dt", "", vec![text_element("kbd", "", keys)]), text_element("dd", "", what)]

@@ -8,13 +8,13 @@ use crate::{
 
 /// Shown where only the learner can type the next line.
 const YOUR_TURN: &str =
-    "Your turn. Show me doesn't know your password, so replace the placeholder in angle brackets with it.";
+    "Your turn. Replace the placeholder in angle brackets with your password, because \"Show me\" doesn't know it.";
 
 /// Shown where only the learner can answer a hidden prompt.
-const YOUR_ENTRY: &str = "Your turn. Enter the password or passphrase you chose, and Show me will continue.";
+const YOUR_ENTRY: &str = "Your turn. Enter the password or passphrase you chose, and \"Show me\" will continue.";
 
 /// Shown where the whole solution was typed and the goal was not reached.
-const NOT_REACHED: &str = "Show me couldn't complete this step. Check the terminal output, then try again, get a \
+const NOT_REACHED: &str = "\"Show me\" couldn't complete this step. Check the terminal output, then try again, get a \
     hint, or undo your last few commands.";
 
 impl Model {

@@ -21,7 +21,7 @@ use crate::{
 };
 
 const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open it here to test and \
-    share it. For every field, fact, and event, see docs/lesson-format.md in the HSM Dojo documentation.";
+    share it. For a list of all fields, facts, and events, see docs/lesson-format.md in the HSM Dojo documentation.";
 
 const NEEDS_KEYS: &str = "This lesson generates keys or signatures, so its tests can't run in the browser. \
     Run them from the command line instead: hsm-dojo lesson check FILE";
@@ -141,7 +141,10 @@ fn words(Followed { name, versions, is_live, .. }: &Followed) -> String {
     let live = if *is_live { " The file reloads whenever you save it, even while you're in the lesson." } else { "" };
     let words = match versions {
         Ok(versions) => {
-            format!("Loaded {name}: {}, no errors.{live}", view::counted(versions[0].own.lesson().steps.len(), "step"))
+            format!(
+                "Loaded {name} ({}) with no errors.{live}",
+                view::counted(versions[0].own.lesson().steps.len(), "step")
+            )
         }
         Err(why) => format!("Couldn't load {name}: {why}."),
     };

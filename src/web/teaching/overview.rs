@@ -28,7 +28,7 @@ pub fn Overview() -> Html {
         ),
         section(
             "Create a task",
-            "Break a cluster in the sandbox, then choose Create task to turn it into an exercise.",
+            "Break a cluster in the sandbox, then choose \"Create task\" to turn it into an exercise.",
             way("#/sandbox?preset=three-hsms", "Open the sandbox"),
         ),
         section(
@@ -87,8 +87,8 @@ fn ExamLink() -> Html {
     let address = LabAddress::lesson(&id).ok_or_else(|| "Enter a valid drill number.".to_owned());
     let link = address.and_then(|address| Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash()));
     let is_local = link.as_ref().is_ok_and(|link| !link.starts_with("http"));
-    let local = "This link points to a file on your computer. Have learners open their own copy of HSM Dojo and add \
-        the end of this link, starting with the #, to the URL.";
+    let local = "This link points to a file on your computer. Have learners open their own copy of HSM Dojo and \
+        append the last part of this link (from the # onward) to its URL.";
     html! {
         <div class="form">
             { choice }

@@ -45,7 +45,7 @@ fn an_examination_with_a_key_is_replayed_natively_and_in_another_browser() {
     page.reload();
     page.await_prompt(LINUX.instance);
     LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));
-    page.await_text("Choose Submit");
+    page.await_text("Choose \"Submit\"");
     page.execute("window.confirm = () => true", Vec::new());
     page.click("Submit");
     let path = save(&page, &folder, "Ann");
