@@ -227,7 +227,7 @@ impl Trouble {
             }
             Self::LockedOut { .. } => {
                 "Check the `LoginFailureCnt` column for each server in the `listUsers` output. Six failed login \
-                 attempts lock a user out, and setting a new password unlocks the account."
+                 attempts lock a user out, and setting a new password unlocks the user."
             }
             Self::OtherPassword { .. } | Self::OfficersPassword { .. } => {
                 "Log in as each user on the handoff sheet, and check the result for every server."
@@ -305,11 +305,13 @@ impl Scenario for Drill {
             match self.cluster_way(trouble) {
                 lines if lines.is_empty() => {
                     let lines = Block::Listing(Self::shell_way(trouble).join("\n"));
-                    let then = "Then restart CMU, because it only reads its files at startup.";
+                    let then = "Then restart CMU, because it reads its configuration and certificate files only at \
+                        startup.";
                     hint(wrong(), vec![paragraph("In the shell on the client instance, run:"), lines, paragraph(then)]);
                 }
                 lines => {
-                    let first = "Get CMU connected to all three HSMs first. The hints will then show you what to run.";
+                    let first = "First, make sure that CMU connects to all three HSMs. The hints will then show you \
+                        what to run.";
                     hint(Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]), vec![paragraph(first)]);
                     let at = &format!("At the `aws-cloudhsm>` prompt, log in with `{}`, then run:", self.login());
                     let lines = vec![paragraph(at), Block::Listing(lines.join("\n"))];

@@ -112,7 +112,7 @@ impl Preset {
                  co12345) and example_officer (password1). Crypto user: example_user (password1)."
             }
             Self::Quorum => {
-                "Two HSMs and six crypto officers for practicing quorum authentication, which isn't set up yet. \
+                "Two HSMs and six crypto officers for practicing quorum authentication. No quorum is set up yet. \
                  Primary crypto officer (PCO): admin (password co12345). Crypto officers: officer1 (password1) through \
                  officer5 (password5)."
             }
@@ -124,9 +124,8 @@ impl Preset {
                 "The largest possible cluster: 28 HSMs with 1,024 users each. Crypto officer: admin (password co12345)."
             }
             Self::NewClient => {
-                "A cluster with one HSM at 10.0.1.12, initialized but not yet activated. The client still needs to be \
-                 configured with the HSM's IP address and the customerCA.crt certificate, which is in your home \
-                 directory."
+                "A cluster with one HSM at 10.0.1.12, initialized but not yet activated. You still need to configure \
+                 the client with the HSM's IP address and customerCA.crt. That certificate is in your home directory."
             }
             Self::EmptyAccount => {
                 "A present-day AWS account with no cluster. Create one with the AWS CLI, then activate it with \
@@ -137,13 +136,12 @@ impl Preset {
                  CloudHSM Management Utility (CMU) or CloudHSM CLI."
             }
             Self::Keys => {
-                "Two HSMs with sample keys that you can explore with CMU, key_mgmt_util and CloudHSM CLI. Crypto \
-                 officer: admin (password co12345). Crypto users: alice, bob and carol (all with the password \
-                 password1)."
+                "Two HSMs with sample keys that you can explore with CMU, key_mgmt_util, and CloudHSM CLI. Crypto \
+                 officer: admin (password co12345). Crypto users: alice, bob, and carol (password1 for all three)."
             }
             Self::ActiveCluster => {
                 "An AWS account in 2026 with two active hsm2m.medium HSMs and no keys yet. Crypto officer: admin \
-                 (password co12345). Crypto users: alice, bob and carol (all with the password password1)."
+                 (password co12345). Crypto users: alice, bob, and carol (password1 for all three)."
             }
         }
     }

@@ -82,8 +82,8 @@ pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
     let (path, hsm) = (path.display(), cluster.nodes().first()?.hsm());
     let own = subject(cluster.trust_anchor()).unwrap_or_default();
     let advice = format!(
-        "The simulated cluster trusts only one certificate, whose subject is {own}. Run 'hsm-dojo certificate' \
-         to print it, or 'hsm-dojo init --trust-anchor' to create a cluster that trusts your own CA."
+        "The simulated cluster trusts only its own CA certificate (subject: {own}). Run 'hsm-dojo certificate' to \
+         print that certificate, or 'hsm-dojo init --trust-anchor' to create a cluster that trusts your own CA."
     );
     let cause = match file.map(|bytes| (bytes, hsm.verify_trust_anchor(bytes))) {
         None => format!("{path} is missing or can't be read"),

@@ -21,24 +21,28 @@ use crate::{
 
 /// The facts that need no terminal, as they are written, with what each means.
 pub(super) const FORMS: &[(&str, &str)] = &[
-    ("state STATE", "The cluster is in STATE: UNINITIALIZED, INITIALIZED or ACTIVE"),
-    ("user NAME [type TYPE] [on WHERE]", "The user exists. TYPE is admin, crypto-user, PRECO, CO, PCO, CU or AU"),
-    ("no-other-users NAME...", "No HSM has any other users, except the appliance user"),
+    ("state STATE", "The cluster is in STATE: UNINITIALIZED, INITIALIZED, or ACTIVE"),
+    ("user NAME [type TYPE] [on WHERE]", "The user exists. TYPE is admin, crypto-user, PRECO, CO, PCO, CU, or AU"),
+    ("no-other-users NAME...", "The HSMs have no users other than the named users and the appliance user"),
     ("officers NUMBER [on WHERE]", "There are at least NUMBER crypto officers who aren't locked out"),
-    ("password NAME is PASSWORD [on WHERE]", "The user has this password"),
+    ("password NAME is PASSWORD [on WHERE]", "The user's password is PASSWORD"),
     ("locked NAME [on WHERE]", "The user is locked out"),
     ("failures NAME least NUMBER [on WHERE]", "The user has at least NUMBER failed login attempts"),
-    ("servers-agree WHAT [name NAME]", "All HSMs match. WHAT is users, ids or passwords"),
-    ("key-registered NAME for USE [on WHERE]", "The user has registered a key. USE is quorum or login"),
-    ("key NAME=VALUE,... [on WHERE]", "A key exists with the given attributes, owner, shared user or quorum"),
-    ("m-value SERVICE is NUMBER [on WHERE]", "SERVICE (3 or 4) requires NUMBER approvals"),
-    ("enough-approvers", "Enough crypto officers have registered keys to meet every quorum"),
+    ("servers-agree WHAT [name NAME]", "All HSMs have the same WHAT: 'users', 'ids', or 'passwords'"),
+    ("key-registered NAME for USE [on WHERE]", "The user has registered a key. USE is 'quorum' or 'login'"),
+    ("key NAME=VALUE,... [on WHERE]", "A key exists with the specified attributes, owner, shared user, or quorum"),
+    ("m-value SERVICE is NUMBER [on WHERE]", "Quorum service SERVICE (3 or 4) requires NUMBER approvals"),
+    ("enough-approvers", "Every quorum can be met by the crypto officers who have registered keys"),
     ("officer-logged-in [on WHERE]", "A crypto officer is logged in"),
     ("healthy", "No HSM has a fault"),
     ("configured", "The CMU configuration lists all of the cluster's HSMs and no others"),
-    ("cli-configured", "The CloudHSM CLI configuration lists an HSM and the correct .crt file in etc"),
+    (
+        "cli-configured",
+        "The CloudHSM CLI configuration lists an HSM and points to the correct .crt file in the etc \
+        directory",
+    ),
     ("certificate-right", "customerCA.crt is the cluster's trust anchor"),
-    ("all-simulated", "No command or option was reported as not simulated"),
+    ("all-simulated", "HSM Dojo simulates every command and option used so far"),
 ];
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];
@@ -86,8 +90,8 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
 fn describe_unsupported(calls: &UnsupportedCalls) -> String {
     let mut text = match calls.total() {
         0 => return String::new(),
-        1 => "1 call wasn't simulated, so the real tools may give a different result:\n".to_owned(),
-        total => format!("{total} calls weren't simulated, so the real tools may give a different result:\n"),
+        1 => "1 call wasn't simulated, so the real tools may produce a different result:\n".to_owned(),
+        total => format!("{total} calls weren't simulated, so the real tools may produce a different result:\n"),
     };
     for call in calls.listed() {
         let times = if call.count == 1 { String::new() } else { format!(" ({} times)", call.count) };

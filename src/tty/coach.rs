@@ -106,11 +106,10 @@ impl Coach {
 }
 
 /// What a lesson says about the commands for the simulator when it opens.
-const COLON_COMMANDS: &str = "\
-    Commands that start with a colon control the simulator, and you can run them at any command prompt. Use :connect \
-    to connect to the client instance, :hint to get a hint, :step to see the current step again, and :done to check \
-    your work. :terminal switches to a second terminal and back, and :sheet shows this introduction again. Run :help \
-    for the full list.";
+const COLON_COMMANDS: &str = "Simulator commands start with a colon and work at any command prompt. Use :connect to \
+    connect to the client instance, :hint to get a hint, :step to see the current step again, and :done to check your \
+    work. Use :terminal to switch between two terminals and :sheet to see this introduction again. Run :help for the \
+    full list.";
 
 /// Says that a step is done, with its text if the learner has not seen that.
 fn done(lab: &Lab, step: &Step, at: TerminalId, width: usize) -> Vec<String> {

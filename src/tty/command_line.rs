@@ -113,7 +113,7 @@ pub(super) fn parse(args: impl Iterator<Item = OsString>) -> Result<Task, Failur
     let (list, json) = (has(&matches, "list"), has(&matches, "json"));
     match matches.subcommand() {
         Some((name, _)) if lesson.is_some() || drill.is_some() || list || json => {
-            Err(Failure::Usage(format!("--lesson, --drill, --list and --json can't be used before '{name}'.")))
+            Err(Failure::Usage(format!("--lesson, --drill, --list, and --json can't be used before '{name}'.")))
         }
         Some((HELP, matches)) => topic(&words(matches)).map(Task::Help),
         Some((name, matches)) => subcommand(name, matches, given(matches, options.given)?),
@@ -187,13 +187,12 @@ fn shell(options: Options, json: bool) -> Result<Task, Failure> {
     let Options { lesson, drill, given } = &options;
     let has_lesson = lesson.is_some() || drill.is_some();
     let conflicts = [
-        (json, "--json works only with --list, audit, fault, users and verify."),
+        (json, "--json works only with --list and the 'audit', 'fault', 'users', and 'verify' commands."),
         (lesson.is_some() && drill.is_some(), "--lesson and --drill can't be used together."),
         (has_lesson && given.preset.is_some(), "--preset and --sandbox can't be used with --lesson or --drill."),
         (
             has_lesson && given.flavour.is_some(),
-            "--host can't be used with --lesson or --drill, which choose \
-            their own operating system.",
+            "--host can't be used with --lesson or --drill. Each lesson or drill sets its own operating system.",
         ),
     ];
     match conflicts.into_iter().find(|(holds, _)| *holds) {
@@ -330,7 +329,7 @@ mod tests {
             (&["--state"], "--state"),
             (&["--nonsense"], "--nonsense"),
             (&["nonsense"], "nonsense"),
-            (&["--json"], "--list, audit, fault, users and verify"),
+            (&["--json"], "--list and the 'audit', 'fault', 'users', and 'verify' commands"),
             (&["init", "w", "--json"], "--json"),
             (&["audit", "w", "--force"], "--force"),
             (&["--lesson", "activate-linux", "audit", "w"], "before 'audit'"),

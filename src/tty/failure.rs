@@ -149,7 +149,11 @@ impl fmt::Display for StateError {
                 super::state_file::BYTES_MAX >> 30
             ),
             Self::WouldBeTooDeep => {
-                write!(f, "the change was rejected because it's nested too deeply to be saved. {UNCHANGED}")
+                write!(
+                    f,
+                    "the change was rejected because the resulting data is nested too deeply to be saved. \
+                    {UNCHANGED}"
+                )
             }
             Self::NotAFile => write!(f, "this isn't a regular file. Specify the path to a state file."),
             Self::DanglingLink(target) => {
@@ -196,9 +200,9 @@ impl fmt::Display for StateError {
             Self::OtherLab(what) => {
                 write!(
                     f,
-                    "this file contains {what}, which doesn't match your options. To keep using it, omit \
-                     --lesson, --preset, --seed and --host, and unset HSM_DOJO_PRESET and HSM_DOJO_SEED. \
-                     Otherwise, specify a different file."
+                    "this file contains {what}, which doesn't match your options. To keep using it, omit --lesson, \
+                     --preset, --seed, and --host, and unset HSM_DOJO_PRESET and HSM_DOJO_SEED. Otherwise, specify a \
+                     different file."
                 )
             }
             Self::System(doing, error) => match error.kind() {

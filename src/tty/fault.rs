@@ -33,9 +33,9 @@ pub(super) const CHANGES: &[(&str, &str)] = &[
         "Drop the connection during the next operation. With 'done', the operation \
         completes first",
     ),
-    ("fails [COMMAND [USER]] TIMES ERROR", "Reject the next TIMES operations with ERROR, which is an error ID or code"),
+    ("fails [COMMAND [USER]] TIMES ERROR", "Reject the next TIMES operations with ERROR (an error ID or code)"),
     ("login TYPE NAME", "Log a user in from another session"),
-    ("logout", "Log out the user in that other session"),
+    ("logout", "Log out the user who is logged in from another session"),
     ("remove", "Remove the HSM from the cluster"),
 ];
 

@@ -36,7 +36,7 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     let is_about_cluster = init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
     if is_about_cluster && settings.preset.is_some_and(|preset| preset.empty_in().is_some()) {
         return Err(Subcommand::Init
-            .usage("--unconfigured, --trust-anchor and --cluster-id require a preset that has a cluster"));
+            .usage("--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster"));
     }
     let origin = Origin {
         unconfigured: init.unconfigured,

@@ -29,7 +29,7 @@ const HAS_FLAWS: i32 = 1;
 
 /// Runs `hsm-dojo lesson` and returns the exit status.
 pub(super) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
-    let (what, rest) = words.split_first().ok_or_else(|| Subcommand::Lesson.usage("lesson requires a subcommand"))?;
+    let (what, rest) = words.split_first().ok_or_else(|| Subcommand::Lesson.usage("'lesson' requires a subcommand"))?;
     let text = match (what.to_str(), rest) {
         (Some("check"), [_, ..]) => {
             let passed: Vec<_> = rest.iter().map(|file| check(Path::new(file))).collect::<Result<_, _>>()?;

@@ -168,7 +168,7 @@ pub(super) const FLAGS: [Flag; 20] = [
         "drill",
         Value::OptionalWord("LEVEL", lookup::levels),
         SHELL,
-        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage or quorum. You get a \
+        "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or quorum. You get a \
          different drill each time. To repeat one, use --lesson drill-LEVEL-NUMBER",
     ),
     flag(
@@ -195,7 +195,8 @@ pub(super) const FLAGS: [Flag; 20] = [
         "state",
         Value::File,
         Takers::Every,
-        "Load and save the simulator's state in FILE. The file is updated after every command",
+        "Keep the simulator's state in FILE between runs. HSM Dojo loads the state from this file and saves it after \
+         every command",
     ),
     flag(
         "real-time",
@@ -207,12 +208,12 @@ pub(super) const FLAGS: [Flag; 20] = [
     flag("force", Value::None, INIT, "Overwrite an existing state file"),
     flag("unconfigured", Value::None, INIT, "Start with a client that has no HSM IP address or certificate configured"),
     flag("trust-anchor", Value::File, INIT, "Create a cluster that trusts your own CA certificate in FILE"),
-    flag("cluster-id", Value::Text("ID"), INIT, "Create the cluster with this ID"),
+    flag("cluster-id", Value::Text("ID"), INIT, "Specify the new cluster's ID"),
     flag(
         "aws",
         Value::None,
         Takers::Only(&[Some(Subcommand::Install)]),
-        "Also create a link named aws. This link overrides the real AWS CLI if it comes first in your PATH",
+        "Also create a link named 'aws'. This link overrides the real AWS CLI if it comes first in your PATH",
     ),
     flag("list", Value::None, SHELL, "List the available lessons and presets"),
     flag("json", Value::None, LISTS, "Print one JSON object per line"),
@@ -221,7 +222,7 @@ pub(super) const FLAGS: [Flag; 20] = [
         "generate",
         Value::Word("FORMAT", texts),
         SHELL,
-        "Print the man page or a shell completion script. FORMAT is man, bash, zsh, fish or powershell",
+        "Print the man page or a shell completion script. FORMAT is man, bash, zsh, fish, or powershell",
     ),
     flag("help", Value::None, NO_TOOL, "Show help"),
     flag("version", Value::None, SHELL, "Show the version"),
@@ -383,11 +384,11 @@ impl Subcommand {
     pub fn what(self) -> &'static str {
         match self {
             Self::Audit => "Print the HSM audit logs",
-            Self::Fault => "List, inject or clear HSM faults",
+            Self::Fault => "List, inject, or clear HSM faults",
             Self::Users => "List the users on each HSM",
             Self::Init => "Create a state file with a new simulated environment",
             Self::Install => "Install the simulated tools under their real names",
-            Self::Check => "Check that a state file meets the given conditions",
+            Self::Check => "Check that a state file meets the specified conditions",
             Self::Certificate => "Print the CA certificate that the cluster trusts",
             Self::Verify => "Verify the result files that learners submit",
             Self::Lesson => "Test custom lessons, or print a template or drill answers",

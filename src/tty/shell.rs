@@ -45,13 +45,12 @@ pub(super) const COMMANDS: &[(&str, &str)] = &[
     (":skip", "Skip the current step if it's optional"),
     (":connect", "Connect to the client instance automatically"),
     (":terminal", "Switch terminals, opening a second one if needed"),
-    (":audit", "Show the audit logs (:audit TEXT filters them, and :audit full shows every field)"),
+    (":audit", "Show the audit logs. Use ':audit TEXT' to filter them or ':audit full' to show every field"),
     (":undo", "Undo the last command"),
     (":redo", "Redo the last command you undid"),
     (
         ":fault",
-        "List the HSMs, inject a fault (:fault ADDRESS CHANGE) or add an HSM (:fault add). See 'hsm-dojo \
-        help fault'",
+        "List the HSMs, inject a fault (:fault ADDRESS CHANGE), or add an HSM (:fault add). See 'hsm-dojo help fault'",
     ),
     (":reset", "Start over (you can reverse this with :undo)"),
 ];

@@ -26,7 +26,7 @@ const UNCHECKED: i32 = 3;
 pub(super) fn run(request: Request) -> Result<i32, Failure> {
     if request.words.is_empty() || request.json && request.csv {
         let why = if request.words.is_empty() {
-            "verify requires a result file"
+            "'verify' requires a result file"
         } else {
             "--json and --csv can't be used together"
         };

@@ -95,14 +95,14 @@ fn an_error_and_a_test_that_fails_name_line_and_field() {
             users,
             "solution: doesn't complete the step \"users\". The CU user old_app still exists.",
         ),
-        ("\"y\", \"deleteUser CU old_app\"]\n", "\"^users\"]\n", users, "^users only works in tests"),
+        ("\"y\", \"deleteUser CU old_app\"]\n", "\"^users\"]\n", users, "\"^users\" works only in tests"),
         (
             "[\"deleteUser CU old_app\", ",
             "[",
             users,
             "alternatives: [\"createUser CU billing Another-1\", \"y\"] doesn't complete",
         ),
-        ("[\"deleteUser CU old_app\", ", "[\"^nothing\", ", users, "^nothing isn't a step ID"),
+        ("[\"deleteUser CU old_app\", ", "[\"^nothing\", ", users, "\"^nothing\" isn't a step ID"),
         (
             "[[changes]]",
             "[[changes]]\nfault = \"unreachble\"\n[[changes]]",

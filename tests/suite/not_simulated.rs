@@ -154,9 +154,9 @@ fn check_lists_unsupported_calls_even_when_it_passes() {
     assert_eq!((checked.out.as_str(), checked.status), ("", Some(0)));
     assert_eq!(
         checked.words,
-        "hsm-dojo: 3 calls weren't simulated, so the real tools may give a different result:\n\
-         hsm-dojo:     HSM Dojo doesn't include the man page for ls. (2 times)\n\
-         hsm-dojo:     HSM Dojo doesn't include the man page for cat.\n"
+        "hsm-dojo: 3 calls weren't simulated, so the real tools may produce a different result:\nhsm-dojo:     HSM \
+         Dojo doesn't include the man page for ls. (2 times)\nhsm-dojo:     HSM Dojo doesn't include the man page for \
+         cat.\n"
     );
 }
 

@@ -50,7 +50,7 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
         assert!(!cmu.out.contains("E2E enabled") && !cmu.out.contains("dojo"), "{}", cmu.out);
         for said in [cli.words, cmu.words, native.bash("configure --cmu 10.0.2.9").words] {
             assert!(said.contains(&format!("etc/customerCA.crt {cause}")), "{said}");
-            assert!(said.contains("trusts only one certificate, whose subject is O=ours."), "{said}");
+            assert!(said.contains("trusts only its own CA certificate (subject: O=ours)."), "{said}");
         }
     }
 }

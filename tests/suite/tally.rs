@@ -109,7 +109,7 @@ fn the_summary_has_time_commands_and_what_the_mistakes_teach() {
             ("Time", "less than a minute"),
             ("Commands", "5"),
             ("Hints", "1"),
-            ("Completed by Show me", "Log in as the PRECO"),
+            ("Completed by \"Show me\"", "Log in as the PRECO"),
             ("Skipped", "List the users; Verify the new user type"),
         ]
     );

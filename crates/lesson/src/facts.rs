@@ -232,7 +232,7 @@ impl Quantifier {
 /// What the fact `road` can ask about the cluster at hand, each with the sentence for when it is not so. A file is
 /// saved anywhere in the learner's home on the client instance. It is in place under the name that the guide gives it.
 pub const ROAD: &[(&str, &str)] = &[
-    ("cluster", "Your account doesn't have a cluster."),
+    ("cluster", "Your AWS account doesn't have a cluster."),
     ("waiting", "No cluster operation is in progress."),
     ("hsm-ordered", "The cluster doesn't have an HSM that's ready or being created."),
     ("hsm-ready", "The cluster doesn't have an `ACTIVE` HSM."),
@@ -244,17 +244,17 @@ pub const ROAD: &[(&str, &str)] = &[
     ("key-saved", "There's no private key in your home directory."),
     ("root-saved", "There's no certificate for your own CA in your home directory."),
     ("root-in-place", "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."),
-    ("signed", "Your home directory doesn't contain a certificate that you signed for the cluster's key."),
+    ("signed", "Your home directory doesn't contain a certificate that you signed for the cluster's public key."),
     (
         "signed-in-place",
-        "`{cluster}_CustomerHsmCertificate.crt` wasn't issued from the current CSR by your current CA.",
+        "`{cluster}_CustomerHsmCertificate.crt` wasn't created by signing the current CSR with your current CA.",
     ),
     ("claimed", "AWS CloudHSM hasn't accepted your certificates."),
     ("anchor-in-place", "The `customerCA.crt` in your home directory isn't the cluster's trust anchor."),
     ("client-installed", "CloudHSM CLI isn't installed."),
     ("ports-open", "The cluster's security group doesn't allow traffic from the client instance."),
     ("availability-checked", "CloudHSM CLI is configured to allow keys that exist on only one HSM."),
-    ("key-store", "Your account doesn't have a custom key store."),
+    ("key-store", "Your AWS account doesn't have a custom key store."),
     ("key-store-connected", "The custom key store isn't in the `CONNECTED` state."),
     ("key-store-failed", "The custom key store isn't in the `FAILED` state."),
 ];

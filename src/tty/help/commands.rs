@@ -36,12 +36,12 @@ pub(super) fn description(command: Subcommand) -> Page {
     match command {
         Subcommand::Init => vec![
             Block::text(
-                "Create a simulated environment and save it in the state file FILE. The tools, the shell and the \
-                 other commands can all share this file, even at the same time.",
+                "Create a simulated environment and save it in the state file FILE. The simulated tools, the shell, \
+                 and other hsm-dojo commands can all use this file, even at the same time.",
             ),
             Block::text(
-                "If you later use the file with --preset, --seed or --host (or the equivalent environment variables), \
-                 the values must match the ones it was created with.",
+                "If you later use the file with --preset, --seed, or --host (or the equivalent environment variables), \
+                 the values must match the ones used to create the file.",
             ),
         ],
         Subcommand::Install => vec![
@@ -52,9 +52,9 @@ pub(super) fn description(command: Subcommand) -> Page {
                 links(false).join(", ")
             )),
             Block::text(
-                "This command also creates a configuration directory named etc, which stands in for \
-                 /opt/cloudhsm/etc. It goes next to DIR if DIR is named bin, and inside DIR otherwise. Scripts can \
-                 edit the files in it. Files that 'install' didn't create are never overwritten.",
+                "This command also creates a directory named 'etc' that takes the place of /opt/cloudhsm/etc. If DIR \
+                 is named 'bin', the directory is created next to DIR. Otherwise, it's created inside DIR. Scripts can \
+                 edit the configuration files there. Files that 'install' didn't create are never overwritten.",
             ),
         ],
         Subcommand::Certificate => vec![Block::text(
@@ -64,33 +64,36 @@ pub(super) fn description(command: Subcommand) -> Page {
         Subcommand::Check => vec![
             Block::text(
                 "Check the environment in FILE against one or more conditions. If any are false, the command prints \
-                 them and exits with status 1. Calls recorded as not simulated are always listed on standard error.",
+                 them and exits with status 1. Any earlier calls that HSM Dojo couldn't simulate are always listed on \
+                 standard error.",
             ),
             Block::text(
                 "Pass each condition as a single argument, and quote any value that contains spaces or commas: 'key \
-                 label=\"card data\"'. WHERE is all (default), any, or an HSM's IP address. To negate a condition, \
-                 start it with 'not'. A negated condition must be false on every HSM, unless you specify an IP \
-                 address.",
+                 label=\"card data\"'. WHERE is 'all' (the default), 'any', or an HSM's IP address. To negate a \
+                 condition, start it with 'not'. A negated condition must be false on every HSM, unless you specify an \
+                 IP address.",
             ),
             Block::Heading("Conditions"),
             Block::table(check::FORMS.iter().copied()),
         ],
         Subcommand::Audit => vec![Block::text(
-            "Print the audit logs of all HSMs in FILE in chronological order, or only the log of the HSM at the IP \
-             address ADDRESS. Records appear in the format used by Amazon CloudWatch Logs unless you specify --json.",
+            "Print the audit logs of all HSMs in FILE in chronological order. To print only one HSM's log, specify its \
+             IP address as ADDRESS. Records appear in the format used by Amazon CloudWatch Logs unless you specify \
+             --json.",
         )],
         Subcommand::Users => vec![Block::text(
-            "List the users on every HSM in FILE, or only on the HSM at the IP address ADDRESS. The list includes \
-             failed login attempts, lockouts and active sessions.",
+            "List the users on every HSM in FILE, along with their failed login attempts, lockouts, and active \
+             sessions. To list the users on only one HSM, specify its IP address as ADDRESS.",
         )],
         Subcommand::Fault => vec![
             Block::text(
-                "List the HSMs in FILE and their faults, or apply CHANGE to the HSM at the IP address ADDRESS. Use \
-                 'add' to create a new HSM from a backup of the first one.",
+                "List the HSMs in FILE and their faults. To change an HSM, specify its IP address as ADDRESS, followed \
+                 by one of the changes below. Use 'add' to create a new HSM from a backup of the first HSM.",
             ),
             Block::text(
                 "To set several faults at once, separate them with semicolons and quote the list. You can't combine \
-                 login, logout or remove with other changes. COMMAND and USER limit a fault to matching operations.",
+                 'login', 'logout', or 'remove' with other changes. Specify COMMAND and USER to limit a fault to \
+                 operations that match them.",
             ),
             Block::Heading("Changes"),
             Block::table(fault::CHANGES.iter().copied()),
@@ -102,8 +105,8 @@ pub(super) fn description(command: Subcommand) -> Page {
         )],
         Subcommand::Lesson => vec![
             Block::text(
-                "Write and test custom lessons, or get the answers to a drill. Errors in a lesson are reported \
-                 by file, line and field.",
+                "Write and test custom lessons, or get the answers to a drill. Errors in a lesson are reported by \
+                 file, line, and field.",
             ),
             Block::Heading("Subcommands"),
             Block::table(lesson::FORMS.iter().copied()),
@@ -138,34 +141,36 @@ pub(super) fn tool_description(tool: Tool) -> Page {
     );
     let details: &[&str] = match tool {
         Tool::Cmu => &[
-            "Use CMU interactively, through a pipe, or from a script. Its argument is a configuration file, usually \
-             /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg, which 'configure' writes.",
+            "Use CMU interactively, through a pipe, or from a script. CMU takes the path to a configuration file as \
+             its argument, usually /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg. The 'configure' tool generates this file.",
             CONFIG_LOOKUP,
         ],
         Tool::Cli => &[
-            "Use 'interactive' to start a session, or run a single command such as 'user list'. Single commands can \
-             log in with CLOUDHSM_ROLE and CLOUDHSM_PIN. The configuration file is \
-             /opt/cloudhsm/etc/cloudhsm-cli.cfg, which 'configure-cli' writes.",
+            "Use 'interactive' to start a session, or run a single command such as 'user list'. To log in for a single \
+             command, set CLOUDHSM_ROLE and CLOUDHSM_PIN. The configuration file is \
+             /opt/cloudhsm/etc/cloudhsm-cli.cfg. The 'configure-cli' tool generates this file.",
             CONFIG_LOOKUP,
         ],
-        Tool::Configure => &["This tool writes the simulated /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg."],
-        Tool::ConfigureCli => &["This tool writes the simulated /opt/cloudhsm/etc/cloudhsm-cli.cfg."],
+        Tool::Configure => &["This tool generates the simulated CMU configuration file, \
+            /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg."],
+        Tool::ConfigureCli => &["This tool generates the simulated CloudHSM CLI configuration file, \
+            /opt/cloudhsm/etc/cloudhsm-cli.cfg."],
         Tool::Kmu => &["KMU is the older tool for managing keys. To start with sample keys, use the 'keys' preset."],
         Tool::Aws => &[
-            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms and sts commands used in the AWS guides. \
-             To start without a cluster, use the 'empty-account' preset. Checking on an operation that's still in \
-             progress advances the simulated clock.",
-            "This tool reads AWS_REGION, AWS_DEFAULT_REGION and AWS_DEFAULT_OUTPUT. It also reads AWS_PROFILE if that \
+            "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, and sts commands used in the AWS guides. \
+             To start without a cluster, use the 'empty-account' preset. If you check the status of an operation \
+             that's still in progress, HSM Dojo advances the simulated clock.",
+            "This tool reads AWS_REGION, AWS_DEFAULT_REGION, and AWS_DEFAULT_OUTPUT. It also reads AWS_PROFILE if that \
              profile exists in the state file. It never reads your access keys or the files in ~/.aws.",
         ],
     };
     [introduction.as_str()].iter().chain(details).copied().map(Block::text).collect()
 }
 
-const CONFIG_LOOKUP: &str = "\
-    HSM Dojo looks for the configuration file in the etc directory created by 'install', then on this computer, and \
-    then in the simulated file system. If the file is on this computer, a new environment uses its IP addresses for \
-    the HSMs. In an existing environment, connecting to an IP address that has no HSM times out.";
+const CONFIG_LOOKUP: &str = "HSM Dojo looks for the configuration file first in the 'etc' directory created by \
+    'install', then on this computer, and finally in the simulated file system. If the file is on this computer, a new \
+    environment creates its HSMs at the IP addresses listed in the file. In an existing environment, connecting to an \
+    IP address that has no HSM times out.";
 
 pub(super) fn tool_example(tool: Tool) -> &'static str {
     match tool {

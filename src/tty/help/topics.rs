@@ -30,8 +30,8 @@ pub(super) fn shell() -> Page {
 pub(super) fn shell_description() -> Page {
     vec![
         Block::text(format!(
-            "HSM Dojo is {SUMMARY}. Without a command, hsm-dojo opens a shell on the simulated client instance, using \
-             the 'activation' preset unless you choose another. Use --lesson to take a lesson, or --drill to \
+            "HSM Dojo is {SUMMARY}. Without a command, hsm-dojo opens a shell on the simulated client instance. It \
+             uses the 'activation' preset unless you choose another. Use --lesson to take a lesson, or --drill to \
              troubleshoot a broken cluster."
         )),
         Block::text(
@@ -48,13 +48,13 @@ pub(super) fn options() -> Page {
     let mut page = vec![
         Block::Heading("General options"),
         option_table(is_general),
-        Block::text("--json works with --list and with the audit, fault, users and verify commands."),
+        Block::text("--json works with --list and with the 'audit', 'fault', 'users', and 'verify' commands."),
         Block::Heading("Simulation options"),
         option_table(Flag::is_for_tools),
         Block::text(
-            "The simulation options work with the shell and with every command except verify and lesson. When you run \
-             a simulated tool, put them before the tool's own arguments. Any command that takes a state file as an \
-             argument also accepts --state FILE instead.",
+            "The simulation options work with the shell and with every command except 'verify' and 'lesson'. When you \
+             run a simulated tool, put these options before the tool's own arguments. Any command that takes a state \
+             file as an argument also accepts --state FILE instead.",
         ),
     ];
     for (heading, command) in [
@@ -78,7 +78,7 @@ pub(super) fn environment() -> Page {
             ("HSM_DOJO_STATE", "Path to the state file"),
             ("HSM_DOJO_PRESET", "Preset for a new environment (default: activation)"),
             ("HSM_DOJO_SEED", "Same as --seed"),
-            ("HSM_DOJO_STRICT", "Same as --strict, unless set to 0"),
+            ("HSM_DOJO_STRICT", "Any value other than 0 has the same effect as --strict"),
             (
                 "HSM_DOJO_SPEED",
                 "Wait out simulated delays instead of skipping them. A value of 1 is the same as --real-time, and 10 \
@@ -91,7 +91,7 @@ pub(super) fn environment() -> Page {
             ("CLOUDHSM_ROLE, CLOUDHSM_PIN", "Credentials for a single CloudHSM CLI command"),
             ("AWS_REGION, AWS_DEFAULT_REGION", "Region for the simulated AWS CLI"),
             ("AWS_DEFAULT_OUTPUT", "Output format for the simulated AWS CLI"),
-            ("AWS_PROFILE", "AWS CLI profile, used only if it exists in the state file"),
+            ("AWS_PROFILE", "AWS CLI profile. Ignored unless the profile exists in the state file"),
         ]),
     ]
 }
@@ -99,7 +99,7 @@ pub(super) fn environment() -> Page {
 pub(super) fn exit_status() -> Page {
     vec![
         Block::text(
-            "The simulated tools and shell exit with the same statuses as the real ones. HSM Dojo also uses these:",
+            "The simulated tools and shell use the same exit statuses as the real ones. HSM Dojo adds the following:",
         ),
         Block::table([
             (
@@ -126,8 +126,8 @@ pub(super) fn exit_status() -> Page {
 pub(super) fn files() -> Page {
     vec![
         Block::text(
-            "FILE is the state file you specify. DIR is the directory you pass to 'hsm-dojo install', which also \
-             creates etc.",
+            "FILE is the state file you specify. DIR is the directory you pass to 'hsm-dojo install'. That command \
+             also creates the 'etc' directory.",
         ),
         Block::table([
             ("FILE", "The saved environment"),

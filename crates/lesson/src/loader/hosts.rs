@@ -121,7 +121,13 @@ impl Variables {
         for (key, value) in table {
             let name = key.get_ref();
             if !is_variable_name(name) {
-                return Err((key.span(), format!("vars.{name}: use only letters, digits, - and _ in the name")));
+                return Err((
+                    key.span(),
+                    format!(
+                        "vars.{name}: use only letters, digits, hyphens, and underscores in \
+                    the name"
+                    ),
+                ));
             }
             let Some(by_host) = value.get_ref().as_table().filter(|table| has_one_string_per_host(table)) else {
                 let example = r#"{ linux = "...", windows = "..." }"#;

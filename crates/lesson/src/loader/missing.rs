@@ -66,7 +66,9 @@ fn opposite(fact: &Fact) -> Option<String> {
         },
         Fact::Configured => "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned(),
         Fact::CliConfigured => {
-            "CloudHSM CLI isn't configured with one of this cluster's HSMs and the correct certificate.".to_owned()
+            "CloudHSM CLI's configuration is missing either the IP address of one of this cluster's HSMs or the \
+             correct certificate."
+                .to_owned()
         }
         Fact::CertificateRight => "The client instance doesn't have this cluster's issuing certificate.".to_owned(),
         Fact::TrustAnchor(path) => format!("The cluster's issuing certificate isn't at `{path}`."),

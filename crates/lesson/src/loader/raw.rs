@@ -44,12 +44,12 @@ pub(super) struct RawLesson {
     /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI), `both`, or `none`.
     #[serde(default = "sdk_3")]
     pub client: Spanned<String>,
-    /// A password that Show me sets for a user and then reveals to the learner.
+    /// A password that "Show me" sets for a user and then reveals to the learner.
     pub chooses: Option<RawChoice>,
     /// Changes to the preset scenario, applied in order.
     #[serde(default)]
     pub changes: Vec<Spanned<RawChange>>,
-    /// The introduction, in Markdown. Include any user names and passwords that the learner needs.
+    /// The introduction, in Markdown. Include any usernames and passwords that the learner needs.
     pub text: Spanned<String>,
     /// What projector view shows next to the step: `audit` (the audit log) or `picture` (the cluster diagram).
     pub shows: Option<Spanned<String>>,
@@ -69,7 +69,7 @@ pub(super) struct RawLesson {
     /// Notes that the coach shows in response to what the learner does.
     #[serde(default)]
     pub coach: Vec<RawNote>,
-    /// Tests for other paths through the lesson.
+    /// Tests that cover other paths through the lesson.
     #[serde(default)]
     pub routes: Vec<Spanned<RawRoute>>,
 }
@@ -125,7 +125,7 @@ pub struct RawRoute {
     pub says: Option<Vec<String>>,
 }
 
-/// A password that Show me sets for a user.
+/// A password that "Show me" sets for a user.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -153,7 +153,7 @@ pub(super) struct RawChange {
     pub user: Option<RawUser>,
     /// Sets the HSM IP addresses in the client tools' configuration files.
     pub lists: Option<Vec<String>>,
-    /// Makes the issuing certificate `missing`, `foreign` (from another CA), or `to-install`.
+    /// Sets the state of the issuing certificate: `missing`, `foreign` (from another CA), or `to-install`.
     pub certificate: Option<String>,
     /// Creates a file in the learner's home directory on the client instance.
     pub file: Option<RawFile>,
@@ -164,7 +164,8 @@ pub(super) struct RawChange {
     pub typed: Option<Vec<String>>,
     /// The cluster setup stages that are already complete, in order, such as `["cluster", "hsm"]`.
     pub road: Option<Vec<String>>,
-    /// Creates a key, given as `MATERIAL LABEL OWNER` and any attributes: `aes-1 transport alice extractable=false`.
+    /// Creates a key. Specify `MATERIAL LABEL OWNER` followed by any attributes, such as
+    /// `aes-1 transport alice extractable=false`.
     pub key: Option<String>,
 }
 
@@ -191,7 +192,7 @@ pub(super) struct RawUser {
     /// The user type, such as `CO` or `CU`.
     #[serde(rename = "type")]
     pub user_type: String,
-    /// The user name.
+    /// The username.
     pub name: String,
     /// Sets the user's password, creating the user if necessary.
     pub password: Option<String>,
@@ -229,21 +230,21 @@ pub(super) struct RawStep {
     /// What to hide during the step: `users`, `audit` (the audit log), or `picture` (the cluster diagram).
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,
-    /// Adds an I'm done button. The learner doesn't see what's missing until they choose it.
+    /// Adds an "I'm done" button. The learner doesn't see what's missing until they choose that button.
     #[serde(default)]
     pub by_word: bool,
-    /// Facts that the instructions assume. The tests check that they are true when the step begins.
+    /// Facts that the instructions assume. The tests check that these facts are true when the step begins.
     pub states: Option<Spanned<RawGoal>>,
     /// One or more hints, ordered from a gentle nudge to the exact command.
     pub hints: Spanned<Vec<Spanned<String>>>,
-    /// The lines that Show me enters, including answers to prompts.
+    /// The lines that "Show me" enters, including answers to prompts.
     pub solution: Spanned<Vec<String>>,
     /// The condition that completes the step.
     pub goal: Spanned<RawGoal>,
-    /// Tests: other sequences of lines that must also complete the step.
+    /// Test inputs that solve the step in other ways. Each one must complete the step.
     #[serde(default)]
     pub alternatives: Vec<Vec<String>>,
-    /// Tests: sequences of lines that must not complete the step.
+    /// Test inputs that must not complete the step.
     #[serde(default)]
     pub near_misses: Vec<Vec<String>>,
 }
@@ -272,15 +273,15 @@ pub(super) struct RawSituation {
     /// The IDs of steps where the situation doesn't apply. Use this instead of `steps`.
     #[serde(default)]
     pub except: Vec<Spanned<String>>,
-    /// Facts that the text assumes. The tests check that they are true after `example`.
+    /// Facts that the text assumes. The tests check that these facts are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
     /// The condition that identifies the situation. Use facts only, not events.
     pub when: Spanned<RawGoal>,
     /// The first hint that the learner gets in this situation, in Markdown.
     pub text: Spanned<String>,
-    /// The lines that Show me enters to recover before it runs the step's solution.
+    /// The lines that "Show me" enters to recover from the situation before it runs the step's solution.
     pub way: Vec<String>,
-    /// A test: lines that lead to this situation from the start of the lesson.
+    /// Test input that leads from the start of the lesson to this situation.
     pub example: Spanned<Vec<String>>,
 }
 
@@ -297,17 +298,17 @@ pub(super) struct RawNote {
     pub text: Spanned<String>,
     /// A one-sentence takeaway for the learner's result. Setting this makes the note count as a mistake.
     pub teaches: Option<Spanned<String>>,
-    /// Offers Undo, for mistakes that the learner can't fix with a command.
+    /// Offers "Undo" with the note. Use this for mistakes that the learner can't fix with a command.
     #[serde(default)]
     pub dead_end: bool,
     /// Suppresses other notes about mistakes, because this note explains the root cause.
     #[serde(default)]
     pub overrides: bool,
-    /// Facts that the note assumes. The tests check that they are true after `example`.
+    /// Facts that the note assumes. The tests check that these facts are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// A test: lines from the start of the lesson. The note must appear after the last line and no earlier.
+    /// Test input, entered from the start of the lesson. The note must appear after the last line and no earlier.
     pub example: Spanned<Vec<String>>,
-    /// Tests: sequences of lines that must not end with this note appearing.
+    /// Test inputs that must not trigger this note on their last line.
     #[serde(default)]
     pub never: Vec<Vec<String>>,
 }
@@ -460,9 +461,11 @@ impl RawGoal {
                 _ if after.is_some() => Err("after: applies only to events, not to facts".into()),
                 fact => Ok(Goal::Holds(fact)),
             },
-            _ => Err("a goal must have exactly one of all, any, not, event, audit, or fact, plus only the fields \
-                      that go with it, and its lists can't be empty"
-                .into()),
+            _ => {
+                Err("a goal must have exactly one of `all`, `any`, `not`, `event`, `audit`, or `fact`; it can include \
+                      only the fields for that kind of goal, and its lists can't be empty"
+                    .into())
+            }
         }
     }
 

@@ -16,8 +16,12 @@ use crate::{
 /// The description of every field that a fact or event can have.
 const GOAL_FIELDS: &[(&str, &str)] = &[
     ("address", "The HSM's IP address."),
-    ("after", "Counts the event only after the step with this ID is completed."),
-    ("alone", "Whether the change was made in server mode. For `password-shown`, whether it was the whole line."),
+    ("after", "A step ID. The event counts only if it happens after that step is completed."),
+    (
+        "alone",
+        "Whether the change was made in server mode. For `password-shown`, whether the password was alone on a \
+        line.",
+    ),
     ("answer", "The answer to the prompt, in lowercase, or `invalid`."),
     ("approvals", "The number of approvals on the quorum token. For the `token` fact, this is a minimum."),
     ("at", "The path of a file on the client instance."),
@@ -38,10 +42,10 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("line", "Words that must all appear on at least one line of the output."),
     ("lines", "Words that must all appear on every line of the output."),
     ("mode", "The CMU mode: `global`, `server`, or `limited`."),
-    ("name", "The user name. For the `file` fact, the file name."),
-    ("names", "The allowed user names, separated by spaces."),
+    ("name", "The username. For the `file` fact, the file name."),
+    ("names", "The allowed usernames, separated by spaces."),
     ("new", "Whether this login attempt caused the lockout."),
-    ("newer", "Another file in the home directory. The file in `name` must be at least as recent."),
+    ("newer", "A second file in the home directory. The file specified by `name` must not be older than this one."),
     ("of", "The OpenSSL command that printed the public key: `req` or `x509`."),
     ("on", "Which HSMs to check: `everywhere` (the default), `somewhere`, or one HSM's IP address."),
     ("operation", "The AWS CLI operation, such as `describe-clusters`."),
@@ -51,7 +55,7 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("prompt", "The kind of prompt, such as `confirm` or `host-key`."),
     ("reason", "Why the command failed, such as `login-failure` or `not-logged-in`."),
     ("response", "The response code in the audit log record. 0 means success."),
-    ("result", "The last word of the output."),
+    ("result", "The last word of the command's output."),
     ("right-password", "Whether the password was correct on at least one HSM."),
     ("root", "The common name of the chain's root certificate."),
     ("service", "The quorum service: 3 for user management or 4 for quorum settings."),
@@ -59,8 +63,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("status", "The program's exit status."),
     ("type", "The user type: `PRECO`, `CO`, `PCO`, `CU`, or `AU`."),
     ("unchanged", "Whether the new password is the same as the old one."),
-    ("user", "The name of the user that the event is about."),
-    ("user-type", "The user type as the tool names it, such as `CU` in CMU or `crypto-user` in CloudHSM CLI."),
+    ("user", "The name of the user that the event applies to."),
+    ("user-type", "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in CloudHSM CLI."),
     ("value", "The new quorum minimum value."),
     ("verbose", "Whether the keys were listed with their details."),
     ("with", "The text that the file must contain. For the `key` fact, attributes such as `label=x sign=true`."),
@@ -74,7 +78,7 @@ pub fn schema() -> Schema {
         add_host_fields(&mut schema, &format!("/definitions/{entry}/properties"), ("only", only));
     }
     let vars = json_schema!({
-        "description": "Strings that differ between hosts. Write `{{name}}` in any string to use one.",
+        "description": "Strings that differ between hosts. To insert one, write `{{name}}` in any string.",
         "type": "object",
         "additionalProperties": {
             "type": "object",

@@ -602,7 +602,7 @@ fn variable(assignment: &Assignment) -> Result<Variable, Problem> {
 }
 
 fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
-    const OTHER: Problem = Problem::Unsupported("file descriptors other than 0, 1 and 2");
+    const OTHER: Problem = Problem::Unsupported("file descriptors other than 0, 1, and 2");
     let stream = |given: &Option<i32>, usual: u8| match given {
         None => Ok(usual),
         Some(number) => u8::try_from(*number).ok().filter(|number| *number <= 2).ok_or(OTHER),

@@ -28,7 +28,7 @@ use crate::{
 const WORD_MAX: usize = 2 << 20;
 
 /// What is said of most brackets.
-const BRACKETS: Problem = Problem::Unsupported("syntax that uses parentheses, brackets or braces");
+const BRACKETS: Problem = Problem::Unsupported("syntax that uses parentheses, brackets, or braces");
 
 /// The operator that replaces a pattern in each line.
 const REPLACE: &str = "-replace ";
