@@ -542,7 +542,7 @@ fn a_class_has_a_row_for_each_person_and_the_common_mistake_first() {
     let first = class.mistakes.iter().find(|common| !common.text.contains("Didn't finish")).unwrap();
     assert_eq!(
         (first.text.as_str(), first.people.join(" ")),
-        ("Run help to list CMU's commands.", "Ann Bob Cem".to_owned())
+        ("Run \"help\" to list CMU's commands.", "Ann Bob Cem".to_owned())
     );
     assert!(
         class.remarks[0].starts_with("Skipped a2:") && class.remarks[1].starts_with("Bob and Cem"),

@@ -130,5 +130,5 @@ fn the_summary_says_once_what_two_notes_teach() {
         assert_eq!(terminal.lab.tally().of(Counter::Note(note)), 1, "{note}");
     }
     let said: Vec<_> = view::summary(&terminal.lab).unwrap().lessons().collect();
-    assert_eq!(said, ["You must log in before you can create, change or delete users. (2 times)"]);
+    assert_eq!(said, ["You must log in before you can create, change, or delete users. (2 times)"]);
 }

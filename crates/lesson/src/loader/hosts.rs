@@ -123,10 +123,7 @@ impl Variables {
             if !is_variable_name(name) {
                 return Err((
                     key.span(),
-                    format!(
-                        "vars.{name}: use only letters, digits, hyphens, and underscores in \
-                    the name"
-                    ),
+                    format!("vars.{name}: use only letters, digits, hyphens, and underscores in the name"),
                 ));
             }
             let Some(by_host) = value.get_ref().as_table().filter(|table| has_one_string_per_host(table)) else {
