@@ -35,7 +35,11 @@ async fn a_class_is_checked_and_shown_and_nothing_is_stored() {
         warnings.contains("Couldn't open d.json") && warnings.contains("first change: attempt 1, commands"),
         "{warnings}"
     );
-    assert!(page.text("section li").starts_with("Run help to list CMU's commands.2 of 3"), "{}", page.text("section"));
+    assert!(
+        page.text("section li").starts_with("Run \"help\" to list CMU's commands.2 of 3"),
+        "{}",
+        page.text("section")
+    );
     assert!(page.text(".class-table").contains("<img src=x>") && page.find("main img").is_none());
     page.press("Details").await;
     sees(&page, "frobnicate").await;
