@@ -255,8 +255,8 @@ pub const ROAD: &[(&str, &str)] = &[
     ("ports-open", "The cluster's security group doesn't allow traffic from the client instance."),
     ("availability-checked", "CloudHSM CLI is configured to allow keys that exist on only one HSM."),
     ("key-store", "Your AWS account doesn't have a custom key store."),
-    ("key-store-connected", "The custom key store isn't in the `CONNECTED` state."),
-    ("key-store-failed", "The custom key store isn't in the `FAILED` state."),
+    ("key-store-connected", "Your custom key store isn't in the `CONNECTED` state."),
+    ("key-store-failed", "Your custom key store isn't in the `FAILED` state."),
 ];
 
 /// The names of what a terminal may wait for.
