@@ -51,7 +51,8 @@ pub fn tree(text: &str, kind: &str, format: u32) -> Result<Value, String> {
         }
         (Some(PROGRAM), found, _) if found != Some(kind) => Err(format!("the file contains saved work, not a {kind}")),
         (Some(PROGRAM), _, Some(found)) if found > format.into() => Err(format!(
-            "the file needs a newer version of HSM Dojo (it uses format {found}, and this version reads {format})"
+            "the file needs a newer version of HSM Dojo (it uses format {found}, and this version reads format \
+             {format})"
         )),
         (Some(PROGRAM), ..) => Ok(tree),
         _ => Err(format!("the file isn't an HSM Dojo {kind}")),

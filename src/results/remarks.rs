@@ -33,9 +33,9 @@ fn beside(result: &ResultFile, entry: &Entry, counting: &Entry) -> Option<String
     let is_exam = counting.start.exam.is_some();
     let is_during = |time: &String| (&counting.began..=&counting.ended).contains(&time);
     match entry.gap() {
-        _ if is_exam && entry.is_way_of(counting) => {
-            Some("is a separate run of the same exam that came from a second tab or a saved lab".to_owned())
-        }
+        _ if is_exam && entry.is_way_of(counting) => Some(
+            "is the same exam attempt, continued separately in a second browser tab or from a saved lab".to_owned(),
+        ),
         _ if is_exam && entry.start.exam.is_some() => Some("is a retake of the exam and doesn't count".to_owned()),
         _ if is_exam && (is_during(&entry.began) || is_during(&entry.ended)) => {
             Some("is a practice attempt made during the exam".to_owned())

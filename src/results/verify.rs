@@ -89,14 +89,21 @@ impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words = match self {
             Self::Follows(_) => "Verified. Replaying the recorded commands produces this result.".to_owned(),
-            Self::Edited(place) => format!("The file was edited after it was saved (first change: {place})."),
-            Self::DoesNotFollow(how) => format!("Failed verification. The result doesn't match its replay ({how})."),
+            Self::Edited(place) => {
+                format!("The file was edited after it was saved (location of the first change: {place}).")
+            }
+            Self::DoesNotFollow(how) => {
+                format!("Failed verification. Replaying the recorded commands doesn't produce this result ({how}).")
+            }
             Self::OtherVersion(version) => format!(
                 "This result was recorded with HSM Dojo {version} and can't be verified with this version ({VERSION}). \
                  Verify it with the version that recorded it."
             ),
             Self::NotReplayed(why) => {
-                format!("The file hasn't been edited, but it couldn't be fully replayed because {why}.")
+                format!(
+                    "The file hasn't been edited, but HSM Dojo couldn't replay all of the recorded commands because \
+                     {why}."
+                )
             }
         };
         f.write_str(&visible(&words))
@@ -136,7 +143,7 @@ async fn replay_attempts(result: &mut ResultFile, lesson: Option<Rc<Lesson>>, ru
         .iter()
         .fold(0_usize, |work, entry| work.saturating_add(Attempt::count(&entry.inputs)).saturating_add(START_WORK));
     if work > WORK_MAX {
-        return Verdict::NotReplayed(format!("its attempts exceed the limit of {WORK_MAX} inputs"));
+        return Verdict::NotReplayed(format!("the attempts in the file exceed the replay limit of {WORK_MAX} inputs"));
     }
     let mut verdict = Verdict::Follows(Vec::new());
     for index in 0..result.attempts.len() {

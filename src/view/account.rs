@@ -79,7 +79,7 @@ pub fn account(world: &World) -> Option<AccountView> {
         others: others.map(|(_, other)| format!("{}: {}", other.cluster.id(), other.cluster.state())).collect(),
         pending: account.pending(cluster).map(|pending| {
             let minutes = pending.due.micros().saturating_sub(world.clock.micros()).div_ceil(60_000_000).max(1);
-            (format!("{} in about {minutes} min of lab time.", pending.result), pending.due)
+            (format!("{} in about {minutes} min (simulated time).", pending.result), pending.due)
         }),
     })
 }

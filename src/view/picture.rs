@@ -339,8 +339,8 @@ fn summary(lab: &Lab) -> String {
         late => format!(" {late} HSMs are slow or unreachable."),
     };
     format!(
-        "You're on {machine}. The cluster has {}: {} with an open session, {} with a user logged in, and {} with a \
-         user locked out.{late}",
+        "You're on {machine}. The cluster has {}. HSMs with an open session: {}. HSMs with a user logged in: {}. HSMs \
+         with a user locked out: {}.{late}",
         counted(nodes.len(), "HSM"),
         count(&|hsm| hsm.sessions().next().is_some()),
         count(&|hsm| hsm.logged_in_users().next().is_some()),

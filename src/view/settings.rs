@@ -41,7 +41,7 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "lines",
         title: "Terminal line wrapping",
-        help: "Wrapping doesn't affect the text you copy.",
+        help: "Line wrapping only changes the display. It doesn't add line breaks to text that you copy.",
         options: &[("auto", "Wrap, except in tables"), ("break", "Always wrap"), ("scroll", "Never wrap")],
     },
     Setting {
@@ -71,20 +71,21 @@ pub const SETTINGS: [Setting; 10] = [
     Setting {
         id: "waiting",
         title: "Simulated delays",
-        help: "Some commands take a while on a real cluster. Shortening the delay doesn't change their output.",
+        help: "Some commands take a while on a real cluster, and HSM Dojo simulates that delay. A shorter delay \
+            doesn't change a command's output.",
         options: &[("real", "Realistic"), ("short", "10 times faster"), ("none", "No delays")],
     },
     Setting {
         id: "assist",
         title: "Tab completion and coaching",
-        help: "The Tab key completes commands and paths, and the coach offers tips during lessons. The real CloudHSM \
-            Management Utility (CMU) has neither feature.",
+        help: "When this setting is on, the Tab key completes commands and paths, and a built-in coach offers tips \
+            during lessons. The real CloudHSM Management Utility (CMU) has neither feature.",
         options: &[("on", "On"), ("off", "Off")],
     },
     Setting {
         id: "keys",
         title: "App keyboard shortcuts",
-        help: "Terminal shortcuts work even when this is off.",
+        help: "Terminal shortcuts, such as Ctrl-C, still work when you turn off the app's shortcuts.",
         options: &[("on", "On"), ("off", "Off")],
     },
 ];

@@ -42,7 +42,7 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         ("Time", time_words(tally.of(Counter::Millis))),
         ("Commands", counted(Counter::Commands)),
         ("Hints", counted(Counter::Hints)),
-        ("Failed checks", counted(Counter::Checks)),
+        ("Failed \"I'm done\" checks", counted(Counter::Checks)),
         ("Undos", counted(Counter::TakenBack)),
         ("Completed by \"Show me\"", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
         ("Skipped", titles(&|_, state| state == StepState::Skipped)),

@@ -55,7 +55,7 @@ fn Account(Props { view, millis, skip }: &Props) -> Html {
     ];
     network.extend(view.ports_are_open.map(|are_open| {
         let word = if are_open { "open" } else { "closed" };
-        text_element("p", &format!("ports {word}"), &format!("Security group: {word} to the client"))
+        text_element("p", &format!("ports {word}"), &format!("Security group: {word} to client traffic"))
     }));
     let trust = view.trust.iter().map(|(name, is_done)| {
         let state = text_element("span", "visually-hidden", if *is_done { ": done" } else { ": not yet" });

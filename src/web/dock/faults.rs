@@ -29,8 +29,8 @@ const TIMES: [u8; 2] = [1, 3];
 
 /// Returns what is in the tab.
 pub fn panel(handle: &LabHandle) -> Vec<Html> {
-    let about = "Inject a fault to see how the CloudHSM tools respond. The tools don't detect a fault until they run \
-        into it. You can undo any change.";
+    let about = "Inject a fault to see how the CloudHSM tools respond. A tool doesn't notice a fault until the fault \
+        affects one of its operations. You can undo any change you make here.";
     let mut parts = vec![text_element("p", "", about)];
     // A list of its own, in which all elements have keys, so that the choices of an HSM are removed with it.
     parts.push(handle.model().lab().world().cluster.nodes().iter().map(|node| one(handle, node)).collect());

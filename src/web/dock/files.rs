@@ -49,8 +49,8 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
             parts.push(text_element(
                 "p",
                 "",
-                "You can edit any file here, regardless of its owner, and undo any change. Passwords that you put in \
-                 a file are saved as plain text.",
+                "In this tab, you can edit any file, regardless of who owns it, and you can undo your changes. \
+                 Passwords that you put in a file are saved as plain text.",
             ));
             parts.push(group("div", "row", vec![search(handle, "Search files"), upload(handle, machine.id)]));
             for (folder, rows) in view::listing(machine, state.search(DockTab::Files)) {
@@ -140,11 +140,11 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
     };
     let is_vim = handle.model().lab().session(handle.terminal_id()).is_some_and(|session| session.program() == "vim");
     let keys = if is_vim {
-        "Just start typing. You don't need to press \"i\" first. When you're finished, add a line at the end and \
-         enter \":wq\" to save and quit, or \":q!\" to quit without saving."
+        "Unlike in vim, you don't need to press \"i\" before you type. To save and quit, type \":wq\" on a new line at \
+         the end of the file and press Enter. To quit without saving, use \":q!\" instead."
     } else {
-        "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't changed anything, press Ctrl-X to close \
-         it."
+        "Press Ctrl-S or Ctrl-O to save and close the editor. If you haven't changed anything, you can press Ctrl-X to \
+         close the editor."
     };
     let keep = {
         let handle = handle.clone();

@@ -125,8 +125,8 @@ fn save(handout: &Handout) -> Outcome {
     browser::download(&handout.file_name(), &handout.write());
     let (name, purpose) = (handout.file_name(), purpose(handout));
     format!(
-        "Downloaded {name}. It's set up {purpose}. To open it, learners choose \"Open a task\" at the bottom of the \
-         home page."
+        "Downloaded {name}. The task is set up {purpose}. To open the file, learners choose \"Open a task\" at the \
+         bottom of the home page."
     )
     .into()
 }
@@ -144,7 +144,7 @@ fn link(handout: &Handout) -> Outcome {
     };
     let link = format!("{}#/task/{end}", browser::page_address());
     let mut said = format!(
-        "This link contains the entire task, so be sure to copy all of it. The task is set up {}.",
+        "This link contains the entire task, so be sure to copy the whole link. The task is set up {}.",
         purpose(handout)
     );
     if !link.starts_with("http") {

@@ -15,8 +15,8 @@ use crate::{
 
 /// Shown while a command waits for the worker, and the worker is missing.
 const STUCK: &str = "This command needs HSM Dojo's cryptography module, which hasn't loaded or isn't working. Your \
-    work is safe. HSM Dojo keeps retrying, and the command continues once the module is ready. To cancel the command, \
-    press Ctrl-C in the terminal. If this message doesn't go away, reload the page.";
+    work is safe. HSM Dojo will keep trying to load the module, and the command will continue once it's ready. To \
+    cancel the command, press Ctrl-C in the terminal. If this message doesn't go away, reload the page.";
 
 /// Returns the notes, with `instead` where something waits for what has not come. The region is always there, and not
 /// read as a whole, so that each note is announced once when it comes.
@@ -76,7 +76,7 @@ fn other_tab(handle: &LabHandle) -> Vec<Html> {
     };
     let words = "This lab was changed in another tab or window. To avoid overwriting those changes, this tab has \
         stopped saving. Choose \"Load other version\" to switch to the work from the other tab. Choose \"Keep this \
-        version\" to continue here and save the other tab's work as a recovery copy.";
+        version\" to continue here and save the other tab's work as a recovery copy, which you can find in Settings.";
     let reload = button("Load other version", Callback::from(|_| browser::reload()));
     vec![text_element("p", "", words), group("div", "row", vec![reload, button("Keep this version", go_on)])]
 }

@@ -19,15 +19,15 @@ use crate::{
 /// Returns the sandbox pane.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let here = handle.address();
-    let first = "Experiment freely on the client instance, with no steps to follow. Your work in each scenario is \
-        saved separately, but work in the largest scenario isn't saved at all. To reset a scenario, choose \"Start \
+    let first = "Experiment freely on the client instance, with no steps to follow. Each scenario saves your work \
+        separately, except for the \"big\" scenario, which doesn't save it at all. To reset a scenario, choose \"Start \
         over.\"";
     let tools = view::installed_tools(handle.model().lab().world());
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
     let second = vec![
         text_node(&format!(
-            "Installed tools: {}. A real instance would have only one generation of these tools. Start a tool as \
-             shown below, then run ",
+            "Installed tools: {}. A real client instance would have the tools from only one Client SDK version. Start \
+             a tool as shown below, then run ",
             names.join(", ")
         )),
         text_element("code", "", "help"),

@@ -119,8 +119,8 @@ fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
 fn beginning(handle: &LabHandle, making: &Making, keep: &Callback<Making>) -> Html {
     let [then, now] = [making.start.lab.world(), handle.model().lab().world()];
     let said = match (&then.cluster, &then.instance) == (&now.cluster, &now.instance) {
-        true => "The task starts from this lab's current state.",
-        false => "The task starts from an earlier state of this lab and doesn't include your latest changes.",
+        true => "Learners will start the task with the lab as it is now.",
+        false => "Learners will start the task with the lab as it was earlier, without your latest changes.",
     };
     let (handle, making) = (handle.clone(), making.clone());
     let again = keep.reform(move |_| Making { start: take_start(&handle), ..making.clone() });

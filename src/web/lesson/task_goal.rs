@@ -15,8 +15,9 @@ use crate::{
     },
 };
 
-const HOW: &str = "Solve the task in the terminal and then capture the result as the goal, or add conditions from the \
-    list. Password conditions can only be added from the list.";
+const HOW: &str = "The goal is the set of conditions that learners must meet. To define it, solve the task in the \
+    terminal and choose \"Capture goal from lab,\" or add conditions from the list. To require a specific password, \
+    you have to add that condition from the list.";
 
 /// The properties of this part of the form.
 #[derive(Clone, PartialEq, Properties)]
@@ -52,8 +53,8 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
     let (solved, start) = (handle.clone(), start.clone());
     let take = add.reform(move |_| match aims_between(&start, solved.model().lab().world()) {
         aims if aims.is_empty() => {
-            Err("There's nothing to capture yet. Your changes since the starting point don't match any of the \
-                available goal conditions. Solve the task first."
+            Err("There's no goal to capture yet. Since the task's starting point, you haven't changed anything that a \
+                goal condition can check. Solve the task in the terminal first."
                 .to_owned())
         }
         aims => Ok(aims),
@@ -81,7 +82,8 @@ fn row(GoalProps { handle, start, draft, change }: &GoalProps, aim: &Aim) -> Htm
         change.reform(move |_| without.clone()),
     );
     let holds = |world| if aim.holds(world) { "met" } else { "not met" };
-    let when = format!("At the start: {}. Now: {}.", holds(start), holds(handle.model().lab().world()));
+    let when =
+        format!("This condition was {} at the start and is {} now.", holds(start), holds(handle.model().lab().world()));
     group("li", "", vec![paragraph(&sentence), group("p", "row", vec![text_element("span", "help", &when), remove])])
 }
 

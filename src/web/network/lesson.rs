@@ -191,5 +191,6 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
     )
 }
 
-const NOTHING_LOST: &str = "Any work you've done in this lesson is still saved in this browser. Once you see the \
-    message \"Ready to work offline,\" you can open any lesson without a connection.";
+const NOTHING_LOST: &str = "Any work you've done in this lesson is still saved in this browser. After HSM Dojo \
+    finishes downloading and displays \"Ready to work offline,\" you can open any lesson without an internet \
+    connection.";

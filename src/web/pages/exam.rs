@@ -81,12 +81,12 @@ fn Back(BackProps { exam }: &BackProps) -> Html {
 fn introduction(address: LabAddress, lesson: &Lesson, minutes: u32, begin: &Callback<()>) -> Html {
     let rules = [
         &format!(
-            "You have {}. The timer starts when you choose \"Start exam,\" and it keeps running if you leave or \
-             reload the page.",
+            "You have {} to complete this exam. The timer starts when you choose \"Start exam,\" and it keeps running \
+             if you leave or reload the page.",
             view::counted(minutes as usize, "minute")
         ),
-        "Hints, the coach, \"Show me,\" and \"Undo\" are turned off. Every command counts, just as it does on a real \
-         HSM.",
+        "Hints, coaching tips, \"Show me,\" and \"Undo\" are turned off. As on a real HSM, you can't take back a \
+         command.",
         "Only your first attempt counts. Choose \"Submit\" when you're finished. If time runs out, the exam is \
          submitted automatically.",
         "After the exam, enter your name and download a result file to send to your instructor.",

@@ -67,8 +67,8 @@ pub fn Home() -> Html {
 /// Returns what HSM Dojo is.
 fn hero() -> Html {
     let what = "Practice activating and managing AWS CloudHSM clusters";
-    let lead = "You activate a real cluster only once, with a password that no one can recover. In this simulator, \
-        you run the same commands and can make as many mistakes as you need to.";
+    let lead = "You activate a real cluster only once, and no one can recover the password you set. This simulator \
+        lets you practice the same commands and make mistakes safely.";
     let words = vec![text_element("h1", "", what), text_element("p", "lead", lead)];
     group("div", "hero", vec![group("div", "hero-words", words), example_terminal()])
 }
@@ -101,9 +101,9 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let setter = number.setter();
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
-        Some(_) => "The same number produces a different drill at each level, so choose the level you were assigned.",
+        Some(_) => "Choose the level you were assigned. A drill number gives you a different drill at each level.",
         None if number.is_empty() => {
-            "Choose a level or topic. To get the same drill as someone else, enter its number first."
+            "Choose a level or topic. To do the same drill as someone else, first enter its number."
         }
         None => "That isn't a valid drill number, so you'll get a random drill.",
     };

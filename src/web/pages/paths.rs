@@ -35,8 +35,8 @@ const PATHS: [Path; 4] = [
         tool: "CMU",
         for_whom: "For older clusters, existing runbooks, and other clouds.",
         title: "Older clusters and other clouds: CMU",
-        about: "CloudHSM Management Utility (CMU) is part of Client SDK 3. Versions 3.4.4 and earlier have reached \
-            end of support, and the HSM type they work with was retired on March 31, 2026.",
+        about: "CloudHSM Management Utility (CMU) is part of Client SDK 3. SDK versions 3.4.4 and earlier have \
+            reached end of support, and the HSM type they use was retired on March 31, 2026.",
         begin: "Activate with CMU",
         has: |lesson| lesson.client == "sdk-3",
     },
@@ -52,7 +52,7 @@ const PATHS: [Path; 4] = [
         tool: "AWS CLI",
         for_whom: "Start here if you don't have a cluster yet.",
         title: "Set up a cluster from scratch",
-        about: "Create a cluster in an empty account, prove that you own it, and set up the client.",
+        about: "In an empty AWS account, create a cluster, prove you own it, and set up the client.",
         begin: "Create a cluster",
         has: |lesson| lesson.client == "none",
     },
@@ -140,7 +140,7 @@ pub fn repairs(book: &ProgressBook) -> Html {
     };
     let drills =
         group("ul", "road-drills", course::catalogue().iter().filter(|entry| entry.is_repair()).map(item).collect());
-    group("details", "mistakes", vec![text_element("summary", "", "Troubleshoot cluster setup and keys"), drills])
+    group("details", "mistakes", vec![text_element("summary", "", "Troubleshoot setup and key problems"), drills])
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {

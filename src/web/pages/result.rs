@@ -17,8 +17,9 @@ use crate::{
     },
 };
 
-const READABLE: &str = "The result file includes every attempt you've made in this browser and everything you typed. \
-    Passwords entered at an HSM tool's prompt are hashed, but anyone with the file can read everything else.";
+const READABLE: &str = "The result file includes all your attempts at this exercise in this browser, and everything \
+    you typed. Passwords that you entered in a CloudHSM tool are stored as hashes, but anyone with the file can read \
+    everything else.";
 
 /// The properties of the page.
 #[derive(Clone, PartialEq, Properties)]

@@ -45,13 +45,16 @@ fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Ent
     );
     let all = facts(&[
         ("Started", shown(&browser::local_time(began))),
-        ("Last input", shown(&browser::local_time(ended))),
+        ("Last activity", shown(&browser::local_time(ended))),
         ("Time", format!("{} min", view::clock_words(claim.seconds))),
         ("Commands", claim.commands.to_string()),
         ("Hints", claim.hints.to_string()),
         ("Undos", claim.undone.to_string()),
         ("Mistakes", claim.mistake_count().to_string()),
-        ("Failed checks", if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() }),
+        (
+            "Failed \"I'm done\" checks",
+            if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() },
+        ),
         (
             "Completed by \"Show me\"",
             if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) },

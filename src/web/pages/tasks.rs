@@ -36,8 +36,8 @@ pub fn Tasks() -> Html {
         text_element(
             "p",
             "lead",
-            "Open a task or custom lesson from your instructor. It runs in its own lab, so it doesn't affect your \
-             other work.",
+            "Open a task or custom lesson from your instructor. Each task or lesson runs in a separate lab \
+             environment, so it doesn't affect your other work.",
         ),
         group("p", "row", vec![file_button("Open a task", ".json,.toml", false, open)]),
         status(&said),
@@ -63,8 +63,8 @@ fn row(own: &Rc<Own>, said: &UseStateSetter<String>) -> Html {
     let open = link("", &address.with_exam(storage::exam_of(address)).hash(), &title);
     let remove = Callback::from(move |_| {
         if gloo::dialogs::confirm(&format!(
-            "Remove \"{title}\" and its lab? Your attempts will be kept, and you can reopen the task from its file or \
-             link."
+            "Remove \"{title}\" and its lab? The results of your attempts will be kept, and you can reopen the task \
+             from its file or link."
         )) {
             storage::remove_own(address);
             said.set(format!("Removed \"{title}\"."));

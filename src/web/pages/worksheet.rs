@@ -39,9 +39,9 @@ const WHY: [&str; 4] = [
 ];
 
 const HOW: &str = "Fill out and print this worksheet before you set the password. Write the password (8 to 32 \
-    characters) on it by hand, printing each character clearly, and read from the paper as you type it. Then seal the \
-    worksheet, lock it in a safe, and store a copy in a safe at another location. Don't photograph it or keep a \
-    digital copy.";
+    characters) on the printout by hand, making each character easy to read. When you set the password, type it from \
+    the printout. Then seal the worksheet, lock it in a safe, and store a copy in a safe at another location. Don't \
+    photograph it or keep a digital copy.";
 
 const NOT_KEPT: &str = "What you enter here isn't saved, and it's cleared when you leave the page. If you download \
     the worksheet, the file includes everything except the password.";

@@ -30,14 +30,14 @@ use crate::{
 const DELAY: u32 = 15_000;
 
 const NO_ANSWER: &str = "The learning platform isn't responding, but you can keep working. Your progress is saved in \
-    this browser and will be reported the next time you open a lesson from the platform. If someone else opens a \
-    lesson from the platform in this browser first, your progress won't be reported.";
+    this browser and will be reported the next time you open a lesson from the platform. However, if another learner \
+    opens a lesson from the platform in this browser before you do, your progress won't be reported.";
 
-const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. It's saved in this browser and \
-    will be sent as soon as the platform accepts it.";
+const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. Your progress is saved in this \
+    browser and will be sent as soon as the platform accepts updates again.";
 
 const OTHER_LESSON: &str =
-    "The learning platform isn't tracking this lesson. To get credit for it, open it from the platform.";
+    "The learning platform isn't tracking this lesson. To get credit, open the lesson from the platform.";
 
 const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, so your work isn't \
     being reported. This can happen after you finish an attempt. To get credit, go back to the course and start a new \

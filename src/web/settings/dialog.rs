@@ -63,7 +63,8 @@ fn keyboard() -> Html {
         ("Ctrl-R", "Search command history"),
         (
             "Tab",
-            "Complete a command or path. To move the focus instead, press Shift-Tab, or press Tab on an empty line.",
+            "Complete a command or path. To move keyboard focus out of the terminal input, press Shift-Tab, or press \
+             Tab on an empty line.",
         ),
         ("Ctrl-C", "Interrupt the command, or copy the selected text"),
         ("Ctrl-D", "Send end of input (EOF)"),

@@ -22,8 +22,8 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
             "p",
             "help",
             "Your work is saved in this browser and isn't sent anywhere unless you opened HSM Dojo from a learning \
-             platform. Browsers can delete saved data (Safari does after seven days without a visit), so export \
-             everything before you take a long break.",
+             platform. Browsers can delete a site's saved data. For example, Safari deletes it if you don't visit the \
+             site for seven days. Before you take a long break, choose \"Export everything.\"",
         ),
         text_element("p", "help", storage::READABLE),
         group("div", "row", buttons(said, in_lab, reopen)),
@@ -139,7 +139,8 @@ pub fn import_text(text: &str) -> Result<String, String> {
     match storage::import(&contents) {
         Ok(Some(address)) => {
             browser::go(&address.hash());
-            Ok("File imported. If it replaced a lab, you can find a recovery copy of that lab in Settings.".to_owned())
+            Ok("File imported. If the import replaced one of your labs, you can find the previous version in Settings, \
+                under \"Recovery copies.\"".to_owned())
         }
         Ok(None) => {
             Ok("Import complete. Any labs that were replaced or couldn't be opened are saved as recovery copies in \

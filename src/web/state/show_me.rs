@@ -7,8 +7,8 @@ use crate::{
 };
 
 /// Shown where only the learner can type the next line.
-const YOUR_TURN: &str =
-    "Your turn. Replace the placeholder in angle brackets with your password, because \"Show me\" doesn't know it.";
+const YOUR_TURN: &str = "Your turn. \"Show me\" doesn't know your password, so replace the placeholder in angle \
+    brackets with the password you chose.";
 
 /// Shown where only the learner can answer a hidden prompt.
 const YOUR_ENTRY: &str = "Your turn. Enter the password or passphrase you chose, and \"Show me\" will continue.";

@@ -36,7 +36,7 @@ impl StorageError {
             }
             Self::Full => {
                 "browser storage for this site is full. To free up space, go to Settings and delete recovery copies, \
-                 or export everything and then erase it from this browser"
+                 or choose \"Export everything\" and then \"Erase everything\""
             }
         }
     }

@@ -14,8 +14,8 @@ use crate::{
 };
 
 /// Said wherever a lab can be saved to a file.
-pub const READABLE: &str = "Anyone with an exported lab can read its files and everything you typed in a shell, so \
-    use only made-up passwords.";
+pub const READABLE: &str = "Anyone who has the exported file can read the files in your lab and everything you typed \
+    in a shell, so use only made-up passwords.";
 
 /// The file of several records.
 #[derive(Serialize)]

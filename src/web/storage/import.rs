@@ -100,7 +100,8 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     let address = LabAddress::of(lab.start())
         .ok_or("the lab doesn't match any lesson or scenario in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
-        return Err("this exam is already saved in this browser, and an exam can't be rolled back".to_owned());
+        return Err("this exam is already saved in this browser, and you can't replace an exam with an imported copy"
+            .to_owned());
     }
     let screens = match &file["screens"] {
         Value::Null => None,

@@ -137,16 +137,16 @@ pub fn quarantine_record(storage: &BrowserStorage, key: &str, what: &str, why: &
         Ok(name) => (
             format!(
                 "Couldn't open {what}: {why}. An unmodified copy is saved in browser storage as {name}. If the data \
-                 came from a newer version of HSM Dojo, reload the page to update. If you report this problem, attach \
-                 the copy."
+                 came from a newer version of HSM Dojo, reload the page to get the latest version. If you report this \
+                 problem, attach the copy."
             ),
             true,
         ),
         Err(_) => (
             format!(
-                "Couldn't open {what}: {why}. There wasn't enough space for a copy, so the original is still in \
-                 browser storage as {key}, and your new work won't be saved over it. Free up storage for this site, \
-                 then reload the page."
+                "Couldn't open {what}: {why}. There wasn't enough space to make a recovery copy, so the original data \
+                 is still in browser storage as {key}. To avoid overwriting that data, HSM Dojo won't save your new \
+                 work. Free up storage for this site, then reload the page."
             ),
             false,
         ),

@@ -33,7 +33,7 @@ const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the o
     tab still isn't being saved. Export this lab from Settings, or free up storage for this site and try again.";
 
 const ERASED: &str = "Another tab erased or replaced this lab's saved data, so your work in this tab is no longer \
-    being saved. To keep it, export this lab from Settings and then import the file.";
+    being saved. To keep your work, export this lab from Settings and then import the file.";
 
 /// Who may write the records of a lab.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -32,7 +32,8 @@ pub fn Answers() -> Html {
         fetched.as_ref().filter(|(file, _)| any.is_some_and(|any| any.entry.file == *file)).map(|(_, text)| text);
     let shown = match (read_numbers(&numbers), text) {
         (None, _) => Err(format!(
-            "Enter up to {LISTED_MAX} drill numbers as a single number (4711), a range (1-8), or a list (12, 40)."
+            "Enter one drill number (such as 4711), a range (1-8), or a list (12, 40). You can look up {LISTED_MAX} \
+             drills at most."
         )),
         (_, None) => Ok(Vec::new()),
         (_, Some(None)) => {
@@ -56,8 +57,8 @@ pub fn Answers() -> Html {
     titled(
         "",
         "Answer key",
-        "Look up what's wrong with the cluster in any drill by its level and number. Keep in mind that learners can \
-         open this page too.",
+        "Choose a drill's level and enter its number to see what's wrong with the cluster in that drill. Keep in mind \
+         that learners can open this page too.",
         parts,
     )
 }

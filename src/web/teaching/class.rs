@@ -91,8 +91,8 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
     titled(
         "broad",
         "Class results",
-        "Open the result files your learners submitted. You can select them all at once. HSM Dojo verifies each \
-         result by replaying it in your browser, and nothing is stored or uploaded.",
+        "Open the result files your learners submitted. You can select them all at once. HSM Dojo verifies each result \
+         by replaying the learner's commands in your browser. Nothing is stored or uploaded.",
         parts,
     )
 }

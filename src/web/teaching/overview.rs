@@ -23,12 +23,13 @@ pub fn Overview() -> Html {
     let sections = [
         section(
             "Give an exam",
-            "Turn any lesson or drill into a timed exam with no help, then share the link with your learners.",
+            "Turn any lesson or drill into a timed exam with hints and other help turned off, then share the link with \
+             your learners.",
             html! { <ExamLink /> },
         ),
         section(
             "Create a task",
-            "Break a cluster in the sandbox, then choose \"Create task\" to turn it into an exercise.",
+            "Break a cluster in the sandbox, then choose \"Create task\" to turn the broken cluster into an exercise.",
             way("#/sandbox?preset=three-hsms", "Open the sandbox"),
         ),
         section(
@@ -43,7 +44,7 @@ pub fn Overview() -> Html {
         ),
         section(
             "Look up drill answers",
-            "See what's wrong with the cluster in any numbered drill.",
+            "Enter a drill's number to see what's wrong with its cluster.",
             way(&hash("answers"), "View answer key"),
         ),
     ];
@@ -87,8 +88,8 @@ fn ExamLink() -> Html {
     let address = LabAddress::lesson(&id).ok_or_else(|| "Enter a valid drill number.".to_owned());
     let link = address.and_then(|address| Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash()));
     let is_local = link.as_ref().is_ok_and(|link| !link.starts_with("http"));
-    let local = "This link points to a file on your computer. Have learners open their own copy of HSM Dojo and \
-        append the last part of this link (from the # onward) to its URL.";
+    let local = "This link points to a file on your computer. Ask learners to open their own copy of HSM Dojo, then \
+        add the last part of this link (starting with the #) to the end of the URL in their browser.";
     html! {
         <div class="form">
             { choice }

@@ -69,7 +69,8 @@ pub fn search_words(handle: &LabHandle, search: &Option<Search>) -> String {
     let Some(Search { text, skip, .. }) = search else { return String::new() };
     match handle.terminal().history().find(text, *skip) {
         _ if text.is_empty() => {
-            "Type part of a previous command. Press Ctrl-R for an older match, Enter to use it, or Esc to cancel."
+            "Type part of a previous command. Press Ctrl-R for an older match, Enter to use the current match, or Esc \
+             to cancel."
                 .into()
         }
         Some(line) => format!("History match: {line}"),

@@ -122,8 +122,8 @@ fn on_copy(event: Event) {
 /// Returns what is shown in place of output that was dropped.
 fn dropped_sentence() -> String {
     format!(
-        "Older output was discarded. The terminal keeps up to {SCREEN_LINES} lines, and restores up to {SAVED_LINES} \
-         lines when you reload the page."
+        "Older output was discarded. The terminal keeps the last {SCREEN_LINES} lines of output. If you reload the \
+         page, it keeps at most the last {SAVED_LINES}."
     )
 }
 
