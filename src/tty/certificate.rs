@@ -94,11 +94,11 @@ pub(super) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
         }
         Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
             Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
-                format!("Only the first certificate in {path} is used, and its subject is {subject}")
+                format!("{path} contains several certificates, but only the first one (subject: {subject}) is used")
             }
             Some(subject) if subject == own => format!(
-                "{path} has the right subject, but it's a different \
-                certificate"
+                "The certificate in {path} has the same subject as the cluster's CA certificate, but it's a different \
+                 certificate"
             ),
             Some(subject) => format!("{path} contains a certificate for {subject}"),
             None => format!("{path} {NO_CERTIFICATE}"),

@@ -21,28 +21,53 @@ use crate::{
 
 /// The facts that need no terminal, as they are written, with what each means.
 pub(super) const FORMS: &[(&str, &str)] = &[
-    ("state STATE", "The cluster is in STATE: UNINITIALIZED, INITIALIZED, or ACTIVE"),
-    ("user NAME [type TYPE] [on WHERE]", "The user exists. TYPE is admin, crypto-user, PRECO, CO, PCO, CU, or AU"),
-    ("no-other-users NAME...", "The HSMs have no users other than the named users and the appliance user"),
+    ("state STATE", "The cluster's state is STATE, which can be UNINITIALIZED, INITIALIZED, or ACTIVE"),
+    (
+        "user NAME [type TYPE] [on WHERE]",
+        "A user named NAME exists. TYPE can be admin, crypto-user, PRECO, CO, \
+         PCO, CU, or AU",
+    ),
+    ("no-other-users NAME...", "The HSMs have no users except the ones you list and the built-in appliance user"),
     ("officers NUMBER [on WHERE]", "There are at least NUMBER crypto officers who aren't locked out"),
     ("password NAME is PASSWORD [on WHERE]", "The user's password is PASSWORD"),
     ("locked NAME [on WHERE]", "The user is locked out"),
     ("failures NAME least NUMBER [on WHERE]", "The user has at least NUMBER failed login attempts"),
-    ("servers-agree WHAT [name NAME]", "All HSMs have the same WHAT: 'users', 'ids', or 'passwords'"),
-    ("key-registered NAME for USE [on WHERE]", "The user has registered a key. USE is 'quorum' or 'login'"),
-    ("key NAME=VALUE,... [on WHERE]", "A key exists with the specified attributes, owner, shared user, or quorum"),
-    ("m-value SERVICE is NUMBER [on WHERE]", "Quorum service SERVICE (3 or 4) requires NUMBER approvals"),
-    ("enough-approvers", "Every quorum can be met by the crypto officers who have registered keys"),
+    (
+        "servers-agree WHAT [name NAME]",
+        "The HSMs are in sync. WHAT selects what to compare: 'users', 'ids' (user \
+         IDs), or 'passwords'. Specify NAME to compare only that user",
+    ),
+    (
+        "key-registered NAME for USE [on WHERE]",
+        "The user has registered a public key. USE is 'quorum' for quorum \
+         authentication or 'login' for two-factor authentication",
+    ),
+    (
+        "key NAME=VALUE,... [on WHERE]",
+        "A key matches every NAME=VALUE pair. NAME is a key attribute (such as \
+         'label'), 'owner', 'shared' (a user the key is shared with), or 'quorum' (the number of approvals \
+         needed to use the key)",
+    ),
+    (
+        "m-value SERVICE is NUMBER [on WHERE]",
+        "Operations in SERVICE require NUMBER quorum approvals. SERVICE is 3 \
+         for user management or 4 for quorum settings",
+    ),
+    (
+        "enough-approvers",
+        "Enough crypto officers have registered signing keys to approve every operation that \
+         requires a quorum",
+    ),
     ("officer-logged-in [on WHERE]", "A crypto officer is logged in"),
     ("healthy", "No HSM has a fault"),
     ("configured", "The CMU configuration lists all of the cluster's HSMs and no others"),
     (
         "cli-configured",
-        "The CloudHSM CLI configuration lists an HSM and points to the correct .crt file in the etc \
-        directory",
+        "The CloudHSM CLI configuration lists one of the cluster's HSMs and points to a .crt file in the 'etc' \
+         directory that contains the cluster's CA certificate",
     ),
-    ("certificate-right", "customerCA.crt is the cluster's trust anchor"),
-    ("all-simulated", "HSM Dojo simulates every command and option used so far"),
+    ("certificate-right", "The client's customerCA.crt file contains the CA certificate that the cluster trusts"),
+    ("all-simulated", "Every command and option used so far in this environment is one that HSM Dojo simulates"),
 ];
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];

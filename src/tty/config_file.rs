@@ -107,13 +107,13 @@ impl ConfigFile {
         }
         let text = String::from_utf8_lossy(&bytes);
         if let Some(why) = self.error(&text) {
-            return Some(format!("{found} {place} isn't a valid configuration file: {why}."));
+            return Some(format!("The file {found} {place} isn't a valid configuration file: {why}."));
         }
         let hosts = self.hosts(&text);
         let servers = cloudhsm_cli::Config::read(&text).ok().and_then(|config| config.servers().ok());
         if servers.is_some_and(|(servers, _)| servers.iter().all(|server| server.port != SDK_PORT)) {
-            let wanted = format!("an enabled server on port {SDK_PORT} in a cluster of type hsm1 or hsm2m");
-            return Some(format!("{found} {place} must list {wanted}."));
+            let wanted = format!("a cluster of type hsm1 or hsm2m that has an enabled server on port {SDK_PORT}");
+            return Some(format!("The configuration file {found} {place} must list {wanted}."));
         }
         let port = if self.tool == Tool::Cmu { PORT } else { SDK_PORT };
         if hosts.iter().any(|host| world.cluster.at(host).is_some()) && !world.cluster.admits(port) {
@@ -127,6 +127,9 @@ impl ConfigFile {
         let unknown = unknown.first().filter(|_| self.tool == Tool::Cmu || known.is_empty())?;
         let known: Vec<&str> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
         let available = lookup::available_hsms(&known);
-        Some(format!("{found} {place} lists {unknown}, but there's no HSM at that IP address. {available}"))
+        Some(format!(
+            "The configuration file {found} {place} lists {unknown}, but there's no HSM at that IP \
+             address. {available}"
+        ))
     }
 }

@@ -21,9 +21,9 @@ use crate::{
     lab::{Effect, FIRST_TERMINAL},
 };
 
-const IN_THE_WAY: &str = "\
-    the tools read this configuration file, but HSM Dojo didn't create it and won't overwrite it. Nothing was \
-    changed. Run 'hsm-dojo install' to give the lab its own configuration directory";
+const IN_THE_WAY: &str = "can't update this configuration file. The simulated tools read it, but HSM Dojo won't \
+     overwrite a file that it didn't create. Nothing was changed. Run 'hsm-dojo install' to give the lab its own \
+     configuration directory";
 
 /// Runs one of them with its arguments and returns its exit status.
 pub(super) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {

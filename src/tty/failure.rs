@@ -143,9 +143,9 @@ impl fmt::Display for StateError {
             Self::TooLarge => write!(f, "this file is too large to be an HSM Dojo state file. {KEPT}"),
             Self::WouldBeTooLarge => write!(
                 f,
-                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} Deleted \
-                 backups free their space after seven days of simulated time. To start over, run 'hsm-dojo init \
-                 --force'.",
+                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} If you delete \
+                 cluster backups, their space is freed after seven days of simulated time. To start over, run \
+                 'hsm-dojo init --force'.",
                 super::state_file::BYTES_MAX >> 30
             ),
             Self::WouldBeTooDeep => {
@@ -174,8 +174,8 @@ impl fmt::Display for StateError {
             ),
             Self::OwnersOnly => write!(
                 f,
-                "only the owner can update this file because its directory has the sticky bit set, like /tmp. To \
-                 share a state file, put it in a directory without the sticky bit."
+                "only this file's owner can update it, because it's in a directory that has the sticky bit set (as \
+                 /tmp does). To share a state file, put it in a directory without the sticky bit."
             ),
             Self::Emptied => write!(
                 f,
@@ -200,9 +200,9 @@ impl fmt::Display for StateError {
             Self::OtherLab(what) => {
                 write!(
                     f,
-                    "this file contains {what}, which doesn't match your options. To keep using it, omit --lesson, \
-                     --preset, --seed, and --host, and unset HSM_DOJO_PRESET and HSM_DOJO_SEED. Otherwise, specify a \
-                     different file."
+                    "this state file contains {what}, which doesn't match the options you specified. To keep using \
+                     the file, omit --lesson, --preset, --seed, and --host, and unset HSM_DOJO_PRESET and \
+                     HSM_DOJO_SEED. Otherwise, specify a different file."
                 )
             }
             Self::System(doing, error) => match error.kind() {

@@ -30,11 +30,15 @@ pub(super) const CHANGES: &[(&str, &str)] = &[
     ("unreachable", "Stop the HSM from responding"),
     (
         "drops [done] [COMMAND [USER]]",
-        "Drop the connection during the next operation. With 'done', the operation \
-        completes first",
+        "Drop the connection during the HSM's next operation. If you add 'done', the HSM completes the operation \
+         before the connection drops",
     ),
-    ("fails [COMMAND [USER]] TIMES ERROR", "Reject the next TIMES operations with ERROR (an error ID or code)"),
-    ("login TYPE NAME", "Log a user in from another session"),
+    (
+        "fails [COMMAND [USER]] TIMES ERROR",
+        "Make the HSM reject operations. TIMES is the number of operations to \
+         reject, and ERROR is the ID or code of the error to return, such as 'user-exists'",
+    ),
+    ("login TYPE NAME", "Simulate a login from another session by the user with this type and name"),
     ("logout", "Log out the user who is logged in from another session"),
     ("remove", "Remove the HSM from the cluster"),
 ];
@@ -172,14 +176,17 @@ pub(super) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
 /// Describes the valid arguments.
 fn forms() -> String {
     let changes: Vec<_> = CHANGES.iter().map(|(words, _)| *words).collect();
-    format!("Use 'add', or an HSM's IP address followed by one of these: {}", changes.join(", "))
+    format!("Specify either 'add' or an HSM's IP address followed by one of these changes: {}", changes.join(", "))
 }
 
 /// Parses one fault of a line. An error names the first wrong word, or the line.
 fn parse_fault(fault: &str, words: &[&str]) -> Result<Fault, String> {
     Fault::find(fault).ok_or_else(|| match fault.split(' ').collect::<Vec<_>>().as_slice() {
         ["fails", .., times, _] if Fault::times(times).is_none() => {
-            format!("{times:?} isn't a valid count. Use 1 or more, as in 'fails createUser 1 user-exists'.")
+            format!(
+                "{times:?} isn't a valid count. Specify how many operations should fail (1 or more), as in \
+                 'fails createUser 1 user-exists'."
+            )
         }
         ["fails", .., _, error] if HsmError::named(error).is_none() => {
             let named = |error: &HsmError| Some(format!("{} ({})", error.id(), error.code()?));
@@ -253,9 +260,9 @@ mod tests {
             (&["10.0.2.9"][..], "healthy, slow, unreachable"),
             (&["10.0.2.9", "Slow"], "drops [done] [COMMAND [USER]], fails [COMMAND [USER]] TIMES ERROR"),
             (&["10.0.2.9", "slow", "now"], "\"10.0.2.9 slow now\""),
-            (&["add", "me"], "Use 'add'"),
+            (&["add", "me"], "Specify either 'add'"),
             (&["10.0.2.9", "fails", "0", "163"], "\"0\" isn't a valid count"),
-            (&["10.0.2.9", "fails", "4294967296", "163"], "Use 1 or more"),
+            (&["10.0.2.9", "fails", "4294967296", "163"], "(1 or more)"),
             (&["10.0.2.9", "fails", "+3", "163"], "\"+3\" isn't a valid count"),
             (&["10.0.2.9", "fails", "1", "x"], "login-failure (163), user-missing (206)"),
             (&["10.0.2.9", "fails", "1", "connection-lost"], "unknown error"),

@@ -58,7 +58,7 @@ pub(super) fn init(request: Request) -> Result<i32, Failure> {
     }
     lock.replace(&state)?;
     let cluster = match state.world().cluster.id() {
-        "" => "It doesn't have a cluster yet".to_owned(),
+        "" => "The environment doesn't have a cluster yet".to_owned(),
         id => format!("The cluster ID is {id}"),
     };
     screen::say(&format!("Created {} in {}. {cluster}.", described(&state), path.display()));
@@ -94,7 +94,10 @@ pub(super) fn install(request: Request) -> Result<i32, Failure> {
     match client_folder(installation, &settings, &file, state.as_ref()) {
         Ok(None) => {}
         Ok(Some(client)) => {
-            screen::say(&format!("Their configuration files and certificates are in {}.", client.path().display()));
+            screen::say(&format!(
+                "The tools' configuration files and certificates are in {}.",
+                client.path().display()
+            ));
             name_foreign(&client);
         }
         // The tools work without a folder, too.

@@ -106,7 +106,7 @@ impl Installation {
         let text = fs::read_to_string(path).map_err(|error| failure(path, &error.to_string()))?;
         let saved: Saved = saved::read(&text).map_err(|error| failure(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
-            return Err(failure(path, "this version of HSM Dojo doesn't recognize this settings file"));
+            return Err(failure(path, "this settings file isn't in a format that this version of HSM Dojo recognizes"));
         }
         let settings = saved.settings;
         Ok(Self { state: settings.state.map(|state| folder_of(path).join(state)), file: path.to_owned(), ..settings })

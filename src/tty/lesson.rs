@@ -20,7 +20,7 @@ use crate::{
 pub(super) const FORMS: &[(&str, &str)] = &[
     ("check FILE...", "Validate lesson files and run their tests"),
     ("template", "Print a starter lesson"),
-    ("schema", "Print the JSON Schema for lesson files, for use in an editor"),
+    ("schema", "Print the JSON Schema for lesson files, which a text editor can use to validate them"),
     ("answers DRILL...", "Print the answer key for a drill, such as drill-medium-4711"),
 ];
 

@@ -162,14 +162,15 @@ pub(super) const FLAGS: [Flag; 20] = [
         "lesson",
         Value::Word("ID", lookup::lessons),
         SHELL,
-        "Start a lesson. Lessons begin on the simulated local computer",
+        "Start a lesson. Lessons begin on a simulated local computer instead of the client instance",
     ),
     flag(
         "drill",
         Value::OptionalWord("LEVEL", lookup::levels),
         SHELL,
         "Troubleshoot a broken cluster. LEVEL is easy (default), medium, hard, coverage, or quorum. You get a \
-         different drill each time. To repeat one, use --lesson drill-LEVEL-NUMBER",
+         different drill each time. To repeat a specific drill, pass its level and number to --lesson, as in --lesson \
+         drill-medium-4711",
     ),
     flag(
         "preset",
@@ -188,8 +189,8 @@ pub(super) const FLAGS: [Flag; 20] = [
         "seed",
         Value::Number,
         Takers::Every,
-        "Make a new environment reproducible. The same seed generates the same random values, and the simulated \
-         clock doesn't advance between commands",
+        "Make a new environment reproducible. Environments with the same seed get the same random values. Setting a \
+         seed also stops the simulated clock from advancing between commands",
     ),
     flag(
         "state",
@@ -217,7 +218,13 @@ pub(super) const FLAGS: [Flag; 20] = [
     ),
     flag("list", Value::None, SHELL, "List the available lessons and presets"),
     flag("json", Value::None, LISTS, "Print one JSON object per line"),
-    flag("csv", Value::None, Takers::Only(&[Some(Subcommand::Verify)]), "Print CSV with one row per attempt"),
+    flag(
+        "csv",
+        Value::None,
+        Takers::Only(&[Some(Subcommand::Verify)]),
+        "Print the results as CSV, with one row \
+         for each attempt at a lesson or drill",
+    ),
     flag(
         "generate",
         Value::Word("FORMAT", texts),
@@ -391,7 +398,7 @@ impl Subcommand {
             Self::Check => "Check that a state file meets the specified conditions",
             Self::Certificate => "Print the CA certificate that the cluster trusts",
             Self::Verify => "Verify the result files that learners submit",
-            Self::Lesson => "Test custom lessons, or print a template or drill answers",
+            Self::Lesson => "Test custom lessons, or print a lesson template or drill answers",
         }
     }
 

@@ -40,12 +40,20 @@ pub(super) const COMMANDS: &[(&str, &str)] = &[
     (":step", "Show the current step again"),
     (":steps", "List the lesson's steps"),
     (":done", "Check the current step and see what's still missing"),
-    (":sheet", "Show the lesson introduction or a drill's handoff sheet"),
-    (":hint", "Get a hint (repeat for a more specific one)"),
+    (
+        ":sheet",
+        "Show the introduction again. In a drill, this includes the handoff sheet that describes what the \
+         cluster should look like",
+    ),
+    (":hint", "Get a hint. Run it again for a more specific hint"),
     (":skip", "Skip the current step if it's optional"),
     (":connect", "Connect to the client instance automatically"),
     (":terminal", "Switch terminals, opening a second one if needed"),
-    (":audit", "Show the audit logs. Use ':audit TEXT' to filter them or ':audit full' to show every field"),
+    (
+        ":audit",
+        "Show the HSM audit logs. Use ':audit TEXT' to show only the records with TEXT in the opcode, \
+         response, or username, or ':audit full' to show every field of each record",
+    ),
     (":undo", "Undo the last command"),
     (":redo", "Redo the last command you undid"),
     (

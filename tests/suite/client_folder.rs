@@ -174,7 +174,7 @@ fn a_broken_edit_is_named_and_not_replaced() {
     }
     for (right, wrong) in [("hsm1", "hsm2m.medium"), ("2223", "2224"), ("true", "false")] {
         native.put("etc/cloudhsm-cli.cfg", text.replace(right, wrong));
-        assert!(refused(&native, ACTIVATE).contains("must list an enabled server on port 2223"), "{wrong}");
+        assert!(refused(&native, ACTIVATE).contains("has an enabled server on port 2223"), "{wrong}");
     }
     native.ok(&format!("rm etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.12; {ACTIVATE}"));
 }

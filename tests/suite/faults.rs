@@ -479,7 +479,7 @@ fn fault_takes_the_same_arguments_on_the_command_line_and_in_the_shell() {
                 hsm-dojo: 10.0.2.9   healthy\nhsm-dojo: 10.0.3.11  unreachable\nhsm-dojo: 10.0.1.12  healthy\n\
                 hsm-dojo: Undone: 10.0.3.11 is unreachable\n\
                 hsm-dojo: 10.0.2.9   healthy\nhsm-dojo: 10.0.3.11  healthy\nhsm-dojo: 10.0.1.12  healthy\n\
-                hsm-dojo: unrecognized fault \"10.0.3.11 lame\". Use 'add', or";
+                hsm-dojo: unrecognized fault \"10.0.3.11 lame\". Specify either 'add' or";
     assert!(first.words.contains(said), "{}", first.words);
     assert!(first.out.contains(":faulty: command not found"), "{}", first.out);
     assert_eq!(fault(&native, &["lab", SECOND, "fails", "1", "163"]).status, Some(0));
@@ -501,7 +501,7 @@ fn wrong_arguments_are_explained_and_leave_the_file_unchanged() {
         (&["world", SECOND], 2, "healthy, slow, unreachable, drops [done]"),
         (&["world", SECOND, "fails", "1", "42"], 2, "login-failure (163)"),
         (&["world", SECOND, "fails", "createuser", "1", "163"], 2, "Supported commands: loginHSM"),
-        (&["world", SECOND, "slow; x"], 2, "Use 'add', or an HSM's IP address"),
+        (&["world", SECOND, "slow; x"], 2, "Specify either 'add' or an HSM's IP address"),
         (&["world", SECOND, "login", "CU", "bob"], 2, "CU bob can't log in to 10.0.3.11"),
         (&["foreign", SECOND, "slow"], 1, "an HSM Dojo state file"),
         (&["missing", SECOND, "slow"], 1, "this file doesn't exist or is empty"),

@@ -239,8 +239,8 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
     assert_eq!((failed.out.as_str(), failed.status), ("", Some(1)));
     assert_eq!(
         failed.words,
-        "Failed to initialize hsm1 context\nhsm-dojo: /opt/cloudhsm/etc/cloudhsm-cli.cfg in the lab lists \
-         10.0.9.9, but there's no HSM at that IP address. The cluster's only HSM is at 10.0.1.12.\n"
+        "Failed to initialize hsm1 context\nhsm-dojo: The configuration file /opt/cloudhsm/etc/cloudhsm-cli.cfg in \
+         the lab lists 10.0.9.9, but there's no HSM at that IP address. The cluster's only HSM is at 10.0.1.12.\n"
     );
     configure(&["-a", "10.0.9.9", "10.0.1.12"]);
     assert_eq!(users(&native, "role").len(), 2);

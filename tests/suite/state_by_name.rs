@@ -146,8 +146,7 @@ fn an_installation_replaces_nothing_and_a_damaged_one_is_reported() {
         (r#"{"program":"hsm-dojo","kind":"installation","format":2,"settings":{}}"#, "hsm-dojo.json"),
         (
             r#"{"program":"hsm-dojo","kind":"world","format":1,"settings":{"state":"world"}}"#,
-            "doesn't recognize \
-            this settings file",
+            "this settings file isn't in a format",
         ),
     ] {
         native.put("bin/hsm-dojo.json", text);
@@ -431,8 +430,8 @@ fn a_configuration_shapes_a_new_world_and_no_other() {
     assert_eq!(other.status, Some(1));
     assert_eq!(
         other.words,
-        "hsm-dojo: other.cfg on this computer lists 198.51.100.7, but there's no HSM at that IP address. The \
-         cluster's HSMs are at 192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4.\n"
+        "hsm-dojo: The configuration file other.cfg on this computer lists 198.51.100.7, but there's no HSM at that \
+         IP address. The cluster's HSMs are at 192.0.2.1, 192.0.2.2, 192.0.2.3, 192.0.2.4.\n"
     );
     assert_eq!(native.world().cluster.nodes().len(), 4);
     let reset = run(native.dojo(&["--state", "world"]), ":reset\n:fault\n");

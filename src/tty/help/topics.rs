@@ -30,9 +30,9 @@ pub(super) fn shell() -> Page {
 pub(super) fn shell_description() -> Page {
     vec![
         Block::text(format!(
-            "HSM Dojo is {SUMMARY}. Without a command, hsm-dojo opens a shell on the simulated client instance. It \
-             uses the 'activation' preset unless you choose another. Use --lesson to take a lesson, or --drill to \
-             troubleshoot a broken cluster."
+            "HSM Dojo is {SUMMARY}. If you run hsm-dojo without a command, it opens a shell on a simulated CloudHSM \
+             client instance. The shell starts in the 'activation' scenario unless you choose another scenario with \
+             --preset. Use --lesson to take a lesson, or --drill to troubleshoot a broken cluster."
         )),
         Block::text(
             "Use made-up passwords only. Never enter a real password in HSM Dojo, and never reuse a practice \
@@ -76,22 +76,26 @@ pub(super) fn environment() -> Page {
         Block::Heading("Simulator variables"),
         Block::table([
             ("HSM_DOJO_STATE", "Path to the state file"),
-            ("HSM_DOJO_PRESET", "Preset for a new environment (default: activation)"),
+            ("HSM_DOJO_PRESET", "Preset scenario for a new environment (default: activation)"),
             ("HSM_DOJO_SEED", "Same as --seed"),
             ("HSM_DOJO_STRICT", "Any value other than 0 has the same effect as --strict"),
             (
                 "HSM_DOJO_SPEED",
-                "Wait out simulated delays instead of skipping them. A value of 1 is the same as --real-time, and 10 \
-                 is ten times as fast",
+                "Wait for simulated delays instead of skipping them. The value sets the speed: 1 is the same as \
+                 --real-time, and 10 is ten times as fast",
             ),
-            ("VISUAL, EDITOR", "Editor for files in the simulated shell (default: vi)"),
+            ("VISUAL, EDITOR", "The text editor that opens when you edit a file in the simulated shell (default: vi)"),
         ]),
         Block::Heading("Tool variables"),
         Block::table([
-            ("CLOUDHSM_ROLE, CLOUDHSM_PIN", "Credentials for a single CloudHSM CLI command"),
+            ("CLOUDHSM_ROLE, CLOUDHSM_PIN", "Login credentials for running CloudHSM CLI commands non-interactively"),
             ("AWS_REGION, AWS_DEFAULT_REGION", "Region for the simulated AWS CLI"),
             ("AWS_DEFAULT_OUTPUT", "Output format for the simulated AWS CLI"),
-            ("AWS_PROFILE", "AWS CLI profile. Ignored unless the profile exists in the state file"),
+            (
+                "AWS_PROFILE",
+                "Profile for the simulated AWS CLI. This variable is ignored unless the profile \
+                 exists in the state file",
+            ),
         ]),
     ]
 }
@@ -99,20 +103,26 @@ pub(super) fn environment() -> Page {
 pub(super) fn exit_status() -> Page {
     vec![
         Block::text(
-            "The simulated tools and shell use the same exit statuses as the real ones. HSM Dojo adds the following:",
+            "The simulated tools and shell use the same exit statuses as the real ones. HSM Dojo also has these exit \
+             statuses of its own:",
         ),
         Block::table([
             (
                 "1",
-                "A state file or the terminal can't be used, input is over a size limit, a 'check' condition is \
-                 false, a result fails verification, or a lesson has errors",
+                "One of the following occurred: HSM Dojo couldn't use the state file or the terminal, the input \
+                 exceeded a size limit, 'check' found a false condition, a result file failed verification, or a \
+                 lesson file has errors",
             ),
             ("2", "An argument or environment variable is invalid"),
-            ("3", "'verify' found no problems, but this version of HSM Dojo can't replay one of the results"),
+            (
+                "3",
+                "The 'verify' command found no problems, but it couldn't fully check one of the result files \
+                 because this version of HSM Dojo can't replay it",
+            ),
             (
                 "69",
-                "A command isn't simulated (in strict mode), or hsm-dojo was run through a link named after a tool \
-                 that it doesn't simulate",
+                "You used --strict and ran a command that HSM Dojo doesn't simulate, or you ran hsm-dojo through a \
+                 link named after a tool that it doesn't simulate",
             ),
             ("128+N", "The process was terminated by signal N. Status 141 means that the output pipe was closed"),
         ]),
@@ -126,15 +136,15 @@ pub(super) fn exit_status() -> Page {
 pub(super) fn files() -> Page {
     vec![
         Block::text(
-            "FILE is the state file you specify. DIR is the directory you pass to 'hsm-dojo install'. That command \
-             also creates the 'etc' directory.",
+            "In the following list, FILE is the state file you specify, DIR is the directory you pass to 'hsm-dojo \
+             install', and 'etc' is the configuration directory that 'hsm-dojo install' creates.",
         ),
         Block::table([
             ("FILE", "The saved environment"),
             ("FILE.lock", "The lock that a process acquires before changing the state file"),
             ("DIR/hsm-dojo.json", "Settings for the installed tools"),
-            ("etc/cloudhsm-cli.cfg", "CloudHSM CLI configuration, written by configure-cli"),
-            ("etc/cloudhsm_mgmt_util.cfg", "CMU configuration, written by configure"),
+            ("etc/cloudhsm-cli.cfg", "The CloudHSM CLI configuration file, written by the 'configure-cli' tool"),
+            ("etc/cloudhsm_mgmt_util.cfg", "The CMU configuration file, written by the 'configure' tool"),
             ("etc/customerCA.crt", "The CA certificate that the tools use to verify the cluster"),
         ]),
     ]
