@@ -108,13 +108,14 @@ impl Preset {
             Self::Single => "An active cluster with one HSM. Crypto officer: admin (password co12345).",
             Self::ThreeHsms => "An active cluster with three HSMs. Crypto officer: admin (password co12345).",
             Self::OutOfSync => {
-                "Three HSMs whose users are out of sync. Find the differences. Crypto officers: admin (password \
-                 co12345) and example_officer (password1). Crypto user: example_user (password1)."
+                "A cluster of three HSMs whose users are out of sync. Find out how the HSMs differ. Crypto officers: \
+                 admin (password co12345) and example_officer. Crypto user: example_user. The password for both \
+                 example users is password1."
             }
             Self::Quorum => {
                 "Two HSMs and six crypto officers for practicing quorum authentication. No quorum is set up yet. \
-                 Primary crypto officer (PCO): admin (password co12345). Crypto officers: officer1 (password1) through \
-                 officer5 (password5)."
+                 Primary crypto officer (PCO): admin (password co12345). Crypto officers: officer1 through officer5, \
+                 whose passwords are password1 through password5."
             }
             Self::OldCluster => {
                 "An active cluster created before February 2018, with one HSM at 10.0.2.9. The admin user (password \
@@ -128,20 +129,22 @@ impl Preset {
                  the client with the HSM's IP address and customerCA.crt. That certificate is in your home directory."
             }
             Self::EmptyAccount => {
-                "A present-day AWS account with no cluster. Create one with the AWS CLI, then activate it with \
-                 CloudHSM CLI."
+                "An AWS account with no cluster, simulating AWS as it is today. Create a cluster with the AWS CLI, \
+                 then activate it with CloudHSM CLI."
             }
             Self::EmptyAccount2023 => {
-                "An AWS account in May 2023 with no cluster. Create one with the AWS CLI, then activate it with either \
-                 CloudHSM Management Utility (CMU) or CloudHSM CLI."
+                "An AWS account with no cluster, simulating AWS as of May 2023. Create a cluster with the AWS CLI, \
+                 then activate it with either CloudHSM Management Utility (CMU) or CloudHSM CLI."
             }
             Self::Keys => {
                 "Two HSMs with sample keys that you can explore with CMU, key_mgmt_util, and CloudHSM CLI. Crypto \
-                 officer: admin (password co12345). Crypto users: alice, bob, and carol (password1 for all three)."
+                 officer: admin (password co12345). Crypto users: alice, bob, and carol. Each crypto user's password \
+                 is password1."
             }
             Self::ActiveCluster => {
-                "An AWS account in 2026 with two active hsm2m.medium HSMs and no keys yet. Crypto officer: admin \
-                 (password co12345). Crypto users: alice, bob, and carol (password1 for all three)."
+                "An AWS account with an active cluster of two hsm2m.medium HSMs and no keys yet, simulating AWS as of \
+                 2026. Crypto officer: admin (password co12345). Crypto users: alice, bob, and carol. Each crypto \
+                 user's password is password1."
             }
         }
     }

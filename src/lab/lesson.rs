@@ -201,7 +201,8 @@ impl Lab {
         if self.lesson.is_none() && console.events().iter().any(|event| event.field("reason") == Some("bad-user-name"))
         {
             console.notice(
-                "Usernames must be 1 to 31 letters, digits, or underscores. Hyphens and periods aren't allowed.",
+                "Usernames must be 1 to 31 characters long and contain only letters, digits, or underscores. Hyphens \
+                 and periods aren't allowed.",
             );
         }
         if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {

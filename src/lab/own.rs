@@ -87,13 +87,13 @@ impl TryFrom<Value> for Own {
         let text = saved::write(&sorted);
         if text.len() > BYTES_MAX {
             return Err(format!(
-                "the exercise is {} KB, and the limit is {} KB",
+                "the exercise is too large: its size is {} KB, and the limit is {} KB",
                 text.len() / 1_000,
                 BYTES_MAX / 1_000
             ));
         }
         if depth(&tree) > DEPTH_MAX {
-            return Err("the goals are nested too deeply".to_owned());
+            return Err("the exercise's goal conditions are nested too deeply".to_owned());
         }
         let Saved { mut lesson, mut state, faults, .. } = saved::read_tree(&tree).map_err(|error| error.to_string())?;
         let (preset, flavour) = check(&lesson)?;

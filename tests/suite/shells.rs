@@ -165,8 +165,8 @@ fn what_is_not_here_is_named_with_what_is() {
     for (line, notice) in [
         ("ls --help", "HSM Dojo doesn't simulate ls --help. Nothing was run."),
         ("ls -li", "HSM Dojo doesn't simulate ls -i. Nothing was run."),
-        ("ssh ec2-user@10.0.0.10", "ssh is only available on your local computer, and you're on the client instance."),
-        ("sudo ssh 10.0.0.10", "ssh is only available on your local computer, and you're on the client instance."),
+        ("ssh ec2-user@10.0.0.10", "ssh is only available on your local computer, but you're currently on the"),
+        ("sudo ssh 10.0.0.10", "ssh is only available on your local computer, but you're currently on the"),
         ("scp x y", "HSM Dojo doesn't simulate the scp command. Nothing was run. Available commands: ., :, [, alias, "),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);

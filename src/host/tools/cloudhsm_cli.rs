@@ -42,8 +42,8 @@ impl Run for Cli {
         turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
         if era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown") {
             console.notice(
-                "This output shows the values for an hsm1.medium HSM. HSM Dojo doesn't have the values for \
-                 hsm2m.medium.",
+                "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo doesn't have those \
+                 details for hsm2m.medium.",
             );
         }
         context.pass_on(console);

@@ -260,6 +260,6 @@ fn a_notice_names_the_option_that_was_typed() {
         ),
     ] {
         assert_eq!(shell.answer(&format!("aws {line}")).1, 127, "{line}");
-        assert_eq!(shell.0.notices.pop().unwrap(), format!("HSM Dojo doesn't simulate {what}. Nothing was sent."));
+        assert_eq!(shell.0.notices.pop().unwrap(), format!("HSM Dojo doesn't simulate {what}. No request was sent."));
     }
 }

@@ -149,7 +149,7 @@ fn ed25519_names_its_limit() {
     shell.put_text("message", &"x".repeat(16_001));
     shell.error("crypto sign ed25519 --key-filter attr.label=s --data-path message");
     let notice = shell.0.notices.last().unwrap();
-    assert!(notice.starts_with("message is 16001 bytes, but ed25519 accepts at most 16000 bytes."), "{notice}");
+    assert!(notice.starts_with("message is 16001 bytes, but the ed25519 mechanism accepts at most 16000 "), "{notice}");
 }
 
 #[test]

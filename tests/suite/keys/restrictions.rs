@@ -111,6 +111,6 @@ fn a_key_reference_file_comes_with_a_warning() {
         shell.data(&format!("key generate-file --encoding {encoding} --path key.pem --filter attr.label=statements"));
         let notices = std::mem::take(&mut shell.0.notices);
         assert_eq!(notices.len(), 1);
-        assert!(notices[0].starts_with("key.pem only refers to the key in the HSM"), "{notices:?}");
+        assert!(notices[0].starts_with("key.pem contains a reference to the key in the HSM"), "{notices:?}");
     }
 }

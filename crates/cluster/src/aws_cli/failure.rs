@@ -97,7 +97,7 @@ impl Failure {
         };
         match self {
             Self::NotSimulated(what) => {
-                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what}. Nothing was sent."));
+                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what}. No request was sent."));
             }
             Self::NotSimulatedInQuery(what) => context.console.not_simulated(format!(
                 "{SIMULATOR} doesn't simulate {what}. The operation ran, but its response isn't shown."

@@ -47,8 +47,8 @@ pub fn other_cluster(id: &str, cluster: &Cluster) -> Option<String> {
     let own = cluster.id();
     (id != own).then(|| {
         format!(
-            "This lab has only one cluster, {own}, so nothing was sent to {id}. To add a second cluster, run 'aws \
-             cloudhsmv2 create-cluster'."
+            "This lab has only one cluster, {own}, so the command wasn't sent to {id}. To add a second cluster, run \
+             'aws cloudhsmv2 create-cluster'."
         )
     })
 }

@@ -323,7 +323,8 @@ impl ProgramContext<'_> {
                 if self.pipes.is_full(*pipe) && !self.broken_pipe {
                     let limit = super::streams::PIPE_MAX >> 20;
                     self.console.notice(format!(
-                        "{SIMULATOR} stopped a program because its unread output exceeded the limit of {limit} MiB."
+                        "{SIMULATOR} stopped a program because more than {limit} MiB of its output was waiting to be \
+                         read from a pipe."
                     ));
                 }
                 self.broken_pipe |= !self.pipes.write(*pipe, bytes);
@@ -398,8 +399,8 @@ impl ProgramContext<'_> {
     /// Says that only the learner's own computer has this program. Returns the exit status.
     pub fn report_other_machine(&mut self, name: &str) -> i32 {
         self.console.not_simulated(format!(
-            "In {SIMULATOR}, {name} is only available on your local computer, and you're on the client instance. \
-             Nothing was run."
+            "In {SIMULATOR}, {name} is only available on your local computer, but you're currently on the client \
+             instance. Nothing was run."
         ));
         self.refuse(name, "not-yet");
         127

@@ -72,7 +72,7 @@ impl<const KIND: char> Editor<KIND> {
         self.path = context.files().style().display(&path);
         let problem = match context.read(file) {
             Ok(bytes) if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => None,
-            Ok(_) => Some("It isn't a text file.".to_owned()),
+            Ok(_) => Some("The editor can only open text files.".to_owned()),
             Err(FileError::Missing) => None,
             Err(error) => Some(format!("{}.", wording::linux(error))),
         };

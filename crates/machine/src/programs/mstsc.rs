@@ -29,8 +29,8 @@ impl Run for Mstsc {
             }
             Some(_) => "Remote Desktop can't find that computer. Check the address and try again.",
             None => {
-                "On a real machine, Remote Desktop would ask which computer to connect to. Here, put the address in \
-                 the command: mstsc /v:ADDRESS"
+                "On a real machine, Remote Desktop would ask which computer to connect to. In HSM Dojo, include the \
+                 computer's address in the command: mstsc /v:ADDRESS"
             }
         };
         context.console.notice(words);

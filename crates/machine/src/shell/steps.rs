@@ -345,8 +345,8 @@ impl Shell {
             Step::Border => {}
             Step::End => return Ok(Then::End),
             Step::Foreground => context.console.notice(
-                "In a real shell, a trailing & runs the command in the background. Here it runs in the foreground, so \
-                 the prompt returns when the command finishes.",
+                "In a real shell, a trailing & runs the command in the background. In HSM Dojo, the command runs in \
+                 the foreground, so the prompt returns when the command finishes.",
             ),
         }
         Ok(Then::Next)

@@ -109,10 +109,10 @@ impl CloudhsmCli {
         given::write(replay, path, file.0)?;
         if form != KeyFile::Public {
             context.console.not_simulated(format!(
-                "{path} only refers to the key in the HSM and doesn't contain the private key. Using it requires AWS \
-                 CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. Plain OpenSSL either rejects \
-                 the file or signs with its placeholder values, producing invalid signatures and certificates. Use \
-                 crypto sign instead."
+                "{path} contains a reference to the key in the HSM, not the private key itself. To use this file, you \
+                 need AWS CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. Without them, \
+                 OpenSSL either rejects the file or signs with the placeholder values in the file, producing invalid \
+                 signatures and certificates. To sign with this key, run 'crypto sign' instead."
             ));
         }
         context.console.report(event_about("key-saved", key, &self.origin(found.servers()[0], context)));

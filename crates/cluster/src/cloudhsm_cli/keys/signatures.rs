@@ -41,7 +41,8 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
     let data = bytes_of(request, "data", replay)?;
     if scheme == Scheme::Ed25519 && data.0.len() > ED25519_MAX {
         let notice = format!(
-            "{} is {} bytes, but ed25519 accepts at most {ED25519_MAX} bytes. Use ed25519ph for larger messages.",
+            "{} is {} bytes, but the ed25519 mechanism accepts at most {ED25519_MAX} bytes. For larger messages, use \
+             the ed25519ph mechanism.",
             path.unwrap_or("The data"),
             data.0.len()
         );

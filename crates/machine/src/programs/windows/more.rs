@@ -40,8 +40,8 @@ impl Filter for More {
         }
         if self.lines > PAGE && context.streams.output == Sink::Terminal {
             context.console.notice(
-                "On a real machine, the more command pauses after each page. Here it prints everything at once, so \
-                 scroll up to read it.",
+                "On a real machine, the more command pauses after each page. In HSM Dojo, it prints everything at \
+                 once, so scroll up to read the output.",
             );
         }
         0

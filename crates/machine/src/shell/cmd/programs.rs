@@ -219,7 +219,8 @@ impl Interpreter<'_, '_> {
     /// `start`: a command in a window of its own, which is this terminal here.
     fn start_window(&mut self, tail: &str) {
         self.context.console.notice(
-            "On a real Windows machine, start opens a new window. Here the command runs in the current terminal.",
+            "On a real Windows machine, the start command opens a new window. In HSM Dojo, your command runs in the \
+             current terminal instead.",
         );
         let mut rest = tail;
         if let Some((_, behind)) = rest.strip_prefix('"').and_then(|title| title.split_once('"')) {
