@@ -230,9 +230,12 @@ impl Trouble {
                  attempts lock a user out, and setting a new password unlocks the user."
             }
             Self::OtherPassword { .. } | Self::OfficersPassword { .. } => {
-                "Log in as each user on the handoff sheet, and check the result for every server."
+                "Log in as each user on the handoff sheet, and check that the login succeeds on every server."
             }
-            Self::NotListed { .. } => "Count the servers that CMU connects to when it starts.",
+            Self::NotListed { .. } => {
+                "Count the servers that CMU connects to when it starts. There should be one \
+                 for each HSM on the handoff sheet."
+            }
             Self::Certificate { .. } => "Check CMU's startup output for messages about certificates.",
         }
     }
@@ -310,8 +313,8 @@ impl Scenario for Drill {
                     hint(wrong(), vec![paragraph("In the shell on the client instance, run:"), lines, paragraph(then)]);
                 }
                 lines => {
-                    let first = "First, make sure that CMU connects to all three HSMs. The hints will then show you \
-                        what to run.";
+                    let first = "First, make sure that CMU connects to all three HSMs. Then ask for another hint \
+                         to see which commands to run.";
                     hint(Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]), vec![paragraph(first)]);
                     let at = &format!("At the `aws-cloudhsm>` prompt, log in with `{}`, then run:", self.login());
                     let lines = vec![paragraph(at), Block::Listing(lines.join("\n"))];
