@@ -471,7 +471,8 @@ fn what_an_instructor_should_know_about_an_examination_is_remarked() {
             && result.attempts[result.counting().unwrap()].claim.reached == 1
     );
     let remarks = results::remarks(&result);
-    let starts = ["3 exceeded the 30-minute", "1 wasn't replayed", "2 is a separate run", "4 is a practice attempt"];
+    let starts =
+        ["3 exceeded the 30-minute", "1 wasn't replayed", "2 is the same exam attempt", "4 is a practice attempt"];
     assert!(
         remarks.len() == 4 && remarks.iter().zip(starts).all(|(remark, start)| remark[8..].starts_with(start)),
         "{remarks:?}"
@@ -598,9 +599,14 @@ fn verify_says_what_it_has_found_and_ends_with_its_status() {
         ),
         (wide, "--json", 0, r#""check":"follows""#),
         (text.clone().into(), "--csv", 0, r#""follows","1","no""#),
-        (text.replace("\"hints\": 1", "\"hints\": 0").into(), "--", 1, "(first change: attempt 1, hints)."),
+        (
+            text.replace("\"hints\": 1", "\"hints\": 0").into(),
+            "--",
+            1,
+            "(location of the first change: attempt 1, hints).",
+        ),
         (text.replace(VERSION, "9.9.9").into(), "--", 0, "This result was saved with HSM Dojo 9.9.9."),
-        (endless.into(), "--", 3, "its attempts exceed the limit of 30000 inputs"),
+        (endless.into(), "--", 3, "the attempts in the file exceed the replay limit of 30000 inputs"),
         (text[..500].into(), "--", 1, "Couldn't verify a.json: the file is truncated or corrupted"),
     ] {
         std::fs::write(folder.path().join("a.json"), bytes).unwrap();
