@@ -71,9 +71,12 @@ pub static AIMS: &[AimKind] = &[
     kind("agree", "All HSMs have the same {0}.", &[("What to compare", &["users", "ids", "passwords"])], |given| {
         fact("servers-agree", &[("in", &given[0])])
     }),
-    kind("state", "The cluster is `{0}`.", &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])], |given| {
-        fact("cluster-state", &[("is", &given[0])])
-    }),
+    kind(
+        "state",
+        "The cluster is in the `{0}` state.",
+        &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])],
+        |given| fact("cluster-state", &[("is", &given[0])]),
+    ),
     kind("healthy", "No HSM has a fault.", &[], |_| fact("healthy", &[])),
     kind("configured", "The HSMs in CMU's configuration file match the HSMs in the cluster.", &[], |_| {
         fact("configured", &[])
@@ -82,24 +85,30 @@ pub static AIMS: &[AimKind] = &[
     kind("certificate", "The client instance has the cluster's issuing certificate.", &[], |_| {
         fact("certificate-right", &[])
     }),
-    kind("registered", "`{0}` has registered a key for {1}.", &[USER, ("Purpose", &["quorum", "login"])], |given| {
-        fact("key-registered", &[("name", &given[0]), ("for", &given[1])])
-    }),
+    kind(
+        "registered",
+        "`{0}` has registered a key for {1} authentication.",
+        &[USER, ("Purpose", &["quorum", "login"])],
+        |given| fact("key-registered", &[("name", &given[0]), ("for", &given[1])]),
+    ),
     kind(
         "m-value",
-        "The quorum minimum value for service {0} is {1}.",
+        "The quorum minimum value for service {0} is set to {1}.",
         &[("Service", &["3", "4"]), ("Value", &[])],
         |given| fact("m-value", &[("service", &given[0]), ("is", &given[1])]),
     ),
     kind(
         "key",
-        "Every HSM has a key that matches `{0}`.",
-        &[("Attributes, such as label=a owner=alice", &[])],
+        "Every HSM has a key with the attributes `{0}`.",
+        &[("Attributes, such as label=my-key owner=alice", &[])],
         |given| keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0])])),
     ),
-    kind("no-key", "No HSM has a key that matches `{0}`.", &[("Attributes, such as label=a", &[])], |given| {
-        keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0]), ("on", "somewhere")])).map(not)
-    }),
+    kind(
+        "no-key",
+        "No HSM has a key with the attributes `{0}`.",
+        &[("Attributes, such as label=my-key", &[])],
+        |given| keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0]), ("on", "somewhere")])).map(not),
+    ),
     kind("file", "The file `{0}` exists in the home directory on the client instance.", &[("File", &[])], |given| {
         fact("file", &[("name", &given[0])])
     }),
@@ -172,7 +181,7 @@ impl Aim {
     /// # Errors
     /// What is wrong with a value.
     pub fn goal(&self) -> Result<Goal, String> {
-        let kind = self.find_kind().ok_or_else(|| format!("unknown condition \"{}\"", self.kind))?;
+        let kind = self.find_kind().ok_or_else(|| format!("there's no condition named \"{}\"", self.kind))?;
         match kind.fields.iter().zip(&self.values).find(|(_, value)| value.is_empty()) {
             Some(((label, _), _)) => Err(format!("the \"{label}\" field is empty")),
             None => (kind.goal)(&self.values),

@@ -65,7 +65,7 @@ impl Handout {
         let Saved { id, exam, own, .. } = saved::read_tree(&tree).map_err(|error| damaged(&error.to_string()))?;
         match exam {
             Some(minutes) if !EXAM_MINUTES.contains(&minutes) => {
-                Err(damaged(&format!("invalid exam time limit of {minutes} minutes")))
+                Err(damaged(&format!("the exam time limit of {minutes} minutes isn't valid")))
             }
             _ if id != own.id() => Err(damaged("its contents don't match its ID")),
             _ => Ok(Self { own, exam }),
@@ -84,7 +84,7 @@ impl Handout {
     pub fn read_link(text: &str) -> Result<Self, String> {
         let unpacked = BASE64.decode(text).ok().and_then(|bytes| packing::unpack(&bytes));
         Self::read(&unpacked.ok_or_else(|| {
-            format!("the link is truncated or corrupted (it has {} characters after task/)", text.chars().count())
+            format!("the link is truncated or corrupted (it has {} characters after \"task/\")", text.chars().count())
         })?)
     }
 }

@@ -44,13 +44,14 @@ pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
 pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
     let at = |line, message: &str| error_at(file, line, message);
     if text.len() > BYTES_MAX {
-        return Err(at(1, &format!("the file is larger than {} KB", BYTES_MAX / 1_000)));
+        return Err(at(1, &format!("the file is larger than the {} KB limit", BYTES_MAX / 1_000)));
     }
     let loaded = loader::load_all(file, text, SHARED).map_err(|error| match error.file == file {
         true => at(error.line, &error.message),
-        false => {
-            at(line_of(text, "shared"), &format!("shared: an entry can't be used in this lesson ({})", error.message))
-        }
+        false => at(
+            line_of(text, "shared"),
+            &format!("shared: one of the listed notes or situations can't be used in this lesson ({})", error.message),
+        ),
     })?;
     let mut versions = Vec::new();
     for authored in loaded {
@@ -75,7 +76,7 @@ fn validate(file: &str, text: &str, authored: Authored) -> Result<Written, Lesso
         at(first.copied().filter(|_| !why.starts_with("world")).unwrap_or(lines.world), &why)
     })?;
     if let Some(next) = lesson.next.as_ref().filter(|next| Exercise::find(next).is_none()) {
-        return Err(at(line_of(text, "next"), &format!("next: unknown built-in lesson \"{next}\"")));
+        return Err(at(line_of(text, "next"), &format!("next: there's no built-in lesson with the ID \"{next}\"")));
     }
     let start = own.start(0);
     let mut world = start.preset.world_with(Software::find(&lesson.client).unwrap_or_default(), start.flavour, 0);

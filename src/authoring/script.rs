@@ -82,7 +82,9 @@ impl Player<'_> {
         (self.played, self.depth) = (self.played + lines.len(), self.depth + 1);
         if self.depth > DEPTH_MAX || self.played > LINES_MAX {
             return Err(
-                "the test never ends. Either a solution refers to its own step or there are too many lines.".to_owned()
+                "this test can't finish. Either it has too many lines, or a solution uses a shortcut that runs \
+                 that same solution again."
+                    .to_owned(),
             );
         }
         lines.iter().try_for_each(|line| self.line(line.as_ref()))?;
@@ -114,9 +116,9 @@ impl Player<'_> {
             Some(("before", step)) => return self.before(step),
             Some(("elsewhere", line)) => return self.elsewhere(line),
             Some(_) => {
-                let solution = self
-                    .solution(&line[1..])
-                    .ok_or_else(|| format!("\"{line}\" isn't a step ID or a shortcut ({WORDS})."))?;
+                let solution = self.solution(&line[1..]).ok_or_else(|| {
+                    format!("\"{line}\" isn't a step ID or a shortcut. The shortcuts include {WORDS}.")
+                })?;
                 return self.attempt(&solution);
             }
             None => {

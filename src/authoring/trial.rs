@@ -111,15 +111,15 @@ impl Run {
             |words: &&str| words.rsplit_once(' ').is_some_and(|(_, last)| last.parse::<Ipv4Addr>().is_ok());
         let open = filled.split('{').filter_map(|rest| Some(rest.split_once('}')?.0)).find(has_address);
         open.map_or(Ok(()), |words| {
-            Err(format!("couldn't fill in {{{words}}}. Check the placeholder name and IP address."))
+            Err(format!("the placeholder \"{{{words}}}\" couldn't be filled in. Check its name and IP address."))
         })
     }
 
-    /// Returns that lines do not reach a step, with what is missing.
-    fn misses(&self, step: &str) -> String {
+    /// Reports that `subject`, such as "the solution", doesn't complete `step`, and lists what's missing.
+    fn misses(&self, subject: &str, step: &str) -> String {
         let is_current = self.lab.current_step().is_some_and(|current| current.id == step);
         let missing = self.lab.missing(FIRST_TERMINAL, true).into_iter().filter(|_| is_current);
-        missing.fold(format!("doesn't complete the step \"{step}\"."), |words, said| {
+        missing.fold(format!("{subject} doesn't complete the step \"{step}\"."), |words, said| {
             words + " " + &view::plain_sentence(&said)
         })
     }
@@ -235,15 +235,20 @@ impl<'a> Trial<'a> {
                 }
                 run.notes.clear();
                 script::attempt(run, &step.solution)?;
-                require(run.has_reached(&step.id), || run.misses(&step.id))?;
+                require(run.has_reached(&step.id), || run.misses("the solution", &step.id))?;
                 let early = steps[index + 1..].iter().find(|later| run.has_reached(&later.id));
                 early.map_or(Ok(()), |later| {
-                    Err(format!("also completes the later step \"{}\". Add `after` to that step's goal.", later.id))
+                    Err(format!(
+                        "the solution also completes the later step \"{}\". Add an `after` field to an event in that \
+                         step's goal.",
+                        later.id
+                    ))
                 })?;
                 let mistake =
                     run.notes.iter().find(|id| authored.lesson.note(id).is_some_and(|note| note.teaches.is_some()));
-                mistake
-                    .map_or(Ok(()), |id| Err(format!("triggers the coach note \"{id}\", which counts as a mistake.")))
+                mistake.map_or(Ok(()), |id| {
+                    Err(format!("the solution triggers the coach note \"{id}\", which counts as a mistake."))
+                })
             });
             let Some(solved) = solved else { return };
             let changes = authored.lesson.changes.iter().zip(&authored.lines.changes);
@@ -275,18 +280,14 @@ impl<'a> Trial<'a> {
             let (field, scripts) =
                 if must_reach { ("alternatives", &tests.alternatives) } else { ("near_misses", &tests.near_misses) };
             for lines in scripts {
-                self.test(
-                    self.before[index].clone(),
-                    authored.lines.steps[index],
-                    &format!("{field}: {lines:?}"),
-                    |run| {
-                        script::attempt(run, lines)?;
-                        require(run.has_reached(&step.id) == must_reach, || match must_reach {
-                            true => run.misses(&step.id),
-                            false => format!("completes the step \"{}\", but it shouldn't.", step.id),
-                        })
-                    },
-                );
+                let subject = format!("the input {lines:?}");
+                self.test(self.before[index].clone(), authored.lines.steps[index], &format!("{field}:"), |run| {
+                    script::attempt(run, lines)?;
+                    require(run.has_reached(&step.id) == must_reach, || match must_reach {
+                        true => run.misses(&subject, &step.id),
+                        false => format!("{subject} completes the step \"{}\", but it shouldn't.", step.id),
+                    })
+                });
             }
         }
     }
@@ -304,21 +305,22 @@ impl<'a> Trial<'a> {
             let never = authored.silences[index].iter().map(|lines| (lines, false));
             for (lines, is_example) in [(&authored.examples[index], true)].into_iter().chain(never) {
                 let (run, rest) = self.begin(lines);
-                let what = format!("coach.{}: the note \"{}\"", if is_example { "example" } else { "never" }, note.id);
-                self.test(run, line, &what, |run| {
+                let what = if is_example { "coach.example:" } else { "coach.never:" };
+                let note_name = format!("the note \"{}\"", note.id);
+                self.test(run, line, what, |run| {
                     let (first, last) = rest.split_at(rest.len().saturating_sub(1));
                     script::play(run, first)?;
                     require(!is_example || !run.notes.contains(&note.id), || {
-                        "appears before the last line of its example.".to_owned()
+                        format!("{note_name} appears too early, before the last line of its example.")
                     })?;
                     run.notes.clear();
                     script::play(run, last)?;
                     require(run.notes.contains(&note.id) == is_example, || match is_example {
-                        true => format!("doesn't appear after {lines:?}."),
-                        false => format!("appears after {lines:?}, but it shouldn't."),
+                        true => format!("{note_name} doesn't appear after the input {lines:?}."),
+                        false => format!("{note_name} appears after the input {lines:?}, but it shouldn't."),
                     })?;
                     require(!is_example || run.holds(&authored.note_claims, &note.id), || {
-                        "has a `states` condition that's false after its example.".to_owned()
+                        format!("the `states` condition of {note_name} is false after its example runs.")
                     })
                 });
             }
@@ -331,7 +333,8 @@ impl<'a> Trial<'a> {
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
             let Some(line) = self.tested(authored.lines.situations[index]) else { continue };
             let (run, rest) = self.begin(&authored.arrivals[index]);
-            self.test(run, line, &format!("situations: \"{}\"", situation.id), |run| {
+            let name = format!("the situation \"{}\"", situation.id);
+            self.test(run, line, "situations:", |run| {
                 script::play(run, rest)?;
                 let is_left_out =
                     |step: &&Step| step.optional && !situation.steps.is_empty() && !situation.steps.contains(&step.id);
@@ -339,11 +342,11 @@ impl<'a> Trial<'a> {
                     run.enter(FIRST_TERMINAL, Input::Skip(step.id.clone()));
                 }
                 require(run.situation() == Some(&situation.id), || match run.situation() {
-                    Some(other) => format!("isn't detected after its example, but \"{other}\" is."),
-                    None => "isn't detected after its example.".to_owned(),
+                    Some(other) => format!("the example for {name} leads to the situation \"{other}\" instead."),
+                    None => format!("the example for {name} doesn't lead to that situation."),
                 })?;
                 require(run.holds(&authored.situation_claims, &situation.id), || {
-                    "has a `states` condition that's false after its example.".to_owned()
+                    format!("the `states` condition of {name} is false after its example runs.")
                 })?;
                 // Who has kept the angle brackets of a placeholder has them in the password.
                 let has_brackets = run.lab.current_step().is_some_and(|step| step.id == "change-password");
@@ -352,7 +355,7 @@ impl<'a> Trial<'a> {
                 let way: Vec<_> = situation.way.iter().map(|line| line.replace(course::YOURS, &password)).collect();
                 script::play(run, &way)?;
                 require(way.is_empty() || run.situation() != Some(&situation.id), || {
-                    "still applies after running the lines in `way`.".to_owned()
+                    format!("{name} still applies after the lines in its `way` field run.")
                 })
             });
         }
@@ -363,21 +366,26 @@ impl<'a> Trial<'a> {
         let authored = &self.written.authored;
         for (Route { lines, reaches, misses, says }, line) in authored.routes.iter().zip(&authored.lines.routes) {
             let (run, rest) = self.begin(lines);
-            self.test(run, *line, "routes: this route", |run| {
+            self.test(run, *line, "routes:", |run| {
                 let unknown = reaches.iter().chain(misses).find(|id| authored.lesson.step(id).is_none());
-                unknown.map_or(Ok(()), |id| Err(format!("refers to the unknown step \"{id}\".")))?;
+                unknown.map_or(Ok(()), |id| Err(format!("there's no step with the ID \"{id}\".")))?;
                 let unknown = says.iter().flatten().find(|id| authored.lesson.note(id).is_none());
-                unknown.map_or(Ok(()), |id| Err(format!("refers to the unknown note \"{id}\".")))?;
+                unknown.map_or(Ok(()), |id| Err(format!("there's no coach note with the ID \"{id}\".")))?;
                 let (first, last) = rest.split_at(rest.len().saturating_sub(1));
                 script::play(run, first)?;
                 run.notes.clear();
                 script::attempt(run, last)?;
                 require(says.as_ref().is_none_or(|says| *says == run.notes), || {
-                    format!("ends with the notes {:?}, which doesn't match `says`.", run.notes)
+                    format!(
+                        "the route's last line triggers the notes {:?}, but `says` expects a different list.",
+                        run.notes
+                    )
                 })?;
-                reaches.iter().try_for_each(|id| require(run.has_reached(id), || run.misses(id)))?;
+                reaches.iter().try_for_each(|id| require(run.has_reached(id), || run.misses("this route", id)))?;
                 misses.iter().try_for_each(|id| {
-                    require(!run.has_reached(id), || format!("completes the step \"{id}\", but it shouldn't."))
+                    require(!run.has_reached(id), || {
+                        format!("this route completes the step \"{id}\", but it shouldn't.")
+                    })
                 })
             });
         }

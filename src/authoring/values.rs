@@ -18,19 +18,24 @@ fn address(address: &str, world: &World) -> Result<(), String> {
     let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
     match known.contains(&address) || world.account.is_some() {
         true => Ok(()),
-        false => Err(format!("there's no HSM at {address} (valid addresses: {})", known.join(", "))),
+        false => Err(format!("there's no HSM at {address} (this scenario's HSMs are at {})", known.join(", "))),
     }
 }
 
 fn fault(words: &str) -> Result<(), String> {
-    Fault::find_all(words)
-        .map(drop)
-        .ok_or_else(|| format!("unknown fault \"{words}\" (use slow, unreachable, healthy, fails, or drops)"))
+    Fault::find_all(words).map(drop).ok_or_else(|| {
+        format!(
+            "\"{words}\" isn't a valid fault (use \"slow\", \"unreachable\", \"healthy\", or a planned fault that \
+             starts with \"fails\" or \"drops\")"
+        )
+    })
 }
 
 fn program(name: &str) -> Result<(), String> {
     match ["cmu", "cli", "kmu"].contains(&&*name.to_lowercase()) {
-        true => Err(format!("unknown program \"{name}\" (use cloudhsm_mgmt_util, cloudhsm-cli, or key_mgmt_util)")),
+        true => Err(format!(
+            "there's no program named \"{name}\" (use \"cloudhsm_mgmt_util\", \"cloudhsm-cli\", or \"key_mgmt_util\")"
+        )),
         false => Ok(()),
     }
 }
@@ -44,7 +49,7 @@ pub(super) fn goal(checked: &Goal, world: &World) -> Result<(), String> {
         Goal::Worded(part, _) => goal(part, world),
         Goal::Holds(held) => fact(held, world),
         Goal::Happened(event) if event.stream == Stream::AuditLog && Opcode::find(&event.name).is_none() => {
-            Err(format!("unknown audit log opcode \"{}\"", event.name))
+            Err(format!("there's no audit log opcode named \"{}\"", event.name))
         }
         Goal::Happened(event) => event.fields.iter().try_for_each(|(field, value)| match field.as_str() {
             "address" => address(value, world),
@@ -60,7 +65,9 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
         Fact::Planned { fault: words, at } => fault(words).and(address(at, world))?,
         Fact::TopProgram(name) => program(name)?,
         Fact::MValue { service, .. } if Service::find((*service).into()).is_none() => {
-            return Err(format!("unknown quorum service {service}"));
+            return Err(format!(
+                "there's no quorum service {service} (use 3 for user management or 4 for quorum settings)"
+            ));
         }
         _ => {}
     }
@@ -93,7 +100,7 @@ pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
             fault(words).map(|()| "this scenario has no HSM to apply the fault to".to_owned())?
         }
         WorldChange::HasUser { user_type, .. } if parse_user_type(user_type).is_none() => {
-            format!("type: must be CO or CU, not \"{user_type}\"")
+            format!("type: the value must be \"CO\" or \"CU\", not \"{user_type}\"")
         }
         WorldChange::HasUser { name, .. } if !is_user_name(name) => {
             return Err(format!("\"{name}\" isn't a valid username"));
@@ -102,12 +109,18 @@ pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
             "this scenario has no HSM to create the user on".to_owned()
         }
         WorldChange::HasUser { user_type, name, .. } => {
-            format!("the {user_type} user {name} doesn't exist; create it first with a change that sets a password")
+            format!(
+                "the {user_type} user \"{name}\" doesn't exist; create the user with an earlier change that sets a \
+                 password"
+            )
         }
         WorldChange::HasKey(words) => {
-            format!("key: \"{words}\" isn't in the form MATERIAL LABEL OWNER NAME=VALUE, or the owner doesn't exist")
+            format!(
+                "key: couldn't create a key from \"{words}\"; check that the value has the form \"MATERIAL LABEL OWNER \
+                 NAME=VALUE\" and that the owner exists"
+            )
         }
-        WorldChange::Road(_) => "road: these stages can't run in this order in this scenario".to_owned(),
+        WorldChange::Road(_) => "road: this scenario can't complete these setup stages in the order listed".to_owned(),
         _ => "this change can't be applied to this scenario".to_owned(),
     };
     if staging::apply(change, world) { Ok(()) } else { Err(why) }

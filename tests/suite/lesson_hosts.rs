@@ -101,15 +101,25 @@ fn braces_that_are_not_a_variable_stay_as_they_are() {
 #[test]
 fn errors_name_the_line_and_the_host() {
     for (from, to, at, message) in [
-        ("use {{program}}", "use {{progam}}", "You'll use", "no variable named progam"),
-        ("program.windows = \"mstsc\"", "", "Run `{{", "vars.program: has no value for windows (in the windows"),
-        ("program.windows", "program.macos", "program.linux", "vars.program: must have a string for each host"),
-        ("only = \"windows\"", "only = \"macos\"", "only =", "only: must be linux or windows"),
+        ("use {{program}}", "use {{progam}}", "You'll use", "no variable named \"progam\""),
+        (
+            "program.windows = \"mstsc\"",
+            "",
+            "Run `{{",
+            "vars.program: the variable has no value for the \"windows\" host (in the windows",
+        ),
+        (
+            "program.windows",
+            "program.macos",
+            "program.linux",
+            "vars.program: the variable must have a string for each host",
+        ),
+        ("only = \"windows\"", "only = \"macos\"", "only =", "only: the value must be \"linux\" or \"windows\""),
         ("[windows]\nid = \"hello-windows\"", "", "[steps.windows]", "add a top-level [windows] table"),
         ("id = \"hello-windows\"", "host = 'linux'", "host = 'linux'", "windows.host: this field can't be overridden"),
         ("solution = [\"mstsc", "soluton = [\"mstsc", "soluton", "unknown field `soluton`"),
-        ("[\"mstsc /v:10.0.0.11\"]", "[]", "solution = []", "(in the windows version)"),
-        ("[steps.windows]", "windows = 1\n[[steps]]", "windows = 1", "windows: must be a table"),
+        ("[\"mstsc /v:10.0.0.11\"]", "[]", "solution = []", "(in the windows version of the lesson)"),
+        ("[steps.windows]", "windows = 1\n[[steps]]", "windows = 1", "windows: the value must be a table"),
     ] {
         let text = LESSON.replace(from, to);
         let error = load(&text).unwrap_err();
@@ -122,7 +132,7 @@ fn errors_name_the_line_and_the_host() {
 fn variables_cannot_expand_without_limit() {
     let text = LESSON.replace("\"ssh\"", &format!("\"{}\"", "x".repeat(100_000)));
     let error = load(&text.replace("You'll use", &"{{program}}".repeat(30_000))).unwrap_err();
-    assert_eq!(error.message, "vars: the variables expand to more than 500 KB");
+    assert_eq!(error.message, "vars: substituting the variables adds more than the limit of 500 KB of text");
 }
 
 #[test]

@@ -587,8 +587,8 @@ fn optional_steps_can_be_passed_over_or_skipped() {
 fn a_lesson_can_name_every_kind_of_prompt_and_no_other() {
     let good = text("activate-linux");
     let error = load(&good.replacen("is = \"retry\"", "is = \"nothing\"", 1)).unwrap_err();
-    let (_, known) = error.message.split_once("one of ").unwrap();
-    let known: Vec<_> = known.strip_suffix(", not \"nothing\"").unwrap().split(", ").collect();
+    let (_, known) = error.message.split_once("must be ").unwrap();
+    let known: Vec<_> = known.strip_suffix(", not \"nothing\"").unwrap().split('"').skip(1).step_by(2).collect();
     assert_eq!(known, [PROMPTS, &["host-key", "rest", "input"]].concat());
 }
 
@@ -638,11 +638,11 @@ fn loader_errors_name_file_line_and_field() {
         (locked, "fact = \"locked\", name = \"admin\", on = \"there\"", locked_line, "situations.when: on"),
         (locked, "fact = \"failures\", name = \"admin\", least = 0", locked_line, "least"),
         (locked, "fact = \"officers\", on = \"10.0.1.12\"", locked_line, "least"),
-        (locked, "fact = \"servers-agree\", in = \"names\"", locked_line, "in: must be one of"),
-        (locked, "fact = \"configured\", on = \"here\"", locked_line, "unknown field \"on\""),
-        (locked, "fact = \"mode\", is = \"local\"", locked_line, "is: must be one of"),
-        (locked, "fact = \"logged-in-as\", name = \"admin\"", locked_line, "missing field \"type\""),
-        (locked, "fact = \"user\", name = \"admin\", type = \"co\"", locked_line, "type: must be one of"),
+        (locked, "fact = \"servers-agree\", in = \"names\"", locked_line, "in: the value must be"),
+        (locked, "fact = \"configured\", on = \"here\"", locked_line, "so remove \"on\""),
+        (locked, "fact = \"mode\", is = \"local\"", locked_line, "is: the value must be"),
+        (locked, "fact = \"logged-in-as\", name = \"admin\"", locked_line, "requires the \"type\" field"),
+        (locked, "fact = \"user\", name = \"admin\", type = \"co\"", locked_line, "type: the value must be"),
     ] {
         assert!(good.contains(from), "{from}");
         let error = load(&good.replacen(from, to, 1)).unwrap_err();

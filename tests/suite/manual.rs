@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use dojo_lesson::{EVENTS, FACTS};
+use dojo_lesson::{EVENTS, FACTS, Fact, FactKind};
 use hsm_dojo::{
     authoring::{self, TEMPLATE, Trial},
     course,
@@ -49,19 +49,47 @@ fn every_path_and_link_leads_somewhere() {
     }
 }
 
+/// Returns `true` if the loader accepts `fact` with every field except `omitted`.
+fn loads_without(fact: &FactKind, omitted: &str) -> bool {
+    let valid_value = |field: &str| match (fact.name, field) {
+        ("road", "is") => "cluster",
+        ("mode", "is") => "global",
+        ("prompt", "is") => "command",
+        ("place", "is") => "laptop",
+        (_, "in") => "users",
+        (_, "type") => "CO",
+        (_, "for") => "quorum",
+        (_, "on") => "10.0.2.9",
+        _ => "1",
+    };
+    let kept = fact.fields.iter().filter(|field| **field != omitted);
+    let fields: Vec<_> = kept.map(|field| ((*field).to_owned(), valid_value(field).to_owned())).collect();
+    Fact::read(fact.name, &fields).is_ok()
+}
+
+/// Formats the Fields cell of a row in the table of facts or events.
+fn fields_cell(fields: &[&str], is_marked_optional: impl Fn(&str) -> bool) -> String {
+    let mark = |field| if is_marked_optional(field) { " (optional)" } else { "" };
+    let fields: Vec<_> = fields.iter().map(|field| format!("`{field}`{}", mark(field))).collect();
+    if fields.is_empty() { "None".to_owned() } else { fields.join(", ") }
+}
+
 #[test]
 fn every_fact_and_event_is_listed_with_its_fields() {
-    let text = read("docs/lesson-format.md").replace('*', "");
+    let text = read("docs/lesson-format.md");
     let listed = |head: &str, cells: usize| {
         let rows = text.lines().skip_while(|line| !line.starts_with(head)).skip(2).take_while(|line| !line.is_empty());
         let row = |row: &str| row.split('|').skip(1).take(cells).map(str::trim).collect::<Vec<_>>().join("|");
         rows.map(row).collect::<BTreeSet<_>>()
     };
-    let facts = FACTS.iter().map(|fact| format!("`{}`|{}", fact.name, fact.fields.join(" ")));
+    let facts = FACTS
+        .iter()
+        .map(|fact| format!("`{}`|{}", fact.name, fields_cell(fact.fields, |field| loads_without(fact, field))));
     assert_eq!(listed("| Fact |", 2), facts.collect());
-    let mark = |has_origin| if has_origin { "✓" } else { "" };
-    let events =
-        EVENTS.iter().map(|event| format!("`{}`|{}|{}", event.name, event.fields.join(" "), mark(event.has_origin)));
+    let mark = |has_origin| if has_origin { "Yes" } else { "No" };
+    let events = EVENTS
+        .iter()
+        .map(|event| format!("`{}`|{}|{}", event.name, fields_cell(event.fields, |_| false), mark(event.has_origin)));
     assert_eq!(listed("| Event |", 3), events.collect());
 }
 

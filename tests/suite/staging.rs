@@ -270,15 +270,15 @@ fn changes_are_read_from_toml() {
 #[test]
 fn the_loader_says_what_is_wrong_with_a_change() {
     for (change, complaint) in [
-        ("server = \"10.0.2.9\"", "one of fault"),
-        ("fault = \"slow\"\ncertificate = \"missing\"", "one of fault"),
+        ("server = \"10.0.2.9\"", "one of the fields \"fault\""),
+        ("fault = \"slow\"\ncertificate = \"missing\"", "one of the fields \"fault\""),
         ("fault = [1]", "expected a string"),
-        ("certificate = \"old\"", "missing, foreign, or to-install"),
-        ("user = { type = \"CU\", name = \"bob\", key = \"alice\" }", "unknown key pair \"alice\""),
-        ("file = { name = \"a\" }", "one of text"),
-        ("user = { type = \"CU\", name = \"bob\" }", "one of password"),
-        ("user = { type = \"CU\", name = \"bob\", failures = 1, absent = true }", "one of password"),
-        ("after = \"two\"\nfault = \"slow\"", "after: unknown step \"two\""),
+        ("certificate = \"old\"", r#""missing", "foreign", or "to-install""#),
+        ("user = { type = \"CU\", name = \"bob\", key = \"alice\" }", "no built-in key pair named \"alice\""),
+        ("file = { name = \"a\" }", "one of the fields \"text\""),
+        ("user = { type = \"CU\", name = \"bob\" }", "one of the fields \"password\""),
+        ("user = { type = \"CU\", name = \"bob\", failures = 1, absent = true }", "one of the fields \"password\""),
+        ("after = \"two\"\nfault = \"slow\"", "after: there's no step with the ID \"two\""),
         ("when = \"one\"\nfault = \"slow\"", "when"),
     ] {
         let error = lesson(change).unwrap_err();

@@ -142,11 +142,9 @@ pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Ite
         (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
         (Stream::Keyboard, Some(kind)) if kind.has_origin => [kind.fields, ORIGIN_FIELDS].concat(),
         (Stream::Keyboard, Some(kind)) => kind.fields.to_vec(),
-        (Stream::Keyboard, None) => return Err(format!("unknown event \"{name}\"{}", meant(name))),
+        (Stream::Keyboard, None) => return Err(format!("there's no event named \"{name}\"{}", meant(name))),
     };
-    fields
-        .find(|field| !known.contains(field))
-        .map_or(Ok(()), |field| Err(format!("unknown field \"{field}\" for {name}{}", offered(&known))))
+    fields.find(|field| !known.contains(field)).map_or(Ok(()), |field| Err(unknown_field(name, field, &known)))
 }
 
 /// Returns the fact or the event that an unknown name is most like, for the end of an error.
@@ -171,16 +169,29 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
         }
         _ => return Ok(()),
     };
-    if possible.contains(&value) {
-        Ok(())
-    } else {
-        Err(format!("{field}: must be one of {}, not \"{value}\"", possible.join(", ")))
+    if possible.contains(&value) { Ok(()) } else { Err(invalid_choice(field, value, possible)) }
+}
+
+/// Formats the error for a `field` that the fact or event `name` doesn't have.
+pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
+    match valid {
+        [] => format!("\"{name}\" doesn't take any fields, so remove \"{field}\""),
+        _ => format!("\"{name}\" has no field named \"{field}\" (use {})", choices(valid)),
     }
 }
 
-/// Returns the fields that there are, for the end of an error.
-pub(crate) fn offered(fields: &[&str]) -> String {
-    if fields.is_empty() { String::new() } else { format!(" (valid fields: {})", fields.join(", ")) }
+/// Formats the error for a `field` whose `value` isn't among the `valid` ones.
+pub(crate) fn invalid_choice(field: &str, value: &str, valid: &[&str]) -> String {
+    format!("{field}: the value must be {}, not \"{value}\"", choices(valid))
+}
+
+/// Formats `values` as quoted alternatives for an error message: `"a", "b", or "c"`.
+pub(crate) fn choices(values: &[&str]) -> String {
+    let quoted: Vec<_> = values.iter().map(|value| format!("\"{value}\"")).collect();
+    match quoted.as_slice() {
+        [rest @ .., last] if rest.len() > 1 => format!("{}, or {last}", rest.join(", ")),
+        _ => quoted.join(" or "),
+    }
 }
 
 #[cfg(test)]
@@ -191,19 +202,19 @@ mod tests {
     fn a_misspelt_event_or_field_is_named() {
         for (stream, name, field, error) in [
             (Stream::Keyboard, "user-created", "by", None),
-            (Stream::Keyboard, "user-made", "by", Some("unknown event \"user-made\"")),
+            (Stream::Keyboard, "user-made", "by", Some("there's no event named \"user-made\"")),
             (
                 Stream::Keyboard,
                 "users-listed",
                 "by",
-                Some("unknown field \"by\" for users-listed (valid fields: program, address)"),
+                Some(r#""users-listed" has no field named "by" (use "program" or "address")"#),
             ),
             (Stream::AuditLog, "CN_LOGIN", "type", None),
             (
                 Stream::AuditLog,
                 "CN_LOGIN",
                 "user-type",
-                Some("unknown field \"user-type\" for CN_LOGIN (valid fields: response, address, user, type)"),
+                Some(r#""CN_LOGIN" has no field named "user-type" (use "response", "address", "user", or "type")"#),
             ),
         ] {
             assert_eq!(check_event(stream, name, [field].into_iter()).err().as_deref(), error);

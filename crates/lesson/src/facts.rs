@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::events::{meant, offered};
+use crate::events::{invalid_choice, meant, unknown_field};
 
 /// What a lesson sees of a lab.
 pub trait Scene {
@@ -242,15 +242,16 @@ pub const ROAD: &[(&str, &str)] = &[
     ("request-in-place", "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR."),
     ("identity-saved", "Your home directory is missing the HSM certificate or one of the two hardware certificates."),
     ("key-saved", "There's no private key in your home directory."),
-    ("root-saved", "There's no certificate for your own CA in your home directory."),
+    ("root-saved", "Your CA's root certificate isn't in your home directory."),
     ("root-in-place", "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."),
-    ("signed", "Your home directory doesn't contain a certificate that you signed for the cluster's public key."),
+    ("signed", "Your home directory doesn't contain a cluster certificate that you signed."),
     (
         "signed-in-place",
-        "`{cluster}_CustomerHsmCertificate.crt` wasn't created by signing the current CSR with your current CA.",
+        "`{cluster}_CustomerHsmCertificate.crt` isn't a certificate that your current CA issued for the cluster's \
+         current CSR.",
     ),
-    ("claimed", "AWS CloudHSM hasn't accepted your certificates."),
-    ("anchor-in-place", "The `customerCA.crt` in your home directory isn't the cluster's trust anchor."),
+    ("claimed", "AWS CloudHSM hasn't accepted your certificates to initialize the cluster."),
+    ("anchor-in-place", "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor."),
     ("client-installed", "CloudHSM CLI isn't installed."),
     ("ports-open", "The cluster's security group doesn't allow traffic from the client instance."),
     ("availability-checked", "CloudHSM CLI is configured to allow keys that exist on only one HSM."),
@@ -371,10 +372,10 @@ impl Fact {
         let kind = FACTS
             .iter()
             .find(|kind| kind.name == name)
-            .ok_or_else(|| format!("unknown fact \"{name}\"{}", meant(name)))?;
+            .ok_or_else(|| format!("there's no fact named \"{name}\"{}", meant(name)))?;
         let fact = (kind.read)(&Fields { name, fields });
         match fields.iter().find(|(key, _)| !kind.fields.contains(&key.as_str())) {
-            Some((key, _)) => Err(format!("unknown field \"{key}\" for {name}{}", offered(kind.fields))),
+            Some((key, _)) => Err(unknown_field(name, key, kind.fields)),
             None => fact,
         }
     }
@@ -397,17 +398,17 @@ impl Fields<'_> {
     }
 
     fn text(&self, key: &str) -> Result<String, String> {
-        self.optional(key).ok_or_else(|| format!("missing field \"{key}\" for {}", self.name))
+        self.optional(key).ok_or_else(|| format!("the \"{}\" condition requires the \"{key}\" field", self.name))
     }
 
     fn number(&self, key: &str) -> Result<u16, String> {
-        self.text(key)?.parse().map_err(|_| format!("{key}: must be a number"))
+        self.text(key)?.parse().map_err(|_| format!("{key}: the value must be a number"))
     }
 
     fn one_of(&self, key: &str, words: &[&str]) -> Result<String, String> {
         match self.text(key)? {
             word if words.contains(&word.as_str()) => Ok(word),
-            other => Err(format!("{key}: must be one of {}, not \"{other}\"", words.join(", "))),
+            other => Err(invalid_choice(key, &other, words)),
         }
     }
 
@@ -420,7 +421,7 @@ impl Fields<'_> {
             .parse()
             .ok()
             .filter(|least| *least > 0)
-            .ok_or_else(|| "least: must be a number greater than 0".to_owned())
+            .ok_or_else(|| "least: the value must be a number greater than 0".to_owned())
     }
 
     fn on(&self) -> Result<Quantifier, String> {
@@ -428,7 +429,9 @@ impl Fields<'_> {
             None | Some("everywhere") => Ok(Quantifier::Everywhere),
             Some("somewhere") => Ok(Quantifier::Somewhere),
             Some(address) if address.parse::<Ipv4Addr>().is_ok() => Ok(Quantifier::At(address.to_owned())),
-            Some(other) => Err(format!("on: must be everywhere, somewhere, or an HSM's IP address, not \"{other}\"")),
+            Some(other) => Err(format!(
+                "on: the value must be \"everywhere\", \"somewhere\", or an HSM's IP address, not \"{other}\""
+            )),
         }
     }
 }

@@ -31,7 +31,9 @@ pub(super) type Error = (Range<usize>, String);
 
 /// Lists the hosts that a file describes: its `host` first, then the other one if the file has a table for it.
 pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
-    let field = lesson.get("host").ok_or((0..0, "missing field `host`".to_owned()))?;
+    let field = lesson
+        .get("host")
+        .ok_or((0..0, "host: this field is required; set it to \"linux\" or \"windows\"".to_owned()))?;
     let default = host_named(field, "host")?;
     let others = HOSTS.into_iter().filter(|host| *host != default && lesson.contains_key(*host));
     Ok([default].into_iter().chain(others).collect())
@@ -77,11 +79,14 @@ fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<()
         let span = value.span();
         require_described(name, hosts, span.clone())?;
         let DeValue::Table(fields) = value.into_inner() else {
-            return Err((span, format!("{name}: must be a table of the fields that differ on this host")));
+            return Err((span, format!("{name}: the value must be a table of the fields that differ on this host")));
         };
         for (key, value) in fields {
             if FIXED_FIELDS.contains(&key.get_ref().as_ref()) {
-                return Err((key.span(), format!("{name}.{}: this field can't be overridden", key.get_ref())));
+                return Err((
+                    key.span(),
+                    format!("{name}.{}: this field can't be overridden for a single host", key.get_ref()),
+                ));
             }
             if name == host {
                 table.insert(key, value);
@@ -93,7 +98,7 @@ fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<()
 
 fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Error> {
     let host = HOSTS.into_iter().find(|host| value.get_ref().as_str() == Some(host));
-    host.ok_or_else(|| (value.span(), format!("{field}: must be linux or windows")))
+    host.ok_or_else(|| (value.span(), format!("{field}: the value must be \"linux\" or \"windows\"")))
 }
 
 /// Rejects text for a host that the lesson doesn't run on, which would otherwise be silently ignored.
@@ -101,7 +106,7 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     if hosts.contains(&host) {
         return Ok(());
     }
-    Err((span, format!("{host}: the lesson has no version for this host; add a top-level [{host}] table")))
+    Err((span, format!("{host}: the lesson has no \"{host}\" version; to create one, add a top-level [{host}] table")))
 }
 
 /// The values of `vars` for one host.
@@ -117,18 +122,21 @@ impl Variables {
     fn take(lesson: &mut DeTable, host: &'static str) -> Result<Self, Error> {
         let mut variables = Self { host, values: BTreeMap::new(), expanded_bytes: 0 };
         let Some(vars) = lesson.remove("vars") else { return Ok(variables) };
-        let table = vars.get_ref().as_table().ok_or((vars.span(), "vars: must be a table".to_owned()))?;
+        let table = vars.get_ref().as_table().ok_or((vars.span(), "vars: the value must be a table".to_owned()))?;
         for (key, value) in table {
             let name = key.get_ref();
             if !is_variable_name(name) {
                 return Err((
                     key.span(),
-                    format!("vars.{name}: use only letters, digits, hyphens, and underscores in the name"),
+                    format!("vars.{name}: a variable name can contain only letters, digits, hyphens, and underscores"),
                 ));
             }
             let Some(by_host) = value.get_ref().as_table().filter(|table| has_one_string_per_host(table)) else {
                 let example = r#"{ linux = "...", windows = "..." }"#;
-                return Err((value.span(), format!("vars.{name}: must have a string for each host, as in {example}")));
+                return Err((
+                    value.span(),
+                    format!("vars.{name}: the variable must have a string for each host, as in {example}"),
+                ));
             };
             let text = by_host.get(host).and_then(|text| text.get_ref().as_str());
             variables.values.insert(name.to_string(), text.map(str::to_owned));
@@ -169,12 +177,15 @@ impl Variables {
     fn value(&mut self, name: &str) -> Result<&str, String> {
         let value = match self.values.get(name) {
             Some(Some(value)) => value,
-            Some(None) => return Err(format!("vars.{name}: has no value for {}", self.host)),
-            None => return Err(format!("vars: there's no variable named {name}")),
+            Some(None) => return Err(format!("vars.{name}: the variable has no value for the \"{}\" host", self.host)),
+            None => return Err(format!("vars: there's no variable named \"{name}\"")),
         };
         self.expanded_bytes += value.len();
         if self.expanded_bytes > EXPANSION_MAX {
-            return Err(format!("vars: the variables expand to more than {} KB", EXPANSION_MAX / 1_000));
+            return Err(format!(
+                "vars: substituting the variables adds more than the limit of {} KB of text",
+                EXPANSION_MAX / 1_000
+            ));
         }
         Ok(value)
     }

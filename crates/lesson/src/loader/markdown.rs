@@ -7,7 +7,7 @@ use crate::{Block, Document, Inline};
 /// Turns Markdown into a document. The error names what a lesson may not have.
 pub(super) fn document(text: &str) -> Result<Document, String> {
     if text.chars().any(|c| c.is_control() && c != '\n') {
-        return Err("can't contain tabs or control characters".into());
+        return Err("the text can't contain tabs or control characters".into());
     }
     let mut markdown = Markdown::default();
     Parser::new(text).try_for_each(|event| markdown.add_event(event))?;
@@ -58,7 +58,13 @@ impl Markdown {
             Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
                 return Err("HTML isn't supported; put backticks around any text in angle brackets".into());
             }
-            _ => return Err("unsupported Markdown; use only paragraphs, flat lists, code, and emphasis".into()),
+            _ => {
+                return Err(
+                    "the text contains unsupported Markdown; use only paragraphs, single-level lists, code, and \
+                     emphasis"
+                        .into(),
+                );
+            }
         }
         Ok(())
     }
@@ -101,7 +107,7 @@ impl Markdown {
             Some(Block::Points(points)) => points.last_mut(),
             Some(Block::Listing(_)) | None => None,
         };
-        let inlines = inlines.ok_or("text must be in a paragraph or a list item")?;
+        let inlines = inlines.ok_or("a list item can't have more text after a code block")?;
         match (inlines.last_mut(), &inline) {
             (Some(Inline::Words(before)), Inline::Words(words))
             | (Some(Inline::Strong(before)), Inline::Strong(words))
@@ -116,6 +122,6 @@ impl Markdown {
 pub(super) fn sentence(text: &str) -> Result<Vec<Inline>, String> {
     match document(text)?.0.as_mut_slice() {
         [Block::Paragraph(inlines)] => Ok(std::mem::take(inlines)),
-        _ => Err("the explanation must be a single paragraph, with no lists or code blocks".into()),
+        _ => Err("the text must be a single paragraph, with no lists or code blocks".into()),
     }
 }

@@ -57,7 +57,7 @@ fn opposite(fact: &Fact) -> Option<String> {
         Fact::ServersAgree { what, name: Some(name) } => match what.as_str() {
             "ids" => format!("`{name}` doesn't have the same user ID on every HSM."),
             "passwords" => format!("`{name}` doesn't have the same password on every HSM."),
-            _ => format!("`{name}` doesn't exist with the same user type on every HSM."),
+            _ => format!("`{name}` is missing from some HSMs or doesn't have the same user type on all of them."),
         },
         Fact::ServersAgree { what, name: None } => match what.as_str() {
             "ids" => "The HSMs don't all have the same users and user IDs.".to_owned(),
@@ -66,8 +66,8 @@ fn opposite(fact: &Fact) -> Option<String> {
         },
         Fact::Configured => "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned(),
         Fact::CliConfigured => {
-            "CloudHSM CLI's configuration is missing either the IP address of one of this cluster's HSMs or the \
-             correct certificate."
+            "CloudHSM CLI isn't configured for this cluster. It needs both the IP address of an HSM in the cluster and \
+             the cluster's issuing certificate."
                 .to_owned()
         }
         Fact::CertificateRight => "The client instance doesn't have this cluster's issuing certificate.".to_owned(),
@@ -76,7 +76,7 @@ fn opposite(fact: &Fact) -> Option<String> {
         Fact::KeyUnprotected => "Your SSH key file is readable only by you.".to_owned(),
         Fact::LinesSaved(text) => format!("You haven't saved a file in which every line contains `{text}`."),
         Fact::FileWith { name: Some(name), newer: Some(other), .. } => {
-            format!("`{name}` is missing or older than `{other}`.")
+            format!("The file `{name}` is missing or is older than `{other}`.")
         }
         Fact::FileWith { name: Some(name), text, .. } if text.is_empty() => {
             format!("There's no file named `{name}` in your home directory on the client instance.")
@@ -91,7 +91,12 @@ fn opposite(fact: &Fact) -> Option<String> {
             format!("`{name}` hasn't registered a key for {purpose} authentication{}.", not_on(on))
         }
         Fact::MValue { service, value, on } => {
-            format!("The quorum minimum value for service {service} isn't set to {value}{}.", not_on(on))
+            let purpose = match service {
+                3 => " (user management)",
+                4 => " (quorum settings)",
+                _ => "",
+            };
+            format!("The quorum minimum value for service {service}{purpose} isn't set to {value}{}.", not_on(on))
         }
         Fact::HasToken { approvals: 0, .. } => "Your session doesn't have a quorum token on every HSM.".to_owned(),
         Fact::HasToken { approvals, .. } => {

@@ -22,7 +22,7 @@ use self::raw::{
 };
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
-use crate::{Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step};
+use crate::{Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices};
 
 /// The newest lesson format. It adds per-host overrides to format 1.
 const FORMAT: u32 = 2;
@@ -93,7 +93,7 @@ impl LessonError {
     /// Notes that the error occurs only in the version of the lesson for `host`.
     #[must_use]
     pub fn on_host(mut self, host: &str) -> Self {
-        self.message = format!("{} (in the {host} version)", self.message);
+        self.message = format!("{} (in the {host} version of the lesson)", self.message);
         self
     }
 }
@@ -265,8 +265,10 @@ impl Loader<'_> {
             situations.chain(shared.coach.iter().map(|one| one.id.get_ref()))
         };
         if let Some(name) = raw.shared.iter().find(|name| !ids().any(|id| id == name.get_ref())) {
-            return Err(self
-                .error(name.span(), format!("shared: {} has no entry with the ID \"{}\"", from.file, name.get_ref())));
+            return Err(self.error(
+                name.span(),
+                format!("shared: {} has no note or situation with the ID \"{}\"", from.file, name.get_ref()),
+            ));
         }
         let named = |id: &Spanned<String>| raw.shared.iter().any(|name| name.get_ref() == id.get_ref());
         shared.situations.retain(|one| named(&one.id));
@@ -294,18 +296,24 @@ impl Loader<'_> {
         let goal = self.goal(raw, known, field)?;
         match goal.event_patterns().is_empty() {
             true => Ok(goal),
-            false => Err(self.error(raw.span(), format!("{field}: can only use facts, not events"))),
+            false => Err(self.error(raw.span(), format!("{field}: this condition can use only facts, not events"))),
         }
     }
 
     fn format(&self, RawFormat { format }: &RawFormat) -> Result<u32, LessonError> {
         let Some(format) = format else {
-            return Err(self.error(0..0, format!("format: missing; start the file with format = {FORMAT}")));
+            return Err(self.error(
+                0..0,
+                format!("format: this field is required; start the file with the line \"format = {FORMAT}\""),
+            ));
         };
         match *format.get_ref() {
             version @ 1..=FORMAT => Ok(version),
             other => {
-                let message = format!("format: this version of HSM Dojo reads formats 1 to {FORMAT}, not {other}");
+                let message = format!(
+                    "format: this version of HSM Dojo supports lesson formats 1 to {FORMAT}, but the file uses \
+                     format {other}"
+                );
                 Err(self.error(format.span(), message))
             }
         }
@@ -313,16 +321,19 @@ impl Loader<'_> {
 
     fn check(&self, raw: &RawLesson) -> Result<(), LessonError> {
         if let Some(route) = raw.routes.iter().find(|route| route.get_ref().lines.is_empty()) {
-            return Err(self.error(route.span(), "routes.lines: must have at least one line".into()));
+            return Err(
+                self.error(route.span(), "routes.lines: the list must contain at least one line of input".into())
+            );
         }
         if !hosts::HOSTS.contains(&raw.host.get_ref().as_str()) {
-            return Err(self.error(raw.host.span(), "host: must be linux or windows".into()));
+            return Err(self.error(raw.host.span(), "host: the value must be \"linux\" or \"windows\"".into()));
         }
         if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both" | "none") {
-            return Err(self.error(raw.client.span(), "client: must be sdk-3, sdk-5, both, or none".into()));
+            let message = r#"client: the value must be "sdk-3", "sdk-5", "both", or "none""#;
+            return Err(self.error(raw.client.span(), message.into()));
         }
         if let Some(part) = raw.shows.as_ref().filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture")) {
-            return Err(self.error(part.span(), "shows: must be audit or picture".into()));
+            return Err(self.error(part.span(), "shows: the value must be \"audit\" or \"picture\"".into()));
         }
         self.distinct(raw.steps.iter().map(|step| &step.id), "steps.id")
     }
@@ -332,7 +343,7 @@ impl Loader<'_> {
         let at = |what: String| self.error(raw.span(), format!("changes: {what}"));
         for (field, step) in [("after", after), ("until", until)] {
             if let Some(step) = step.as_deref().filter(|step| !known.contains(step)) {
-                return Err(at(format!("{field}: unknown step \"{step}\"")));
+                return Err(at(format!("{field}: there's no step with the ID \"{step}\"")));
             }
         }
         let what = raw.get_ref().what(keys).map_err(at)?;
@@ -341,18 +352,22 @@ impl Loader<'_> {
 
     fn step(&self, raw: &RawStep, known: &BTreeSet<&str>) -> Result<Step, LessonError> {
         if raw.solution.get_ref().is_empty() {
-            return Err(self.error(raw.solution.span(), "solution: must have at least one line".into()));
-        }
-        if raw.solution.get_ref().iter().any(|line| line.contains('\n')) {
-            return Err(self.error(raw.solution.span(), "solution: put each line in a separate string".into()));
-        }
-        if raw.alternatives.iter().chain(&raw.near_misses).any(Vec::is_empty) {
             return Err(
-                self.error(raw.id.span(), "alternatives, near_misses: each test needs at least one line".into())
+                self.error(raw.solution.span(), "solution: the list must contain at least one line of input".into())
             );
         }
+        if raw.solution.get_ref().iter().any(|line| line.contains('\n')) {
+            let message = "solution: a string can't contain a line break; put each line of input in a separate string";
+            return Err(self.error(raw.solution.span(), message.into()));
+        }
+        if raw.alternatives.iter().chain(&raw.near_misses).any(Vec::is_empty) {
+            return Err(self.error(
+                raw.id.span(),
+                "alternatives, near_misses: each test must contain at least one line of input".into(),
+            ));
+        }
         if raw.hints.get_ref().is_empty() {
-            return Err(self.error(raw.hints.span(), "hints: must have at least one hint".into()));
+            return Err(self.error(raw.hints.span(), "hints: the list must contain at least one hint".into()));
         }
         let hint = |text| Ok(Aside { when: Goal::AllOf(Vec::new()), text: self.document(text, "hints")? });
         let aside = |aside: &RawAside| {
@@ -360,7 +375,7 @@ impl Loader<'_> {
             Ok(Aside { when, text: self.document(&aside.text, "asides.text")? })
         };
         if let Some(part) = raw.conceals.iter().find(|part| !CONCEALED.contains(&part.get_ref().as_str())) {
-            return Err(self.error(part.span(), format!("conceals: must be one of {}", CONCEALED.join(", "))));
+            return Err(self.error(part.span(), format!("conceals: each value must be {}", choices(&CONCEALED))));
         }
         Ok(Step {
             id: self.filled(&raw.id, "steps.id")?,
@@ -380,7 +395,8 @@ impl Loader<'_> {
     fn situation(&self, raw: &RawSituation, all: &[RawStep]) -> Result<Situation, LessonError> {
         let known: BTreeSet<&str> = all.iter().map(|step| step.id.get_ref().as_str()).collect();
         if let Some(step) = raw.steps.iter().find(|step| !known.contains(step.get_ref().as_str())) {
-            return Err(self.error(step.span(), format!("situations.steps: unknown step \"{}\"", step.get_ref())));
+            return Err(self
+                .error(step.span(), format!("situations.steps: there's no step with the ID \"{}\"", step.get_ref())));
         }
         let steps = match raw.except.is_empty() {
             true => raw.steps.iter().map(|step| step.get_ref().clone()).collect(),
@@ -400,7 +416,8 @@ impl Loader<'_> {
 
     fn note(&self, raw: &RawNote, known: &BTreeSet<&str>) -> Result<Note, LessonError> {
         if raw.example.get_ref().is_empty() {
-            return Err(self.error(raw.example.span(), "coach.example: must have at least one line".into()));
+            return Err(self
+                .error(raw.example.span(), "coach.example: the list must contain at least one line of input".into()));
         }
         Ok(Note {
             id: self.filled(&raw.id, "coach.id")?,
@@ -428,16 +445,18 @@ impl Loader<'_> {
         let goal = goal(raw.get_ref()).map_err(at)?;
         let unknown = goal.event_patterns().into_iter().filter_map(|pattern| pattern.after.as_deref());
         match unknown.into_iter().find(|after| !known.contains(after)) {
-            Some(after) => Err(self.error(raw.span(), format!("{field}.after: unknown step \"{after}\""))),
+            Some(after) => {
+                Err(self.error(raw.span(), format!("{field}.after: there's no step with the ID \"{after}\"")))
+            }
             None => Ok(goal),
         }
     }
 
     fn filled(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
         match text.get_ref().trim() {
-            "" => Err(self.error(text.span(), format!("{field}: must not be empty"))),
+            "" => Err(self.error(text.span(), format!("{field}: the value can't be empty"))),
             filled if filled.contains(|c: char| c.is_control() && c != '\n') => {
-                Err(self.error(text.span(), format!("{field}: can't contain tabs or control characters")))
+                Err(self.error(text.span(), format!("{field}: the text can't contain tabs or control characters")))
             }
             filled => Ok(filled.to_owned()),
         }
@@ -447,7 +466,9 @@ impl Loader<'_> {
         let mut seen = BTreeSet::new();
         for id in ids {
             if !seen.insert(id.get_ref()) {
-                return Err(self.error(id.span(), format!("{field}: duplicate ID \"{}\"", id.get_ref())));
+                return Err(
+                    self.error(id.span(), format!("{field}: the ID \"{}\" is used more than once", id.get_ref()))
+                );
             }
         }
         Ok(())

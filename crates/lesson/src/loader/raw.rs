@@ -4,7 +4,10 @@ use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use serde::Deserialize;
 
-use crate::{Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event, events::check_value};
+use crate::{
+    Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event,
+    events::{check_value, choices, invalid_choice},
+};
 
 /// A value with its place in the file. The schema needs a type of this crate.
 #[derive(Clone, Deserialize)]
@@ -63,7 +66,7 @@ pub(super) struct RawLesson {
     pub shared: Vec<Spanned<String>>,
     /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
-    /// States in which a step's solution won't work, each with a way to recover.
+    /// States that a learner can end up in where a step's solution won't work, each with instructions for recovering.
     #[serde(default)]
     pub situations: Vec<RawSituation>,
     /// Notes that the coach shows in response to what the learner does.
@@ -162,7 +165,7 @@ pub(super) struct RawChange {
     pub tokens_expired: bool,
     /// Lines to run on the client instance as if someone else had entered them. They leave audit log records.
     pub typed: Option<Vec<String>>,
-    /// The cluster setup stages that are already complete, in order, such as `["cluster", "hsm"]`.
+    /// The cluster setup stages to complete for the learner, in order, such as `["cluster", "hsm"]`.
     pub road: Option<Vec<String>>,
     /// Creates a key. Specify `MATERIAL LABEL OWNER` followed by any attributes, such as
     /// `aes-1 transport alice extractable=false`.
@@ -367,16 +370,18 @@ impl RawChange {
         .flatten();
         match (set.next(), set.next()) {
             (Some(what), None) => what,
-            _ => Err("each change must set exactly one of fault, user, lists, certificate, file, tokens_expired, \
-                      typed, road, or key"
-                .into()),
+            _ => {
+                Err("each change must set exactly one of the fields \"fault\", \"user\", \"lists\", \"certificate\", \
+                      \"file\", \"tokens_expired\", \"typed\", \"road\", or \"key\""
+                    .into())
+            }
         }
     }
 }
 
 fn road_change(parts: &[String]) -> Result<WorldChange, String> {
     match parts.iter().find(|part| !STAGES.contains(&part.as_str())) {
-        Some(other) => Err(format!("road: each stage must be one of {}, not \"{other}\"", STAGES.join(", "))),
+        Some(other) => Err(format!("road: each stage must be {}, not \"{other}\"", choices(STAGES))),
         None => Ok(WorldChange::Road(parts.to_vec())),
     }
 }
@@ -384,12 +389,14 @@ fn road_change(parts: &[String]) -> Result<WorldChange, String> {
 fn certificate_change(which: &str) -> Result<WorldChange, String> {
     match which {
         "missing" | "foreign" | "to-install" => Ok(WorldChange::HasCertificate(which.to_owned())),
-        _ => Err(format!("certificate: must be missing, foreign, or to-install, not \"{which}\"")),
+        _ => Err(invalid_choice("certificate", which, &["missing", "foreign", "to-install"])),
     }
 }
 
 fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
-    keys.iter().find(|key| key.name == name).ok_or_else(|| format!("key: unknown key pair \"{name}\""))
+    keys.iter()
+        .find(|key| key.name == name)
+        .ok_or_else(|| format!("key: there's no built-in key pair named \"{name}\""))
 }
 
 impl RawFile {
@@ -398,7 +405,7 @@ impl RawFile {
             (Some(text), None, None) => text.clone(),
             (None, Some(name), None) => key(keys, name)?.private.clone(),
             (None, None, Some(name)) => key(keys, name)?.public.clone(),
-            _ => return Err("file: must set exactly one of text, key, or public".into()),
+            _ => return Err(r#"file: you must set exactly one of the fields "text", "key", or "public""#.into()),
         };
         Ok(WorldChange::HasFile { name: self.name.clone(), text })
     }
@@ -412,7 +419,10 @@ impl RawUser {
             (None, None, true, false, None) => Condition::Absent,
             (None, None, false, true, None) => Condition::Elsewhere,
             (None, None, false, false, Some(name)) => Condition::QuorumKey(key(keys, name)?.public.clone()),
-            _ => return Err("user: must set exactly one of password, failures, absent, elsewhere, or key".into()),
+            _ => {
+                let fields = choices(&["password", "failures", "absent", "elsewhere", "key"]);
+                return Err(format!("user: you must set exactly one of the fields {fields}"));
+            }
         };
         Ok(WorldChange::HasUser { user_type: self.user_type.clone(), name: self.name.clone(), with })
     }
@@ -421,7 +431,7 @@ impl RawUser {
 /// Adds the sentence that follows from a goal.
 fn with_sentence(goal: Goal) -> Result<Goal, String> {
     let words = super::missing::sentence(&goal)
-        .ok_or("this goal has no default message, so add a `because` that tells the learner what's missing")?;
+        .ok_or("this goal has no default message, so add a `because` field that tells the learner what's missing")?;
     Ok(Goal::Worded(Box::new(goal), super::markdown::sentence(&words)?))
 }
 
@@ -458,14 +468,13 @@ impl RawGoal {
             (None, None, None, Some(name), None, None) => self.happened(Stream::Keyboard, name),
             (None, None, None, None, Some(name), None) => self.happened(Stream::AuditLog, name),
             (None, None, None, None, None, Some(name)) => match Fact::read(name, &self.texts())? {
-                _ if after.is_some() => Err("after: applies only to events, not to facts".into()),
+                _ if after.is_some() => Err("after: this field applies only to events, not to facts".into()),
                 fact => Ok(Goal::Holds(fact)),
             },
-            _ => {
-                Err("a goal must have exactly one of `all`, `any`, `not`, `event`, `audit`, or `fact`; it can include \
-                      only the fields for that kind of goal, and its lists can't be empty"
-                    .into())
-            }
+            _ => Err("a goal must set exactly one of the fields \"all\", \"any\", \"not\", \"event\", \"audit\", or \
+                     \"fact\". Any other fields must belong to that kind of goal, and an \"all\" or \"any\" list can't \
+                     be empty"
+                .into()),
         }
     }
 

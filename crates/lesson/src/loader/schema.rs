@@ -19,11 +19,14 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("after", "A step ID. The event counts only if it happens after that step is completed."),
     (
         "alone",
-        "Whether the change was made in server mode. For `password-shown`, whether the password was alone on a \
-        line.",
+        "Whether CMU was in server mode when the change was made. For the `password-shown` event, whether the password \
+         was entered on a line by itself.",
     ),
-    ("answer", "The answer to the prompt, in lowercase, or `invalid`."),
-    ("approvals", "The number of approvals on the quorum token. For the `token` fact, this is a minimum."),
+    ("answer", "The learner's answer to the prompt, in lowercase, or `invalid` if the prompt didn't accept it."),
+    (
+        "approvals",
+        "The number of approvals on the quorum token. For the `token` fact, the minimum number of approvals.",
+    ),
     ("at", "The path of a file on the client instance."),
     ("because", "The message that the learner sees while this part of the goal isn't met."),
     ("by", "The logged-in user who made the change."),
@@ -32,12 +35,16 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("failed", "Whether the exit status was nonzero."),
     ("file", "A file in the learner's home directory that must contain the registered public key."),
     ("for", "What the key is registered for: `quorum` or `login` (two-factor authentication)."),
-    ("id", "The user ID."),
-    ("in", "For `servers-agree`, what to compare: `users`, `ids`, or `passwords`. For `copied`, the directory."),
-    ("is", "The expected value."),
-    ("kind", "The type of certificate that was saved."),
+    ("id", "The ID of the user who was copied to another HSM."),
+    (
+        "in",
+        "For the `servers-agree` fact, what to compare: `users`, `ids`, or `passwords`. For the `copied` fact, the \
+         directory that must contain the copy.",
+    ),
+    ("is", "The value that the fact checks for, such as a cluster state, a password, or a program name."),
+    ("kind", "The number of the certificate type that was passed to `getCert`."),
     ("label", "The key's label."),
-    ("least", "The minimum count, 1 or greater."),
+    ("least", "The minimum number of crypto officers or failed login attempts. The value must be 1 or greater."),
     ("length", "The number of certificates in the chain."),
     ("line", "Words that must all appear on at least one line of the output."),
     ("lines", "Words that must all appear on every line of the output."),
@@ -45,16 +52,20 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("name", "The username. For the `file` fact, the file name."),
     ("names", "The allowed usernames, separated by spaces."),
     ("new", "Whether this login attempt caused the lockout."),
-    ("newer", "A second file in the home directory. The file specified by `name` must not be older than this one."),
+    (
+        "newer",
+        "The name of another file in the home directory. The file specified by `name` must be at least as recent as \
+         this other file.",
+    ),
     ("of", "The OpenSSL command that printed the public key: `req` or `x509`."),
     ("on", "Which HSMs to check: `everywhere` (the default), `somewhere`, or one HSM's IP address."),
     ("operation", "The AWS CLI operation, such as `describe-clusters`."),
     ("path", "The path of the original file on the client instance."),
     ("placeholder", "Whether the password was enclosed in angle brackets."),
-    ("program", "The program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`."),
+    ("program", "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`."),
     ("prompt", "The kind of prompt, such as `confirm` or `host-key`."),
     ("reason", "Why the command failed, such as `login-failure` or `not-logged-in`."),
-    ("response", "The response code in the audit log record. 0 means success."),
+    ("response", "The response code in the audit log record. A value of 0 means success."),
     ("result", "The last word of the command's output."),
     ("right-password", "Whether the password was correct on at least one HSM."),
     ("root", "The common name of the chain's root certificate."),
@@ -67,18 +78,25 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("user-type", "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in CloudHSM CLI."),
     ("value", "The new quorum minimum value."),
     ("verbose", "Whether the keys were listed with their details."),
-    ("with", "The text that the file must contain. For the `key` fact, attributes such as `label=x sign=true`."),
+    (
+        "with",
+        "The text that the file must contain. For the `key` fact, the attributes that the key must have, such as \
+         `label=x sign=true`.",
+    ),
 ];
 
 /// Returns the schema, in the draft that editors for TOML know.
 pub fn schema() -> Schema {
     let mut schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>();
     for entry in ["RawChange", "RawStep", "RawSituation", "RawNote", "RawRoute"] {
-        let only = json_schema!({ "description": "Includes this entry on one host only.", "enum": HOSTS });
+        let only = json_schema!({
+            "description": "Includes this entry only in the version of the lesson for the specified host.",
+            "enum": HOSTS,
+        });
         add_host_fields(&mut schema, &format!("/definitions/{entry}/properties"), ("only", only));
     }
     let vars = json_schema!({
-        "description": "Strings that differ between hosts. To insert one, write `{{name}}` in any string.",
+        "description": "Variables with a value for each host. To use a variable, write `{{name}}` in any string.",
         "type": "object",
         "additionalProperties": {
             "type": "object",
