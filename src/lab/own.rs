@@ -119,19 +119,19 @@ fn check(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
     let presets = Preset::ALL.into_iter().filter(|preset| *preset != Preset::Big);
     let Some(preset) = presets.clone().find(|preset| preset.id() == lesson.world) else {
         return Err(format!(
-            "world: must be one of {}, not \"{}\"",
-            presets.map(Preset::id).collect::<Vec<_>>().join(", "),
+            "world: the value must be one of {}, not \"{}\"",
+            presets.map(|preset| format!("\"{}\"", preset.id())).collect::<Vec<_>>().join(", "),
             lesson.world
         ));
     };
-    let flavour = Flavour::find(&lesson.host).ok_or("host: must be linux or windows")?;
+    let flavour = Flavour::find(&lesson.host).ok_or("host: the value must be \"linux\" or \"windows\"")?;
     let typed = lesson
         .changes
         .iter()
         .map(|change| if let WorldChange::WasTyped(lines) = &change.what { lines.len() } else { 1 });
     let mut ids = BTreeSet::new();
     match lesson.steps.iter().find(|step| !ids.insert(&step.id)) {
-        Some(step) => Err(format!("steps.id: duplicate ID \"{}\"", step.id)),
+        Some(step) => Err(format!("steps.id: the ID \"{}\" is used more than once", step.id)),
         None if lesson.steps.iter().all(|step| step.optional) => {
             Err("steps: a lesson needs at least one required step".to_owned())
         }

@@ -69,7 +69,7 @@ fn what_is_no_fact_never_passes() {
         ("", "missing a condition"),
         ("''", "the condition is empty"),
         ("not", "the condition is empty"),
-        ("user admin", "missing field \"name\" for user"),
+        ("user admin", "requires the \"name\" field"),
         ("'not usr admin'", "Did you mean user?"),
         ("'not state active'", "Did you mean ACTIVE?"),
         ("'not user admin on 10.9.9.9'", "there's no HSM at 10.9.9.9"),
