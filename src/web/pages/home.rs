@@ -37,7 +37,7 @@ pub fn Home() -> Html {
         ),
         side_section(
             "Sandbox",
-            "Experiment with a cluster and a client instance, with no steps to follow.",
+            "Experiment freely with a cluster and a client instance.",
             addresses::SANDBOX,
             "Open the sandbox",
         ),
@@ -102,9 +102,7 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
         Some(_) => "Choose the level you were assigned. A drill number gives you a different drill at each level.",
-        None if number.is_empty() => {
-            "Choose a level or topic. To do the same drill as someone else, first enter its number."
-        }
+        None if number.is_empty() => "Choose a level or topic. To repeat a drill, enter its number first.",
         None => "That isn't a valid drill number, so you'll get a random drill.",
     };
     let without_level = entered.map(|number| {
@@ -125,8 +123,8 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
         text_element(
             "p",
             "",
-            "Each drill gives you a different broken cluster to diagnose and fix. Coverage drills use CloudHSM CLI, \
-             and the others use the CloudHSM Management Utility (CMU).",
+            "Diagnose and fix a different broken cluster each time. Coverage drills use CloudHSM CLI, and the others \
+            use CMU.",
         ),
         html! {
             <label class="row drill-number">

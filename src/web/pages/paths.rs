@@ -60,7 +60,7 @@ const PATHS: [Path; 4] = [
         tool: "Key management",
         for_whom: "",
         title: "Keys",
-        about: "Put your cluster to work by generating and using keys with CloudHSM CLI.",
+        about: "Generate and use keys with CloudHSM CLI.",
         begin: "",
         has: Entry::is_about_keys,
     },
