@@ -106,7 +106,7 @@ async fn the_picture_moves_once_for_each_event_and_describes_itself() {
         picture
             .get_attribute("aria-label")
             .unwrap()
-            .contains("The cluster has 1 HSM: 1 with an open session, 1 with a user logged in,")
+            .contains("The cluster has 1 HSM. HSMs with an open session: 1. HSMs with a user logged in: 1.")
     );
     assert!(page.find("[style]").is_none(), "the security policy forbids styles in elements");
 }

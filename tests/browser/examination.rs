@@ -72,7 +72,7 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
     let page = TestPage::fresh(LESSON).await;
     page.submit("touch mine").await;
     browser::go(EXAM);
-    sees(&page, "You have 30 minutes.").await;
+    sees(&page, "You have 30 minutes to complete").await;
     assert!(page.find("[aria-label='Terminal']").is_none());
     page.press("Start exam").await;
     in_lab(&page).await;
@@ -87,7 +87,7 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
             && page.find(".missing").is_none()
             && page.text("[role=timer]").ends_with(" left")
     );
-    assert!(import_text(&download(&page, "Export this lab").await).unwrap_err().contains("can't be rolled back"));
+    assert!(import_text(&download(&page, "Export this lab").await).unwrap_err().contains("can't replace an exam"));
     for helping in [LESSON, "#/result/activate-linux", "#/lesson/activate-linux?exam=31"] {
         browser::go(helping);
         until("the examination again", || browser::hash() == EXAM && page.button("Submit").is_some()).await;

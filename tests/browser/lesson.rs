@@ -389,7 +389,10 @@ async fn a_drill_conceals_the_answer_and_ends_by_the_learners_word() {
     let result = page.text("[aria-label='Lesson result']");
     assert!(result.starts_with("Lesson completeNext: Drill 1 (easy)"), "{result}");
     assert!(result.contains("payroll was missing from 10.0.3.11."), "{result}");
-    assert!(page.find(".picture").is_some() && page.text("[aria-label='Lesson result']").contains("Failed checks"));
+    assert!(
+        page.find(".picture").is_some()
+            && page.text("[aria-label='Lesson result']").contains("Failed \"I'm done\" checks")
+    );
     page.close().await;
     let home = TestPage::open("#/").await;
     let results = home.text("[aria-label='Recent results']");

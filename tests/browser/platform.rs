@@ -197,7 +197,7 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
     let launched = Launched::new("ann", data, "").await;
     launched.page.press("Connect to the client instance").await;
     assert!(
-        launched.page.notes().contains("saved for this lesson: the data is corrupted"),
+        launched.page.notes().contains("from the learning platform: the data is corrupted"),
         "{}",
         launched.page.notes()
     );

@@ -153,7 +153,7 @@ async fn with_a_full_storage_the_page_warns_once_and_works() {
     storage().set_item(LAB, "damaged").unwrap();
     let full = full_for("true");
     let page = TestPage::open(SANDBOX).await;
-    assert!(page.notes().contains("enough space for a copy"), "{}", page.notes());
+    assert!(page.notes().contains("enough space to make a recovery copy"), "{}", page.notes());
     page.submit("pwd").await;
     assert!(page.output().contains("/home/ec2-user"));
     page.close().await;

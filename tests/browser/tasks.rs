@@ -79,7 +79,7 @@ async fn a_link_has_the_task_with_its_history_and_may_be_an_examination() {
     let page = TestPage::fresh(&address[..address.len() - 9]).await;
     assert!(page.text("h1") == "This link doesn't work" && stored().is_empty());
     browser::go(address);
-    sees(&page, "You have 20 minutes.").await;
+    sees(&page, "You have 20 minutes to complete").await;
     page.press("Start exam").await;
     in_lab(&page).await;
     assert!(
@@ -97,7 +97,11 @@ async fn a_fact_is_chosen_from_the_list_and_a_task_can_be_removed() {
     sees(&page, "\"no body\" isn't a valid username").await;
     fill(&page, "User", "carol").await;
     page.press("Add condition").await;
-    sees(&page, "carol exists on every HSM with the user type CU.At the start: not met. Now: not met.").await;
+    sees(
+        &page,
+        "carol exists on every HSM with the user type CU.This condition was not met at the start and is not met now.",
+    )
+    .await;
     page.press("Preview").await;
     sees(&page, "I'm done").await;
     page.submit("pwd").await;

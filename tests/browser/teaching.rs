@@ -2,7 +2,9 @@
 
 use hsm_dojo::{assets::Certificates, authoring::TEMPLATE, web::browser};
 use js_sys::{Object, Reflect};
+use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
+use web_sys::HtmlElement;
 
 use crate::{
     handing::{choose, download, fill, hand_in, in_lab, script, sees},
@@ -53,7 +55,7 @@ async fn the_answer_key_and_the_link_to_an_examination_follow_their_fields() {
     sees(&page, "Drill 4711 (easy)").await;
     assert_eq!(page.get("[aria-label=Answers]").children().length(), 3);
     fill(&page, "Drill numbers", "1-4000000000").await;
-    sees(&page, "Enter up to 100 drill numbers").await;
+    sees(&page, "You can look up 100 drills at most").await;
     browser::go("#/instructors");
     sees(&page, "Give an exam").await;
     fill(&page, "Time limit", "45").await;
@@ -106,4 +108,19 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     choose(&page, &[("z.toml", TEMPLATE)]);
     sees(&page, "Create a user for a new application").await;
     in_lab(&page).await;
+}
+
+#[wasm_bindgen_test]
+async fn a_lesson_file_for_two_hosts_offers_each_version() {
+    let lesson = format!("{TEMPLATE}\n[windows]\n");
+    let page = TestPage::fresh("#/instructors/lesson").await;
+    sees(&page, "Open lesson file").await;
+    choose(&page, &[("two.toml", &lesson)]);
+    sees(&page, "Create a user for a new application (linux)").await;
+    sees(&page, "Create a user for a new application (windows)").await;
+
+    let open_windows_version = page.get("section.form ~ section.form button");
+    open_windows_version.unchecked_into::<HtmlElement>().click();
+    in_lab(&page).await;
+    assert!(page.prompt().starts_with("C:\\"), "{}", page.prompt());
 }

@@ -16,7 +16,7 @@ fn the_picture_grows_and_a_wait_can_be_skipped() {
     page.await_cluster("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
     page.await_cluster("UNINITIALIZED");
-    page.await_text("Security group: closed to the client");
+    page.await_text("Security group: closed to client traffic");
     page.run("aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a", LINUX.instance);
     page.await_text("HSM: creating");
     page.reload();

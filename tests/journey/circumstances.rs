@@ -79,8 +79,8 @@ fn the_browser_is_asked_once_to_keep_the_storage_when_there_is_something_in_it()
     page.run("ls", LINUX.laptop);
     assert_eq!(page.ask::<u32>("asked"), 1);
     page.click("Settings");
-    page.await_text("Safari does after seven days");
-    page.await_text("can read its files");
+    page.await_text("Safari deletes it if you don't visit the site for seven days");
+    page.await_text("can read the files in your lab");
     // As on a host without HTTPS.
     page.run_first("delete Navigator.prototype.storage");
     page.reload();

@@ -73,7 +73,7 @@ fn an_error_and_a_test_that_fails_name_line_and_field() {
     let users = "id = \"users\"";
     for (from, to, at, words) in [
         ("format = 2", "format = 3\nnew = 1", "format = 2", "formats 1 to 2, but the file uses format 3"),
-        ("\"three-hsms\"", "\"four\"", "world =", "world: must be one of activation"),
+        ("\"three-hsms\"", "\"four\"", "world =", "world: the value must be one of \"activation\""),
         ("minutes = 5", "minutes = 5\nnext = \"x\"", "audience", "next: there's no built-in lesson with the ID \"x\""),
         (
             "title = \"Create a user",

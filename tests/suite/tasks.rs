@@ -149,7 +149,7 @@ fn a_file_and_a_link_give_the_same_task_and_a_damaged_one_is_refused() {
         (text.replace("Monday", "Friday"), "its contents don't match its ID"),
         (text.replace("\"exam\":30", "\"exam\":0"), "exam time limit of 0 minutes"),
         (text.replacen("\"format\":1", "\"format\":2", 1), "newer version"),
-        (text.replace("\"three-hsms\"", "\"big\""), "own: world: must be one of activation"),
+        (text.replace("\"three-hsms\"", "\"big\""), "own: world: the value must be one of \"activation\""),
         (text.replace("\"optional\":false", "\"optional\":true"), "steps: a lesson needs at least one required step"),
         (text.replace("Monday", &"x".repeat(1_100_000)), "KB, and the limit is 1000 KB"),
         (prepared().lab.save(), "saved work, not a task"),
