@@ -50,8 +50,8 @@ pub(super) const FORMS: &[(&str, &str)] = &[
     ),
     (
         "m-value SERVICE is NUMBER [on WHERE]",
-        "Operations in SERVICE require NUMBER quorum approvals. SERVICE is 3 \
-         for user management or 4 for quorum settings",
+        "The quorum minimum value for SERVICE is NUMBER approvals. SERVICE is 3 for user management or 4 for quorum \
+         settings",
     ),
     (
         "enough-approvers",
@@ -63,11 +63,11 @@ pub(super) const FORMS: &[(&str, &str)] = &[
     ("configured", "The CMU configuration lists all of the cluster's HSMs and no others"),
     (
         "cli-configured",
-        "The CloudHSM CLI configuration lists one of the cluster's HSMs and points to a .crt file in the 'etc' \
-         directory that contains the cluster's CA certificate",
+        "The CloudHSM CLI configuration lists one of the cluster's HSMs and points to the cluster's CA certificate, \
+         which must be a .crt file in the 'etc' directory",
     ),
     ("certificate-right", "The client's customerCA.crt file contains the CA certificate that the cluster trusts"),
-    ("all-simulated", "Every command and option used so far in this environment is one that HSM Dojo simulates"),
+    ("all-simulated", "HSM Dojo simulates all the commands and options used so far in this environment"),
 ];
 
 const STATES: [&str; 3] = ["UNINITIALIZED", "INITIALIZED", "ACTIVE"];

@@ -21,8 +21,8 @@ use crate::{
     lab::{Effect, FIRST_TERMINAL},
 };
 
-const IN_THE_WAY: &str = "can't update this configuration file. The simulated tools read it, but HSM Dojo won't \
-     overwrite a file that it didn't create. Nothing was changed. Run 'hsm-dojo install' to give the lab its own \
+const IN_THE_WAY: &str = "can't update this configuration file because HSM Dojo didn't create it. The simulated tools \
+     can read the file but won't overwrite it. Nothing was changed. Run 'hsm-dojo install' to give the lab its own \
      configuration directory";
 
 /// Runs one of them with its arguments and returns its exit status.

@@ -143,9 +143,9 @@ impl fmt::Display for StateError {
             Self::TooLarge => write!(f, "this file is too large to be an HSM Dojo state file. {KEPT}"),
             Self::WouldBeTooLarge => write!(
                 f,
-                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} If you delete \
-                 cluster backups, their space is freed after seven days of simulated time. To start over, run \
-                 'hsm-dojo init --force'.",
+                "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} You can delete \
+                 cluster backups to free up space, but the space is released only after seven days of simulated time. \
+                 To start over, run 'hsm-dojo init --force'.",
                 super::state_file::BYTES_MAX >> 30
             ),
             Self::WouldBeTooDeep => {

@@ -38,7 +38,7 @@ pub(super) const CHANGES: &[(&str, &str)] = &[
         "Make the HSM reject operations. TIMES is the number of operations to \
          reject, and ERROR is the ID or code of the error to return, such as 'user-exists'",
     ),
-    ("login TYPE NAME", "Simulate a login from another session by the user with this type and name"),
+    ("login TYPE NAME", "Log in the specified user from another simulated session"),
     ("logout", "Log out the user who is logged in from another session"),
     ("remove", "Remove the HSM from the cluster"),
 ];

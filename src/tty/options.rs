@@ -208,7 +208,7 @@ pub(super) const FLAGS: [Flag; 20] = [
     flag("strict", Value::None, Takers::Every, "Exit with status 69 at the first command that isn't simulated"),
     flag("force", Value::None, INIT, "Overwrite an existing state file"),
     flag("unconfigured", Value::None, INIT, "Start with a client that has no HSM IP address or certificate configured"),
-    flag("trust-anchor", Value::File, INIT, "Create a cluster that trusts your own CA certificate in FILE"),
+    flag("trust-anchor", Value::File, INIT, "Create a cluster that trusts your own CA. FILE is the CA certificate"),
     flag("cluster-id", Value::Text("ID"), INIT, "Specify the new cluster's ID"),
     flag(
         "aws",

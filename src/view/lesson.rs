@@ -15,7 +15,7 @@ pub const CONCEALED: &str = "This information is hidden for now so that you can 
 pub const MISSING: &str = "Still to do:";
 
 /// Title of the text of a step that was reached before its turn.
-pub const AHEAD: &str = "You completed this step before you reached it in the lesson. Here are its instructions:";
+pub const AHEAD: &str = "You completed this step early. Here are its instructions for reference:";
 
 /// Title of the findings of a drill.
 pub const FINDINGS: &str = "What was wrong";

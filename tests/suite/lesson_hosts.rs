@@ -132,7 +132,7 @@ fn errors_name_the_line_and_the_host() {
 fn variables_cannot_expand_without_limit() {
     let text = LESSON.replace("\"ssh\"", &format!("\"{}\"", "x".repeat(100_000)));
     let error = load(&text.replace("You'll use", &"{{program}}".repeat(30_000))).unwrap_err();
-    assert_eq!(error.message, "vars: substituting the variables adds more than the limit of 500 KB of text");
+    assert_eq!(error.message, "vars: expanding the variables adds too much text (the limit is 500 KB)");
 }
 
 #[test]

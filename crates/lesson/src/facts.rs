@@ -247,8 +247,8 @@ pub const ROAD: &[(&str, &str)] = &[
     ("signed", "Your home directory doesn't contain a cluster certificate that you signed."),
     (
         "signed-in-place",
-        "`{cluster}_CustomerHsmCertificate.crt` isn't a certificate that your current CA issued for the cluster's \
-         current CSR.",
+        "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by your current CA for the \
+         cluster's current CSR.",
     ),
     ("claimed", "AWS CloudHSM hasn't accepted your certificates to initialize the cluster."),
     ("anchor-in-place", "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor."),

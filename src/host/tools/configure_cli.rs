@@ -146,7 +146,7 @@ impl SimpleProgram for ConfigureCli {
                 context.console.notice(format!("{cause} Nothing was changed. Fix or delete the file, then try again."));
                 return 1;
             }
-            context.console.notice(format!("{cause} HSM Dojo is replacing it with a new configuration file."));
+            context.console.notice(format!("{cause} HSM Dojo is replacing the file with a new one."));
         }
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,

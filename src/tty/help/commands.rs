@@ -171,8 +171,8 @@ pub(super) fn tool_description(tool: Tool) -> Page {
              To start without a cluster, use the 'empty-account' preset. If you check the status of an operation \
              that's still in progress, HSM Dojo advances the simulated clock so that you don't have to wait.",
             "The simulated AWS CLI reads the AWS_REGION, AWS_DEFAULT_REGION, and AWS_DEFAULT_OUTPUT environment \
-             variables. It also uses AWS_PROFILE if the profile that it names exists in the state file. It never \
-             reads your access keys or the files in ~/.aws.",
+             variables. It also uses AWS_PROFILE if the specified profile exists in the state file. It never reads \
+             your access keys or the files in ~/.aws.",
         ],
     };
     [introduction.as_str()].iter().chain(details).copied().map(Block::text).collect()

@@ -19,9 +19,8 @@ use crate::{
 /// Returns the sandbox pane.
 pub fn sandbox_pane(handle: &LabHandle) -> Html {
     let here = handle.address();
-    let first = "Experiment freely on the client instance, with no steps to follow. Each scenario saves your work \
-        separately, except for the \"big\" scenario, which doesn't save it at all. To reset a scenario, choose \"Start \
-        over.\"";
+    let first = "Experiment freely on the client instance, with no steps to follow. Your work is saved separately for \
+        each scenario, but work in the \"big\" scenario isn't saved. To reset a scenario, choose \"Start over.\"";
     let tools = view::installed_tools(handle.model().lab().world());
     let names: Vec<_> = tools.iter().map(|tool| view::tool_name(tool)).collect();
     let second = vec![

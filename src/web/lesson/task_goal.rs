@@ -16,8 +16,8 @@ use crate::{
 };
 
 const HOW: &str = "The goal is the set of conditions that learners must meet. To define it, solve the task in the \
-    terminal and choose \"Capture goal from lab,\" or add conditions from the list. To require a specific password, \
-    you have to add that condition from the list.";
+    terminal and choose \"Capture goal from lab,\" or add conditions from the list. Passwords aren't captured, so to \
+    require a specific password, add a password condition from the list.";
 
 /// The properties of this part of the form.
 #[derive(Clone, PartialEq, Properties)]
@@ -53,8 +53,8 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
     let (solved, start) = (handle.clone(), start.clone());
     let take = add.reform(move |_| match aims_between(&start, solved.model().lab().world()) {
         aims if aims.is_empty() => {
-            Err("There's no goal to capture yet. Since the task's starting point, you haven't changed anything that a \
-                goal condition can check. Solve the task in the terminal first."
+            Err("There's no goal to capture yet. The lab still matches the task's starting point, or your changes \
+                aren't ones that a goal condition can check. Solve the task in the terminal first."
                 .to_owned())
         }
         aims => Ok(aims),

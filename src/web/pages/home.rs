@@ -101,7 +101,7 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
     let setter = number.setter();
     let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
-        Some(_) => "Choose the level you were assigned. A drill number gives you a different drill at each level.",
+        Some(_) => "Choose the level you were assigned. The same number gives a different drill at each level.",
         None if number.is_empty() => "Choose a level or topic. To repeat a drill, enter its number first.",
         None => "That isn't a valid drill number, so you'll get a random drill.",
     };

@@ -30,8 +30,8 @@ use crate::{
 const DELAY: u32 = 15_000;
 
 const NO_ANSWER: &str = "The learning platform isn't responding, but you can keep working. Your progress is saved in \
-    this browser and will be reported the next time you open a lesson from the platform. However, if another learner \
-    opens a lesson from the platform in this browser before you do, your progress won't be reported.";
+    this browser and will be reported the next time you open a lesson from the platform. If you share this browser and \
+    another learner opens a lesson from the platform first, your progress won't be reported.";
 
 const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. Your progress is saved in this \
     browser and will be sent as soon as the platform accepts updates again.";

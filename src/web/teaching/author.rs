@@ -21,8 +21,8 @@ use crate::{
 };
 
 const LEAD: &str = "A lesson is a single TOML file. Download the template, edit it, and then open it here to test and \
-    share it. For all the fields you can use, and the facts and events that a lesson can check for, see \
-    docs/lesson-format.md in the HSM Dojo documentation.";
+    share it. See docs/lesson-format.md in the HSM Dojo documentation for all the available fields, including the \
+    conditions and events that a lesson can check for.";
 
 const NEEDS_KEYS: &str = "This lesson generates keys or signatures, so its tests can't run in the browser. \
     Run them from the command line instead: hsm-dojo lesson check FILE";

@@ -123,7 +123,7 @@ fn on_copy(event: Event) {
 fn dropped_sentence() -> String {
     format!(
         "Older output was discarded. The terminal keeps the last {SCREEN_LINES} lines of output. If you reload the \
-         page, it keeps at most the last {SAVED_LINES}."
+         page, up to {SAVED_LINES} of the most recent lines are restored."
     )
 }
 

@@ -200,8 +200,8 @@ fn explain_modulus(path: &str, file: &[u8]) -> Option<String> {
         Some(Cause::NotPem) => None,
         Some(Cause::Empty | Cause::Utf16) => diagnosis::explain(path, file, Expected::Text),
         _ => Some(format!(
-            "{path} is a key or certificate file, but the -m option expects a file that contains only an RSA modulus, \
-             in the format that the getAttribute command writes."
+            "{path} is a key or certificate file, but the -m option expects a file that contains only an RSA modulus. \
+             The modulus must be in the format written by the getAttribute command."
         )),
     }
 }

@@ -183,7 +183,7 @@ impl Variables {
         self.expanded_bytes += value.len();
         if self.expanded_bytes > EXPANSION_MAX {
             return Err(format!(
-                "vars: substituting the variables adds more than the limit of {} KB of text",
+                "vars: expanding the variables adds too much text (the limit is {} KB)",
                 EXPANSION_MAX / 1_000
             ));
         }

@@ -110,8 +110,8 @@ impl CloudhsmCli {
         if form != KeyFile::Public {
             context.console.not_simulated(format!(
                 "{path} contains a reference to the key in the HSM, not the private key itself. To use this file, you \
-                 need AWS CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. Without them, \
-                 OpenSSL either rejects the file or signs with the placeholder values in the file, producing invalid \
+                 need AWS CloudHSM's OpenSSL engine or provider, which HSM Dojo doesn't simulate. On its own, OpenSSL \
+                 either rejects the file or signs with the file's placeholder values, which produces invalid \
                  signatures and certificates. To sign with this key, run 'crypto sign' instead."
             ));
         }
