@@ -57,7 +57,7 @@ pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
     for authored in loaded {
         let host = authored.lesson.host.clone();
         let is_default = versions.is_empty();
-        let version = validate(file, text, authored);
+        let version = validate(file, authored);
         versions.push(version.map_err(|error| if is_default { error } else { error.on_host(&host) })?);
     }
     Ok(versions)
@@ -68,7 +68,7 @@ fn error_at(file: &str, line: usize, message: &str) -> LessonError {
 }
 
 /// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
-fn validate(file: &str, text: &str, authored: Authored) -> Result<Written, LessonError> {
+fn validate(file: &str, authored: Authored) -> Result<Written, LessonError> {
     let at = |line, message: &str| error_at(file, line, message);
     let (lesson, lines) = (&authored.lesson, &authored.lines);
     let own = Own::of_lesson(lesson.clone()).map_err(|why| {
@@ -76,7 +76,7 @@ fn validate(file: &str, text: &str, authored: Authored) -> Result<Written, Lesso
         at(first.copied().filter(|_| !why.starts_with("world")).unwrap_or(lines.world), &why)
     })?;
     if let Some(next) = lesson.next.as_ref().filter(|next| Exercise::find(next).is_none()) {
-        return Err(at(line_of(text, "next"), &format!("next: there's no built-in lesson with the ID \"{next}\"")));
+        return Err(at(lines.next.unwrap_or(1), &format!("next: there's no built-in lesson with the ID \"{next}\"")));
     }
     let start = own.start(0);
     let mut world = start.preset.world_with(Software::find(&lesson.client).unwrap_or_default(), start.flavour, 0);

@@ -3,6 +3,7 @@
 use std::{fs, process::Command};
 
 use dojo_lesson::loader::{self, Authored, LessonError};
+use hsm_dojo::authoring;
 
 const LESSON: &str = r#"format = 2
 id = "hello-linux"
@@ -119,6 +120,7 @@ fn errors_name_the_line_and_the_host() {
         ("id = \"hello-windows\"", "host = 'linux'", "host = 'linux'", "windows.host: this field can't be overridden"),
         ("solution = [\"mstsc", "soluton = [\"mstsc", "soluton", "unknown field `soluton`"),
         ("[\"mstsc /v:10.0.0.11\"]", "[]", "solution = []", "(in the windows version of the lesson)"),
+        ("only = \"windows\"", "only = \"windows\"\nlinux.title = 'x'", "linux.title", "can't have overrides"),
         ("[steps.windows]", "windows = 1\n[[steps]]", "windows = 1", "windows: the value must be a table"),
     ] {
         let text = LESSON.replace(from, to);
@@ -126,6 +128,13 @@ fn errors_name_the_line_and_the_host() {
         assert!(error.message.contains(message), "{to}: {error}");
         assert_eq!(error.line, line_of(&text, at), "{to}: {error}");
     }
+}
+
+#[test]
+fn an_unknown_next_lesson_is_reported_at_the_override() {
+    let text = LESSON.replace("[windows]\n", "next = \"users\"\n[windows]\nnext = \"nothing\"\n");
+    let error = authoring::load_all("x.toml", &text).unwrap_err();
+    assert_eq!(error.line, line_of(&text, "nothing"), "{error}");
 }
 
 #[test]

@@ -61,6 +61,10 @@ fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<
             if let Some(field) = table.remove("only") {
                 let only = host_named(&field, "only")?;
                 require_described(only, hosts, field.span())?;
+                if let Some((name, unused)) = HOSTS.into_iter().find_map(|name| Some((name, table.get(name)?))) {
+                    let message = format!("{name}: an entry that's limited to one host can't have overrides");
+                    return Err((unused.span(), message));
+                }
                 if only != host {
                     continue;
                 }

@@ -57,6 +57,8 @@ pub struct Authored {
 pub struct Lines {
     /// The field `world`.
     pub world: usize,
+    /// The `next` field, if the lesson has one.
+    pub next: Option<usize>,
     /// The changes.
     pub changes: Vec<usize>,
     /// The steps.
@@ -223,7 +225,7 @@ impl Loader<'_> {
             text: self.document(&raw.text, "text")?,
             shows: raw.shows.as_ref().map(|part| part.get_ref().clone()),
             findings: raw.findings.iter().map(|text| self.sentence(text, "findings")).collect::<Result<_, _>>()?,
-            next: raw.next.clone(),
+            next: raw.next.as_ref().map(|id| id.get_ref().clone()),
             steps,
             situations: situations()
                 .map(|(loader, one)| loader.situation(one, &raw.steps))
@@ -236,6 +238,7 @@ impl Loader<'_> {
         let own = |loader: &Loader, id: &Spanned<String>| std::ptr::eq(loader, self).then(|| self.line(id.span()));
         let lines = Lines {
             world: self.line(raw.world.span()),
+            next: raw.next.as_ref().map(|id| self.line(id.span())),
             changes: raw.changes.iter().map(|change| self.line(change.span())).collect(),
             steps: raw.steps.iter().map(|step| self.line(step.id.span())).collect(),
             situations: situations().map(|(loader, one)| own(loader, &one.id)).collect(),

@@ -60,7 +60,7 @@ pub(super) struct RawLesson {
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
-    pub next: Option<String>,
+    pub next: Option<Spanned<String>>,
     /// The IDs of built-in coach notes and situations to include.
     #[serde(default)]
     pub shared: Vec<Spanned<String>>,
