@@ -133,6 +133,8 @@ fn every_kind_of_unsupported_call_is_recorded() {
         ("configure --ssl --pkey k --cert c", "configure --ssl"),
         ("configure-cli --endpoint x", "configure-cli --endpoint"),
         ("hsm-dojo <<<'man ls 2>/dev/null | cat'", "man page for ls"),
+        (r#"hsm-dojo <<<"echo aa | grep '\(a\)\1'""#, "grep backreferences"),
+        ("hsm-dojo <<<'openssl genrsa 999'", "openssl genrsa with a key size of 999 bits"),
     ] {
         for strict in [0, 1] {
             let native = Native::installed("--preset keys");

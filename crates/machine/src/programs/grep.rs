@@ -104,7 +104,7 @@ impl Filter for Grep {
         self.expression = match expression(&patterns.join("\n"), &options) {
             Ok(expression) => expression,
             Err(Wrong::Invalid(wrong)) => return Err(refuse(wrong, context)),
-            Err(Wrong::Unsupported) => return Err(context.report_unsupported(r"backreferences such as \1 in grep")),
+            Err(Wrong::Unsupported) => return Err(context.report_unsupported(r"grep backreferences such as \1")),
         };
         self.ignores_case = options.has('i') || options.has('y');
         self.is_inverted = options.has('v');

@@ -664,7 +664,7 @@ pub fn regex(written: &str) -> Read<Regex> {
         Wrong::Invalid(words) => {
             Mistake::Unsupported(format!("how awk handles an invalid regular expression ({words})"))
         }
-        Wrong::Unsupported => Mistake::Unsupported(r"backreferences such as \1 in awk".to_owned()),
+        Wrong::Unsupported => Mistake::Unsupported(r"awk backreferences such as \1".to_owned()),
     })
 }
 

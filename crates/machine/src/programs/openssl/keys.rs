@@ -68,7 +68,7 @@ pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
         return Err(call.usage(GENRSA.usage));
     };
     if !Search::is_offered(bits) {
-        return Err(call.report_unsupported(&format!("with {bits}-bit keys")));
+        return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
     let (file, passphrase) = (options.get("out"), call.given_passphrase(options.get("passout"))?);
     call.open_out(&options)?;
@@ -122,7 +122,7 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     if let Kind::Rsa(bits) = kind
         && !Search::is_offered(bits)
     {
-        return Err(call.report_unsupported(&format!("with {bits}-bit keys")));
+        return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
     let passphrase = call.given_passphrase(options.get("pass"))?;
     call.open(options.get("out"), |file, _| format!("Can't open output file {file}"))?;

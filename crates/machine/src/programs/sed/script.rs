@@ -299,7 +299,7 @@ impl Reader {
             }
             Err(Wrong::Invalid(words)) => self.wrong(words),
             Err(Wrong::Unsupported) => {
-                Err(Mistake::Unsupported(r"backreferences such as \1 in a sed pattern".to_owned()))
+                Err(Mistake::Unsupported(r"sed patterns with backreferences such as \1".to_owned()))
             }
         }
     }
