@@ -135,11 +135,8 @@ impl Class {
         let made = result.attempts.iter().flat_map(|entry| &entry.claim.mistakes);
         let mut mistakes: Vec<_> = made.map(|mistake| (mistake.teaches.clone(), mistake.times)).collect();
         if let Verdict::Follows(missing) = verdict {
-            mistakes.extend(
-                missing
-                    .iter()
-                    .map(|sentence| (format!("Didn't finish \"{}\". Goal not met: {sentence}", result.title), 1)),
-            );
+            mistakes
+                .extend(missing.iter().map(|sentence| (format!("Didn't finish \"{}\". {sentence}", result.title), 1)));
         }
         for (text, times) in mistakes {
             let known = self.mistakes.iter().position(|common| common.text == text);

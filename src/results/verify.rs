@@ -111,6 +111,8 @@ impl fmt::Display for Verdict {
 }
 
 /// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
+///
+/// The verdict doesn't cover the titles and sentences in `opened`. To display a result, use [`check`] instead.
 pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
     check(String::new(), opened.clone(), lesson, runner).await.verdict
 }

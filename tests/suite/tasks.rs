@@ -8,7 +8,7 @@ use hsm_dojo::{
     course::Block,
     host::{NodeChange, Preset},
     lab::{ChunkReader, ChunkWriter, FIRST_TERMINAL, Input, Lab, Own, SavedLab, Start},
-    results::{Dated, Opened, ResultFile, Verdict},
+    results::{Checked, Class, Dated, Opened, ResultFile, Verdict},
     saved, view,
 };
 use serde_json::json;
@@ -82,6 +82,8 @@ fn a_task_is_solved_by_its_goal_and_its_result_is_replayed() {
     assert!(!cheap.lab.is_complete(), "to delete a user does not unlock it");
     let Verdict::Follows(missing) = verdict(&cheap.result("Bob").write()) else { panic!("it follows") };
     assert_eq!(missing[0], "Goal not met: bob exists on every HSM and isn't locked out on any of them.");
+    let checked = Checked { file: String::new(), result: cheap.result("Bob"), verdict: Verdict::Follows(missing) };
+    assert_eq!(Class::of(&[checked]).mistakes[0].text.matches("Goal not met").count(), 1);
     cheap.press(Input::Reset).play(&REPAIR);
     assert!(!cheap.lab.is_complete(), "the learner says when it is done");
     assert!(cheap.press(Input::Check).lab.is_complete());

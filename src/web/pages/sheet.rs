@@ -56,7 +56,7 @@ fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Ent
             if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() },
         ),
         (
-            "Completed by \"Show me\"",
+            "Used \"Show me\" on",
             if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) },
         ),
         ("Stopped at", shown(claim.stopped_at.as_deref().filter(|_| claim.steps > 1).unwrap_or_default())),
