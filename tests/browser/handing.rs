@@ -40,7 +40,9 @@ pub fn choose(page: &TestPage, files: &[(&str, &str)]) {
 
 /// Writes into the field whose label begins with these words.
 pub async fn fill(page: &TestPage, label: &str, text: &str) {
-    let body = "const field = [...a.querySelectorAll('label')].find(label => label.textContent.startsWith(b)).control;
+    let body = "const labels = [...a.querySelectorAll('label')];
+        const exact = labels.find(label => label.textContent === b);
+        const field = (exact ?? labels.find(label => label.textContent.startsWith(b))).control;
         field.value = c;
         field.dispatchEvent(new Event('input', { bubbles: true }));";
     script(body, &[&page.get("main"), &label.into(), &text.into()]);

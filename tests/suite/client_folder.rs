@@ -109,7 +109,7 @@ fn forgotten_steps_get_the_real_errors() {
         assert_eq!(native.bash(&format!("cloudhsm_mgmt_util {CONFIG}")).status, Some(1));
         let missing = refused(&native, &format!("configure-cli -a 10.0.1.12 && {ACTIVATE}"));
         assert!(missing.starts_with("Could not read configuration-referenced file hsm_ca_file"), "{missing}");
-        assert!(missing.contains("'hsm-dojo certificate' to print it"), "{missing}");
+        assert!(missing.contains("'hsm-dojo certificate' to print that certificate"), "{missing}");
         native.ok(&format!("hsm-dojo certificate w.json >etc/customerCA.crt; {ACTIVATE}"));
         native.ok("hsm-dojo check w.json 'state ACTIVE'");
     }

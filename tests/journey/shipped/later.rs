@@ -157,7 +157,7 @@ fn a_lab_that_was_left_before_the_part_that_saves_is_stored_when_that_comes() {
     page.await_prompt(LINUX.instance);
     page.run("echo my-note > note", LINUX.instance);
     // A telephone shows the notes beside the terminal, and no other pane.
-    let warns = "named('Coach tips and notifications').textContent.includes('Your work can't be saved until')";
+    let warns = "named('Coach tips and notifications').textContent.includes(`Your work can't be saved until`)";
     page.wait_for("a warning", || page.ask::<bool>(warns).then_some(()));
     page.execute("location.hash = '#/'", Vec::new());
     page.await_text("Activate with CMU");
