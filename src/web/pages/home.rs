@@ -35,15 +35,10 @@ pub fn Home() -> Html {
             &addresses::lesson_hash(SHELL_BASICS),
             "Learn the shell basics",
         ),
-        side_section(
-            "Sandbox",
-            "Experiment freely with a cluster and a client instance.",
-            addresses::SANDBOX,
-            "Open the sandbox",
-        ),
+        side_section("Sandbox", "Experiment freely with a practice cluster.", addresses::SANDBOX, "Open the sandbox"),
         side_section(
             "Record a password",
-            "Print a worksheet so you can write down a new password before you set it.",
+            "Write a password down before you set it.",
             addresses::WORKSHEET,
             "Password worksheet",
         ),
@@ -67,8 +62,8 @@ pub fn Home() -> Html {
 /// Returns what HSM Dojo is.
 fn hero() -> Html {
     let what = "Practice activating and managing AWS CloudHSM clusters";
-    let lead = "You activate a real cluster only once, and no one can recover the password you set. This simulator \
-        lets you practice the same commands and make mistakes safely.";
+    let lead = "You activate a real cluster only once, and no one can recover the password. Here you can \
+        practice the same commands safely.";
     let words = vec![text_element("h1", "", what), text_element("p", "lead", lead)];
     group("div", "hero", vec![group("div", "hero-words", words), example_terminal()])
 }

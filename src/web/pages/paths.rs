@@ -44,7 +44,7 @@ const PATHS: [Path; 4] = [
         tool: "CloudHSM CLI",
         for_whom: "For new clusters that use Client SDK 5.",
         title: "New clusters: Client SDK 5",
-        about: "Activate and manage a cluster with CloudHSM CLI.",
+        about: "These lessons use CloudHSM CLI.",
         begin: "Activate with CloudHSM CLI",
         has: |lesson| ["sdk-5", "both"].contains(&lesson.client) && !lesson.is_about_keys(),
     },
@@ -140,7 +140,7 @@ pub fn repairs(book: &ProgressBook) -> Html {
     };
     let drills =
         group("ul", "road-drills", course::catalogue().iter().filter(|entry| entry.is_repair()).map(item).collect());
-    group("details", "mistakes", vec![text_element("summary", "", "Troubleshoot setup and key problems"), drills])
+    group("details", "mistakes", vec![text_element("summary", "", "Troubleshooting scenarios"), drills])
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
