@@ -188,7 +188,7 @@ impl Edition {
         page.await_prompt(LINUX.instance);
         page.run(LINUX.start, CMU);
         page.run("listUsers", CMU);
-        page.await_text("The handoff sheet");
+        page.await_text("Here's the handoff sheet again");
         page.click("Show me");
         page.await_text("Your score is below");
         let id = page.ask::<String>("location.hash").replace("#/lesson/", "");
@@ -304,7 +304,7 @@ fn cmi5_is_told_a_mistake_and_a_failure_once_and_nothing_for_a_look() {
     page.run(LINUX.start, CMU);
     page.run("ls", CMU);
     page.run("listUsers", CMU);
-    page.await_text("The handoff sheet");
+    page.await_text("Here's the handoff sheet again");
     page.click("Show me");
     page.await_text("Your score is below");
     let count = |verb: &str| lrs.verbs().iter().filter(|other| *other == verb).count();
