@@ -329,7 +329,7 @@ mod tests {
         let unreadable = format!("Could not read configuration file at location {path}\n");
         for text in ["servers: none", r#"{"servers": []}"#] {
             let (shown, _) = list_users(file(text), |_| {});
-            let why = format!("{unreadable}{path} on this computer isn't a valid configuration file: ");
+            let why = format!("{unreadable}The file {path} on this computer isn't a valid configuration file: ");
             assert!(shown.starts_with(&why), "{text}: {shown}");
         }
         let (shown, _) = list_users(file(""), |_| {});
