@@ -38,7 +38,7 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
     native.ok("cat theirs.crt ours.crt >two.crt
         openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt");
     for (file, cause) in [
-        ("two.crt", "only the first one (subject: O=theirs) is used"),
+        ("two.crt", "contains several certificates, but only the first one (subject: O=theirs) is used"),
         ("same.crt", "has the same subject as the cluster's CA certificate, but it's a different certificate"),
         ("theirs.crt", "contains a certificate for O=theirs"),
         ("lab.crt", "contains a certificate for"),

@@ -31,7 +31,7 @@ pub fn Home() -> Html {
     let besides = vec![
         side_section(
             "New to the command line?",
-            "Learn to navigate the shell and to find, view, and copy the client's files.",
+            "Learn to find, view, and copy files.",
             &addresses::lesson_hash(SHELL_BASICS),
             "Learn the shell basics",
         ),

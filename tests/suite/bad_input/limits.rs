@@ -180,7 +180,11 @@ fn a_full_pipe_is_reported() {
     shell.ok("printf %4000s >f; for i in 1 2 3 4 5 6 7; do cat f f >g; mv g f; done");
     let (_, status) = shell.answer("x=$(for i in {1..20}; do cat f; done)");
     assert_ne!(status, 0);
-    assert!(shell.0.notices.iter().any(|notice| notice.contains("limit of 8 MiB")), "{:?}", shell.0.notices);
+    assert!(
+        shell.0.notices.iter().any(|notice| notice.contains("more than 8 MiB of its output")),
+        "{:?}",
+        shell.0.notices
+    );
 }
 
 #[test]

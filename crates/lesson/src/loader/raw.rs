@@ -148,7 +148,7 @@ pub(super) struct RawChange {
     pub after: Option<String>,
     /// Clears any remaining planned fault when the step with this ID is completed.
     pub until: Option<String>,
-    /// The IP address of the HSM to change. By default, the change applies to every HSM.
+    /// The HSM to change, identified by its IP address. By default, the change applies to every HSM.
     pub server: Option<String>,
     /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as `fails createUser 1 invalid-input`.
     pub fault: Option<String>,

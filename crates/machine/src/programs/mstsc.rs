@@ -29,7 +29,7 @@ impl Run for Mstsc {
             }
             Some(_) => "Remote Desktop can't find that computer. Check the address and try again.",
             None => {
-                "On a real machine, Remote Desktop would ask which computer to connect to. In HSM Dojo, include the \
+                "On a real machine, Remote Desktop would ask which computer to connect to. In this lab, include the \
                  computer's address in the command: mstsc /v:ADDRESS"
             }
         };

@@ -345,7 +345,7 @@ impl Shell {
             Step::Border => {}
             Step::End => return Ok(Then::End),
             Step::Foreground => context.console.notice(
-                "In a real shell, a trailing & runs the command in the background. In HSM Dojo, the command runs in \
+                "In a real shell, a trailing & runs the command in the background. In this lab, the command runs in \
                  the foreground, so the prompt returns when the command finishes.",
             ),
         }

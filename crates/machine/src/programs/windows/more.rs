@@ -40,7 +40,7 @@ impl Filter for More {
         }
         if self.lines > PAGE && context.streams.output == Sink::Terminal {
             context.console.notice(
-                "On a real machine, the more command pauses after each page. In HSM Dojo, it prints everything at \
+                "On a real machine, the more command pauses after each page. In this lab, it prints everything at \
                  once, so scroll up to read the output.",
             );
         }

@@ -219,7 +219,7 @@ impl Interpreter<'_, '_> {
     /// `start`: a command in a window of its own, which is this terminal here.
     fn start_window(&mut self, tail: &str) {
         self.context.console.notice(
-            "On a real Windows machine, the start command opens a new window. In HSM Dojo, your command runs in the \
+            "On a real Windows machine, the start command opens a new window. In this lab, your command runs in the \
              current terminal instead.",
         );
         let mut rest = tail;
