@@ -175,7 +175,7 @@ fn the_help_for_install_names_every_link_it_creates() {
     let native = Native::new();
     native.ok("hsm-dojo install bin --state world --aws");
     let page = help(&["help", "install"]);
-    let words: Vec<_> = page.split_whitespace().map(|word| word.trim_matches([',', '.', '\''])).collect();
+    let words: Vec<_> = page.split([' ', '\n', '/']).map(|word| word.trim_matches([',', '.', '\''])).collect();
     for name in native.bash("ls bin").out.lines() {
         assert!(words.contains(&name), "{name}: {page}");
     }
