@@ -23,6 +23,9 @@ const TRIES: usize = 500;
 /// More often than a page changes for one thing that something waits for.
 const ROUNDS: usize = 20;
 
+/// Attempts to click a covered or hidden element. WebDriver spends about a second on each.
+const BLOCKED_CLICKS_MAX: usize = 30;
+
 /// More presses of Tab than the page has elements that take the focus.
 const STOPS: usize = 80;
 
@@ -540,21 +543,27 @@ impl Page {
         self.click_on(&format!("page.buttonBeside({}, {})", json!(other), json!(name)));
     }
 
-    /// Clicks an element as soon as it is there and can be clicked.
+    /// Waits for an element to appear and clicks it.
+    ///
+    /// WebDriver doesn't scroll to an element that's inside the viewport but behind a sticky bar, so a blocked click
+    /// scrolls the element to the center and tries again, as a user would.
     #[track_caller]
     fn click_on(&self, expression: &str) {
         let script = format!("{}\nreturn {expression};", include_str!("page.js"));
+        let mut blocked_clicks = 0;
         self.wait_for(&format!("a click on {expression}"), || {
-            self.browser.with(async |session| {
+            let clicked = self.browser.with(async |session| {
                 let found = session.execute(script.as_str(), Vec::new()).await?;
                 if found.json().is_null() {
                     return Ok(None);
                 }
-                match found.element()?.click().await {
-                    Err(error) if is_early(&error) => Ok(None),
-                    clicked => clicked.map(Some),
-                }
-            })
+                Ok(Some(found.element()?.click().await))
+            });
+            let Err(error) = clicked? else { return Some(()) };
+            blocked_clicks += 1;
+            assert!(is_early(&error) && blocked_clicks < BLOCKED_CLICKS_MAX, "can't click {expression}: {error}");
+            self.ask::<bool>(&format!("({expression}?.scrollIntoView({{ block: 'center' }}), true)"));
+            None
         });
     }
 

@@ -77,8 +77,6 @@ fn what_was_typed_before_its_code_had_come_is_replayed() {
     page.site().spoil(None);
     page.await_prompt(CMU);
     page.run("loginHSM PRECO admin wrong-one", CMU);
-    // WebDriver doesn't scroll to a link that's inside the viewport but covered by the sticky undo bar.
-    page.ask::<bool>("(page.button('Save result').scrollIntoView({ block: 'center' }), true)");
     page.click("Save result");
     assert!(verify(&save(&page, &folder, "Bob")).contains("attempt 1: 2 of 5 steps;"));
 }
