@@ -46,13 +46,7 @@ pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
     if text.len() > BYTES_MAX {
         return Err(at(1, &format!("the file is larger than the {} KB limit", BYTES_MAX / 1_000)));
     }
-    let loaded = loader::load_all(file, text, SHARED).map_err(|error| match error.file == file {
-        true => at(error.line, &error.message),
-        false => at(
-            line_of(text, "shared"),
-            &format!("shared: one of the listed notes or situations can't be used in this lesson ({})", error.message),
-        ),
-    })?;
+    let loaded = loader::load_all(file, text, SHARED).map_err(|error| at(error.line, &error.message))?;
     let mut versions = Vec::new();
     for authored in loaded {
         let host = authored.lesson.host.clone();
@@ -96,11 +90,4 @@ fn validate(file: &str, authored: Authored) -> Result<Written, LessonError> {
         line.map_or(Ok(()), |line| values::goal(goal, &world).map_err(|why| at(line, &format!("{field}: {why}"))))?;
     }
     Ok(Written { own: Rc::new(own), authored })
-}
-
-/// Returns the line of a field at the top of a file.
-fn line_of(text: &str, field: &str) -> usize {
-    text.lines()
-        .position(|line| line.split('=').next().is_some_and(|key| key.trim() == field))
-        .map_or(1, |index| index + 1)
 }

@@ -138,6 +138,16 @@ fn an_unknown_next_lesson_is_reported_at_the_override() {
 }
 
 #[test]
+fn a_shared_situation_that_does_not_fit_is_reported_at_the_override() {
+    // `admin-gone` applies to a step that this lesson doesn't have.
+    let text = LESSON.replace("[windows]\n", "shared = []\n[windows]\nshared = [\"admin-gone\"]\n");
+    let error = authoring::load_all("x.toml", &text).unwrap_err();
+    assert_eq!((error.file.as_str(), error.line), ("x.toml", line_of(&text, "admin-gone")), "{error}");
+    assert!(error.message.starts_with("shared: "), "{error}");
+    assert!(error.message.ends_with("(in the windows version of the lesson)"), "{error}");
+}
+
+#[test]
 fn variables_cannot_expand_without_limit() {
     let text = LESSON.replace("\"ssh\"", &format!("\"{}\"", "x".repeat(100_000)));
     let error = load(&text.replace("You'll use", &"{{program}}".repeat(30_000))).unwrap_err();

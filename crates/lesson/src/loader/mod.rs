@@ -186,7 +186,19 @@ impl Loader<'_> {
         self.error(span, message)
     }
 
+    /// Compiles a lesson. An error in a shared note or situation is reported at the lesson's `shared` list.
     fn lesson(&self, raw: RawLesson, from: &Loader) -> Result<Authored, LessonError> {
+        let shared_list = raw.shared.first().map(|name| name.span());
+        self.compile(raw, from).map_err(|error| match shared_list {
+            Some(span) if error.file != self.file => {
+                let problem = "one of the listed notes or situations can't be used in this lesson";
+                self.error(span, format!("shared: {problem} ({})", error.message))
+            }
+            _ => error,
+        })
+    }
+
+    fn compile(&self, raw: RawLesson, from: &Loader) -> Result<Authored, LessonError> {
         self.check(&raw)?;
         let taken = self.taken(&raw, from)?;
         let known: BTreeSet<&str> = raw.steps.iter().map(|step| step.id.get_ref().as_str()).collect();
