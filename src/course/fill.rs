@@ -64,7 +64,7 @@ fn value(words: &str, scene: &Scene) -> Option<String> {
         [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
         ["refused"] => Some(last_refused(scene)?.0.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
-        [name] => (account::code()?.fill)(scene.world, name),
+        [name] => account::fill(scene.world, name),
         _ => None,
     }
 }

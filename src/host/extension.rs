@@ -90,7 +90,7 @@ impl dojo_machine::World for World {
     }
 
     fn archived(&self, name: &str) -> Option<&'static str> {
-        (account::code()?.root)(name)
+        account::root(name)
     }
 
     fn service_started(&mut self, machine: MachineId, _: &Service) {

@@ -14,7 +14,7 @@ use dojo_machine::{Flavour, files::Contents};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use super::{ClientPaths, account, client::install, software::Software, world::World};
+use super::{ClientPaths, client::install, keys, software::Software, world::World};
 
 /// A world to start in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -163,7 +163,7 @@ impl Preset {
         }
     }
 
-    /// Returns true for a preset whose world needs the code that comes last.
+    /// Returns `true` for the presets that are meant for working with keys.
     pub const fn is_furnished(self) -> bool {
         matches!(self, Self::Keys | Self::ActiveCluster)
     }
@@ -230,9 +230,7 @@ impl Preset {
         if self == Self::NewClient {
             world.unconfigure();
         }
-        if let Some(code) = account::code() {
-            (code.furnish)(&mut world, self);
-        }
+        keys::furnish(&mut world, self);
         world
     }
 }

@@ -7,14 +7,13 @@ use dojo_cluster::{
     assets::{self, Certificates},
     client::SDK_PORT,
     cloud::{Cluster, ClusterState, Node},
-    hsm::Client,
     secret::Salt,
     service::Account,
 };
 use dojo_machine::{Machine, MachineId, files::FileError};
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{ClientFiles, ClientPaths, UnsupportedCalls, account};
+use super::{ClientFiles, ClientPaths, UnsupportedCalls};
 
 /// The world of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,15 +109,6 @@ impl World {
         let has_owner =
             !self.cluster.nodes().is_empty() || self.cluster.state() == ClusterState::Active || self.account.is_none();
         has_owner && self.instance.bytes(path).is_some_and(|file| self.cluster.is_owned_by(file))
-    }
-
-    /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its
-    /// sessions.
-    pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
-        self.cluster.drop_lost_clients(self.clock, &alive);
-        if let Some(code) = account::code() {
-            (code.drop_lost_clients)(self, &alive);
-        }
     }
 
     /// Puts text into a file of a machine, or removes the file, regardless of its owner. A relative path begins at the

@@ -249,7 +249,7 @@ impl Lab {
         if !observation.reached.is_empty() {
             staging::end_planned(lesson, is_reached, world);
             let is_over = |step: &str| progress.done().contains(step);
-            staging::apply_due(lesson, |after| after.is_some_and(is_reached), is_over, staging::apply, world);
+            staging::apply_due(lesson, |after| after.is_some_and(is_reached), is_over, world);
             progress.mark_audit_read(&Scene { world, session });
         }
         Some(observation)

@@ -36,10 +36,10 @@ pub use recording::{Attempt, Done, Outcome, Recorded};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
 
-use self::{staging::Apply, state::State, undo::UndoHistory};
+use self::{state::State, undo::UndoHistory};
 pub use crate::host::NodeChange;
 use crate::{
-    course::{Counter, Lesson, Tally},
+    course::{Counter, Lesson, Tally, WorldChange},
     host::World,
 };
 
@@ -82,21 +82,23 @@ impl Lab {
     /// # Panics
     /// Where the lesson is missing or another one.
     pub fn new(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        Self::begin(start, lesson, staging::apply)
+        start.assert_own(lesson.as_deref());
+        let state = start.state(lesson.as_deref());
+        Self::in_state(start, lesson, state)
     }
 
-    /// Returns the same without running any program, for a lesson before which nobody has typed anything
-    /// ([`Lesson::has_typed_lines`]). A front end can show it before it has the part that runs programs.
+    /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its scenario.
     ///
     /// # Panics
     /// As [`Lab::new`].
+    #[deprecated(note = "use `Lab::new`")]
     pub fn new_without_prelude(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        Self::begin(start, lesson, staging::apply_without_programs)
-    }
-
-    fn begin(start: Start, lesson: Option<Rc<Lesson>>, apply: Apply) -> Self {
         start.assert_own(lesson.as_deref());
-        let state = start.state(lesson.as_deref(), apply);
+        let mut without_commands = lesson.as_deref().cloned();
+        if let Some(lesson) = &mut without_commands {
+            lesson.changes.retain(|change| !matches!(change.what, WorldChange::WasTyped(_)));
+        }
+        let state = start.state(without_commands.as_ref());
         Self::in_state(start, lesson, state)
     }
 

@@ -13,7 +13,7 @@ use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, Serializer};
 use sha2::{Digest, Sha256};
 
-use super::{FIRST_TERMINAL, Lab, Start, staging, state::State};
+use super::{FIRST_TERMINAL, Lab, Start, state::State};
 use crate::{
     course::{Lesson, Progress, WorldChange},
     host::{Flavour, MachineId, Preset, Session},
@@ -209,7 +209,7 @@ impl Lab {
     /// Where the start is that of another lesson.
     pub fn of_own(start: Start, own: Rc<Own>) -> Self {
         start.assert_own(Some(&own.lesson));
-        let state = own.state.clone().unwrap_or_else(|| start.state(Some(&own.lesson), staging::apply));
+        let state = own.state.clone().unwrap_or_else(|| start.state(Some(&own.lesson)));
         Self { own: Some(Rc::clone(&own)), ..Self::in_state(start, Some(Rc::clone(&own.lesson)), state) }
     }
 

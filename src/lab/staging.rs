@@ -14,7 +14,7 @@ use dojo_cluster::{
 
 use crate::{
     course::{Change, Condition, Lesson, WorldChange},
-    host::{ClientFiles, MachineId, Session, World, account},
+    host::{ClientFiles, MachineId, Session, World, account, keys},
 };
 
 /// Lab time between two lines that somebody types, in microseconds.
@@ -26,16 +26,12 @@ const TURNS_MAX: usize = 100;
 /// The name of the issuing certificate on today's pages (`docs/reference/cloudhsm-cli.md` 14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
-/// Makes a change: [`apply`] or [`apply_without_programs`].
-pub(super) type Apply = fn(&Change, &mut World) -> bool;
-
 /// Makes the changes of a lesson that are due. `is_due` is given the step after which a change comes. A planned fault
 /// is left out if the step that it belongs to `is_over`.
 pub(super) fn apply_due(
     lesson: &Lesson,
     is_due: impl Fn(Option<&str>) -> bool,
     is_over: impl Fn(&str) -> bool,
-    apply: Apply,
     world: &mut World,
 ) {
     let due = lesson.changes.iter().filter(|change| is_due(change.after.as_deref()));
@@ -60,13 +56,6 @@ pub fn apply(change: &Change, world: &mut World) -> bool {
             type_lines(lines, world);
             true
         }
-        _ => apply_without_programs(change, world),
-    }
-}
-
-/// Makes any change but typed lines, for which programs have to run.
-pub(super) fn apply_without_programs(change: &Change, world: &mut World) -> bool {
-    match &change.what {
         WorldChange::Lists(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();
             let files = world.instance.configurations_for(&addresses);
@@ -78,12 +67,8 @@ pub(super) fn apply_without_programs(change: &Change, world: &mut World) -> bool
             world.instance.spoil_issuing_certificate(which == "foreign", name);
             true
         }
-        WorldChange::Road(parts) => {
-            account::code().is_some_and(|code| parts.iter().all(|part| (code.stage)(world, part)))
-        }
-        WorldChange::HasKey(words) => {
-            account::code().is_some_and(|code| (code.stage_key)(world, words, change.server.as_deref()))
-        }
+        WorldChange::Road(parts) => parts.iter().all(|part| account::stage(world, part)),
+        WorldChange::HasKey(words) => keys::stage(world, words, change.server.as_deref()),
         WorldChange::HasFile { name, text } => world.put_file(MachineId::Instance, name, Some(text.clone())).is_ok(),
         what => {
             let nodes = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
@@ -158,7 +143,7 @@ mod tests {
         for over in [false, true] {
             let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
             let is_over = |step: &str| over && step == "retry";
-            apply_due(&lesson, |after| after == Some("repair"), is_over, apply, &mut world);
+            apply_due(&lesson, |after| after == Some("repair"), is_over, &mut world);
             assert_eq!(world.cluster.faults("10.0.1.12").unwrap().has_planned(fault), !over);
         }
     }

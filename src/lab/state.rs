@@ -10,10 +10,7 @@ use dojo_base::{
 use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize};
 
-use super::{
-    FIRST_TERMINAL, TerminalId,
-    staging::{self, Apply},
-};
+use super::{FIRST_TERMINAL, TerminalId, staging};
 use crate::{
     course::{Exercise, Lesson, Progress, Scene},
     host::{Flavour, MachineId, Preset, Session, Software, World},
@@ -69,13 +66,13 @@ impl Start {
         assert!(id == self.lesson.as_deref(), "a lab of {:?} was given the lesson {id:?}", self.lesson);
     }
 
-    /// Returns the state at the start, for which the changes of the lesson are made by `apply`.
-    pub(super) fn state(&self, lesson: Option<&Lesson>, apply: Apply) -> State {
+    /// Builds the initial state, including the lesson's initial changes.
+    pub(super) fn state(&self, lesson: Option<&Lesson>) -> State {
         let software = lesson.and_then(|lesson| Software::find(&lesson.client)).unwrap_or_default();
         let mut world = self.preset.world_with(software, self.flavour, self.seed);
         self.begins.into_iter().for_each(|time| world.begin_at(time));
         if let Some(lesson) = lesson {
-            staging::apply_due(lesson, |after| after.is_none(), |_| false, apply, &mut world);
+            staging::apply_due(lesson, |after| after.is_none(), |_| false, &mut world);
         }
         let machine = if self.lesson.is_some() { MachineId::Laptop } else { MachineId::Instance };
         let session = Session::shell(Client(FIRST_TERMINAL), machine, &world);

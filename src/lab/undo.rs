@@ -7,7 +7,7 @@ use std::rc::Rc;
 use dojo_base::console::{Console, Effect};
 use serde::{Deserialize, Serialize};
 
-use super::{Lab, TerminalId, staging, state::State};
+use super::{Lab, TerminalId, state::State};
 use crate::course::{Counter, Tally};
 
 /// Number of commands that can be undone.
@@ -178,7 +178,7 @@ impl Lab {
         let tally = std::mem::take(&mut self.tally);
         self.history.push("Start over".to_owned(), &self.state, Some(tally));
         let prepared = self.own.as_ref().and_then(|own| own.state.clone());
-        self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref(), staging::apply));
+        self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref()));
         self.record_change_of_attempt(terminal, true);
         console.notice("The lab was reset to its starting state. You can undo this.");
         console.ask(Effect::Clear);

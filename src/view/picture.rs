@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 
 use crate::{
-    host::{MachineId, Session, account},
+    host::{MachineId, Session, keys},
     lab::{FIRST_TERMINAL, Lab},
     view::{
         commands::tool_name,
@@ -156,8 +156,7 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
         style.height += LINE;
     }
     let has_keys = style.users > 0 && world.cluster.has_keys();
-    let keys =
-        account::code().filter(|_| has_keys).map(|code| (code.key_summaries)(&world.cluster)).unwrap_or_default();
+    let keys = if has_keys { keys::summaries(&world.cluster) } else { Vec::new() };
     style.height += if keys.is_empty() { 0 } else { LINE };
     let mut cards = vec![machine(lab, MachineId::Laptop, width), machine(lab, MachineId::Instance, width)];
     let bus = MACHINE.height + 8;

@@ -59,8 +59,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     // A new lab is stored after its first command, and stays open.
     let needs_all = use_memo((route.clone(), *opened), |(route, _)| loading::needs_all(route));
     let lesson = network::use_lesson(&route);
-    let needs_all =
-        *needs_all || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines() || lesson.begins_on_the_road());
+    let needs_all = *needs_all || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
     let missing = loading::next_part(&route, needs_all);
     let instead = loading::use_part(missing, needs_all || lesson.is_ok());
     let waits = missing.is_some() && needs_all;

@@ -22,7 +22,7 @@ use super::{
 };
 use crate::{
     course::{Exercise, Lesson},
-    host::{Flavour, LATE_CODE, TOOL_CODE, account, extension},
+    host::{Flavour, LATE_CODE, TOOL_CODE, extension},
     lab::{Lab, Own, TerminalId},
 };
 
@@ -182,7 +182,6 @@ pub fn register_rest() {
     register_linux();
     register_windows();
     register_tools();
-    account::register();
     extension::register_code(LATE_CODE);
     register(OTHER_CODE, Loaded { rest: Some(&REST), ..LOADED.get() });
 }

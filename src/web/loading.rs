@@ -52,8 +52,8 @@ pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns true for a page that cannot be shown without all parts: a drill, a task, an examination, a world with keys,
-/// a lab that was worked in, or a page that is no lab.
+/// Returns true for a page that cannot be shown without all parts: a drill, a task, an examination, a lab
+/// that was worked in, or a page that is no lab.
 pub fn needs_all(route: &Route) -> bool {
     match route {
         Route::Lab(address) => {
@@ -62,7 +62,7 @@ pub fn needs_all(route: &Route) -> bool {
                 LabAddress::Own { .. } => false,
                 LabAddress::Sandbox { .. } => true,
             };
-            !is_plain || address.start(0).preset.is_furnished() || storage::was_used(*address)
+            !is_plain || storage::was_used(*address)
         }
         Route::Home | Route::Unknown(_) => false,
         _ => true,

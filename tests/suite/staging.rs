@@ -287,8 +287,9 @@ fn the_loader_says_what_is_wrong_with_a_change() {
     }
 }
 
-/// A front end shows such a lab before it can run programs.
+/// The web app shows such a lab before any program has loaded.
 #[test]
+#[expect(deprecated, reason = "the method is still part of the stable API")]
 fn a_lesson_that_begins_without_typed_lines_starts_without_running_a_program() {
     let mut typed = Vec::new();
     for lesson in course::lessons().into_iter().map(Rc::new) {

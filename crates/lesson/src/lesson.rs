@@ -253,12 +253,6 @@ impl Lesson {
         self.changes.iter().any(|change| matches!(change.what, WorldChange::WasTyped(_)))
     }
 
-    /// Returns true if somebody else has gone a part of the road from an empty account, or has made keys. That needs
-    /// the code that comes last.
-    pub fn begins_on_the_road(&self) -> bool {
-        self.changes.iter().any(|change| matches!(change.what, WorldChange::Road(_) | WorldChange::HasKey(_)))
-    }
-
     /// Returns the situation of a terminal while this step is current.
     pub fn situation(&self, step: &Step, scene: &dyn Scene) -> Option<&Situation> {
         let matters = |situation: &&Situation| situation.steps.is_empty() || situation.steps.contains(&step.id);

@@ -10,7 +10,7 @@ use dojo_cluster::{
 };
 use dojo_lesson::{EventPattern, Fact, Quantifier, Stream};
 
-use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World, account};
+use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World, account, keys};
 
 /// What a lesson sees of a lab.
 pub struct Scene<'a> {
@@ -103,7 +103,7 @@ impl dojo_lesson::Scene for Scene<'_> {
                 let nodes = self.world.cluster.nodes();
                 nodes.windows(2).all(|pair| agree(pair[0].hsm(), pair[1].hsm(), what, name.as_deref()))
             }
-            Fact::Road(name) => account::code().is_some_and(|code| (code.holds)(self.world, name)),
+            Fact::Road(name) => account::holds(self.world, name),
             // Without a cluster both would hold for lack of any HSM.
             Fact::Configured | Fact::EachHealthy if !self.world.cluster.state().is_claimed() => false,
             Fact::Configured => self.world.is_configured(),
@@ -121,9 +121,7 @@ impl dojo_lesson::Scene for Scene<'_> {
                 };
                 key.is_some_and(|key| file.as_ref().is_none_or(|file| is_in(file, key)))
             }),
-            Fact::KeyWith { words, on } => {
-                self.device(on, &|hsm| account::code().is_some_and(|code| (code.has_key)(hsm, words)))
-            }
+            Fact::KeyWith { words, on } => self.device(on, &|hsm| keys::has_key(hsm, words)),
             Fact::MValue { service, value, on } => {
                 let service = Service::find(u32::from(*service));
                 self.device(on, &|hsm| service.is_some_and(|service| hsm.m_value(service) == *value))

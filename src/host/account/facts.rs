@@ -24,7 +24,7 @@ pub(super) fn cli_config(world: &World) -> Option<Value> {
     saved::parse(str::from_utf8(world.instance.bytes(world.instance.flavour.cli_config())?).ok()?).ok()
 }
 
-pub(super) fn holds(world: &World, name: &str) -> bool {
+pub(crate) fn holds(world: &World, name: &str) -> bool {
     let (cluster, state) = (&world.cluster, world.cluster.state());
     let identity = record(world).and_then(Record::identity);
     let slots = record(world).map_or(&[][..], |record| &record.slots);
@@ -117,7 +117,7 @@ fn is_for(file: &Entry, identity: Identity) -> bool {
 
 /// Returns the identifier of the `cluster`, of its security `group`, or the `address` of its first HSM. Where there is
 /// none, it is the placeholder of a manual.
-pub(super) fn fill(world: &World, name: &str) -> Option<String> {
+pub(crate) fn fill(world: &World, name: &str) -> Option<String> {
     if let Some(words) = name.strip_prefix("spare:") {
         let spare = world.cluster.nodes().iter().find_map(|node| keys::spare(node.hsm(), words));
         return Some(spare.unwrap_or_else(|| "<check value>".to_owned()));

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
-pub(super) fn stage(world: &mut World, name: &str) -> bool {
+pub(crate) fn stage(world: &mut World, name: &str) -> bool {
     part(world, name).is_some()
 }
 

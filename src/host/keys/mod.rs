@@ -1,6 +1,4 @@
 //! The keys of a world: the presets that have some, and what lessons ask and stage.
-//!
-//! The first screen reaches this code through [`account::code`](super::account::code).
 
 mod presets;
 mod staging;
@@ -12,8 +10,9 @@ use dojo_cluster::{
     hsm::{Class, DeviceKind, Flag, Hsm, Key},
 };
 
+pub(super) use self::presets::furnish;
 pub use self::staging::numbers;
-pub(super) use self::{presets::furnish, staging::stage};
+pub(crate) use self::staging::stage;
 
 /// Returns true if a device has a key that fits all words: `NAME=VALUE` for an attribute as CloudHSM CLI names it, or
 /// for `owner`, `shared` (one of the users) and `quorum` (to sign). `count=2` asks for two such keys.
@@ -86,7 +85,7 @@ pub fn may_leave(key: &Key) -> bool {
 }
 
 /// Returns a few words on the keys of each HSM, such as `6/7 keys, 2 extractable`.
-pub(super) fn summaries(cluster: &Cluster) -> Vec<String> {
+pub(crate) fn summaries(cluster: &Cluster) -> Vec<String> {
     let devices = || cluster.nodes().iter().map(|node| node.hsm());
     let all = merged(devices().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
     let summary = |hsm: &Hsm| {

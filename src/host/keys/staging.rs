@@ -18,7 +18,7 @@ pub fn numbers(name: &str) -> Option<Material> {
 
 /// Gives all HSMs, or the one at an address, the key that `dojo_lesson::WorldChange::HasKey` describes. Returns false
 /// where that is not possible.
-pub(in crate::host) fn stage(world: &mut World, words: &str, address: Option<&str>) -> bool {
+pub(crate) fn stage(world: &mut World, words: &str, address: Option<&str>) -> bool {
     let Some(mut keys) = read(words, world) else { return false };
     number_keys(&mut keys, &world.cluster);
     let nodes = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());

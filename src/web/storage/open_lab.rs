@@ -75,7 +75,7 @@ pub fn is_stored(address: LabAddress) -> bool {
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     match deferred::rest() {
         Some(rest) => (rest.restore)(address, lesson),
-        None => OpenedLab::new(address, Lab::new_without_prelude(start(address), lesson)),
+        None => OpenedLab::new(address, Lab::new(start(address), lesson)),
     }
 }
 
