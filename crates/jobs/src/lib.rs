@@ -13,7 +13,6 @@ use dojo_base::{
         Form, Job, JobOutput, Refusal,
         x509::{Answer, Task},
     },
-    saved,
 };
 use keys::{PrivateKey, PublicKey};
 use rsa::{
@@ -25,13 +24,8 @@ use rsa::{
 pub fn run(job: &Job) -> JobOutput {
     let answer = match job {
         Job::Search(search) => return search::run(search),
-        Job::X509(task) => {
-            return JobOutput::X509(saved::write(&saved::read(task).map_or(Answer::Read(Vec::new()), x509)));
-        }
-        Job::Key(task) => {
-            let answer = saved::read(task).map_or(dojo_base::crypto::keys::Answer::Refused, hsm::run);
-            return JobOutput::Key(saved::write(&answer));
-        }
+        Job::X509(task) => return JobOutput::X509(x509(task)),
+        Job::Key(task) => return JobOutput::Key(hsm::run(task)),
         Job::NewEcKey(seed) => PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false })),
         Job::Read { key, passphrase, is_public } => {
             return read(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused);
@@ -53,14 +47,14 @@ pub fn run(job: &Job) -> JobOutput {
     answer.map_or_else(JobOutput::Refused, |bytes| JobOutput::Made(Bytes(bytes)))
 }
 
-fn x509(task: Task) -> Answer {
+fn x509(task: &Task) -> Answer {
     match task {
         Task::Read { file, kind, is_pem } => {
-            Answer::Read(certificates::read(&file.0, kind, is_pem).unwrap_or_default())
+            Answer::Read(certificates::read(&file.0, *kind, *is_pem).unwrap_or_default())
         }
-        Task::Sign(template) => Answer::Read(certificates::sign(&template).into_iter().collect()),
+        Task::Sign(template) => Answer::Read(certificates::sign(template).into_iter().collect()),
         Task::Check { certificate, trusted, untrusted, now } => {
-            Answer::Checked(chain::check(&certificate, &trusted, &untrusted, now))
+            Answer::Checked(chain::check(certificate, trusted, untrusted, *now))
         }
     }
 }

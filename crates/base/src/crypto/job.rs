@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::search::Search;
-use crate::bytes::Bytes;
+use super::{keys, search::Search, x509};
+use crate::{bytes::Bytes, saved::embedded};
 
 /// Something to compute.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,10 +62,10 @@ pub enum Job {
         /// The signature.
         signature: Bytes,
     },
-    /// A [`Task`](super::x509::Task) in JSON.
-    X509(String),
-    /// A [`Task`](super::keys::Task) of an HSM in JSON.
-    Key(String),
+    /// Reads, signs or checks a certificate.
+    X509(#[serde(with = "embedded")] Box<x509::Task>),
+    /// An operation that an HSM performs with a key.
+    Key(#[serde(with = "embedded")] Box<keys::Task>),
 }
 
 /// What a job has given.
@@ -104,10 +104,10 @@ pub enum JobOutput {
         /// It is the key's signature over the digest.
         is_valid: bool,
     },
-    /// An [`Answer`](super::x509::Answer) in JSON.
-    X509(String),
-    /// An [`Answer`](super::keys::Answer) of an HSM in JSON.
-    Key(String),
+    /// The result of a [`Job::X509`].
+    X509(#[serde(with = "embedded")] x509::Answer),
+    /// The result of a [`Job::Key`].
+    Key(#[serde(with = "embedded")] keys::Answer),
     /// It cannot be done.
     Refused(Refusal),
 }
@@ -179,4 +179,21 @@ pub struct Encryption {
     pub passphrase: String,
     /// The initialization vector: 16 bytes of chance.
     pub vector: Bytes,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::saved;
+
+    #[test]
+    fn key_and_certificate_results_are_saved_as_json_strings() {
+        for (output, text) in [
+            (JobOutput::Key(keys::Answer::Verified(true)), r#"{"key":"{\"verified\":true}"}"#),
+            (JobOutput::X509(x509::Answer::Read(Vec::new())), r#"{"x509":"{\"read\":[]}"}"#),
+        ] {
+            assert_eq!(saved::write(&output), text);
+            assert_eq!(saved::read(text), Ok(output));
+        }
+    }
 }

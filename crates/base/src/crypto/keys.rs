@@ -1,6 +1,4 @@
 //! What an HSM computes with its keys: it makes them, signs, verifies, wraps and unwraps.
-//!
-//! A task and its answer travel as JSON in a [`Job`], so the first screen of the page has no code for these types.
 
 use serde::{Deserialize, Serialize};
 
@@ -232,14 +230,14 @@ pub enum Answer {
 
 impl From<&Task> for Job {
     fn from(task: &Task) -> Self {
-        Self::Key(saved::write(task))
+        Self::Key(Box::new(task.clone()))
     }
 }
 
 impl From<&JobOutput> for Answer {
     fn from(output: &JobOutput) -> Self {
         match output {
-            JobOutput::Key(text) => saved::read(text).unwrap_or(Self::Refused),
+            JobOutput::Key(answer) => answer.clone(),
             _ => Self::Refused,
         }
     }

@@ -1,12 +1,9 @@
 //! Certificates and certificate requests as plain data, and the jobs that read, sign and check them.
-//!
-//! These jobs and their answers travel as JSON inside a [`Job`]. So the first file of the page, which copies and
-//! compares jobs, needs no code for the types here.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Job, JobOutput, KeyKind};
-use crate::{bytes::Bytes, saved};
+use crate::bytes::Bytes;
 
 /// The most certificates that are read from one file. Each one costs a signature check.
 pub const CERTIFICATES_MAX: usize = 200;
@@ -51,25 +48,21 @@ pub enum Answer {
 
 impl Task {
     /// Returns the job that computes it.
-    pub fn job(&self) -> Job {
-        Job::X509(saved::write(self))
+    pub fn job(self) -> Job {
+        Job::X509(Box::new(self))
     }
 }
 
 impl Answer {
-    fn of(output: &JobOutput) -> Option<Self> {
-        if let JobOutput::X509(text) = output { saved::read(text).ok() } else { None }
-    }
-
     /// Returns the certificates that a job has read or signed.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
-        if let Some(Self::Read(certificates)) = Self::of(output) { certificates } else { Vec::new() }
+        if let JobOutput::X509(Self::Read(certificates)) = output { certificates.clone() } else { Vec::new() }
     }
 
     /// Returns the chain that a job has checked. Any other output is a chain without a root.
     pub fn chain(output: &JobOutput) -> Chain {
-        match Self::of(output) {
-            Some(Self::Checked(chain)) => chain,
+        match output {
+            JobOutput::X509(Self::Checked(chain)) => chain.clone(),
             _ => Chain {
                 subjects: vec![Name::default()],
                 flaws: vec![(0, Flaw::NoLocalIssuer)],

@@ -14,6 +14,7 @@
 //!
 //! `docs/saving.md` lists the current versions.
 
+pub(crate) mod embedded;
 mod lazy;
 mod tree;
 

@@ -77,19 +77,19 @@ use rand_chacha::{ChaCha20Rng, rand_core::SeedableRng};
 use rsa::sha2::{Digest, Sha256};
 
 /// Runs a task.
-pub(super) fn run(task: Task) -> Answer {
+pub(super) fn run(task: &Task) -> Answer {
     let made = |bytes| Answer::Made(Bytes(bytes));
     let answer = match task {
         Task::Generate(algorithm, length, seed) => {
-            material::generate(algorithm, length, &mut chance(&seed)).map(Answer::Key)
+            material::generate(*algorithm, *length, &mut chance(seed)).map(Answer::Key)
         }
-        Task::Read(reading, bytes) => material::read(reading, &bytes.0).map(Answer::Key),
-        Task::Write(key, form) => files::write(&key, form).map(made),
-        Task::Sign(key, message, seed) => signatures::sign(&key, &message, &mut chance(&seed)).map(made),
-        Task::Verify(key, message, signature) => signatures::verify(&key, &message, &signature.0).map(Answer::Verified),
-        Task::Wrap(key, how, payload, seed) => wrapping::wrap(&key, &how, &payload.0, &mut chance(&seed)).map(made),
+        Task::Read(reading, bytes) => material::read(*reading, &bytes.0).map(Answer::Key),
+        Task::Write(key, form) => files::write(key, *form).map(made),
+        Task::Sign(key, message, seed) => signatures::sign(key, message, &mut chance(seed)).map(made),
+        Task::Verify(key, message, signature) => signatures::verify(key, message, &signature.0).map(Answer::Verified),
+        Task::Wrap(key, how, payload, seed) => wrapping::wrap(key, how, &payload.0, &mut chance(seed)).map(made),
         Task::Unwrap(key, how, wrapped, reading) => {
-            wrapping::unwrap(&key, &how, &wrapped.0).and_then(|bytes| material::read(reading, &bytes)).map(Answer::Key)
+            wrapping::unwrap(key, how, &wrapped.0).and_then(|bytes| material::read(*reading, &bytes)).map(Answer::Key)
         }
     };
     answer.unwrap_or(Answer::Refused)

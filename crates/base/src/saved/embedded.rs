@@ -1,0 +1,14 @@
+//! A serde adapter for a value that's saved as a string containing its JSON. Use it with `#[serde(with = "...")]`.
+
+use serde::{
+    Deserialize, Deserializer, Serialize, Serializer,
+    de::{DeserializeOwned, Error},
+};
+
+pub(crate) fn serialize<T: Serialize, S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&super::write(value))
+}
+
+pub(crate) fn deserialize<'de, T: DeserializeOwned, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+    super::read(&String::deserialize(deserializer)?).map_err(D::Error::custom)
+}
