@@ -5,54 +5,23 @@ use dojo_cluster::{
     client::{PORT, SDK_PORT},
     cloudhsm_cli::Environment,
 };
-use dojo_machine::{Code, Extension, Machine, MachineId, Port, Service};
+use dojo_machine::{Extension, Machine, MachineId, Port, Service};
 
 use super::{
     World, account,
     client::{daemon, install},
-    tools,
+    registry, tools,
 };
 
 pub(super) static EXTENSION: Extension = Extension {
     programs: tools::INSTALLED,
-    code,
+    code: registry::code,
     services: daemon::SERVICES,
     packages: install::PACKAGES,
     refuses_download: install::refuses_download,
     accounts: &[install::ACCOUNT],
     key_file: install::KEY_FILE,
 };
-
-#[cfg(not(in_parts))]
-fn code(id: &str) -> Option<&'static Code> {
-    Code::find(
-        &[
-            tools::TOOL_CODE,
-            tools::LATE_CODE,
-            dojo_machine::LINUX_CODE,
-            dojo_machine::WINDOWS_CODE,
-            dojo_machine::OTHER_CODE,
-        ],
-        id,
-    )
-}
-
-#[cfg(in_parts)]
-fn code(id: &str) -> Option<&'static Code> {
-    LOADED.with_borrow(|lists| Code::find(lists, id))
-}
-
-#[cfg(target_arch = "wasm32")]
-thread_local! {
-    /// The code that has come so far, in a page that loads it in parts.
-    static LOADED: std::cell::RefCell<Vec<&'static [Code]>> = const { std::cell::RefCell::new(Vec::new()) };
-}
-
-/// Makes the code of some programs known. A program that is not in parts has all code anyway.
-#[cfg(target_arch = "wasm32")]
-pub fn register_code(code: &'static [Code]) {
-    LOADED.with_borrow_mut(|lists| lists.push(code));
-}
 
 impl dojo_machine::World for World {
     fn machine(&self, id: MachineId) -> &Machine {

@@ -9,6 +9,7 @@ mod client;
 pub mod extension;
 pub mod keys;
 mod preset;
+pub mod registry;
 mod session;
 mod software;
 mod tools;

@@ -236,9 +236,6 @@ impl Lab {
             self.history.stays_in_attempt(is_undo).map_or(WAIT, |stays| if stays { done } else { Done::Leave })
         };
         let done = match (input, &waiting) {
-            // A replay has all code, so there a program that waits for its own has run already.
-            (Input::EndOfInput | Input::Connect, Some(Waiting::Code)) => WAIT,
-            (Input::Interrupt | Input::Undo | Input::Reset, Some(Waiting::Code)) => Done::Gap,
             (Input::Line(typed), Some(Waiting::Line(prompt))) if !prompt.echoes() => Done::Hidden(line(typed)),
             (Input::Line(typed), _) => Done::Line(line(typed)),
             (Input::Show(typed), _) => Done::Show(line(typed)),

@@ -9,7 +9,6 @@ use super::{
     addresses,
     addresses::{Route, use_route},
     browser, deferred,
-    deferred::Part,
     elements::text_element,
     loading, network,
     pages::{Home, Workspace, not_found},
@@ -63,7 +62,6 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let missing = loading::next_part(&route, needs_all);
     let instead = loading::use_part(missing, needs_all || lesson.is_ok());
     let waits = missing.is_some() && needs_all;
-    storage::use_labs_from_memory(&route);
     let news = network::use_offline(instead.is_none());
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
     let in_lesson = use_state_eq(|| false);
@@ -94,23 +92,25 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
                 (Route::Home, _) => html! { <Home key={*opened} /> },
                 (Route::Lab(address), Ok(lesson)) => {
                     let key = format!("{} {}", address.name(), *opened);
-                    // A lab takes the certificates as soon as it takes anything.
-                    let certificates = certificates.clone().filter(|_| !matches!(missing, Some(Part::Shell(_))));
+                    let certificates = certificates.clone();
                     let instead = instead.unwrap_or_default();
                     let workspace = html! {
                         <Workspace {key} {address} lesson={lesson.clone()} {certificates} {missing} {instead}
                             settings={*settings} {choose} in_lesson={in_lesson.setter()} />
                     };
-                    match deferred::rest() {
-                        Some(rest) => (rest.around_lab)(address, lesson, workspace),
+                    match deferred::learner_pages() {
+                        Some(pages) => (pages.around_lab)(address, lesson, workspace),
                         None => workspace,
                     }
                 }
                 (Route::Unknown(address), _) => not_found(&address),
                 (Route::Instructors(page), _) => {
-                    deferred::teaching().map(|part| (part.page)(&page, certificates.clone())).unwrap_or_default()
+                    let pages = deferred::instructor_pages();
+                    pages.map(|pages| (pages.page)(&page, certificates.clone())).unwrap_or_default()
                 }
-                (route, Ok(lesson)) => deferred::rest().map(|rest| (rest.page)(&route, lesson)).unwrap_or_default(),
+                (route, Ok(lesson)) => {
+                    deferred::learner_pages().map(|pages| (pages.page)(&route, lesson)).unwrap_or_default()
+                }
             } }
         </div>
     }

@@ -18,11 +18,8 @@ const PATIENCE: u32 = 500;
 /// Milliseconds after which it is fetched again by itself.
 const DELAY_AGAIN: u32 = 60_000;
 
-const FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're offline or the server isn't responding.";
-
-/// What follows it: usually, and where commands are carried out and not saved.
-const NOT_LOST: &str = "Your saved work is safe. Try again, and if that doesn't help, reload the page.";
-const NOT_SAVED: &str = "Keep this page open. Your work can't be saved until loading finishes.";
+const FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're offline or the server isn't responding. Your \
+    saved work is safe. Try again, and if that doesn't help, reload the page.";
 
 /// How the fetch of a part goes.
 #[derive(Clone, Copy, PartialEq)]
@@ -52,18 +49,12 @@ pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
     }
 }
 
-/// Returns true for a page that cannot be shown without all parts: a drill, a task, an examination, a lab
-/// that was worked in, or a page that is no lab.
+/// Returns `true` for a page that can't open until [`Part::Rest`] has loaded. Besides the pages in that chunk, this is
+/// any lab that starts from saved state, which can include any program.
 pub fn needs_all(route: &Route) -> bool {
     match route {
-        Route::Lab(address) => {
-            let is_plain = match address {
-                LabAddress::Lesson { exercise, exam, .. } => !exercise.is_drill() && exam.is_none(),
-                LabAddress::Own { .. } => false,
-                LabAddress::Sandbox { .. } => true,
-            };
-            !is_plain || storage::was_used(*address)
-        }
+        Route::Lab(LabAddress::Own { .. }) => true,
+        Route::Lab(address) => address.exam().is_some() || storage::was_used(*address),
         Route::Home | Route::Unknown(_) => false,
         _ => true,
     }
@@ -109,13 +100,11 @@ pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
 
 /// The elements stay during another try, so that the button keeps the focus.
 fn placeholder(status: Status, try_now: &Callback<()>) -> Html {
-    let is_unsaved = deferred::shell().is_some() && !deferred::has(Part::Tools);
-    if status == Status::Coming {
-        let text = if is_unsaved { format!("Loading… {NOT_SAVED}") } else { "Loading…".to_owned() };
-        return html! { <p class="loading late" role="status">{ text }</p> };
-    }
-    let advice = if is_unsaved { NOT_SAVED } else { NOT_LOST };
-    let text = if status == Status::Failed { format!("{FAILED} {advice}") } else { "Retrying…".to_owned() };
+    let text = match status {
+        Status::Coming => return html! { <p class="loading late" role="status">{ "Loading…" }</p> },
+        Status::Failed => FAILED,
+        Status::Retrying => "Retrying…",
+    };
     html! {
         <div>
             <p role="alert">{ text }</p>

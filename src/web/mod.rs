@@ -4,7 +4,7 @@
 //! [`Action`](state::Action)s through a [`LabHandle`](state::LabHandle). What touches the outside world (storage,
 //! timers, the window) is a hook that runs after drawing.
 //!
-//! Each module uses only those below it. `deferred` has the tables through which they call code that comes later.
+//! Each module uses only those below it. `deferred` has the entry points into the pages that load later.
 //!
 //! ```text
 //! app

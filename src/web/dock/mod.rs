@@ -14,8 +14,6 @@ mod picture;
 mod tabs;
 mod users;
 
-pub(super) use account::account;
 pub use audit::use_follow;
 pub use files::EDITOR;
 pub use pane::dock;
-pub(super) use tabs::contents;

@@ -3,12 +3,12 @@
 use yew::prelude::*;
 
 use super::{
+    account::account,
     controls::{concealed, on_click},
     picture::picture,
     tabs::{panels, tab_list},
 };
 use crate::web::{
-    deferred,
     elements::{bool_attribute, text_node},
     state::{
         LabHandle,
@@ -16,8 +16,8 @@ use crate::web::{
     },
 };
 
-/// Returns the pane, with `instead` in place of what has not come. The notes have it where something waits for that.
-pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
+/// Renders the cluster panel.
+pub fn dock(handle: &LabHandle) -> Html {
     let dock = handle.model().dock();
     // Only the tab of the users fits into a narrow pane.
     let wide = dock.wide.unwrap_or(dock.tab != DockTab::Users);
@@ -26,12 +26,11 @@ pub fn dock(handle: &LabHandle, instead: &Html) -> Html {
         // The style sheet knows the width of the pane, and shows one of the two.
         concealed(handle, "picture")
             .unwrap_or_else(|| [picture(handle, false), picture(handle, true)].into_iter().collect()),
-        deferred::rest().map(|rest| (rest.account)(handle)).unwrap_or_default(),
+        account(handle),
         tab_list(handle),
         html! { <p class="said" role="status" aria-label="Cluster panel messages">{ text_node(&dock.said) }</p> },
     ];
-    let said_elsewhere = Html::default();
-    parts.extend(panels(handle, if handle.model().waits_for_part() { &said_elsewhere } else { instead }));
+    parts.extend(panels(handle));
     let class = match wide {
         true => "pane pane-cluster wide",
         false if dock.tab == DockTab::Users && handle.model().lab().conceals("users") => {

@@ -9,7 +9,7 @@ use super::{
     faults, files, keys, users,
 };
 use crate::web::{
-    browser, deferred,
+    browser,
     elements::{bool_attribute, keyed},
     state::{
         Action, LabHandle,
@@ -26,7 +26,7 @@ struct Tab {
 }
 
 /// Returns what is in the panel of a tab.
-pub fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
+fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
     match tab {
         DockTab::Users => users::panel(handle),
         DockTab::Keys => keys::panel(handle),
@@ -99,13 +99,12 @@ fn neighbour(key: &str, current: usize, count: usize) -> Option<usize> {
     })
 }
 
-/// Returns the panels, with `instead` in place of one that has not come. Those that are not shown are empty, so that
-/// they cost nothing.
-pub fn panels(handle: &LabHandle, instead: &Html) -> impl Iterator<Item = Html> {
-    tabs(handle).into_iter().map(|tab| panel(handle, tab, instead))
+/// Renders the panels. Hidden ones stay empty, which keeps rendering fast.
+pub fn panels(handle: &LabHandle) -> impl Iterator<Item = Html> {
+    tabs(handle).into_iter().map(|tab| panel(handle, tab))
 }
 
-fn panel(handle: &LabHandle, of: DockTab, instead: &Html) -> Html {
+fn panel(handle: &LabHandle, of: DockTab) -> Html {
     let (Tab { id, .. }, dock) = (tab(of), handle.model().dock());
     let is_shown = of == dock.tab;
     // The field of a file that is being edited stays while another tab is shown.
@@ -113,9 +112,7 @@ fn panel(handle: &LabHandle, of: DockTab, instead: &Html) -> Html {
     let is_kept = of == DockTab::Files && is_edited();
     let children = match concealed(handle, id) {
         Some(why) if is_shown => vec![why],
-        None if is_shown || is_kept => {
-            deferred::rest().map_or_else(|| vec![instead.clone()], |rest| (rest.dock_panel)(handle, of))
-        }
+        None if is_shown || is_kept => contents(handle, of),
         _ => Vec::new(),
     };
     // Yew compares elements without keys from the last one on. A search field above a list that it shortens would be

@@ -1,4 +1,4 @@
-//! The result of a complete lesson. It comes later than the page (`web/deferred.rs`): nothing is complete before.
+//! The summary that appears when a lesson is complete.
 
 use yew::prelude::*;
 
@@ -9,7 +9,7 @@ use crate::{
     view,
     view::Summary,
     web::{
-        addresses, deferred,
+        addresses,
         effects::then_focus,
         elements::{facts, group, link, quiet_button, text_element},
         state::LabHandle,
@@ -19,11 +19,10 @@ use crate::{
 /// Returns the result of a lesson, what it took, and where to go on; nothing before the lesson is complete. It is not
 /// announced, because this pane may not be the one that is shown: the status of the steps announces the end.
 pub fn finish(handle: &LabHandle) -> Html {
-    let inside = deferred::tools().and_then(|tools| (tools.of_lesson)(handle));
-    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ inside }</div> }
+    html! { <div id="lesson-result" role="group" aria-label="Lesson result">{ result(handle) }</div> }
 }
 
-pub fn result(handle: &LabHandle) -> Option<Html> {
+fn result(handle: &LabHandle) -> Option<Html> {
     let summary = view::summary(handle.model().lab())?;
     Some(group("section", "finish", end(handle, &summary)))
 }

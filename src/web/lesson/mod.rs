@@ -16,10 +16,7 @@ mod time_controls;
 
 pub use current_step::{step_now, step_status};
 pub use demonstration::demonstration;
-pub(super) use finish::result;
 pub use hand_out::{HandOut, exam, link_field};
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub use sandbox_pane::sandbox_pane;
-pub(super) use task_form::task_form;
-pub(super) use time_controls::command_history;

@@ -25,7 +25,7 @@ pub fn notes(handle: &LabHandle, instead: &Html) -> Html {
     let unassisted = handle.settings().is("assist", "off");
     let is_shown = |note: &&Note| !(unassisted && matches!(note.kind, NoteKind::Coach { .. }));
     let mut notes: Vec<_> = handle.model().notes().iter().filter(is_shown).map(|note| view(handle, note)).collect();
-    if handle.model().waits_for_part() {
+    if handle.model().is_waiting_for_chunk() {
         let body = group("div", "note-body", vec![instead.clone()]);
         notes.push(keyed("waits", group("div", "note notice late", vec![body])));
     }

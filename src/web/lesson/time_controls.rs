@@ -5,7 +5,6 @@ use yew::prelude::*;
 use crate::{
     lab::Input,
     web::{
-        deferred,
         elements::{group, list, quiet_button, safe_text, text_element},
         state::{Action, LabHandle},
     },
@@ -25,7 +24,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
         text_element("p", "", "You can undo commands in the simulator, but not on a real HSM."),
     ];
     if lab.undo_labels().chain(lab.redo_labels()).next().is_some() {
-        parts.push(deferred::tools().map(|tools| (tools.command_history)(handle)).unwrap_or_default());
+        parts.push(command_history(handle));
     }
     // The last row of the pane stays in view while the pane is scrolled.
     let buttons = vec![
@@ -38,7 +37,7 @@ pub fn time_controls(handle: &LabHandle) -> Html {
 }
 
 /// Returns the commands in their order, with the undone ones after the present position.
-pub fn command_history(handle: &LabHandle) -> Html {
+fn command_history(handle: &LabHandle) -> Html {
     let lab = handle.model().lab();
     let stop = |(steps, label): (i32, &str)| {
         let side = if steps < 0 { "Before" } else { "After" };

@@ -5,7 +5,13 @@ use std::rc::Rc;
 use dojo_cluster::assets::{Certificates, DIGEST};
 use gloo::timers::callback::Timeout;
 
-use crate::web::{browser, deferred};
+use crate::{
+    host::Flavour,
+    web::{
+        browser,
+        deferred::{self, Part},
+    },
+};
 
 /// Milliseconds until the first try. The first prompt is more important.
 const DELAY: u32 = 1_000;
@@ -23,7 +29,7 @@ pub fn fetch_later(then: impl FnOnce(Rc<Certificates>) + 'static) {
 fn fetch_after(delay: u32, then: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
         // Only a tool uses them, so they must not delay the shell.
-        if deferred::shell().is_none() {
+        if !Flavour::ALL.into_iter().any(|flavour| deferred::has(Part::Shell(flavour))) {
             return fetch_after(delay, then);
         }
         // Hosts and browsers cache files by address, so the digest in the address keeps out other versions. The service

@@ -13,7 +13,7 @@ use crate::{
     web::{
         addresses,
         addresses::{LabAddress, Route},
-        browser, deferred,
+        browser,
         elements::{button, group, link, page, text_element, text_node},
     },
 };
@@ -30,13 +30,6 @@ static INCLUDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
 /// Sets which files need not be fetched.
 pub fn include(files: &'static [(&'static str, &'static str)]) {
     _ = INCLUDED.set(files);
-}
-
-fn read(exercise: Exercise, text: &str) -> Option<Lesson> {
-    match deferred::rest() {
-        Some(rest) if exercise.is_drill() => (rest.read_drill)(exercise, text),
-        _ => exercise.entry.read(text).ok(),
-    }
 }
 
 /// Returns the text of the file of a lesson; `None` where it has not arrived.
@@ -84,7 +77,7 @@ impl Lessons {
             let fetched = self.texts.iter().map(|(name, text)| (*name, text.as_str()));
             let included = INCLUDED.get().into_iter().flat_map(|files| files.iter().copied());
             let (_, text) = fetched.chain(included).find(|(name, _)| *name == file)?;
-            read(exercise, text).map(Rc::new)
+            exercise.read(text).ok().map(Rc::new)
         });
     }
 
@@ -95,7 +88,7 @@ impl Lessons {
             Ok(text) => text,
             Err(status) => return Some(status),
         };
-        let Some(lesson) = read(exercise, &text) else { return Some(Some(OK)) };
+        let Ok(lesson) = exercise.read(&text) else { return Some(Some(OK)) };
         self.texts.push((exercise.entry.file, text));
         if self.exercise == Some(exercise) {
             self.lesson = Some(Rc::new(lesson));
@@ -104,16 +97,14 @@ impl Lessons {
     }
 }
 
-/// Returns the lesson of the page, if it has one. A drill has one only when all parts of the program have come.
+/// Returns the lesson of the page, if it has one.
 ///
 /// # Errors
 /// What is shown instead of the page while its lesson is missing.
 #[hook]
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let wanted = match route {
-        Route::Lab(LabAddress::Lesson { exercise, .. }) | Route::Result(LabAddress::Lesson { exercise, .. })
-            if !exercise.is_drill() || deferred::rest().is_some() =>
-        {
+        Route::Lab(LabAddress::Lesson { exercise, .. }) | Route::Result(LabAddress::Lesson { exercise, .. }) => {
             Some(*exercise)
         }
         _ => None,

@@ -6,5 +6,4 @@ mod offline;
 
 pub use assets::fetch_later;
 pub use lesson::{include as include_lessons, lesson_text, use_lesson};
-pub(super) use offline::{News, start_service_worker};
 pub use offline::{notice, use_offline};

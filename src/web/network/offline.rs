@@ -13,7 +13,7 @@ use web_sys::{MessageEvent, ServiceWorkerContainer, ServiceWorkerRegistration};
 use yew::prelude::*;
 
 use crate::web::{
-    browser, deferred,
+    browser,
     elements::{button, text_element},
 };
 
@@ -49,8 +49,7 @@ pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
     let setter = news.setter();
     use_effect_with(is_here, move |_| {
         // Only the build that ships has a worker. While the app is changed, it would serve old files.
-        let start = deferred::rest().map(|rest| rest.start_service_worker).filter(|_| cfg!(in_parts));
-        let timer = start.map(|start| Timeout::new(DELAY, move || start(setter)));
+        let timer = (cfg!(in_parts) && is_here).then(|| Timeout::new(DELAY, move || start_service_worker(setter)));
         move || drop(timer)
     });
     let setter = news.setter();
@@ -100,7 +99,7 @@ fn container() -> Option<ServiceWorkerContainer> {
     (!container.is_undefined()).then(|| container.unchecked_into())
 }
 
-pub fn start_service_worker(news: UseStateSetter<News>) {
+fn start_service_worker(news: UseStateSetter<News>) {
     let Some((container, script)) = container().zip(browser::script("offline")) else { return };
     if let Some(worker) = container.controller() {
         // It looks whether its copy of the app is still whole.

@@ -53,8 +53,9 @@ async fn read(file: &web_sys::File) -> Result<Handout, String> {
         return Handout::read(&text);
     }
     browser::called_back(|then| loading::fetch(Part::Teaching, Box::new(|| then(None)))).await;
-    let part = deferred::teaching().ok_or("HSM Dojo couldn't download the code it needs to open lessons. Try again")?;
-    Ok(Handout { own: (part.load_lesson)(&name, &text)?, exam: None })
+    let pages = deferred::instructor_pages()
+        .ok_or("HSM Dojo couldn't download the code it needs to open lessons. Try again")?;
+    Ok(Handout { own: (pages.load_lesson)(&name, &text)?, exam: None })
 }
 
 fn row(own: &Rc<Own>, said: &UseStateSetter<String>) -> Html {

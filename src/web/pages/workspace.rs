@@ -17,9 +17,9 @@ use crate::{
     web::{
         addresses::LabAddress,
         browser,
-        deferred::{self, Part},
+        deferred::Part,
         dock::{dock, use_follow},
-        effects::{use_demonstration, use_reveal, use_waking},
+        effects::{jobs, use_demonstration, use_reveal, use_waking},
         elements::text_element,
         lesson::{demonstration, lesson_pane, notes, sandbox_pane, step_now, step_status},
         state::{Action, LabHandle, Model},
@@ -59,7 +59,6 @@ pub fn Workspace(
     let (handle, record) = use_lab(address, lesson, *settings, choose);
     use_certificates(&handle, certificates);
     use_in_lesson(&handle, in_lesson.clone());
-    storage::use_memory_until_saved(&handle);
     use_waking(&handle);
     use_demonstration(&handle);
     use_follow(&handle);
@@ -74,7 +73,6 @@ pub fn Workspace(
     let kind = if lesson.is_some() { "in-lesson" } else { "in-sandbox" };
     let shows = lesson.and_then(|lesson| lesson.shows.as_deref());
     let shows = shows.filter(|part| !handle.model().lab().conceals(part));
-    // A child that has not come keeps its place. Otherwise Yew would make the others anew when it comes.
     html! {
         <main id="main" tabindex="-1" class={classes!("workspace", kind, pane.class())}
             data-shows={shows.unwrap_or_default().to_owned()}>
@@ -85,9 +83,9 @@ pub fn Workspace(
             { splitter(&handle, 0) }
             <div id="pane-terminal" class="pane pane-terminal">{ for terminal(&handle, &show, instead) }</div>
             { splitter(&handle, 1) }
-            { dock(&handle, instead) }
-            { deferred::tools().map(|tools| (tools.saving)(&handle, &record)).unwrap_or_default() }
-            { deferred::rest().map(|rest| (rest.jobs)(&handle)).unwrap_or_default() }
+            { dock(&handle) }
+            { storage::saving(&handle, &record) }
+            { jobs(&handle) }
         </main>
     }
 }

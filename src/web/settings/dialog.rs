@@ -40,7 +40,7 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
     parts.push(group(
         "div",
         "dialog-body",
-        deferred::rest().map_or_else(|| vec![instead.clone()], |rest| (rest.settings)(dialog)),
+        deferred::learner_pages().map_or_else(|| vec![instead.clone()], |pages| (pages.settings)(dialog)),
     ));
     let done = primary_button("Done", Callback::from(|_| close()));
     parts.push(group("p", "row", vec![done]));

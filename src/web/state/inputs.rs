@@ -71,7 +71,7 @@ impl Model {
             return;
         }
         let Some(due) = self.due() else { return };
-        let waiting = self.terminals.iter().filter(|terminal| self.due_of(terminal) == Some(due));
+        let waiting = self.terminals.iter().filter(|terminal| terminal.due() == Some(due));
         for id in waiting.map(|terminal| terminal.id).collect::<Vec<_>>() {
             self.apply_at(due, micros, id, Input::Tick);
         }

@@ -4,11 +4,11 @@
 mod action;
 mod demonstration;
 pub mod dock;
-mod early;
 mod handle;
 mod inputs;
 mod model;
 mod notes;
+mod pending;
 mod show_me;
 mod snapshots;
 mod terminal;

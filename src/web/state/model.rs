@@ -11,6 +11,7 @@ use yew::Reducible;
 use super::{
     Action, Demonstration, Note, NoteKind, Notes, Terminal, TimedAction,
     dock::{DockState, DockTab},
+    pending::Pending,
     snapshots::{ScreenHistory, Screens, SnapshotScreens},
 };
 use crate::{
@@ -40,8 +41,7 @@ pub struct Model {
     pub(super) paused: Option<Demonstration>,
     pub(super) terminal_requests: u64,
     pub(super) inputs: u64,
-    /// What has happened before it could be carried out.
-    pub(super) early: Vec<TimedAction>,
+    pub(super) pending: Pending,
     /// Time of the last input, in microseconds since the page was opened.
     pub(super) micros: u64,
     pub(super) dock: DockState,
@@ -73,7 +73,7 @@ impl Model {
             paused: None,
             terminal_requests: 0,
             inputs: 0,
-            early: Vec::new(),
+            pending: Pending::default(),
             micros,
             dock: DockState::default(),
             pulses: Pulses::default(),
@@ -160,7 +160,10 @@ impl Model {
     /// Returns the lab time in microseconds until a program has to be woken: 0 when something waits that can be carried
     /// out now, `None` when all programs wait for a line.
     pub fn micros_to_wake(&self) -> Option<u64> {
-        if self.can_catch_up() || self.terminals.iter().any(Terminal::is_ready) {
+        if self.is_waiting_for_chunk() {
+            return self.pending.can_retry().then_some(0);
+        }
+        if self.terminals.iter().any(Terminal::is_ready) {
             return Some(0);
         }
         Some(self.due()?.micros().saturating_sub(self.lab.world().clock.micros()))
@@ -192,7 +195,7 @@ impl Model {
     }
 
     pub(super) fn due(&self) -> Option<LabTime> {
-        self.terminals.iter().filter_map(|terminal| self.due_of(terminal)).min()
+        self.terminals.iter().filter_map(Terminal::due).min()
     }
 
     /// Returns the lab, to be changed.
@@ -223,13 +226,12 @@ impl Model {
             Action::Dismiss(id) => self.notes.dismiss(id),
             Action::Dock(change) => self.dock.apply(change),
             Action::StopDemonstration => {}
-            action => self.carry_out_or_keep(TimedAction { micros, terminal: id, action }),
+            action => self.carry_out_when_loaded(TimedAction { micros, terminal: id, action }),
         }
     }
 
-    /// Carries out an action in the lab, after what was kept before.
-    pub(in crate::web) fn carry_out(&mut self, timed: TimedAction) {
-        std::mem::take(&mut self.early).into_iter().for_each(|early| self.handle(early));
+    /// Carries out an action in the lab.
+    pub(super) fn carry_out(&mut self, timed: TimedAction) {
         let before = Rc::clone(&self.lab);
         self.act(timed);
         self.pulses.update(&before.world().cluster, &self.lab.world().cluster);

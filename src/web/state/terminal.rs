@@ -37,7 +37,6 @@ pub struct Terminal {
     waiting: VecDeque<String>,
     due: Option<LabTime>,
     job: Option<Rc<Job>>,
-    awaits_code: bool,
     is_stuck: bool,
     fill: Fill,
     entered: u64,
@@ -52,11 +51,6 @@ impl Terminal {
     /// Returns the time at which its program asked to be woken.
     pub fn due(&self) -> Option<LabTime> {
         self.due
-    }
-
-    /// Returns true if its program has stopped because its code was not there.
-    pub fn awaits_code(&self) -> bool {
-        self.awaits_code
     }
 
     /// Returns the cryptographic job that its program waits for.
@@ -138,7 +132,7 @@ impl Terminal {
 
     /// Forgets what its program waits for. Called before an input, which sets it again.
     pub fn clear_wait(&mut self) {
-        (self.due, self.job, self.awaits_code, self.is_stuck) = (None, None, false, false);
+        (self.due, self.job, self.is_stuck) = (None, None, false);
     }
 
     /// Applies an effect of the lab.
@@ -146,7 +140,6 @@ impl Terminal {
         match effect {
             Effect::WakeAt(due) => self.due = Some(*due),
             Effect::RunJob(job) => self.job = Some(Rc::new(job.clone())),
-            Effect::AwaitCode => self.awaits_code = true,
             _ => {}
         }
         self.screen.apply(effect);

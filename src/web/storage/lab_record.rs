@@ -13,7 +13,7 @@ use super::{
 use crate::{
     lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_in_parts},
     view::Screen,
-    web::{addresses::LabAddress, deferred, state::ScreenHistory},
+    web::{addresses::LabAddress, state::ScreenHistory},
 };
 
 /// Returns the head of a lab's record.
@@ -116,8 +116,7 @@ pub fn quarantine_stored_lab(name: &str, reason: QuarantineReason) -> Result<Opt
 fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<String, StorageError> {
     let screens_key = SCREENS.to_owned() + name;
     let screens = storage.read(&screens_key)?;
-    if let Some(file) = deferred::rest().and_then(|rest| (rest.complete_file)(storage, name, head, screens.as_deref()))
-    {
+    if let Some(file) = complete_file(storage, name, head, screens.as_deref()) {
         return Ok(file);
     }
     let mut records = vec![(LAB.to_owned() + name, head.to_owned())];
@@ -128,7 +127,7 @@ fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<S
 }
 
 /// Returns the file of a stored lab from its name, its head and its screens.
-pub fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
+fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
     let lab = complete_lab(storage, name, head)?;
     match screens {
         Some(screens) => Some(lab_file(&lab, Some(&complete_screens(storage, name, screens)?))),

@@ -39,17 +39,13 @@ pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start
 pub use export::{READABLE, everything_file, lab_file, with_attempts};
 pub use import::{Contents, import, read_file};
 pub use keys::{LEARNER, PLATFORM, PROGRESS, lab_key, screens_key, undo_key};
-pub(super) use lab_record::complete_file;
 pub use lab_record::{clear_all, clear_lab, save_lab};
 pub(super) use open_lab::was_used;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
 pub use own::{address_of, all_own, exam_of, keep_handout, own, remove_own};
 pub use progress::{Attempt, LessonRecord, ProgressBook, read_progress, save_progress};
 pub use quarantine::{QuarantineReason, Quarantined};
-pub use saving::{
-    follow_saves, hand_over, save_now, saving, use_labs_from_memory, use_memory_until_saved, use_unload_question,
-};
-pub(super) use saving::{leave, store_left};
+pub use saving::{follow_saves, hand_over, save_now, saving, use_unload_question};
 pub use screens::{save_screens, screens_text};
 pub use settings::{save_settings, settings};
 pub use shelf::in_memory;

@@ -15,23 +15,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
-use super::{
-    BrowserStorage, OpenedRecord,
-    attempts::save_attempts,
-    is_stored,
-    keys::lab_key,
-    save_lab, save_progress, save_screens,
-    saver::Saver,
-    shelf,
-    unsaved::{UnsavedLab, all_unsaved, drop_unsaved_lab, has_unsaved, keep_unsaved},
-};
-use crate::{
-    lab::ChunkWriter,
-    web::{
-        addresses::{LabAddress, Route},
-        browser, deferred,
-        state::{Action, LabHandle, ScreenHistory},
-    },
+use super::{OpenedRecord, keys::lab_key, saver::Saver, shelf, unsaved::has_unsaved};
+use crate::web::{
+    browser,
+    state::{Action, LabHandle},
 };
 
 /// Milliseconds for which late writes are collected.
@@ -96,44 +83,6 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
     Html::default()
 }
 
-/// Keeps a lab in memory while the part that saves it has not come. So it outlasts a change of the page, and the
-/// browser asks before it is lost.
-#[hook]
-pub fn use_memory_until_saved(handle: &LabHandle) {
-    let handle = handle.clone();
-    use_effect_with(handle.model().inputs(), move |inputs| {
-        if *inputs > 0 && deferred::tools().is_none() {
-            let (lab, screens) = (handle.model().lab().clone(), handle.model().screens());
-            keep_unsaved(UnsavedLab { address: handle.address(), lab, screens, known: None });
-        }
-    });
-}
-
-/// Stores the labs that were left before the part that saves had come, as soon as it is there.
-#[hook]
-pub fn use_labs_from_memory(route: &Route) {
-    let open = if let Route::Lab(address) = route { Some(*address) } else { None };
-    use_effect_with(deferred::tools().is_some(), move |_| {
-        deferred::tools().into_iter().for_each(|tools| (tools.store_left)(open))
-    });
-}
-
-/// Stores the labs in memory that have no record, but for the `open` one, which its [`Saver`] stores. One that the
-/// browser refuses stays in memory.
-pub fn store_left(open: Option<LabAddress>) {
-    for UnsavedLab { address, lab, screens, .. } in all_unsaved() {
-        if Some(address) == open || !address.is_stored() || is_stored(address) {
-            continue;
-        }
-        _ = save_attempts(address, &lab, &[]);
-        if save_progress(address, &lab).is_ok() && save_lab(address, &lab, &mut ChunkWriter::default()).is_ok() {
-            _ = BrowserStorage::open()
-                .and_then(|storage| save_screens(&storage, address, &screens, ScreenHistory::default()));
-            drop_unsaved_lab(address);
-        }
-    }
-}
-
 /// Makes the browser ask, on every page, before what no record has is lost.
 #[hook]
 pub fn use_unload_question() {
@@ -141,7 +90,7 @@ pub fn use_unload_question() {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&window, "beforeunload", options, |event| {
-                if deferred::tools().map_or_else(has_unsaved, |tools| !(tools.leave)()) {
+                if !leave() {
                     // The browser asks in its own words.
                     event.prevent_default();
                 }
@@ -168,7 +117,7 @@ pub fn hand_over() {
 }
 
 /// Writes what is late. Returns true when nothing would be lost now.
-pub fn leave() -> bool {
+fn leave() -> bool {
     let is_saved = OPEN.with_borrow(Clone::clone).is_none_or(|open| open.saver.borrow_mut().leave());
     is_saved && !has_unsaved() && shelf::in_memory().is_empty() && !browser::has_draft()
 }

@@ -151,8 +151,5 @@ fn completion(handle: &LabHandle, input: &HtmlInputElement) -> Option<editing::C
     if line.trim().is_empty() || handle.settings().is("assist", "off") {
         return None;
     }
-    match handle.model().complete(handle.terminal_id(), &line) {
-        Some(candidates) => editing::complete(&line, candidates),
-        None => Some(editing::Completion { line, choices: Vec::new() }),
-    }
+    editing::complete(&line, handle.model().lab().complete(handle.terminal_id(), &line))
 }

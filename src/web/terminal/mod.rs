@@ -16,5 +16,4 @@ mod plain;
 mod prompt_line;
 mod touch;
 
-pub(super) use find::find;
 pub use pane::terminals;

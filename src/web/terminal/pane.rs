@@ -18,7 +18,7 @@ use super::{
 use crate::{
     lab::TerminalId,
     view::{SAVED_LINES, SCREEN_LINES},
-    web::{browser, deferred, effects::when_drawn, state::LabHandle},
+    web::{browser, effects::when_drawn, state::LabHandle},
 };
 
 /// Returns the terminals of a lab, one of which is shown. The others keep their state, also a line that is half typed.
@@ -70,7 +70,7 @@ fn TerminalPane(TerminalProps { handle, hidden }: &TerminalProps) -> Html {
         <section class="terminal" aria-label={name(terminal, "")} hidden={*hidden}
             data-busy={screen.prompt().is_none().to_string()}>
             { bar(handle, &on_find, &mut before.borrow_mut()) }
-            if *finding && !*hidden { { deferred::rest().map(|rest| (rest.find)(handle, end_find)) } }
+            if *finding && !*hidden { { find::find(handle, end_find) } }
             <div class="scroller" ref={scroller} onscroll={on_scroll} onclick={on_click(handle)} oncopy={Callback::from(on_copy)}>
                 <div class="paper">
                     if screen.is_cut() {

@@ -72,7 +72,11 @@ fn what_was_typed_before_its_code_had_come_is_replayed() {
     page.visit(LINUX.route);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    page.enter_line(LINUX.start);
+    // Interrupting a line that's still waiting for its program must not leave a gap in the recording.
+    page.type_text(format!("{}\n", LINUX.start));
+    page.await_text("1 line queued");
+    page.press_with(thirtyfour::Key::Control, "c");
+    page.type_text(format!("{}\n", LINUX.start));
     page.await_text("Loading…");
     page.site().spoil(None);
     page.await_prompt(CMU);

@@ -94,77 +94,63 @@ fn a_cluster_is_activated_without_the_rest() {
 }
 
 #[test]
-fn a_program_waits_for_its_code_and_hears_ctrl_c() {
+fn a_line_waits_for_its_program_until_ctrl_c_discards_it() {
     let page = Page::open_impatient();
     page.site().spoil(Some((REST, Fault::Hangs)));
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("pwd", LINUX.instance);
     page.type_text("seq 4711 4713\npwd\n");
-    page.await_text("1 line queued");
+    page.await_text("2 lines queued");
     page.press_with(Key::Control, "c");
-    page.await_prompt(LINUX.instance);
-    page.type_text("echo status $? | tr s S\necho $((6 * 7))nd\n");
-    page.await_text("1 line queued");
+    page.type_text("echo status | tr s S\necho $((6 * 7))nd\n");
+    page.await_text("2 lines queued");
     page.await_text("Loading…");
     page.site().spoil(None);
     page.await_text("42nd");
     let output = page.output();
-    assert!(output.contains("StatuS 130") && !output.contains("4712"), "{output}");
+    assert!(output.contains("StatuS") && !output.contains("4711"), "{output}");
     await_saved(&page, "42nd");
     assert!(!page.text().contains("another tab"), "the lab is still this tab's when the last part has come");
 }
 
 #[test]
-fn a_program_whose_code_has_not_come_starts_after_a_reload() {
+fn nothing_of_a_line_is_run_or_saved_until_all_of_its_programs_have_loaded() {
     let page = Page::open_impatient();
     page.site().spoil(Some((REST, Fault::Status(404))));
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
-    page.enter_line("seq 4711 4713");
+    page.run("echo first-note > note", LINUX.instance);
+    page.type_text("echo second-note >> note; seq 4711 4713; cat note\n");
     page.await_text(MISSING);
-    await_saved(&page, r#"{"seq":null}"#);
+    await_saved(&page, "first-note");
+    assert!(!page.records().values().any(|record| record.contains("second-note")));
     page.site().spoil(None);
-    page.visit("#/sandbox");
-    page.await_text("4712");
+    page.click("Try again");
+    page.await_text("4713\nfirst-note\nsecond-note\n");
+    assert_eq!(page.output().lines().filter(|line| *line == "second-note").count(), 1);
 }
 
 #[test]
-fn work_before_the_part_that_saves_is_guarded_and_outlasts_another_page() {
-    let page = Page::open_impatient();
-    let asks = || page.ask::<bool>("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
-    page.site().spoil(Some((TOOLS, Fault::Status(404))));
-    page.visit("#/sandbox");
-    page.await_text("isn't responding. Keep this page open. Your work can't be saved until");
-    assert!(!asks());
-    page.run("echo my-note > note", LINUX.instance);
-    page.enter_line(LINUX.start);
-    page.wait_for("the guard", || asks().then_some(()));
-    page.execute("location.hash = '#/'", Vec::new());
-    page.await_text("Activate with CMU");
-    page.site().spoil(None);
-    page.execute("location.hash = '#/sandbox'", Vec::new());
-    page.await_prompt(CMU);
-    await_saved(&page, "my-note");
-    assert!(!asks());
-}
-
-#[test]
-fn a_lab_that_was_left_before_the_part_that_saves_is_stored_when_that_comes() {
+fn work_is_saved_before_the_tools_have_loaded() {
     let page = Page::open_impatient();
     page.site().spoil(Some((TOOLS, Fault::Hangs)));
     page.visit("#/sandbox");
     page.await_prompt(LINUX.instance);
     page.run("echo my-note > note", LINUX.instance);
-    // A telephone shows the notes beside the terminal, and no other pane.
-    let warns = "named('Coach tips and notifications').textContent.includes(`Your work can't be saved until`)";
-    page.wait_for("a warning", || page.ask::<bool>(warns).then_some(()));
-    page.execute("location.hash = '#/'", Vec::new());
-    page.await_text("Activate with CMU");
-    page.site().spoil(None);
     await_saved(&page, "my-note");
+    page.site().spoil(None);
     page.visit("#/sandbox");
     page.await_text("echo my-note");
+}
+
+#[test]
+fn a_lesson_that_stages_an_account_opens_before_any_chunk() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((FILE, Fault::Hangs)));
+    page.visit("#/lesson/repair-closed-port");
+    page.await_text("Security group");
+    page.await_cluster("INITIALIZED");
 }
 
 fn await_saved(page: &Page, text: &str) {
@@ -180,14 +166,11 @@ fn a_part_that_does_not_arrive_can_be_fetched_again() {
         page.site().spoil(Some((FILE, fault)));
         page.visit("#/sandbox");
         page.await_prompt(LINUX.instance);
-        page.element("document.getElementById('tab-files')", async |tab| tab.click().await);
-        page.await_text(MISSING);
         page.type_text("pwd\n");
         page.await_text("1 line queued");
         page.await_text(MISSING);
         page.site().spoil(None);
         page.click("Try again");
-        page.await_text("customerCA.crt");
         page.await_text("/home/ec2-user");
         assert!(!page.text().contains(MISSING), "after {fault:?}");
     }

@@ -1,0 +1,76 @@
+//! Finds the code of a program by its ID.
+//!
+//! Every build has all programs from the start, except for the release build of the web app, which downloads them in
+//! groups. A lab that looks up a missing program ends up in a state that no other build could reach, so the web app
+//! tries each input on a copy of the lab, inside [`if_loaded`], and keeps the copy only if nothing was missing.
+
+use dojo_machine::Code;
+
+pub use self::lookup::{if_loaded, loaded_groups, register};
+
+pub(super) fn code(id: &str) -> Option<&'static Code> {
+    lookup::code(id)
+}
+
+#[cfg(not(in_parts))]
+mod lookup {
+    use dojo_machine::{Code, LINUX_CODE, OTHER_CODE, WINDOWS_CODE};
+
+    use crate::host::{LATE_CODE, TOOL_CODE};
+
+    static GROUPS: [&[Code]; 5] = [TOOL_CODE, LATE_CODE, LINUX_CODE, WINDOWS_CODE, OTHER_CODE];
+
+    pub fn code(id: &str) -> Option<&'static Code> {
+        Code::find(&GROUPS, id)
+    }
+
+    /// Makes a group of programs available. This build already has all of them.
+    pub fn register(_group: &'static [Code]) {}
+
+    /// Returns how many groups of programs are available.
+    pub fn loaded_groups() -> usize {
+        GROUPS.len()
+    }
+
+    /// Runs `simulate` and returns its result, or `None` if it needed a program that hasn't loaded.
+    pub fn if_loaded<T>(simulate: impl FnOnce() -> T) -> Option<T> {
+        Some(simulate())
+    }
+}
+
+#[cfg(in_parts)]
+mod lookup {
+    use std::cell::{Cell, RefCell};
+
+    use dojo_machine::Code;
+
+    thread_local! {
+        static GROUPS: RefCell<Vec<&'static [Code]>> = const { RefCell::new(Vec::new()) };
+        static MISSES: Cell<u64> = const { Cell::new(0) };
+    }
+
+    pub fn code(id: &str) -> Option<&'static Code> {
+        let code = GROUPS.with_borrow(|groups| Code::find(groups, id));
+        if code.is_none() {
+            MISSES.set(MISSES.get() + 1);
+        }
+        code
+    }
+
+    /// Makes a group of programs available.
+    pub fn register(group: &'static [Code]) {
+        GROUPS.with_borrow_mut(|groups| groups.push(group));
+    }
+
+    /// Returns how many groups of programs are available.
+    pub fn loaded_groups() -> usize {
+        GROUPS.with_borrow(Vec::len)
+    }
+
+    /// Runs `simulate` and returns its result, or `None` if it needed a program that hasn't loaded.
+    pub fn if_loaded<T>(simulate: impl FnOnce() -> T) -> Option<T> {
+        let misses = MISSES.get();
+        let result = simulate();
+        (MISSES.get() == misses).then_some(result)
+    }
+}

@@ -1,0 +1,80 @@
+//! Holds back actions until the programs that they need have loaded.
+//!
+//! Each action is tried on a copy of the model. If it needs a missing program, the copy is discarded and the action
+//! waits, along with every later one. The lab therefore never sees which chunks have loaded, and neither do its goals,
+//! its recording or its saved state.
+
+use std::collections::VecDeque;
+
+use super::{Action, Model, TimedAction};
+use crate::{
+    host::registry,
+    lab::{Input, TerminalId},
+};
+
+/// The actions that are waiting for a program, oldest first.
+#[derive(Clone, Default)]
+pub(super) struct Pending {
+    actions: VecDeque<TimedAction>,
+    /// The number of program groups that had loaded when the first action was last tried.
+    tried_with: usize,
+}
+
+impl Pending {
+    fn push(&mut self, timed: TimedAction) {
+        match timed.action {
+            // While actions are waiting, the timer fires only to retry them.
+            Action::Wake if !self.actions.is_empty() => return,
+            // Like a terminal driver, Ctrl-C discards type-ahead. It also stops the command that's waiting to continue.
+            Action::Input(Input::Interrupt) => self.actions.retain(|earlier| match earlier.action {
+                Action::Wake => false,
+                Action::Submit(_) | Action::EnterDemonstrated(_) | Action::Input(Input::Job(..)) => {
+                    earlier.terminal != timed.terminal
+                }
+                _ => true,
+            }),
+            _ => {}
+        }
+        self.actions.push_back(timed);
+    }
+
+    /// Returns `true` if more programs have loaded since the first action was last tried.
+    pub fn can_retry(&self) -> bool {
+        self.tried_with != registry::loaded_groups()
+    }
+}
+
+impl Model {
+    /// Carries out an action in the lab, or holds it back until that's possible.
+    pub(super) fn carry_out_when_loaded(&mut self, timed: TimedAction) {
+        let mut pending = std::mem::take(&mut self.pending);
+        pending.push(timed);
+        while let Some(first) = pending.actions.front() {
+            let attempt = registry::if_loaded(|| {
+                let mut copy = self.clone();
+                copy.carry_out(first.clone());
+                copy
+            });
+            let Some(next) = attempt else { break };
+            *self = next;
+            pending.actions.pop_front();
+        }
+        pending.tried_with = registry::loaded_groups();
+        self.pending = pending;
+    }
+
+    /// Returns `true` while an action is waiting for a chunk to load.
+    pub fn is_waiting_for_chunk(&self) -> bool {
+        !self.pending.actions.is_empty()
+    }
+
+    /// Returns how many lines were typed in a terminal but haven't reached its program yet.
+    pub fn waiting_lines(&self, id: TerminalId) -> usize {
+        let lines = |timed: &TimedAction| match &timed.action {
+            Action::Submit(lines) if timed.terminal == id => lines.len(),
+            _ => 0,
+        };
+        let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
+        terminal.map_or(0, |terminal| terminal.waiting()) + self.pending.actions.iter().map(lines).sum::<usize>()
+    }
+}
