@@ -81,12 +81,6 @@ static HELP: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The options that clap adds to those of each command. Their first letters stand for them, too.
-static BUILT_IN: [Opt; 2] = [
-    Opt { name: "help", help: "Print help", ..Opt::PLAIN },
-    Opt { name: "version", help: "Print version", ..Opt::PLAIN },
-];
-
 impl CommandSpec {
     /// What most commands have in common.
     pub const PLAIN: Self =
@@ -101,24 +95,6 @@ impl CommandSpec {
     /// Returns the subcommand of this name.
     pub fn find(&self, name: &str) -> Option<&'static Self> {
         self.all_commands().into_iter().find(|command| command.name == name)
-    }
-
-    /// Returns its options, with `--help` and `--version`.
-    pub(super) fn all_options(&self) -> Vec<&'static Opt> {
-        let built_in: &[Opt] = if self.is_help() { &[] } else { &BUILT_IN };
-        self.options.iter().chain(built_in).collect()
-    }
-
-    /// Returns each two options of which it needs one: their name, and their form in a usage line, such as
-    /// `<--token <TOKEN>|--deregister>`.
-    pub(super) fn either(&self) -> Vec<(&'static str, String)> {
-        let mut names: Vec<_> = self.options.iter().filter_map(|option| option.either).collect();
-        names.dedup();
-        let form = |name| {
-            let options = self.options.iter().filter(|option| option.either == Some(name));
-            (name, format!("<{}>", options.map(Opt::to_string).collect::<Vec<_>>().join("|")))
-        };
-        names.into_iter().map(form).collect()
     }
 
     /// Returns true for the subcommand `help`.
@@ -146,22 +122,13 @@ impl Opt {
         help: "",
     };
 
-    /// Returns the letter that stands for it after one hyphen.
-    pub(super) fn letter(&self) -> Option<char> {
-        match self.name {
-            "help" => Some('h'),
-            "version" => Some('V'),
-            name => name.chars().next().filter(|_| !self.is_long()).or(self.short),
-        }
-    }
-
-    /// Returns true for an option that may be left out.
-    pub(super) fn is_optional(&self) -> bool {
-        !self.required && self.either.is_none()
+    /// Returns `true` if the description has several paragraphs, which gives the whole help page clap's long layout.
+    pub(super) fn has_long_help(&self) -> bool {
+        self.help.contains("\n\n")
     }
 
     /// Returns true if its name has two hyphens.
-    pub(super) fn is_long(&self) -> bool {
+    fn is_long(&self) -> bool {
         self.name.len() > 1
     }
 }

@@ -1,14 +1,12 @@
-//! The command line of a tool that is made with the Rust crate clap: one table says what its commands and options are.
-//! Reading a line, help and errors are derived from it, in the form of clap 4.
+//! Command lines for the simulated tools whose real counterparts are built with clap.
 //!
-//! It has the part of clap that the tables need: clap itself would add about 50 KB to the download.
-//! The tests build a `clap::Command` from each table and compare.
+//! Each tool describes its commands and options in a static table of [`CommandSpec`]s. [`parse`] turns the table into a
+//! clap command, so help and error messages come from clap itself. Completion and password masking read the same table.
 
+mod build;
 mod command;
-mod errors;
 mod parse;
-mod usage;
 
+pub use build::Name;
 pub use command::{Check, CommandSpec, Opt, Page, Value};
-pub use parse::{Matches, parse};
-pub use usage::{EarlyExit, Name};
+pub use parse::{EarlyExit, Matches, parse};

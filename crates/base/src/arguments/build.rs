@@ -1,0 +1,104 @@
+//! Builds a clap command from a table.
+
+use clap::{Arg, ArgAction, ArgGroup, Command, builder::PossibleValuesParser};
+
+use super::command::{CommandSpec, Opt, Page, Value};
+
+/// Whether usage lines start with the tool's name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Name {
+    /// They start with the command, as at the tool's own prompt.
+    Hidden,
+    /// They start with the tool's name, as in a shell.
+    Shown,
+}
+
+pub(super) fn tool(root: &'static CommandSpec, name: Name) -> Command {
+    let tool = command(root)
+        .display_name(root.name)
+        .version(root.version)
+        .propagate_version(true)
+        .subcommand_required(false)
+        .no_binary_name(true)
+        // `command` adds its own, because some published help pages leave out `--version`.
+        .disable_help_flag(true)
+        .disable_version_flag(true);
+    match name {
+        Name::Hidden => tool.name(""),
+        Name::Shown => tool.bin_name(root.name),
+    }
+}
+
+fn command(spec: &'static CommandSpec) -> Command {
+    let mut command = Command::new(spec.name)
+        .subcommands(spec.commands.iter().map(command))
+        .subcommand_required(spec.is_group())
+        .arg_required_else_help(spec.is_group())
+        .args(spec.options.iter().map(option))
+        .arg(help_flag(spec))
+        .arg(version_flag().hide(spec.page.is_some()))
+        .groups(groups(spec));
+    if !spec.about.is_empty() {
+        command = command.about(spec.about);
+    }
+    match (spec.help, spec.page) {
+        (Some(text), _) => command.override_help(text),
+        (None, Some(page)) => command.help_template(template(page)),
+        (None, None) => command,
+    }
+}
+
+fn help_flag(spec: &CommandSpec) -> Arg {
+    // clap moves every description to its own line if any one option asks for that.
+    let flag = Arg::new("help").short('h').long("help").next_line_help(spec.page.is_some_and(|page| page.in_lines));
+    if spec.options.iter().any(Opt::has_long_help) {
+        flag.action(ArgAction::HelpLong).help("Print help (see a summary with '-h')")
+    } else {
+        flag.action(ArgAction::Help).help("Print help")
+    }
+}
+
+fn version_flag() -> Arg {
+    Arg::new("version").short('V').long("version").action(ArgAction::Version).help("Print version")
+}
+
+fn groups(spec: &CommandSpec) -> impl Iterator<Item = ArgGroup> {
+    let mut names: Vec<_> = spec.options.iter().filter_map(|option| option.either).collect();
+    names.dedup();
+    names.into_iter().map(|name| {
+        let members = spec.options.iter().filter(|option| option.either == Some(name));
+        ArgGroup::new(format!("either {name}")).args(members.map(|option| option.name)).required(true)
+    })
+}
+
+fn template(page: Page) -> String {
+    let about = if page.is_bare { "" } else { "{about-with-newline}\n" };
+    let usage = page.usage.unwrap_or("{usage}");
+    let gap = if page.is_tight { "\n" } else { "\n\n" };
+    format!("{about}Usage: {usage}{gap}{{all-args}}")
+}
+
+fn option(option: &'static Opt) -> Arg {
+    let mut arg = Arg::new(option.name).required(option.required).help(option.help);
+    arg = match option.name.len() {
+        1 => arg.short(option.name.chars().next()),
+        _ => arg.long(option.name).short(option.short),
+    };
+    if option.has_long_help() {
+        arg = arg.long_help(option.help).hide_possible_values(true);
+    }
+    if let Some(other) = option.needs {
+        arg = arg.requires(other);
+    }
+    if !option.possible.is_empty() {
+        arg = arg.value_parser(PossibleValuesParser::new(option.possible));
+    } else if let Some(check) = option.check {
+        arg = arg.value_parser(move |text: &str| check(text).map(|()| text.to_owned()));
+    }
+    match option.value {
+        Value::None => arg.action(ArgAction::SetTrue),
+        Value::One(name) => arg.value_name(name),
+        Value::Several(name) => arg.value_name(name).num_args(1..),
+        Value::Any(name) => arg.value_name(name).num_args(0..).action(ArgAction::Append),
+    }
+}
