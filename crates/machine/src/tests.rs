@@ -144,8 +144,8 @@ fn a_damaged_program_is_named() {
     for (program, error) in [
         (r#"{"gone":null}"#, "gone: unknown program"),
         (r#"{"ssh":7}"#, "ssh: invalid type: integer `7`, expected struct Ssh"),
-        ("{}", "stack.1: invalid length 0"),
-        (r#"{"su":null,"ls":null}"#, "stack.1: invalid length 2"),
+        ("{}", "stack.1: invalid length 0, expected a single program and its state"),
+        (r#"{"su":null,"ls":null}"#, "stack.1: invalid length 2, expected a single program and its state"),
     ] {
         assert_eq!(open(&text.replace(r#"{"su":null}"#, program)), Err(error.to_owned()));
     }

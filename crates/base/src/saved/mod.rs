@@ -16,15 +16,14 @@
 
 pub(crate) mod embedded;
 mod lazy;
-mod tree;
 
 use std::fmt;
 
 use serde::{Serialize, de::DeserializeOwned};
 pub use serde_json::Value;
+use serde_path_to_error::Segment;
 
 pub use self::lazy::Lazy;
-use self::tree::Node;
 
 /// Maximum size of a text in bytes. The audit log of a world grows with every operation, so there is room for many
 /// thousands of them.
@@ -140,7 +139,19 @@ pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
 /// # Errors
 /// Where the tree does not fit the type.
 pub fn read_tree<T: DeserializeOwned>(tree: &Value) -> Result<T, Error> {
-    T::deserialize(Node(tree)).map_err(|error| Error::Unexpected(error.to_string()))
+    serde_path_to_error::deserialize(tree).map_err(|error| {
+        let path: Vec<_> = error.path().iter().filter_map(segment_name).collect();
+        let message = error.into_inner().to_string();
+        Error::Unexpected(if path.is_empty() { message } else { format!("{}: {message}", path.join(".")) })
+    })
+}
+
+fn segment_name(segment: &Segment) -> Option<String> {
+    match segment {
+        Segment::Seq { index } => Some(index.to_string()),
+        Segment::Map { key: name } | Segment::Enum { variant: name } => Some(name.clone()),
+        Segment::Unknown => None,
+    }
 }
 
 #[cfg(test)]
@@ -211,16 +222,13 @@ mod tests {
             ("{}", "missing field `forms`"),
             (r#"{"forms":["plain",{"with":256}]}"#, "forms.1.with: invalid value: integer `256`, expected u8"),
             (r#"{"forms":["other"]}"#, "forms.0: unknown variant `other`, expected `plain` or `with`"),
-            (
-                r#"{"forms":[{"plain":1}]}"#,
-                "forms.0.plain: invalid type: integer `1`, expected a variant without a value",
-            ),
-            (r#"{"forms":["with"]}"#, "forms.0: invalid type: unit variant, expected a variant with a value"),
+            (r#"{"forms":[{"plain":1}]}"#, "forms.0.plain: invalid type: integer `1`, expected unit"),
+            (r#"{"forms":["with"]}"#, "forms.0.with: invalid type: unit variant, expected newtype variant"),
             (r#"{"forms":{}}"#, "forms: invalid type: map, expected a sequence"),
-            (r#"{"forms":[[]]}"#, "forms.0: invalid type: sequence, expected enum Form"),
-            (r#"{"forms":[{"plain":null,"with":1}]}"#, "forms.0: invalid type: map, expected enum Form"),
-            (r#"{"forms":[],"late":1.5}"#, "late: invalid type: floating-point number, expected a boolean"),
-            ("[[],true]", "invalid type: sequence, expected struct Record"),
+            (r#"{"forms":[[]]}"#, "forms.0: invalid type: sequence, expected string or map"),
+            (r#"{"forms":[{"plain":null,"with":1}]}"#, "forms.0: invalid value: map, expected map with a single key"),
+            (r#"{"forms":[],"late":1.5}"#, "late: invalid type: floating point `1.5`, expected a boolean"),
+            ("7", "invalid type: integer `7`, expected struct Record"),
             ("{\n 1}", "key must be a string at line 2 column 2"),
             ("", "EOF while parsing a value at line 1 column 0"),
         ] {
@@ -235,7 +243,7 @@ mod tests {
         assert_eq!(text, r#"{"7":"x","10":null}"#);
         assert_eq!(read(&text), Ok(map));
         for (text, error) in [
-            (r#"{"x":null}"#, "x: invalid type: string \"x\", expected u32"),
+            (r#"{"x":null}"#, "invalid value: expected key to be a number in quotes"),
             (r#"{"7":1}"#, "7: invalid type: integer `1`, expected a string"),
         ] {
             assert_eq!(read::<BTreeMap<u32, Option<String>>>(text).unwrap_err().to_string(), error);
