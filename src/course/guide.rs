@@ -1,5 +1,7 @@
 //! Finds the lines to type to reach the goal of a step from any situation of the learner.
 
+use dojo_base::program::InputKind;
+
 use super::{Lesson, Scene, Step, fill};
 
 /// Number of situations that a guide leads out of. It ends a lesson that leads in a circle.
@@ -37,7 +39,7 @@ impl Guide {
             self.choose_lines(lesson, step, scene);
         }
         // `ssh` asks only at the first connection. As a command, the answer would never end.
-        let is_asked = scene.session.is_some_and(|session| session.prompt_kind() == "host-key");
+        let is_asked = scene.session.is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));
         self.typed += usize::from(!is_asked && self.lines.get(self.typed).is_some_and(|line| line == "yes"));
         let line = fill::filled(self.lines.get(self.typed)?, scene).into_owned();
         self.typed += 1;

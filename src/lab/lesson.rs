@@ -1,7 +1,9 @@
 //! The lesson of a lab: its progress, its counts, and what an input means for it.
 
-use dojo_base::console::{Console, Effect, PromptKind};
-use dojo_lesson::{Stream, check_event};
+use dojo_base::{
+    console::{Console, Effect, PromptKind},
+    event::{Rejection, ToolEvent},
+};
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
 use crate::{
@@ -191,15 +193,10 @@ impl Lab {
     pub(super) fn finish_input(&mut self, id: TerminalId, console: Console, cause: Cause) -> Vec<Effect> {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
-        for event in console.events() {
-            debug_assert_eq!(
-                check_event(Stream::Keyboard, event.name(), event.fields().iter().map(|(name, _)| *name)),
-                Ok(())
-            );
-        }
         // A lesson has a note of its coach for this. The tools say only that the input is invalid.
-        if self.lesson.is_none() && console.events().iter().any(|event| event.field("reason") == Some("bad-user-name"))
-        {
+        let has_bad_name =
+            |event: &_| matches!(event, ToolEvent::CommandRefused(Rejection { reason: "bad-user-name", .. }));
+        if self.lesson.is_none() && console.events().iter().any(has_bad_name) {
             console.notice(
                 "Usernames must be 1 to 31 characters long and contain only letters, digits, or underscores. Hyphens \
                  and periods aren't allowed.",

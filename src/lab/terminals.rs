@@ -3,7 +3,7 @@
 use dojo_base::{
     console::{Console, Editing, Effect, Prompt, PromptKind},
     event::ToolEvent,
-    program::Waiting,
+    program::{InputKind, Waiting},
     text,
     text::{Meaning, Text},
 };
@@ -103,7 +103,7 @@ impl Lab {
         let is_meant = |id: &TerminalId| {
             let Some(session) = self.session(*id).filter(|session| session.is_connected()) else { return false };
             let is_tool = !session.logins(self.world()).is_empty();
-            let is_free = session.is_at_shell() && session.prompt_kind() == "command";
+            let is_free = session.is_at_shell() && session.input_kind() == Some(InputKind::Command);
             !is_tool && is_free != is_answer
         };
         // Of several programs that ask something, the one in the newest terminal was started last.
@@ -178,7 +178,7 @@ impl Lab {
         world.certificates = None;
         world.real_time = None;
         if had_token && !has_token(session, world) {
-            console.report(ToolEvent::new("token-gone"));
+            console.report(ToolEvent::TokenGone);
         }
     }
 

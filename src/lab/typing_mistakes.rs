@@ -1,6 +1,6 @@
 //! Slips at the keyboard that no program reports: to a program they are lines like any other.
 
-use dojo_base::{event::ToolEvent, text::placeholder};
+use dojo_base::{event::ToolEvent, program::InputKind, text::placeholder};
 use dojo_cluster::{cloudhsm_cli, cmu, secret::Secret};
 
 use crate::host::{Session, World};
@@ -19,16 +19,13 @@ pub(super) fn typing_mistakes(line: &str, session: &Session, world: &World) -> V
     let words: Vec<&str> = line.split_whitespace().collect();
     let is_shown = session.prompt(world).is_some_and(|prompt| prompt.echoes());
     let Some(first) = words.first().filter(|_| is_shown) else { return Vec::new() };
-    let is_at_tool = !session.logins(world).is_empty() && session.prompt_kind() == "command";
+    let is_at_tool = !session.logins(world).is_empty() && session.input_kind() == Some(InputKind::Command);
     let has_option = words.iter().any(|word| word.split('=').next() == Some("--password"));
     let all = [
-        (session.is_at_shell() && has_placeholder(line), ToolEvent::new("placeholder-typed")),
-        (is_at_tool && (OF_A_SHELL.contains(first) || is_path(first)), ToolEvent::new("shell-command-typed")),
-        (words.len() == 1 && is_like_password(first, world), ToolEvent::new("password-shown").with("alone", true)),
-        (
-            has_option && (is_at_tool || line.contains(cloudhsm_cli::PROGRAM)),
-            ToolEvent::new("password-shown").with("alone", false),
-        ),
+        (session.is_at_shell() && has_placeholder(line), ToolEvent::PlaceholderTyped),
+        (is_at_tool && (OF_A_SHELL.contains(first) || is_path(first)), ToolEvent::ShellCommandTyped),
+        (words.len() == 1 && is_like_password(first, world), ToolEvent::PasswordShown { alone: true }),
+        (has_option && (is_at_tool || line.contains(cloudhsm_cli::PROGRAM)), ToolEvent::PasswordShown { alone: false }),
     ];
     all.into_iter().filter_map(|(is_made, slip)| is_made.then_some(slip)).collect()
 }

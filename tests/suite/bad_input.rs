@@ -10,8 +10,10 @@ use std::rc::Rc;
 use hsm_dojo::{
     cloud::{Cluster, Fault},
     cmu::{COMMANDS, CmuCommand, ParamKind},
+    event::ToolEvent,
     host::{Flavour, Preset, World},
     hsm::{Client, HsmError, User},
+    program::InputKind,
 };
 
 use crate::{
@@ -120,11 +122,11 @@ fn line(command: &CmuCommand, changed: Option<(usize, &str)>) -> String {
 /// Answers all questions of a command, each kind with its own answer.
 fn finish(utility: &mut Utility, world: &mut World, failure: &str) {
     for _ in 0..20 {
-        let answer = match utility.session().prompt_kind() {
-            "hidden" => "Kiyomizu7",
-            "confirm" => "y",
-            "retry" | "rollback" => failure,
-            "answer" => "",
+        let answer = match utility.session().input_kind() {
+            Some(InputKind::Hidden) => "Kiyomizu7",
+            Some(InputKind::Confirm) => "y",
+            Some(InputKind::Retry | InputKind::Rollback) => failure,
+            Some(InputKind::Answer) => "",
             _ => return,
         };
         utility.enter(world, answer);
@@ -207,7 +209,7 @@ fn wrong_arguments_are_refused_and_change_nothing() {
                         assert!(unchanged, "{about}");
                     }
                     assert!(!utility.printed.contains(|c: char| c.is_control() && c != '\n'), "{about}");
-                    assert!(matches!(utility.session().prompt_kind(), "command"), "{about}");
+                    assert_eq!(utility.session().input_kind(), Some(InputKind::Command), "{about}");
                     hold(&world, &about);
                 }
             }
@@ -251,7 +253,7 @@ fn every_answer_at_every_prompt_is_handled() {
         for answer in answers {
             let (mut world, mut utility) = three();
             lines.iter().for_each(|line| utility.enter(&mut world, line));
-            assert_eq!(utility.session().prompt_kind(), kind);
+            assert_eq!(utility.session().input_kind().map(<&str>::from), Some(kind));
             let before = (world.cluster.clone(), utility.prompt(&world));
             utility.take_printed();
             utility.enter(&mut world, answer);
@@ -259,11 +261,10 @@ fn every_answer_at_every_prompt_is_handled() {
             // The answers to a failure may be in either case. A confirmation needs lower case (`docs/reference/cmu.md`
             // 6.3, 6.4).
             let letter = if kind == "confirm" { understood.to_owned() } else { understood.to_lowercase() };
-            let answered = utility
-                .events
-                .iter()
-                .rev()
-                .find_map(|event| event.field("answer").filter(|_| event.field("prompt") == Some(kind)));
+            let answered = utility.events.iter().rev().find_map(|event| match event {
+                ToolEvent::PromptAnswered { prompt, answer } if <&str>::from(prompt) == kind => Some(*answer),
+                _ => None,
+            });
             if takes.contains(&letter.as_str()) {
                 assert_eq!(answered, Some(letter.as_str()), "{lines:?} {answer:?}");
                 finish(&mut utility, &mut world, if kind == "rollback" { "B" } else { "A" });
@@ -321,11 +322,11 @@ fn carry_out(
         if let Some((index, fault, _)) = fault.filter(|(_, _, at)| *at == point) {
             world.cluster.set_fault(ADDRESSES[index], fault.clone());
         }
-        let line = match utility.session().prompt_kind() {
-            "command" if point == 0 => hidden_line(command),
-            "hidden" if command.name == "loginHSM" => "password1".to_owned(),
-            "hidden" => "Kiyomizu7".to_owned(),
-            "confirm" => "y".to_owned(),
+        let line = match utility.session().input_kind() {
+            Some(InputKind::Command) if point == 0 => hidden_line(command),
+            Some(InputKind::Hidden) if command.name == "loginHSM" => "password1".to_owned(),
+            Some(InputKind::Hidden) => "Kiyomizu7".to_owned(),
+            Some(InputKind::Confirm) => "y".to_owned(),
             // The command waits after a failure, or has ended.
             _ => break,
         };

@@ -182,7 +182,7 @@ fn every_refusal_is_printed_reported_and_recorded() {
         typed.iter().for_each(|line| utility.enter(&mut world, line));
         let printed = utility.take_printed();
         assert!(printed.lines().any(|line| line == *says), "{id} {typed:?}: {printed}");
-        let refused = utility.events.iter().find_map(|event| event.field("command").zip(event.field("reason")));
+        let refused = utility.rejections().next().map(|rejection| (&rejection.command, rejection.reason));
         let (command, reason) = refused.expect(id);
         assert_eq!(reason, *id, "{typed:?}");
         assert!(command.is_empty() || typed[0].starts_with(command), "{typed:?}: {command}");

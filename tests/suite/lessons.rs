@@ -10,7 +10,6 @@ use dojo_lesson::{
 use hsm_dojo::{
     assets::Certificates,
     authoring::{self, Trial},
-    cmu::PROMPTS,
     course::{self, Counter, Guide, Lesson, StepState},
     hsm::Hsm,
     lab::{FIRST_TERMINAL, Input, PromptKind},
@@ -589,7 +588,7 @@ fn a_lesson_can_name_every_kind_of_prompt_and_no_other() {
     let error = load(&good.replacen("is = \"retry\"", "is = \"nothing\"", 1)).unwrap_err();
     let (_, known) = error.message.split_once("must be ").unwrap();
     let known: Vec<_> = known.strip_suffix(", not \"nothing\"").unwrap().split('"').skip(1).step_by(2).collect();
-    assert_eq!(known, [PROMPTS, &["host-key", "rest", "input"]].concat());
+    assert_eq!(known, ["command", "hidden", "confirm", "retry", "rollback", "answer", "host-key", "rest", "input"]);
 }
 
 #[test]

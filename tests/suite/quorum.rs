@@ -470,7 +470,7 @@ fn an_admin_gives_the_second_factor_up() {
 
 /// The ids of the refusals that a tool has reported.
 pub fn reasons(tool: &Utility) -> Vec<&str> {
-    tool.events.iter().filter_map(|event| event.field("reason")).collect()
+    tool.rejections().map(|rejection| rejection.reason).collect()
 }
 
 #[test]

@@ -8,7 +8,7 @@
 use hsm_dojo::{
     host::{Flavour, Preset, World},
     lab::{FIRST_TERMINAL, Input, Lab, Start, TerminalId},
-    program::{FileRequest, Waiting},
+    program::{FileRequest, InputKind, Waiting},
     saved,
     view::{Screen, Settings},
 };
@@ -429,12 +429,12 @@ fn the_end_of_input_answers_what_a_saved_lab_asks() {
     for (name, record) in named("lab") {
         let mut terminal = opened(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
-        let leaves = before.prompt_kind() == "command" || ["openssl", "ssh"].contains(&before.program());
+        let leaves = before.input_kind() == Some(InputKind::Command) || ["openssl", "ssh"].contains(&before.program());
         terminal.play(&["^D"]);
         let after = terminal.lab.session(FIRST_TERMINAL).unwrap();
         assert_eq!(after.program() == "shell", leaves, "{name}: {}", terminal.screen);
         if !after.has_no_shell() {
-            assert_eq!(after.prompt_kind(), "command", "{name}: {}", terminal.screen);
+            assert_eq!(after.input_kind(), Some(InputKind::Command), "{name}: {}", terminal.screen);
         }
     }
 }

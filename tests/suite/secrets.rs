@@ -3,6 +3,7 @@
 use hsm_dojo::{
     host::{Flavour, Preset},
     lab::Start,
+    program::InputKind,
     saved,
     text::MASK,
     view::{self, AuditFilter},
@@ -86,7 +87,7 @@ fn a_password_in_a_command_of_a_tool_is_in_nothing_that_is_saved() {
             for password in parts.iter().skip(1).step_by(2) {
                 assert!(!saved.contains(&password.replace(['"', '\\'], "")), "[{place}] {parts:?} after {line}");
             }
-            if !matches!(terminal.scene().session.unwrap().prompt_kind(), "confirm" | "retry") {
+            if !matches!(terminal.scene().session.unwrap().input_kind(), Some(InputKind::Confirm | InputKind::Retry)) {
                 break;
             }
         }

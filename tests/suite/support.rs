@@ -17,7 +17,7 @@ use hsm_dojo::{
     course,
     course::{Exercise, Lesson, Scene},
     crypto::{Job, JobOutput},
-    event::ToolEvent,
+    event::{Rejection, ToolEvent},
     host::{ClientFiles, Flavour, Preset, Session, Tool, World},
     hsm::Client,
     lab::{Effect, FIRST_TERMINAL, Input, Lab, LoadError, PromptKind, SavedLab, Start, TerminalId},
@@ -308,6 +308,14 @@ pub struct Utility {
 }
 
 impl Utility {
+    /// The commands that it has rejected so far.
+    pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
+        self.events.iter().filter_map(|event| match event {
+            ToolEvent::CommandRefused(rejection) => Some(rejection),
+            _ => None,
+        })
+    }
+
     /// Starts it for a client, on all servers that the client instance knows.
     pub fn start(client: Client, world: &mut World) -> Self {
         let mut console = Console::default();

@@ -202,7 +202,7 @@ impl Console {
         let printed = |effect: &Effect| if let Effect::Print(text) = effect { text.plain() } else { String::new() };
         let printed: String = self.effects.iter().map(printed).collect();
         if !printed.is_empty() {
-            self.report(ToolEvent::printed(&printed));
+            self.report(ToolEvent::Printed { text: printed });
         }
     }
 

@@ -6,6 +6,9 @@
 //! with a [`FileRequest`] and receives the result as an event. In the same way it asks for what takes long to compute,
 //! with a [`Job`].
 
+use serde::Serialize;
+use strum::IntoStaticStr;
+
 use crate::{
     clock::LabTime,
     console::Prompt,
@@ -95,4 +98,28 @@ pub enum Outcome {
     Running,
     /// It has ended with this exit status.
     Ended(i32),
+}
+
+/// What a program is asking for at its current prompt.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, IntoStaticStr)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum InputKind {
+    /// A new command.
+    #[default]
+    Command,
+    /// The rest of a command that spans several lines.
+    Rest,
+    /// A password, which isn't echoed.
+    Hidden,
+    /// Yes or no, before a command continues.
+    Confirm,
+    /// Whether to retry, ignore or abort after a failure.
+    Retry,
+    /// Whether to retry, roll back or ignore after a failure.
+    Rollback,
+    /// Whether to trust an SSH host key.
+    HostKey,
+    /// The answer to any other question.
+    Answer,
 }

@@ -37,6 +37,14 @@ pub struct EventKind {
     pub has_origin: bool,
 }
 
+impl EventKind {
+    /// Lists its own fields, followed by those of its origin.
+    pub fn all_fields(&self) -> impl Iterator<Item = &'static str> {
+        let origin = if self.has_origin { ORIGIN_FIELDS } else { &[] };
+        self.fields.iter().chain(origin).copied()
+    }
+}
+
 pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
 /// The fields of an event about a key. Its class is `secret`, `public` or `private`.
@@ -53,45 +61,27 @@ const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKin
     EventKind { name, fields, has_origin: true }
 }
 
-/// Every event that programs report.
+/// Every event that programs report. `dojo_base::event` explains each one, and a test checks that the two agree.
 pub static EVENTS: &[EventKind] = &[
-    // The terminal has reached the client instance.
     event("connected", &[]),
-    // It has left the client instance again.
     event("disconnected", &[]),
-    // A tool is up: CMU once it has connected to every server.
     event("program-started", &["program"]),
     event("program-ended", &["program", "status"]),
-    // A program has ended that read a file, a pipe or a here-document.
     event("script-ended", &["program"]),
-    // One `line` of the output has these words, all `lines` have them, or the `result` is its last word.
     event("printed", &["line", "lines", "result"]),
-    // The shell was asked for the exit status of the last command.
     event("status-read", &["failed"]),
     event("here-document", &[]),
-    // A line of a here-document looks like its end, and is not.
     event("document-end-missed", &[]),
-    // `openssl` has written a key.
     event("key-written", &[]),
-    // `openssl req` or `openssl x509` has written the public key of its input.
     event("public-key-shown", &["of"]),
-    // `diff` or `cmp` has found two files with public keys equal.
     event("public-keys-equal", &[]),
-    // `openssl verify` has found no flaw in a chain of so many certificates. `root` is the common name of the last.
     event("chain-verified", &["root", "length"]),
-    // `aws` has had an answer of the service.
     event("service-answered", &["operation"]),
-    // A line for a shell has a word in angle brackets.
     event("placeholder-typed", &[]),
-    // The screen shows a password: `alone` on its line, or else behind `--password`.
     event("password-shown", &["alone"]),
-    // A line for a tool is a command of a shell.
     event("shell-command-typed", &[]),
-    // The answer as it was understood, in lower case, or `invalid`. Any other text is `given` or `blank`.
     event("prompt-answered", &["prompt", "answer"]),
-    // `reason` is an id of `docs/reference/errors.md` 4. A `right-password` is that of the user on some server.
     event("command-refused", &["program", "command", "reason", "user-type", "user", "placeholder", "right-password"]),
-    // A login was refused because the user is locked; `new` if this login has locked it.
     event("locked-out", &["user-type", "user", "new"]),
     event("mode-entered", &["mode", "address"]),
     event("e2e-enabled", &[]),
@@ -101,14 +91,10 @@ pub static EVENTS: &[EventKind] = &[
     event("certificate-saved", &["kind"]),
     event("m-value-shown", &["service", "address"]),
     event("tokens-listed", &["program", "address"]),
-    // The terminal had a quorum token, and has none any more.
     event("token-gone", &[]),
-    // A `placeholder` is a password in angle brackets.
     change("user-created", &["user-type", "user", "placeholder"]),
     change("user-deleted", &["user-type", "user"]),
-    // CMU has rolled a deletion back.
     change("user-restored", &["user"]),
-    // The address is that of the destination.
     change("user-synced", &["id", "user"]),
     change("password-set", &["user-type", "user", "unchanged", "placeholder"]),
     change("quorum-key-registered", &["user"]),
@@ -116,9 +102,7 @@ pub static EVENTS: &[EventKind] = &[
     change("token-issued", &["service"]),
     change("token-approved", &["approvals"]),
     change("token-deleted", &[]),
-    // `verbose` is also true for the hash of CMU.
     event("keys-listed", &["program", "verbose"]),
-    // Each is about one key: of a new pair the private one, and of a wrapping the payload. `key-saved` is a file.
     change("key-generated", KEY_FIELDS),
     change("key-imported", KEY_FIELDS),
     change("key-unwrapped", KEY_FIELDS),
@@ -140,8 +124,7 @@ pub static EVENTS: &[EventKind] = &[
 pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Item = &'a str>) -> Result<(), String> {
     let known = match (stream, EVENTS.iter().find(|kind| kind.name == name)) {
         (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
-        (Stream::Keyboard, Some(kind)) if kind.has_origin => [kind.fields, ORIGIN_FIELDS].concat(),
-        (Stream::Keyboard, Some(kind)) => kind.fields.to_vec(),
+        (Stream::Keyboard, Some(kind)) => kind.all_fields().collect(),
         (Stream::Keyboard, None) => return Err(format!("there's no event named \"{name}\"{}", meant(name))),
     };
     fields.find(|field| !known.contains(field)).map_or(Ok(()), |field| Err(unknown_field(name, field, &known)))

@@ -24,12 +24,13 @@ pub struct Scene<'a> {
 pub struct MatchableEvent {
     stream: Stream,
     name: &'static str,
-    fields: Vec<(&'static str, String)>,
+    fields: Vec<(String, String)>,
 }
 
 impl From<&ToolEvent> for MatchableEvent {
     fn from(event: &ToolEvent) -> Self {
-        Self { stream: Stream::Keyboard, name: event.name(), fields: event.fields().to_vec() }
+        let fields = event.fields().into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
+        Self { stream: Stream::Keyboard, name: event.name(), fields }
     }
 }
 
@@ -40,6 +41,7 @@ impl MatchableEvent {
         if let Some((name, user_type)) = &event.about {
             fields.extend([("user", name.to_string()), ("type", user_type_word(*user_type).to_owned())]);
         }
+        let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
         Self { stream: Stream::AuditLog, name: event.opcode.name(), fields }
     }
 
@@ -169,7 +171,9 @@ impl dojo_lesson::Scene for Scene<'_> {
             Fact::AtPrompt(what) if what == "hidden" => {
                 self.terminal(|session| session.prompt(self.world).is_some_and(|prompt| !prompt.echoes()))
             }
-            Fact::AtPrompt(what) => self.terminal(|session| session.prompt_kind() == what),
+            Fact::AtPrompt(what) => {
+                self.terminal(|session| session.input_kind().is_some_and(|kind| <&str>::from(kind) == what))
+            }
             Fact::LoggedIn => self.login(&Quantifier::Everywhere, &|_| true),
             Fact::OfficerHere(on) => self.login(on, &|user| user.user_type().is_officer()),
             Fact::LoggedInElsewhere { name, user_type, on } => {

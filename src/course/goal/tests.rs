@@ -1,11 +1,17 @@
 //! Tests of goals: facts against worlds, events against records.
 
-use dojo_base::{clock::LabTime, console::Console};
+use dojo_base::{
+    clock::LabTime,
+    console::Console,
+    event::{EventOrigin, HsmChange, Rejection},
+};
 use dojo_cluster::{
     cloud::{Cluster, Fault, Node},
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
 use dojo_lesson::Goal;
+use std::collections::{BTreeMap, BTreeSet};
+use strum::IntoEnumIterator;
 
 use super::*;
 use crate::host::{Flavour, MachineId, Preset};
@@ -327,14 +333,15 @@ fn events_keep_their_index_after_any_other_goals() {
 #[test]
 fn an_event_matches_when_all_named_fields_agree() {
     let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
-    let refused = ToolEvent::new("command-refused")
-        .with_some("user", None)
-        .with("program", "cloudhsm_mgmt_util")
-        .with("command", "loginHSM")
-        .with("reason", "user-missing")
-        .with_some("user-type", Some("CO".into()))
-        .with("placeholder", false)
-        .with("right-password", false);
+    let refused = ToolEvent::CommandRefused(Rejection {
+        user: None,
+        program: "cloudhsm_mgmt_util",
+        command: "loginHSM".to_owned(),
+        reason: "user-missing",
+        user_type: Some("CO".into()),
+        placeholder: false,
+        right_password: false,
+    });
     let event = MatchableEvent::from(&refused);
     let name = "command-refused";
     assert!(event.matches(&pattern(name, &[("reason", "user-missing"), ("user-type", "CO")]), scene));
@@ -345,10 +352,21 @@ fn an_event_matches_when_all_named_fields_agree() {
 }
 
 #[test]
+fn lessons_know_exactly_the_events_and_fields_that_programs_report() {
+    let changes = HsmChange::iter().map(|change| ToolEvent::Changed(change, EventOrigin::default()));
+    let others = ToolEvent::iter().filter(|event| !matches!(event, ToolEvent::Changed(..)));
+    let field_names = |event: &ToolEvent| event.fields().into_iter().map(|(name, _)| name).collect::<BTreeSet<_>>();
+    let reported: BTreeMap<_, _> = changes.chain(others).map(|event| (event.name(), field_names(&event))).collect();
+    let listed = dojo_lesson::EVENTS.iter().map(|kind| (kind.name, kind.all_fields().map(str::to_owned).collect()));
+    assert_eq!(reported, listed.collect());
+}
+
+#[test]
 fn printed_lines_match_by_whole_words() {
     let scene = &Scene { world: &Preset::Single.world(Flavour::Linux, 1), session: None };
     let matches = |key: &str, value: &str, printed: &str| {
-        MatchableEvent::from(&ToolEvent::printed(printed)).matches(&pattern("printed", &[(key, value)]), scene)
+        MatchableEvent::from(&ToolEvent::Printed { text: printed.to_owned() })
+            .matches(&pattern("printed", &[(key, value)]), scene)
     };
     let list = "-rw-r--r-- 1 root root 696 a.cfg\n-rw-r--r-- 1 root root 12 /etc/b.cfg\n";
     assert!(matches("line", "root b.cfg", list) && matches("lines", "root", list));

@@ -5,7 +5,8 @@ use std::rc::Rc;
 use dojo_base::{
     clock::Era,
     console::Console,
-    program::{Event, Outcome, Waiting},
+    event::ToolEvent,
+    program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{
     aws_cli::{AwsCli, Context, Home, VARIABLES, Version, take_variables, with_home},
@@ -34,8 +35,8 @@ impl Interactive for Aws {
         self.cli.waiting()
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        if matches!(self.cli.waiting(), Waiting::Line(_)) { "answer" } else { "" }
+    fn input_kind(&self) -> Option<InputKind> {
+        matches!(self.cli.waiting(), Waiting::Line(_)).then_some(InputKind::Answer)
     }
 }
 
@@ -83,7 +84,7 @@ impl Run for Aws {
             )
         });
         // A world that began with a cluster keeps its account from the first answer on.
-        let has_answer = console.events().iter().any(|event| event.name() == "service-answered");
+        let has_answer = console.events().iter().any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
         world.account = (had_account || has_answer).then(|| Rc::new(account));
         context.pass_on(console);
         if home != before {

@@ -5,7 +5,8 @@ use std::ops::Range;
 use dojo_base::{
     clock::Era,
     console::{Console, PromptKind},
-    program::{Event, Outcome, Waiting},
+    event::ToolEvent,
+    program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
@@ -40,7 +41,7 @@ impl Run for Cli {
         let outcome = self.cli.handle(event, &mut tool_context);
         // The command may have named another cluster.
         turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
-        if era == Era::Y2026 && console.events().iter().any(|event| event.name() == "hsm-info-shown") {
+        if era == Era::Y2026 && console.events().contains(&ToolEvent::HsmInfoShown) {
             console.notice(
                 "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo doesn't have those \
                  details for hsm2m.medium.",
@@ -56,8 +57,8 @@ impl Interactive for Cli {
         self.cli.waiting()
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        self.cli.prompt_kind()
+    fn input_kind(&self) -> Option<InputKind> {
+        self.cli.input_kind()
     }
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {

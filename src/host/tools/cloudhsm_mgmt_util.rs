@@ -5,7 +5,7 @@ use std::ops::Range;
 use dojo_base::{
     console::{Console, PromptKind},
     event::ToolEvent,
-    program::{Event, Outcome, Waiting},
+    program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{client::Network, cloudhsm_cli, cmu, cmu::Cmu, hsm::Client};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
@@ -29,9 +29,7 @@ impl Run for CloudhsmMgmtUtil {
         if let Outcome::Ended(status) = outcome {
             // What has not started has not ended.
             if !self.cmu.servers().is_empty() {
-                context
-                    .console
-                    .report(ToolEvent::new("program-ended").with("program", cmu::PROGRAM).with("status", status));
+                context.console.report(ToolEvent::ProgramEnded { program: cmu::PROGRAM, status });
             }
         }
         outcome
@@ -43,8 +41,8 @@ impl Interactive for CloudhsmMgmtUtil {
         self.cmu.waiting()
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        self.cmu.prompt_kind()
+    fn input_kind(&self) -> Option<InputKind> {
+        self.cmu.input_kind()
     }
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use dojo_base::{
     console::Console,
-    program::{Event, Outcome, Waiting},
+    program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{
     client::Network,
@@ -48,8 +48,8 @@ impl Interactive for KeyMgmtUtil {
         self.kmu.waiting()
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        self.kmu.prompt_kind()
+    fn input_kind(&self) -> Option<InputKind> {
+        self.kmu.input_kind()
     }
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
@@ -67,7 +67,8 @@ impl Interactive for KeyMgmtUtil {
     }
 
     fn complete(&self, line: &str, _view: View) -> Vec<String> {
-        let words = if self.kmu.prompt_kind() == "command" { kmu::table::complete(line) } else { Vec::new() };
+        let words =
+            if self.kmu.input_kind() == Some(InputKind::Command) { kmu::table::complete(line) } else { Vec::new() };
         words.into_iter().map(str::to_owned).collect()
     }
 }

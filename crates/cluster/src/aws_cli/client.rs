@@ -110,7 +110,7 @@ impl Client {
             ));
         }
         if has_succeeded {
-            console.report(ToolEvent::new("service-answered").with("operation", operation.command()));
+            console.report(ToolEvent::ServiceAnswered { operation: operation.command() });
         }
     }
 }

@@ -9,7 +9,7 @@ use dojo_base::{
         Job, JobOutput, Search,
         keys::{Algorithm, Answer, Material, Reading, Task},
     },
-    event::ToolEvent,
+    event::{EventKey, HsmChange, ToolEvent},
     replay::{Need, Recorded, Replay},
 };
 
@@ -128,33 +128,38 @@ pub fn number_keys(keys: &mut [Key], cluster: &Cluster) {
     keys.iter_mut().zip(0..).for_each(|(key, offset)| key.handle = cluster.next_key().saturating_add(offset));
 }
 
+/// One of the [`HsmChange`] variants that are about a key.
+type KeyChangeKind = fn(EventKey) -> HsmChange;
+
 /// Returns the event of an operation on keys that is about to succeed on a device; `None` for one that has none.
 pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Option<ToolEvent> {
     let stored = |handle| hsm.key(handle).map(|key| &**key);
-    let (name, key) = match operation {
-        KeyOperation::Create(keys, Source::Generated) => ("key-generated", keys.last()),
-        KeyOperation::Create(keys, Source::Imported) => ("key-imported", keys.last()),
-        KeyOperation::Create(keys, Source::Unwrapped(_)) => ("key-unwrapped", keys.last()),
-        KeyOperation::Delete(key) => ("key-deleted", stored(key)),
-        KeyOperation::Share { key, begins: true, .. } => ("key-shared", stored(key)),
-        KeyOperation::Share { key, begins: false, .. } => ("key-unshared", stored(key)),
-        KeyOperation::Change(key, Change::Flag(..) | Change::Label(_) | Change::Id(_)) => ("key-changed", stored(key)),
-        KeyOperation::Use(key, Flag::Sign) => ("key-signed", stored(key)),
-        KeyOperation::Wrap { payload, .. } => ("key-wrapped", stored(payload)),
+    let (change, key): (KeyChangeKind, _) = match operation {
+        KeyOperation::Create(keys, Source::Generated) => (HsmChange::KeyGenerated, keys.last()),
+        KeyOperation::Create(keys, Source::Imported) => (HsmChange::KeyImported, keys.last()),
+        KeyOperation::Create(keys, Source::Unwrapped(_)) => (HsmChange::KeyUnwrapped, keys.last()),
+        KeyOperation::Delete(key) => (HsmChange::KeyDeleted, stored(key)),
+        KeyOperation::Share { key, begins: true, .. } => (HsmChange::KeyShared, stored(key)),
+        KeyOperation::Share { key, begins: false, .. } => (HsmChange::KeyUnshared, stored(key)),
+        KeyOperation::Change(key, Change::Flag(..) | Change::Label(_) | Change::Id(_)) => {
+            (HsmChange::KeyChanged, stored(key))
+        }
+        KeyOperation::Use(key, Flag::Sign) => (HsmChange::KeySigned, stored(key)),
+        KeyOperation::Wrap { payload, .. } => (HsmChange::KeyWrapped, stored(payload)),
         KeyOperation::GetToken(_, service) => {
-            return Some(ToolEvent::new("token-issued").with("service", service.number()).with_all(origin.fields()));
+            return Some(ToolEvent::Changed(HsmChange::TokenIssued { service: service.number() }, origin.clone()));
         }
         _ => return None,
     };
-    Some(event_about(name, key?, origin))
+    Some(event_about(change, key?, origin))
 }
 
 /// Returns an event about a key.
-pub fn event_about(name: &'static str, key: &Key, origin: &EventOrigin) -> ToolEvent {
+pub fn event_about(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> ToolEvent {
     let class = match key.class {
         Class::Secret => "secret",
         Class::Public => "public",
         Class::Private => "private",
     };
-    ToolEvent::new(name).with("label", &key.label).with("class", class).with_all(origin.fields())
+    ToolEvent::Changed(change(EventKey { label: key.label.clone(), class }), origin.clone())
 }

@@ -6,13 +6,12 @@
 
 mod connections;
 mod keys;
-mod origin;
 mod server;
 
 pub use connections::{Connections, Encryption, OpenError};
 use dojo_base::clock::LabTime;
+pub use dojo_base::event::EventOrigin;
 pub use keys::{Answered, FoundKey, KeyOrder, event_about, key_event, number_keys};
-pub use origin::EventOrigin;
 pub use server::{PORT, SDK_PORT, Server, is_host};
 
 use crate::{

@@ -4,7 +4,7 @@
 //! of them, and the same command finishes the work when it is given again (`docs/reference/cloudhsm-cli.md` 6.6 and
 //! 14).
 
-use dojo_base::event::ToolEvent;
+use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
@@ -136,38 +136,42 @@ impl CloudhsmCli {
         let origin = self.origin(index, context);
         let word = |user_type: UserType| role_word(user_type).to_owned();
         Some(match *operation {
-            Operation::CreateUser { user_type, name, password, .. } => ToolEvent::new("user-created")
-                .with("user-type", word(user_type))
-                .with("user", name)
-                .with_all(origin.fields())
-                .with("placeholder", password.is_placeholder()),
-            Operation::DeleteUser { user_type, name } => ToolEvent::new("user-deleted")
-                .with("user-type", word(user_type))
-                .with("user", name)
-                .with_all(origin.fields()),
+            Operation::CreateUser { user_type, name, password, .. } => ToolEvent::Changed(
+                HsmChange::UserCreated {
+                    user_type: word(user_type),
+                    user: name.to_owned(),
+                    placeholder: password.is_placeholder(),
+                },
+                origin,
+            ),
+            Operation::DeleteUser { user_type, name } => {
+                ToolEvent::Changed(HsmChange::UserDeleted { user_type: word(user_type), user: name.to_owned() }, origin)
+            }
             Operation::ChangePassword { user_type, name, password, .. } => {
                 let user = context.network.cluster.at(&origin.address).and_then(|hsm| hsm.user(user_type, name));
-                ToolEvent::new("password-set")
-                    .with("user-type", word(user_type))
-                    .with("user", name)
-                    .with_all(origin.fields())
-                    .with("unchanged", user.is_some_and(|user| user.has_password(password)))
-                    .with("placeholder", password.is_placeholder())
+                ToolEvent::Changed(
+                    HsmChange::PasswordSet {
+                        user_type: word(user_type),
+                        user: name.to_owned(),
+                        unchanged: user.is_some_and(|user| user.has_password(password)),
+                        placeholder: password.is_placeholder(),
+                    },
+                    origin,
+                )
             }
             Operation::RegisterQuorumKey { name, .. } => {
-                ToolEvent::new("quorum-key-registered").with("user", name).with_all(origin.fields())
+                ToolEvent::Changed(HsmChange::QuorumKeyRegistered { user: name.to_owned() }, origin)
             }
-            Operation::SetMValue { service, value } => ToolEvent::new("m-value-set")
-                .with("service", service.number())
-                .with("value", value)
-                .with_all(origin.fields()),
+            Operation::SetMValue { service, value } => {
+                ToolEvent::Changed(HsmChange::MValueSet { service: service.number(), value }, origin)
+            }
             Operation::GetToken { service } => {
-                ToolEvent::new("token-issued").with("service", service.number()).with_all(origin.fields())
+                ToolEvent::Changed(HsmChange::TokenIssued { service: service.number() }, origin)
             }
             Operation::ApproveToken { approvals, .. } => {
-                ToolEvent::new("token-approved").with("approvals", approvals.len()).with_all(origin.fields())
+                ToolEvent::Changed(HsmChange::TokenApproved { approvals: approvals.len() }, origin)
             }
-            Operation::DeleteTokens(_) => ToolEvent::new("token-deleted").with_all(origin.fields()),
+            Operation::DeleteTokens(_) => ToolEvent::Changed(HsmChange::TokenDeleted, origin),
             Operation::Key(operation) => return key_event(operation, self.hsm(index, context)?, &origin),
             _ => return None,
         })
@@ -225,9 +229,11 @@ impl CloudhsmCli {
         let mut outcome = succeeded(&self.perform_on(&[first], &operation(first), context));
         if outcome.is_err() && self.is_locked(first, user_type, name, context) {
             let (user_type, user) = (role.word().to_owned(), name.to_owned());
-            context.console.report(
-                ToolEvent::new("locked-out").with("user-type", user_type).with("user", user).with("new", !was_locked),
-            );
+            context.console.report(ToolEvent::LockedOut {
+                user_type: user_type.to_owned(),
+                user: user.to_owned(),
+                new: !was_locked,
+            });
         }
         if outcome.is_ok() && !others.is_empty() {
             // A signature is for one HSM. Without one, all are asked at once.
@@ -348,7 +354,7 @@ impl CloudhsmCli {
         let users = self.user_rows(&servers, context);
         for index in servers {
             let address = self.connections.servers()[index].hostname.clone();
-            context.console.report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", address));
+            context.console.report(ToolEvent::UsersListed { program: PROGRAM, address: address.to_owned() });
         }
         Ok(success(&Users { users }))
     }
@@ -389,7 +395,7 @@ impl CloudhsmCli {
         let servers = self.reading("getHSMInfo", context)?;
         let row = |index: &usize| self.hsm(*index, context).map(|hsm| HsmRow::new(hsm.serial_number()));
         let hsms = servers.iter().filter_map(row).collect();
-        context.console.report(ToolEvent::new("hsm-info-shown"));
+        context.console.report(ToolEvent::HsmInfoShown);
         Ok(success(&Hsms { hsms }))
     }
 

@@ -31,7 +31,7 @@ use dojo_base::{
     console::{Console, Effect, Prompt, output_hiding},
     crypto,
     event::ToolEvent,
-    program::{Event, FileRequest, Outcome, Waiting},
+    program::{Event, FileRequest, InputKind, Outcome, Waiting},
     replay::Need,
     saved,
 };
@@ -163,14 +163,14 @@ impl CloudhsmCli {
         }
     }
 
-    /// Returns the kind of its present prompt, such as `command`; empty while it is working.
-    pub fn prompt_kind(&self) -> &'static str {
+    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
-            State::Ready => "command",
-            State::Continuing(_) => "rest",
-            State::Asking { .. } => "hidden",
-            State::Replaying { wants: Need::Line(_), .. } => "answer",
-            _ => "",
+            State::Ready => Some(InputKind::Command),
+            State::Continuing(_) => Some(InputKind::Rest),
+            State::Asking { .. } => Some(InputKind::Hidden),
+            State::Replaying { wants: Need::Line(_), .. } => Some(InputKind::Answer),
+            _ => None,
         }
     }
 
@@ -355,7 +355,7 @@ impl CloudhsmCli {
                 | State::Working { .. }
                 | State::Replaying { .. }
         ) {
-            context.console.report(ToolEvent::new("program-ended").with("program", PROGRAM).with("status", status));
+            context.console.report(ToolEvent::ProgramEnded { program: PROGRAM, status });
         }
         self.close(closing, context);
         Outcome::Ended(status)

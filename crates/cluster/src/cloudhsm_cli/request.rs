@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, ops::RangeInclusive};
 
 use dojo_base::{
     arguments::{Matches, Value},
-    event::ToolEvent,
+    event::{Rejection, ToolEvent},
 };
 use serde::{Deserialize, Serialize};
 
@@ -309,13 +309,14 @@ impl Request {
             cluster.nodes().iter().filter_map(on).collect::<Vec<_>>()
         });
         let right = |password: &Secret| user.iter().flatten().any(|user| user.has_password(password));
-        ToolEvent::new("command-refused")
-            .with("program", program)
-            .with("command", self.action.command())
-            .with("reason", refusal.id)
-            .with_some("user-type", self.role.map(|role| role.word().to_owned()))
-            .with_some("user", self.role.map(|_| self.username.to_string()))
-            .with("placeholder", self.password.as_ref().is_some_and(Secret::is_placeholder))
-            .with("right-password", self.password.as_ref().is_some_and(right))
+        ToolEvent::CommandRefused(Rejection {
+            program,
+            command: self.action.command().to_owned(),
+            reason: refusal.id,
+            user_type: self.role.map(|role| role.word().to_owned()),
+            user: self.role.map(|_| self.username.to_string()),
+            placeholder: self.password.as_ref().is_some_and(Secret::is_placeholder),
+            right_password: self.password.as_ref().is_some_and(right),
+        })
     }
 }

@@ -112,7 +112,7 @@ impl CloudhsmCli {
                 outcome
             }
             Ok(()) => {
-                context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
+                context.console.report(ToolEvent::ProgramStarted { program: PROGRAM });
                 then.map_or(Outcome::Running, |request| self.begin(request, context))
             }
         }

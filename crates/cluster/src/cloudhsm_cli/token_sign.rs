@@ -396,7 +396,7 @@ impl CloudhsmCli {
                 let address = self.connections.servers()[*index].hostname.clone();
                 context
                     .console
-                    .report(ToolEvent::new("m-value-shown").with("service", service.number()).with("address", address));
+                    .report(ToolEvent::MValueShown { service: service.number(), address: address.to_owned() });
             }
         }
         Ok(success(&saved::Value::Object(values.into_iter().collect())))
@@ -430,7 +430,7 @@ impl CloudhsmCli {
         }
         for index in &servers {
             let address = self.connections.servers()[*index].hostname.clone();
-            context.console.report(ToolEvent::new("tokens-listed").with("program", PROGRAM).with("address", address));
+            context.console.report(ToolEvent::TokensListed { program: PROGRAM, address: address.to_owned() });
         }
         let covered = |(count, row): (usize, TokenRow)| if count == servers.len() { row } else { row.on_some() };
         let rows = rows.into_iter().map(|row| saved::write_tree(&covered(row)));

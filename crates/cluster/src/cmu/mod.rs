@@ -22,7 +22,7 @@ use dojo_base::{
     console::{Console, Prompt},
     crypto,
     crypto::Job,
-    program::{Event, FileRequest, Outcome, Waiting},
+    program::{Event, FileRequest, InputKind, Outcome, Waiting},
 };
 pub use line::{Request, passwords};
 use serde::{Deserialize, Serialize};
@@ -39,11 +39,6 @@ use crate::{
 
 /// The name under which events speak of this program.
 pub const PROGRAM: &str = "cloudhsm_mgmt_util";
-
-/// The words for its prompts, in events. `answer` is a question of a command's own.
-pub const PROMPTS: &[&str] = &["command", "hidden", "confirm", "retry", "rollback", ANSWER];
-
-const ANSWER: &str = "answer";
 
 /// Exit status after an interrupt (`docs/reference/README.md`, "Words and checks").
 const INTERRUPTED: i32 = 130;
@@ -136,25 +131,25 @@ impl Cmu {
         }
     }
 
-    /// Returns the kind of its present prompt by one of [`PROMPTS`]; empty while it is working.
-    pub fn prompt_kind(&self) -> &'static str {
+    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    pub fn input_kind(&self) -> Option<InputKind> {
         match &self.state {
-            State::Ready => "command",
+            State::Ready => Some(InputKind::Command),
             State::Running { task, waits_for } => match waits_for {
-                WaitsFor::Confirm => "confirm",
-                WaitsFor::Failure => task.failure_prompt().word(),
-                WaitsFor::Line { hidden: true, .. } => "hidden",
-                WaitsFor::Line { hidden: false, .. } => ANSWER,
-                WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => "",
+                WaitsFor::Confirm => Some(InputKind::Confirm),
+                WaitsFor::Failure => Some(task.failure_prompt().input_kind()),
+                WaitsFor::Line { hidden: true, .. } => Some(InputKind::Hidden),
+                WaitsFor::Line { hidden: false, .. } => Some(InputKind::Answer),
+                WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => None,
             },
-            _ => "",
+            _ => None,
         }
     }
 
     /// Returns true if it asks what to do about a deletion, and the command has deleted a user on another server.
     pub fn can_restore(&self) -> bool {
         match &self.state {
-            State::Running { task, .. } => self.prompt_kind() == "rollback" && !task.collected.is_empty(),
+            State::Running { task, .. } => self.input_kind() == Some(InputKind::Rollback) && !task.collected.is_empty(),
             _ => false,
         }
     }
@@ -253,20 +248,21 @@ mod tests {
     use super::{commands::users, *};
 
     #[test]
-    fn every_kind_of_prompt_has_its_word() {
-        let prompt_kind = |state: State| Cmu { state, ..Cmu::default() }.prompt_kind();
+    fn every_prompt_has_its_input_kind() {
+        let input_kind = |state: State| Cmu { state, ..Cmu::default() }.input_kind();
         let running = |command: &'static CmuCommand, waits: WaitsFor| {
-            prompt_kind(State::Running { task: Task::new(Request::bare(command)), waits_for: waits })
+            input_kind(State::Running { task: Task::new(Request::bare(command)), waits_for: waits })
         };
         let line = |hidden: bool| WaitsFor::Line { prompt: String::new(), hidden };
-        let words = [
-            prompt_kind(State::Ready),
+        let kinds = [
+            input_kind(State::Ready),
             running(&users::CREATE_USER, line(true)),
             running(&users::CREATE_USER, WaitsFor::Confirm),
             running(&users::CREATE_USER, WaitsFor::Failure),
             running(&users::DELETE_USER, WaitsFor::Failure),
             running(&users::CREATE_USER, line(false)),
         ];
-        assert_eq!(words, *PROMPTS);
+        use InputKind::{Answer, Command, Confirm, Hidden, Retry, Rollback};
+        assert_eq!(kinds, [Command, Hidden, Confirm, Retry, Rollback, Answer].map(Some));
     }
 }

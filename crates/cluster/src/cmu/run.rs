@@ -3,10 +3,13 @@
 //!
 //! There is no transaction: a failure on a server does not undo what the command has done on earlier servers.
 
-use dojo_base::{event::ToolEvent, program::Outcome};
+use dojo_base::{
+    event::{HsmChange, ToolEvent},
+    program::{InputKind, Outcome},
+};
 
 use super::{
-    ANSWER, Cmu, Context, Request, State, commands,
+    Cmu, Context, Request, State, commands,
     line::{self, Parsed},
     table::{Availability, FailurePrompt, Run, Servers},
     task::{Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Stage, Stop, Target, Task, WaitsFor},
@@ -166,7 +169,7 @@ impl Cmu {
             }
             WaitsFor::Line { hidden: false, .. } => {
                 let answer = if line.trim().is_empty() { "blank" } else { "given" };
-                context.console.report(ToolEvent::new("prompt-answered").with("prompt", ANSWER).with("answer", answer));
+                context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::Answer, answer });
                 self.proceed(task.with(Given::Line(line.to_owned())), context)
             }
             WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => {
@@ -186,9 +189,7 @@ impl Cmu {
     }
 
     fn confirmed(&mut self, task: Task, answer: ConfirmAnswer, context: &mut Context) -> Outcome {
-        context
-            .console
-            .report(ToolEvent::new("prompt-answered").with("prompt", "confirm").with("answer", answer.word()));
+        context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::Confirm, answer: answer.word() });
         match answer {
             ConfirmAnswer::Yes => self.proceed_to_next(task, context),
             ConfirmAnswer::No => Outcome::Running,
@@ -202,8 +203,8 @@ impl Cmu {
     /// Does what the answer to a failure says; `None` is an answer that the question does not offer.
     fn failure_answered(&mut self, mut task: Task, answer: Option<FailureAnswer>, context: &mut Context) -> Outcome {
         let word = answer.map_or(ConfirmAnswer::Invalid.word(), FailureAnswer::word);
-        let prompt = task.failure_prompt().word();
-        context.console.report(ToolEvent::new("prompt-answered").with("prompt", prompt).with("answer", word));
+        let prompt = task.failure_prompt().input_kind();
+        context.console.report(ToolEvent::PromptAnswered { prompt, answer: word });
         match answer {
             Some(FailureAnswer::Retry) => {
                 task.enter(task.stage);
@@ -230,7 +231,7 @@ impl Cmu {
                     let origin = self.target(index).origin(context);
                     context
                         .console
-                        .report(ToolEvent::new("user-restored").with("user", user.name()).with_all(origin.fields()));
+                        .report(ToolEvent::Changed(HsmChange::UserRestored { user: user.name().to_owned() }, origin));
                 }
                 Err(error) => self.fail(request, Some(wording::FAILED_ON_SERVER), &error.into(), index, context),
             }

@@ -52,7 +52,7 @@ impl Cmu {
             // During the start, a session that is not encrypted is one whose encryption has failed.
             let failed = self.connections.has_plain(context.network.cluster);
             encryption::conclude(&Request::bare(&encryption::ENABLE_E2E), failed, context);
-            context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
+            context.console.report(ToolEvent::ProgramStarted { program: PROGRAM });
             return Outcome::Running;
         };
         context.console.print(&wording::connecting(server));

@@ -20,6 +20,7 @@ use dojo_base::{
     clock::LabTime,
     crypto,
     crypto::Job,
+    program::InputKind,
     replay::{self, Need, Recorded, Replay},
 };
 use serde::{
@@ -405,11 +406,10 @@ impl FailureAnswer {
 }
 
 impl FailurePrompt {
-    /// Returns the word by which events name the question.
-    pub const fn word(self) -> &'static str {
+    pub const fn input_kind(self) -> InputKind {
         match self {
-            Self::RetryRollBackIgnore => "rollback",
-            Self::None | Self::RetryIgnoreAbort => "retry",
+            Self::RetryRollBackIgnore => InputKind::Rollback,
+            Self::None | Self::RetryIgnoreAbort => InputKind::Retry,
         }
     }
 

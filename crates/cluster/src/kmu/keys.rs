@@ -97,7 +97,7 @@ impl Kmu {
         if let Some(file) = modulus.filter(|_| handles.is_empty()) {
             context.console.explain(explain_modulus(request.text("-m"), file));
         }
-        context.console.report(ToolEvent::new("keys-listed").with("program", PROGRAM).with("verbose", false));
+        context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: false });
         Ok(wording::found(&handles, &self.nodes(&answers, context)))
     }
 

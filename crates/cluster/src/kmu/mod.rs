@@ -16,7 +16,7 @@ use dojo_base::{
     console::{Console, Prompt},
     crypto::JobOutput,
     event::ToolEvent,
-    program::{Event, Outcome, Waiting},
+    program::{Event, InputKind, Outcome, Waiting},
     replay::{self, Need, Recorded},
 };
 use serde::{Deserialize, Serialize};
@@ -169,13 +169,13 @@ impl Kmu {
         }
     }
 
-    /// Returns the kind of its present prompt, such as `command`; empty while it is working.
-    pub fn prompt_kind(&self) -> &'static str {
+    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    pub fn input_kind(&self) -> Option<InputKind> {
         match self.state {
-            State::Ready => "command",
-            State::Asking(_) => "hidden",
-            State::Replaying { wants: Need::Line(_), .. } => "answer",
-            _ => "",
+            State::Ready => Some(InputKind::Command),
+            State::Asking(_) => Some(InputKind::Hidden),
+            State::Replaying { wants: Need::Line(_), .. } => Some(InputKind::Answer),
+            _ => None,
         }
     }
 
@@ -199,7 +199,7 @@ impl Kmu {
             context.console.report(ToolEvent::refused(PROGRAM, "", "no-daemon"));
             return Outcome::Ended(NO_DAEMON);
         }
-        context.console.report(ToolEvent::new("program-started").with("program", PROGRAM));
+        context.console.report(ToolEvent::ProgramStarted { program: PROGRAM });
         let Some((_, words)) = arguments.split_first().filter(|(first, _)| *first == "singlecmd") else {
             return self.go_on(true, context);
         };
@@ -276,7 +276,7 @@ impl Kmu {
 
     fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
         self.connections.close(closing, &mut context.network);
-        context.console.report(ToolEvent::new("program-ended").with("program", PROGRAM).with("status", status));
+        context.console.report(ToolEvent::ProgramEnded { program: PROGRAM, status });
         Outcome::Ended(status)
     }
 

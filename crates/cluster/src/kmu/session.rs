@@ -179,13 +179,13 @@ impl Kmu {
     pub(super) fn list_users(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         let (index, hsm) = self.lowest("ListUsers", request, context)?;
         let (text, address) = (wording::users(hsm), &self.servers()[index].hostname);
-        context.console.report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", address));
+        context.console.report(ToolEvent::UsersListed { program: PROGRAM, address: address.to_owned() });
         Ok(text)
     }
 
     pub(super) fn hsm_info(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         let lines = hardware_lines(self.lowest("GetHSMInfo", request, context)?.1.serial_number());
-        context.console.report(ToolEvent::new("hsm-info-shown"));
+        context.console.report(ToolEvent::HsmInfoShown);
         Ok(wording::hardware(&lines))
     }
 }

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use dojo_base::{
     clock::LabTime,
-    program::{Event, Outcome, Waiting},
+    program::{Event, InputKind, Outcome, Waiting},
 };
 
 use super::context::ProgramContext;
@@ -39,9 +39,9 @@ pub trait Interactive {
         None
     }
 
-    /// Returns the kind of the present prompt, such as `command`; empty while the program is busy.
-    fn prompt_kind(&self) -> &'static str {
-        ""
+    /// Returns what the current prompt asks for, or `None` if there's no prompt.
+    fn input_kind(&self) -> Option<InputKind> {
+        None
     }
 
     /// Returns the places of passwords in a line that is typed now. Saved screens have a mask there.

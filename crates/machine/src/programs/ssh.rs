@@ -6,7 +6,7 @@
 use dojo_base::{
     console::Prompt,
     event::ToolEvent,
-    program::{Event, Outcome, Waiting},
+    program::{Event, InputKind, Outcome, Waiting},
 };
 use serde::{Deserialize, Serialize};
 
@@ -132,8 +132,8 @@ impl Interactive for Ssh {
         Waiting::Line(Prompt::answer(question))
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        "host-key"
+    fn input_kind(&self) -> Option<InputKind> {
+        Some(InputKind::HostKey)
     }
 }
 
@@ -165,9 +165,7 @@ impl Ssh {
     }
 
     fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Outcome {
-        context
-            .console
-            .report(ToolEvent::new("prompt-answered").with("prompt", "host-key").with("answer", answer.word()));
+        context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::HostKey, answer: answer.word() });
         match answer {
             HostKeyAnswer::Yes => self.trust(context),
             HostKeyAnswer::No => distrust(context),

@@ -568,6 +568,6 @@ fn report_missed_end(text: &str, end: &str, context: &mut ProgramContext) {
     let is_like_end = !end.is_empty() && [end, "EOF"].iter().any(|end| end.eq_ignore_ascii_case(word));
     // A document that is a script may have one of its own.
     if is_like_end && text.matches("<<").count() == 1 {
-        context.console.report(ToolEvent::new("document-end-missed"));
+        context.console.report(ToolEvent::DocumentEndMissed);
     }
 }

@@ -250,7 +250,7 @@ impl Expansion<'_, '_> {
                 SpecialParameter::PositionalParameterCount => Some(self.shell.arguments().len().to_string()),
                 SpecialParameter::LastExitStatus => {
                     let status = self.shell.last_status(self.outputs);
-                    self.context.console.report(ToolEvent::new("status-read").with("failed", status != 0));
+                    self.context.console.report(ToolEvent::StatusRead { failed: status != 0 });
                     Some(status.to_string())
                 }
                 SpecialParameter::CurrentOptionFlags => Some("himBH".to_owned()),

@@ -11,7 +11,11 @@ mod grammar;
 mod pattern;
 mod steps;
 
-use dojo_base::{console::Console, program::Waiting, saved::Value};
+use dojo_base::{
+    console::Console,
+    program::{InputKind, Waiting},
+    saved::Value,
+};
 use serde::{Deserialize, Serialize};
 
 pub use self::pattern::Pattern;
@@ -74,8 +78,8 @@ impl Interactive for Shell {
         }
     }
 
-    fn prompt_kind(&self) -> &'static str {
-        if self.bash.has_unfinished() { "rest" } else { "command" }
+    fn input_kind(&self) -> Option<InputKind> {
+        Some(if self.bash.has_unfinished() { InputKind::Rest } else { InputKind::Command })
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {

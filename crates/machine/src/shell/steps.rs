@@ -459,7 +459,7 @@ impl Shell {
                 }
                 Redirection::Document { text, expands } => {
                     let text = if *expands { expansion.document(text)? } else { text.clone() };
-                    expansion.context.console.report(ToolEvent::new("here-document"));
+                    expansion.context.console.report(ToolEvent::HereDocument);
                     streams.input = Source::Pipe(expansion.context.pipes.open(text.into_bytes()));
                 }
                 Redirection::Word(word) => {

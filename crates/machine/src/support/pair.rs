@@ -55,7 +55,7 @@ impl Pair {
             .both()
             .is_some_and(|[(one, bytes), (other, _)]| one != other && bytes.starts_with(b"-----BEGIN PUBLIC KEY"))
         {
-            context.console.report(ToolEvent::new("public-keys-equal"));
+            context.console.report(ToolEvent::PublicKeysEqual);
         }
     }
 

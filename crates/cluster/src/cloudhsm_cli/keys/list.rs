@@ -42,7 +42,7 @@ impl CloudhsmCli {
         if first < end && end < keys.len() {
             data["next_token"] = end.to_string().into();
         }
-        context.console.report(ToolEvent::new("keys-listed").with("program", PROGRAM).with("verbose", is_verbose));
+        context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: is_verbose });
         Ok(success(&data))
     }
 

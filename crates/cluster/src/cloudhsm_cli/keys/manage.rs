@@ -1,7 +1,10 @@
 //! `key delete`, `share`, `unshare`, `set-attribute` and `generate-file` (`docs/reference/cloudhsm-cli-keys.md` 4.7 to
 //! 4.10).
 
-use dojo_base::crypto::keys::{Algorithm, Answer, KeyFile, Task};
+use dojo_base::{
+    crypto::keys::{Algorithm, Answer, KeyFile, Task},
+    event::HsmChange,
+};
 
 use super::{attributes::Setting, compute, refusal, unavailable};
 use crate::{
@@ -115,7 +118,7 @@ impl CloudhsmCli {
                  signatures and certificates. To sign with this key, run 'crypto sign' instead."
             ));
         }
-        context.console.report(event_about("key-saved", key, &self.origin(found.servers()[0], context)));
+        context.console.report(event_about(HsmChange::KeySaved, key, &self.origin(found.servers()[0], context)));
         Ok(message("Successfully generated key file"))
     }
 }

@@ -4,6 +4,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::Bytes,
     crypto::keys::{Algorithm, Answer, Curve, Hash, Message, Scheme, Task},
+    event::HsmChange,
 };
 use serde_json::json;
 
@@ -107,7 +108,7 @@ impl CloudhsmCli {
         if !is_right {
             return Err(HsmError::BadSignature.into());
         }
-        context.console.report(event_about("key-verified", key, &self.origin(server, context)));
+        context.console.report(event_about(HsmChange::KeyVerified, key, &self.origin(server, context)));
         Ok(message("Signature verified successfully"))
     }
 }

@@ -59,6 +59,6 @@ fn get_cert(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
         return Ok(stop(request, &file_failure("file-write", path), context));
     }
     context.console.line(wording::GET_CERT_SUCCESS);
-    context.console.report(ToolEvent::new("certificate-saved").with("kind", number.unwrap_or_default()));
+    context.console.report(ToolEvent::CertificateSaved { kind: number.unwrap_or_default() });
     Ok(Next::Done)
 }

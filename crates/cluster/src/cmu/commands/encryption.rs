@@ -61,6 +61,6 @@ pub fn conclude(request: &Request, failed: bool, context: &mut Context) {
         context.console.line(wording::ENABLING_FAILED);
         refused(request, "certificate", context);
     } else {
-        context.console.report(ToolEvent::new("e2e-enabled"));
+        context.console.report(ToolEvent::E2eEnabled);
     }
 }

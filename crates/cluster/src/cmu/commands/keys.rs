@@ -1,6 +1,6 @@
 //! The commands about keys (`docs/reference/cmu.md` 9.13 to 9.19). This utility makes none.
 
-use dojo_base::event::ToolEvent;
+use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{SERVER_PARAM, param, sync, write_file};
 use crate::{
@@ -133,7 +133,7 @@ fn find_all_keys(target: &mut Target, task: &mut Task, context: &mut Context) ->
     }
     let gap = if with_hash || is_last(target) { "" } else { "\n" };
     show(heading + &listed + &success + gap, target, task, context);
-    context.console.report(ToolEvent::new("keys-listed").with("program", PROGRAM).with("verbose", with_hash));
+    context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: with_hash });
     Ok(Next::Done)
 }
 
@@ -240,7 +240,7 @@ fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Nex
     }
     let (target, cluster) = (cmu.target(to), &*context.network.cluster);
     let key = cluster.at(&target.server().hostname).and_then(|hsm| hsm.key(handle));
-    let event = key.map(|key| event_about("key-synced", key, &target.origin(context)));
+    let event = key.map(|key| event_about(HsmChange::KeySynced, key, &target.origin(context)));
     context.console.line(&wording::success(request.command.name, &target));
     event.into_iter().for_each(|event| context.console.report(event));
     Ok(Next::Done)

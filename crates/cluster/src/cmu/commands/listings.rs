@@ -32,9 +32,7 @@ fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Resul
     let mut block = wording::users_on(target, users.len());
     users.iter().for_each(|user| block.push_str(&wording::user_row(user)));
     context.console.print(&block);
-    context
-        .console
-        .report(ToolEvent::new("users-listed").with("program", PROGRAM).with("address", &target.server().hostname));
+    context.console.report(ToolEvent::UsersListed { program: PROGRAM, address: target.server().hostname.to_owned() });
     Ok(Next::Done)
 }
 
@@ -45,6 +43,6 @@ fn getting_hsm_info(_: &Request, nodes: usize, _: bool) -> String {
 fn hsm_info(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let serial = target.read(GET_HSM_INFO.name, context)?.serial_number();
     context.console.print(&wording::hsm_info(target, serial));
-    context.console.report(ToolEvent::new("hsm-info-shown"));
+    context.console.report(ToolEvent::HsmInfoShown);
     Ok(Next::Done)
 }

@@ -94,7 +94,7 @@ fn enter_mode(cmu: &mut Cmu, server: Option<usize>, context: &mut Context) -> Re
     cmu.server_mode = server;
     let address = server.map(|index| cmu.servers()[index].hostname.clone());
     let mode = if address.is_some() { "server" } else { "global" };
-    context.console.report(ToolEvent::new("mode-entered").with("mode", mode).with_some("address", address));
+    context.console.report(ToolEvent::ModeEntered { mode, address });
     Ok(Next::Done)
 }
 
@@ -114,7 +114,7 @@ fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
     let lines = wording::server_info(index, server, partition, user, server.is_connected(cluster));
     context.console.print(&lines);
     let address = server.hostname.clone();
-    context.console.report(ToolEvent::new("server-info-shown").with("address", address));
+    context.console.report(ToolEvent::ServerInfoShown { address: address.to_owned() });
     Ok(Next::Done)
 }
 
@@ -145,9 +145,11 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         Operation::Login { user_type, name, password: users::secret(request)?, second_factor: second_factor.as_ref() };
     let answer = target.perform(&operation, context);
     if matches!(answer, Err(HsmError::LoginFailure | HsmError::BadAuthenticationData)) && is_locked(context) {
-        context.console.report(
-            ToolEvent::new("locked-out").with("user-type", request.word(0)).with("user", name).with("new", !was_locked),
-        );
+        context.console.report(ToolEvent::LockedOut {
+            user_type: request.word(0).to_owned(),
+            user: name.to_owned(),
+            new: !was_locked,
+        });
     }
     // The tool does not learn what is missing. The event tells it.
     let knows =

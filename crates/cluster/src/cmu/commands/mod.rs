@@ -15,7 +15,7 @@ pub(super) mod users;
 
 use dojo_base::{
     console::{Effect, output_hiding},
-    event::ToolEvent,
+    event::{Rejection, ToolEvent},
     replay::Replay,
 };
 
@@ -114,19 +114,15 @@ pub(super) fn refused(request: &Request, reason: &'static str, context: &mut Con
 }
 
 fn report_refusal(command: &str, reason: &'static str, request: Option<&Request>, context: &mut Context) {
-    context.console.report(
-        ToolEvent::new("command-refused")
-            .with("program", PROGRAM)
-            .with("command", command)
-            .with("reason", reason)
-            .with_some("user-type", request.and_then(|request| request.words.first().map(|word| word.to_string())))
-            .with_some("user", request.and_then(|request| request.words.get(1).map(|word| word.to_string())))
-            .with(
-                "placeholder",
-                request.and_then(|request| request.secret.as_ref()).is_some_and(Secret::is_placeholder),
-            )
-            .with("right-password", request.is_some_and(|request| has_right_password(request, context))),
-    );
+    context.console.report(ToolEvent::CommandRefused(Rejection {
+        program: PROGRAM,
+        command: command.to_owned(),
+        reason,
+        user_type: request.and_then(|request| request.words.first().map(|word| word.to_string())),
+        user: request.and_then(|request| request.words.get(1).map(|word| word.to_string())),
+        placeholder: request.and_then(|request| request.secret.as_ref()).is_some_and(Secret::is_placeholder),
+        right_password: request.is_some_and(|request| has_right_password(request, context)),
+    }));
 }
 
 /// Returns true if the password of a request is the one that its user has on some server.
@@ -142,6 +138,7 @@ pub(super) use tests::COLLECT;
 
 #[cfg(test)]
 mod tests {
+    use dojo_base::program::InputKind;
     use dojo_base::{
         clock::LabTime,
         console::{Console, Effect, Prompt},
@@ -244,7 +241,7 @@ mod tests {
                 fixture.handle(Event::Time);
                 fixture.handle(Event::File(Ok(anchor.to_vec())));
             }
-            assert_eq!(fixture.cmu.prompt_kind(), "command");
+            assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
             fixture
         }
 
@@ -289,9 +286,8 @@ mod tests {
             effects.iter().map(text).collect()
         }
 
-        /// The fields of the last event.
-        fn last_event(&mut self) -> Vec<(&'static str, String)> {
-            self.console.take_events().last().map_or_else(Vec::new, |event| event.fields().to_vec())
+        fn last_event(&mut self) -> ToolEvent {
+            self.console.take_events().pop().unwrap()
         }
 
         fn asks(&self, prompt: Prompt) -> bool {
@@ -316,15 +312,21 @@ mod tests {
         fixture.line("ignored");
         assert_eq!(fixture.printed(), "", "the box comes after the file");
         fixture.handle(Event::File(Ok(b"1 ".to_vec())));
-        assert_eq!((fixture.cmu.prompt_kind(), fixture.printed().as_str()), ("confirm", wording::CAUTION));
+        assert_eq!(
+            (fixture.cmu.input_kind(), fixture.printed().as_str()),
+            (Some(InputKind::Confirm), wording::CAUTION)
+        );
         fixture.line("y");
         assert!(fixture.asks(Prompt::answer("Enter filename:")));
-        assert_eq!((fixture.cmu.prompt_kind(), fixture.printed().as_str()), ("answer", "Collecting on 2 nodes\n"));
+        assert_eq!(
+            (fixture.cmu.input_kind(), fixture.printed().as_str()),
+            (Some(InputKind::Answer), "Collecting on 2 nodes\n")
+        );
         fixture.line("second");
         assert_eq!(fixture.cmu.waiting(), reads("second"));
         fixture.handle(Event::File(Ok(b"2\xff ".to_vec())));
         assert!(fixture.asks(Prompt::hidden("Enter pass phrase:")));
-        assert_eq!(fixture.cmu.prompt_kind(), "hidden");
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Hidden));
         fixture.line("hunter22");
         assert!(!saved::write(&fixture.cmu).contains("hunter22"));
         for id in ["hsm-1", "hsm-2"] {
@@ -334,7 +336,7 @@ mod tests {
         assert_eq!(fixture.cmu.waiting(), writes_all());
         fixture.handle(Event::File(Ok(Vec::new())));
         assert_eq!(fixture.printed(), "\ncollect success on server 0(a)\ncollect success on server 1(b)\nwritten\n");
-        assert_eq!(fixture.cmu.prompt_kind(), "command");
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
     }
 
     #[test]
@@ -343,7 +345,7 @@ mod tests {
         fixture.cluster.set_fault("10.0.0.2", Fault::fails(1, HsmError::InvalidInput));
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
-        assert_eq!(fixture.cmu.prompt_kind(), "retry");
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Retry));
         fixture.cluster.set_fault("10.0.0.2", Fault::Slow);
         fixture.line("R");
         assert!(matches!(fixture.cmu.waiting(), Waiting::Time(_)));
@@ -372,7 +374,7 @@ mod tests {
         for (line, answer) in [("second", "given"), (" ", "blank")] {
             let mut fixture = Fixture { console: Console::default(), cmu: fixture.cmu.clone(), ..Fixture::new() };
             fixture.line(line);
-            assert_eq!(fixture.last_event(), [("prompt", "answer".to_owned()), ("answer", answer.to_owned())]);
+            assert_eq!(fixture.last_event(), ToolEvent::PromptAnswered { prompt: InputKind::Answer, answer });
         }
     }
 
@@ -382,12 +384,12 @@ mod tests {
         fixture.printed();
         fixture.collect();
         fixture.handle(Event::File(Err(FileFailure)));
-        assert_eq!((fixture.cmu.prompt_kind(), fixture.printed().as_str()), ("command", "no file\n"));
+        assert_eq!((fixture.cmu.input_kind(), fixture.printed().as_str()), (Some(InputKind::Command), "no file\n"));
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         fixture.line("no");
-        assert_eq!(fixture.cmu.prompt_kind(), "command");
-        assert!(fixture.last_event().contains(&("reason", "stopped".to_owned())));
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
+        assert!(matches!(fixture.last_event(), ToolEvent::CommandRefused(Rejection { reason: "stopped", .. })));
         assert!(fixture.printed().ends_with("collect success on server 0(a)\nstopped\n"));
     }
 
@@ -398,12 +400,12 @@ mod tests {
         fixture.handle(Event::File(Ok(Vec::new())));
         fixture.line("y");
         fixture.handle(Event::EndOfInput);
-        assert_eq!(fixture.cmu.prompt_kind(), "command");
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
         fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
         fixture.collect_up_to_the_servers();
         fixture.handle(Event::Time);
         fixture.line("A");
-        assert_eq!(fixture.cmu.prompt_kind(), "command");
+        assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
         assert!(!fixture.printed().contains("written"));
     }
 

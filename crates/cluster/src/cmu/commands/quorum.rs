@@ -3,7 +3,7 @@
 
 use dojo_base::{
     diagnosis::{self, Expected},
-    event::ToolEvent,
+    event::{HsmChange, ToolEvent},
 };
 use sha2::{Digest, Sha256};
 
@@ -125,7 +125,7 @@ fn register(target: &mut Target, task: &mut Task, context: &mut Context) -> Resu
     }
     registered?;
     let (user, origin) = (name.to_owned(), target.origin(context));
-    context.console.report(ToolEvent::new("quorum-key-registered").with("user", user).with_all(origin.fields()));
+    context.console.report(ToolEvent::Changed(HsmChange::QuorumKeyRegistered { user: user.to_owned() }, origin));
     Ok(Next::Done)
 }
 
@@ -149,7 +149,7 @@ fn get_token(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
         context.console.print(&wording::token(&token, hsm));
     }
     let (service, origin) = (service.number(), target.origin(context));
-    context.console.report(ToolEvent::new("token-issued").with("service", service).with_all(origin.fields()));
+    context.console.report(ToolEvent::Changed(HsmChange::TokenIssued { service }, origin));
     let item = Item::Bytes(Bytes(token.record().to_vec()));
     task.collected.push(Collected { server: target.index, item });
     Ok(Next::Done)
@@ -214,7 +214,7 @@ fn approve(target: &mut Target, task: &mut Task, context: &mut Context) -> Resul
         _ => error.into(),
     })?;
     let (approvals, origin) = (approvals.len(), target.origin(context));
-    context.console.report(ToolEvent::new("token-approved").with("approvals", approvals).with_all(origin.fields()));
+    context.console.report(ToolEvent::Changed(HsmChange::TokenApproved { approvals }, origin));
     Ok(Next::Done)
 }
 
@@ -224,9 +224,7 @@ fn list_tokens(target: &mut Target, task: &mut Task, context: &mut Context) -> R
     let lines = wording::tokens(index, &name, target.read(task.request.command.name, context)?, now);
     context.console.print(&lines);
     let address = target.server().hostname.clone();
-    context
-        .console
-        .report(ToolEvent::new("tokens-listed").with("program", crate::cmu::PROGRAM).with("address", address));
+    context.console.report(ToolEvent::TokensListed { program: crate::cmu::PROGRAM, address: address.to_owned() });
     Ok(Next::Done)
 }
 
@@ -241,7 +239,7 @@ fn delete_token(target: &mut Target, task: &mut Task, context: &mut Context) -> 
     let id = line::number(task.request.word(0)).ok_or(HsmError::InvalidInput)?;
     target.perform(&Operation::DeleteTokens(TokenScope::One(id)), context)?;
     let origin = target.origin(context);
-    context.console.report(ToolEvent::new("token-deleted").with_all(origin.fields()));
+    context.console.report(ToolEvent::Changed(HsmChange::TokenDeleted, origin));
     Ok(Next::Done)
 }
 
@@ -251,7 +249,7 @@ fn get_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
     let value = target.read(task.request.command.name, context)?.m_value(service);
     context.console.line(&wording::m_value(service, target.index, value));
     let (service, address) = (service.number(), target.server().hostname.clone());
-    context.console.report(ToolEvent::new("m-value-shown").with("service", service).with("address", address));
+    context.console.report(ToolEvent::MValueShown { service, address: address.to_owned() });
     Ok(Next::Done)
 }
 
@@ -270,8 +268,6 @@ fn set_m_value(target: &mut Target, task: &mut Task, context: &mut Context) -> R
         _ => error.into(),
     })?;
     let (service, origin) = (service.number(), target.origin(context));
-    context
-        .console
-        .report(ToolEvent::new("m-value-set").with("service", service).with("value", value).with_all(origin.fields()));
+    context.console.report(ToolEvent::Changed(HsmChange::MValueSet { service, value }, origin));
     Ok(Next::Done)
 }

@@ -3,7 +3,7 @@
 //! It is no template for other commands. It reaches two servers with one operation each, so it runs once and not in a
 //! loop, and it lets the latency of both pass at once instead of waiting for it.
 
-use dojo_base::event::ToolEvent;
+use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{SERVER_PARAM, param};
 use crate::{
@@ -36,9 +36,7 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
         Ok(user) => {
             context.console.line(&wording::success(request.command.name, &cmu.target(to)));
             let origin = cmu.target(to).origin(context);
-            context
-                .console
-                .report(ToolEvent::new("user-synced").with("id", id).with("user", user).with_all(origin.fields()));
+            context.console.report(ToolEvent::Changed(HsmChange::UserSynced { id, user: user.to_owned() }, origin));
             Ok(Next::Done)
         }
         Err((_, HsmError::UserExists)) => {

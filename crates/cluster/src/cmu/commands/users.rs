@@ -1,6 +1,6 @@
 //! Users: `createUser`, `deleteUser`, `changePswd` (`docs/reference/cmu.md` 9.10 to 9.12).
 
-use dojo_base::event::ToolEvent;
+use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{TWO_FACTOR_PARAM, param, password_param, two_factor};
 use crate::{
@@ -98,13 +98,14 @@ fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     let factor = new_factor(target, task, user_type, context)?;
     let (name, password, second_factor) = (request.word(1), secret(request)?, factor.as_ref());
     target.perform(&Operation::CreateUser { user_type, name, password, second_factor }, context)?;
-    context.console.report(
-        ToolEvent::new("user-created")
-            .with("user-type", request.word(0))
-            .with("user", name)
-            .with_all(target.origin(context).fields())
-            .with("placeholder", password.is_placeholder()),
-    );
+    context.console.report(ToolEvent::Changed(
+        HsmChange::UserCreated {
+            user_type: request.word(0).to_owned(),
+            user: name.to_owned(),
+            placeholder: password.is_placeholder(),
+        },
+        target.origin(context),
+    ));
     Ok(Next::Done)
 }
 
@@ -121,12 +122,10 @@ fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     // For rollBack: the restored user has what no tool could read, such as the password.
     let deleted = target.known_user(user_type, name, context).cloned();
     target.perform(&Operation::DeleteUser { user_type, name }, context)?;
-    context.console.report(
-        ToolEvent::new("user-deleted")
-            .with("user-type", word)
-            .with("user", name)
-            .with_all(target.origin(context).fields()),
-    );
+    context.console.report(ToolEvent::Changed(
+        HsmChange::UserDeleted { user_type: word.to_owned(), user: name.to_owned() },
+        target.origin(context),
+    ));
     let collected = deleted.map(|user| Collected { server: target.index, item: Item::User(user) });
     task.collected.extend(collected);
     Ok(Next::Done)
@@ -161,14 +160,15 @@ fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     // For the event: a tool cannot compare passwords.
     let unchanged = target.known_user(user_type, name, context).is_some_and(|user| user.has_password(password));
     target.perform(&Operation::ChangePassword { user_type, name, password, keys }, context)?;
-    context.console.report(
-        ToolEvent::new("password-set")
-            .with("user-type", request.word(0))
-            .with("user", name)
-            .with_all(target.origin(context).fields())
-            .with("unchanged", unchanged)
-            .with("placeholder", password.is_placeholder()),
-    );
+    context.console.report(ToolEvent::Changed(
+        HsmChange::PasswordSet {
+            user_type: request.word(0).to_owned(),
+            user: name.to_owned(),
+            unchanged,
+            placeholder: password.is_placeholder(),
+        },
+        target.origin(context),
+    ));
     Ok(Next::Done)
 }
 

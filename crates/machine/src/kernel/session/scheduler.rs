@@ -271,7 +271,7 @@ impl Session {
     ) {
         let now = world.now();
         greeting::greet(world.machine_mut(machine), now, console);
-        console.report(ToolEvent::new("connected"));
+        console.report(ToolEvent::Connected);
         self.open_shell(parent, world.machine(machine));
     }
 
@@ -309,10 +309,10 @@ impl Session {
     fn end(&mut self, id: ProcessId, status: i32, world: &dyn World, console: &mut Console) {
         let Some(ended) = self.processes.remove(id) else { return };
         if ended.streams.input != Source::Terminal {
-            console.report(ToolEvent::new("script-ended").with("program", ended.program.name()));
+            console.report(ToolEvent::ScriptEnded { program: ended.program.name() });
         }
         if ended.program.as_shell().is_some_and(Shell::is_login) {
-            console.report(ToolEvent::new("disconnected"));
+            console.report(ToolEvent::Disconnected);
             if ended.parent.is_some() {
                 greeting::say_farewell(world.machine(MachineId::Instance), console);
             }

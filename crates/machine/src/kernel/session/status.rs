@@ -6,7 +6,7 @@ use dojo_base::{
     clock::LabTime,
     console::{Editing, Prompt},
     crypto::Job,
-    program::Waiting,
+    program::{InputKind, Waiting},
     text::Text,
 };
 
@@ -117,9 +117,15 @@ impl Session {
         self.top().and_then(Program::as_shell).is_some_and(|shell| shell.is_powershell())
     }
 
-    /// Returns the kind of the present prompt: `command`, `host-key` and so on; empty while the program is busy.
+    /// Returns what the current prompt asks for, or `None` if the program is busy or reading standard input.
+    pub fn input_kind(&self) -> Option<InputKind> {
+        self.top()?.interactive().input_kind()
+    }
+
+    /// Returns the name of the [input kind](Self::input_kind), such as `host-key`, or an empty string if there's none.
+    #[deprecated(note = "use `input_kind`")]
     pub fn prompt_kind(&self) -> &'static str {
-        self.top().map_or("", |program| program.interactive().prompt_kind())
+        self.input_kind().map_or("", Into::into)
     }
 
     /// Returns the folder of the shell, where that has the terminal.

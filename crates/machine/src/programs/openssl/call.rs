@@ -173,7 +173,7 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Reports why the command cannot do its work, says so in its words, and ends it.
-    pub fn refuse(&mut self, reason: &str, lines: &str) -> Stop {
+    pub fn refuse(&mut self, reason: &'static str, lines: &str) -> Stop {
         let stop = self.fail(lines);
         self.context.console.report(ToolEvent::refused("openssl", self.name, reason));
         stop

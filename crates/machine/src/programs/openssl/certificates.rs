@@ -102,7 +102,7 @@ impl Call<'_, '_> {
         let kind = if certificate.issuance.is_some() { Kind::Certificate } else { Kind::Request };
         self.write(shown.as_bytes());
         if options.has("pubkey") {
-            let event = ToolEvent::new("public-key-shown").with("of", self.name);
+            let event = ToolEvent::PublicKeyShown { of: self.name.to_owned() };
             self.context.console.report(event);
         }
         match (options.has("noout"), is_pem(options.get("outform"))) {

@@ -146,7 +146,7 @@ impl Openssl {
         match command(&mut Call::new(&mut self.progress, &entries, &jobs, name, arguments, context)) {
             Ok(()) => {
                 if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
-                    context.console.report(ToolEvent::new("key-written"));
+                    context.console.report(ToolEvent::KeyWritten);
                 }
                 Outcome::Ended(0)
             }

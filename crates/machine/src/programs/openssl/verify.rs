@@ -85,9 +85,7 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         false => call.tell(&format!("{file}: {flaws}")),
     }
     let event = match (&chain.flaws[..], chain.subjects.last()) {
-        ([], Some(root)) => {
-            ToolEvent::new("chain-verified").with("root", root.common()).with("length", chain.subjects.len())
-        }
+        ([], Some(root)) => ToolEvent::ChainVerified { root: root.common().to_owned(), length: chain.subjects.len() },
         _ => ToolEvent::refused("openssl", "verify", "broken-chain"),
     };
     call.context.console.report(event);
