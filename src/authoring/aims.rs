@@ -1,11 +1,19 @@
 //! The facts from which an instructor chooses the goal of a task, each with a sentence.
 
+use std::num::NonZeroU32;
+
 use dojo_base::text::visible;
 use dojo_cluster::{
     hsm::{Service, User, UserType, is_user_name},
     hsm_text::user_type_word,
 };
+use dojo_lesson::{
+    Comparison, KeyPurpose,
+    Quantifier::{Everywhere, Somewhere},
+    UserKind, parse_value,
+};
 use serde::{Deserialize, Serialize};
+use strum::VariantNames;
 
 use crate::{
     course::{Fact, Goal, Quantifier, Scene},
@@ -47,96 +55,112 @@ const fn kind(
 /// Every kind, in the order in which they are offered.
 pub static AIMS: &[AimKind] = &[
     kind("user", "`{0}` exists on every HSM with the user type `{1}`.", &[USER, ("Type", &TYPES)], |given| {
-        fact("user", &[("name", &given[0]), ("type", &given[1])])
+        holds(Fact::UserIs { name: user(&given[0])?, user_type: parse_value("type", &given[1])?, on: Everywhere })
     }),
-    kind("no-user", "No HSM has a user named `{0}`.", &[USER], |given| Ok(not(exists(&given[0], "somewhere")?))),
+    kind("no-user", "No HSM has a user named `{0}`.", &[USER], |given| exists(&given[0], &Somewhere).map(not)),
     kind("users", "Every HSM has these users: `{0}`.", &[("Users", &[])], |given| {
-        names(&given[0]).map(|name| exists(name, "everywhere")).collect::<Result<_, _>>().map(Goal::AllOf)
+        names(&given[0]).map(|name| exists(name, &Everywhere)).collect::<Result<_, _>>().map(Goal::AllOf)
     }),
     kind("no-other-users", "No HSM has any users other than `{0}`.", &[("Users", &[])], |given| {
-        fact("no-other-users", &[("names", &names(&given[0]).collect::<Vec<_>>().join(" "))])
+        let mut names = names(&given[0]);
+        let first = user(names.next().unwrap_or_default());
+        holds(Fact::NoOtherUsers([first].into_iter().chain(names.map(user)).collect::<Result<_, _>>()?))
     }),
     kind("password", "`{0}` has the password `{1}` on every HSM.", &[USER, ("Password", &[])], |given| {
-        fact("password", &[("name", &given[0]), ("is", &given[1])])
+        holds(Fact::PasswordIs { name: user(&given[0])?, password: given[1].clone(), on: Everywhere })
     }),
-    // To delete a user is no way to unlock it.
+    // Deleting a user doesn't count as unlocking it.
     kind("unlocked", "`{0}` exists on every HSM and isn't locked out on any of them.", &[USER], |given| {
-        let locked = fact("locked", &[("name", &given[0]), ("on", "somewhere")])?;
-        Ok(Goal::AllOf(vec![exists(&given[0], "everywhere")?, not(locked)]))
+        let locked = Goal::Holds(Fact::LockedOut { name: user(&given[0])?, on: Somewhere });
+        Ok(Goal::AllOf(vec![exists(&given[0], &Everywhere)?, not(locked)]))
     }),
-    kind("locked", "`{0}` is locked out on every HSM.", &[USER], |given| fact("locked", &[("name", &given[0])])),
+    kind("locked", "`{0}` is locked out on every HSM.", &[USER], |given| {
+        holds(Fact::LockedOut { name: user(&given[0])?, on: Everywhere })
+    }),
     kind("officers", "On every HSM, {0} or more crypto officers can log in.", &[("Number", &[])], |given| {
-        fact("officers", &[("least", &given[0])])
+        let least: NonZeroU32 = given[0].parse().map_err(|_| "the number of officers must be greater than 0")?;
+        holds(Fact::Officers { least: least.get(), on: Everywhere })
     }),
-    kind("agree", "All HSMs have the same {0}.", &[("What to compare", &["users", "ids", "passwords"])], |given| {
-        fact("servers-agree", &[("in", &given[0])])
+    kind("agree", "All HSMs have the same {0}.", &[("What to compare", Comparison::VARIANTS)], |given| {
+        holds(Fact::ServersAgree { what: parse_value("in", &given[0])?, name: None })
     }),
     kind(
         "state",
         "The cluster is in the `{0}` state.",
         &[("State", &["ACTIVE", "INITIALIZED", "UNINITIALIZED"])],
-        |given| fact("cluster-state", &[("is", &given[0])]),
+        |given| holds(Fact::ClusterState(given[0].clone())),
     ),
-    kind("healthy", "No HSM has a fault.", &[], |_| fact("healthy", &[])),
+    kind("healthy", "No HSM has a fault.", &[], |_| holds(Fact::EachHealthy)),
     kind("configured", "The HSMs in CMU's configuration file match the HSMs in the cluster.", &[], |_| {
-        fact("configured", &[])
+        holds(Fact::Configured)
     }),
-    kind("cli-configured", "CloudHSM CLI is configured for the cluster.", &[], |_| fact("cli-configured", &[])),
+    kind("cli-configured", "CloudHSM CLI is configured for the cluster.", &[], |_| holds(Fact::CliConfigured)),
     kind("certificate", "The client instance has the cluster's issuing certificate.", &[], |_| {
-        fact("certificate-right", &[])
+        holds(Fact::CertificateRight)
     }),
     kind(
         "registered",
         "`{0}` has registered a key for {1} authentication.",
-        &[USER, ("Purpose", &["quorum", "login"])],
-        |given| fact("key-registered", &[("name", &given[0]), ("for", &given[1])]),
+        &[USER, ("Purpose", KeyPurpose::VARIANTS)],
+        |given| {
+            let (name, purpose) = (user(&given[0])?, parse_value("for", &given[1])?);
+            holds(Fact::KeyRegistered { name, purpose, file: None, on: Everywhere })
+        },
     ),
     kind(
         "m-value",
         "The quorum minimum value for service {0} is set to {1}.",
         &[("Service", &["3", "4"]), ("Value", &[])],
-        |given| fact("m-value", &[("service", &given[0]), ("is", &given[1])]),
+        |given| holds(Fact::MValue { service: number(&given[0])?, value: number(&given[1])?.into(), on: Everywhere }),
     ),
     kind(
         "key",
         "Every HSM has a key with the attributes `{0}`.",
         &[("Attributes, such as label=my-key owner=alice", &[])],
-        |given| keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0])])),
+        |given| has_key(&given[0], Everywhere),
     ),
     kind(
         "no-key",
         "No HSM has a key with the attributes `{0}`.",
         &[("Attributes, such as label=my-key", &[])],
-        |given| keys::check(&given[0]).and_then(|()| fact("key", &[("with", &given[0]), ("on", "somewhere")])).map(not),
+        |given| has_key(&given[0], Somewhere).map(not),
     ),
     kind("file", "The file `{0}` exists in the home directory on the client instance.", &[("File", &[])], |given| {
-        fact("file", &[("name", &given[0])])
+        holds(Fact::FileWith { name: Some(given[0].clone()), text: String::new(), newer: None })
     }),
     kind(
         "file-with",
         "The file `{0}` in the home directory contains `{1}`.",
         &[("File", &[]), ("Text", &[])],
-        |given| fact("file", &[("name", &given[0]), ("with", &given[1])]),
+        |given| holds(Fact::FileWith { name: Some(given[0].clone()), text: given[1].clone(), newer: None }),
     ),
 ];
 
-fn fact(name: &str, fields: &[(&str, &str)]) -> Result<Goal, String> {
-    let is_about_users = |field: &str| field == "names" || field == "name" && name != "file";
-    let mut users = fields
-        .iter()
-        .filter(|(field, _)| is_about_users(field))
-        .flat_map(|(field, value)| value.split(move |c| c == ' ' && *field == "names"));
-    if let Some(wrong) = users.find(|user| !is_user_name(user)) {
-        return Err(format!("\"{wrong}\" isn't a valid username (use 1 to 31 letters, digits, or underscores)"));
+fn holds(fact: Fact) -> Result<Goal, String> {
+    Ok(Goal::Holds(fact))
+}
+
+fn user(name: &str) -> Result<String, String> {
+    if !is_user_name(name) {
+        return Err(format!("\"{name}\" isn't a valid username (use 1 to 31 letters, digits, or underscores)"));
     }
-    let fields: Vec<_> = fields.iter().map(|(field, value)| ((*field).to_owned(), (*value).to_owned())).collect();
-    Fact::read(name, &fields).map(Goal::Holds)
+    Ok(name.to_owned())
+}
+
+fn number(text: &str) -> Result<u16, String> {
+    text.parse().map_err(|_| format!("\"{text}\" isn't a number"))
+}
+
+fn has_key(words: &str, on: Quantifier) -> Result<Goal, String> {
+    keys::check(words)?;
+    holds(Fact::KeyWith { words: words.to_owned(), on })
 }
 
 /// Returns the goal that there is a user of this name, of any type.
-fn exists(name: &str, on: &str) -> Result<Goal, String> {
-    let of_type = TYPES.iter().map(|word| fact("user", &[("name", name), ("type", word), ("on", on)]));
-    of_type.collect::<Result<_, _>>().map(Goal::AnyOf)
+fn exists(name: &str, on: &Quantifier) -> Result<Goal, String> {
+    let name = user(name)?;
+    let of_type = |user_type| Goal::Holds(Fact::UserIs { name: name.clone(), user_type, on: on.clone() });
+    Ok(Goal::AnyOf([UserKind::Cu, UserKind::Co, UserKind::Pco, UserKind::Preco].map(of_type).into()))
 }
 
 fn not(goal: Goal) -> Goal {
@@ -220,7 +244,7 @@ pub fn aims_between(start: &World, solved: &World) -> Vec<Aim> {
 }
 
 fn is_locked(world: &World, name: &str) -> bool {
-    Fact::LockedOut { name: name.to_owned(), on: Quantifier::Somewhere }.holds(&Scene { world, session: None })
+    Fact::LockedOut { name: name.to_owned(), on: Somewhere }.holds(&Scene { world, session: None })
 }
 
 fn users(world: &World) -> impl Iterator<Item = &User> {

@@ -71,20 +71,8 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
         }
         _ => {}
     }
-    match fact {
-        Fact::UserIs { on: Quantifier::At(at), .. }
-        | Fact::LockedOut { on: Quantifier::At(at), .. }
-        | Fact::Failures { on: Quantifier::At(at), .. }
-        | Fact::Officers { on: Quantifier::At(at), .. }
-        | Fact::PasswordIs { on: Quantifier::At(at), .. }
-        | Fact::LoggedInAs { on: Quantifier::At(at), .. }
-        | Fact::LoggedInElsewhere { on: Quantifier::At(at), .. }
-        | Fact::KeyRegistered { on: Quantifier::At(at), .. }
-        | Fact::KeyWith { on: Quantifier::At(at), .. }
-        | Fact::MValue { on: Quantifier::At(at), .. }
-        | Fact::OfficerHere(Quantifier::At(at))
-        | Fact::OfficerLoggedIn(Quantifier::At(at))
-        | Fact::Connected(Quantifier::At(at)) => address(at, world),
+    match fact.on() {
+        Some(Quantifier::At(at)) => address(at, world),
         _ => Ok(()),
     }
 }

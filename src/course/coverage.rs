@@ -1,7 +1,9 @@
 //! Drills about `cluster-coverage`: an HSM has joined a cluster that was in use, and since then users are not the same
 //! on all HSMs. CloudHSM CLI shows it and repairs it (`docs/reference/cloudhsm-cli.md` 14).
 
-use dojo_lesson::{Aside, Block, Change, Condition, Document, Fact, Goal, Lesson, Quantifier, WorldChange};
+use dojo_lesson::{
+    Aside, Block, Change, Condition, Document, Fact, Goal, Lesson, PromptName, Quantifier, UserKind, WorldChange,
+};
 
 use super::{
     drill,
@@ -98,7 +100,7 @@ impl Scenario for Drill {
         let each = |goal: &dyn Fn(&User) -> Goal| Goal::AllOf(self.users.iter().map(goal).collect());
         let known = std::iter::once(ADMIN.0).chain(self.users.iter().map(|user| user.name)).map(str::to_owned);
         let (name, password) = ADMIN;
-        let admin = User { user_type: "CO", name, password: password.to_owned() };
+        let admin = User { user_type: UserKind::Co, name, password: password.to_owned() };
         let parts = [
             (
                 "A user listed on the worksheet is missing from at least one HSM.",
@@ -121,7 +123,7 @@ impl Scenario for Drill {
             ),
             (
                 "The terminal is still waiting for you to answer a prompt.",
-                Goal::Holds(Fact::AtPrompt("command".to_owned())),
+                Goal::Holds(Fact::AtPrompt(PromptName::Command)),
             ),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
@@ -133,7 +135,7 @@ impl Drill {
         let mut prng = id.prng();
         let (joined, first) = (prng.roll(SERVERS.len()), prng.roll(USERS.len()));
         let user = |index: usize| User {
-            user_type: "CU",
+            user_type: UserKind::Cu,
             name: USERS[(first + index) % USERS.len()],
             password: prng.password(),
         };
@@ -179,11 +181,9 @@ impl Drill {
         match trouble {
             Trouble::Missing { user } => not(exists(&self.users[user], Quantifier::Everywhere)),
             Trouble::Locked { user, .. } => Goal::Holds(is_locked(&self.users[user], Quantifier::Somewhere)),
-            Trouble::Leftover { name } => Goal::Holds(Fact::UserIs {
-                name: name.to_owned(),
-                user_type: "CU".to_owned(),
-                on: Quantifier::Somewhere,
-            }),
+            Trouble::Leftover { name } => {
+                Goal::Holds(Fact::UserIs { name: name.to_owned(), user_type: UserKind::Cu, on: Quantifier::Somewhere })
+            }
         }
     }
 

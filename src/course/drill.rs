@@ -7,7 +7,10 @@
 
 use std::fmt;
 
-use dojo_lesson::{Aside, Block, Change, Condition, Document, Fact, Goal, Inline, Lesson, Quantifier, WorldChange};
+use dojo_lesson::{
+    Aside, Block, CertificateProblem, Change, Comparison, Condition, Document, Fact, Goal, Inline, Lesson, PromptName,
+    Quantifier, UserKind, WorldChange,
+};
 
 /// Id of the lesson that drills are made from.
 pub const TEMPLATE: &str = "drill";
@@ -142,7 +145,7 @@ impl fmt::Display for DrillId {
 /// A user on the handover sheet.
 #[derive(Clone)]
 pub(super) struct User {
-    pub user_type: &'static str,
+    pub user_type: UserKind,
     pub name: &'static str,
     pub password: String,
 }
@@ -156,7 +159,7 @@ enum Trouble {
     OfficersPassword { server: usize },
     Leftover { server: usize, name: &'static str },
     NotListed { server: usize },
-    Certificate { which: &'static str },
+    Certificate { which: CertificateProblem },
 }
 
 /// What a kind of drill writes into its template.
@@ -250,7 +253,7 @@ impl Scenario for Drill {
             what,
         };
         let has = |user: &User, with| WorldChange::HasUser {
-            user_type: user.user_type.to_owned(),
+            user_type: user.user_type.to_string(),
             name: user.name.to_owned(),
             with,
         };
@@ -258,7 +261,7 @@ impl Scenario for Drill {
         // Leftover users come first, so that the ids of later users differ.
         let leftovers = self.troubles.iter().filter_map(|trouble| match *trouble {
             Trouble::Leftover { server, name } => {
-                let user = User { user_type: "CU", name, password: "leftover1".to_owned() };
+                let user = User { user_type: UserKind::Cu, name, password: "leftover1".to_owned() };
                 Some(change(Some(server), has(&user, password(&user.password))))
             }
             _ => None,
@@ -280,7 +283,7 @@ impl Scenario for Drill {
                     let listed = SERVERS.into_iter().filter(|address| *address != SERVERS[server]);
                     change(None, WorldChange::Lists(listed.map(str::to_owned).collect()))
                 }
-                Trouble::Certificate { which } => change(None, WorldChange::HasCertificate(which.to_owned())),
+                Trouble::Certificate { which } => change(None, WorldChange::HasCertificate(which)),
                 Trouble::Leftover { .. } => return None,
             })
         });
@@ -355,7 +358,7 @@ impl Scenario for Drill {
                 format!("`{name}` existed on {} but wasn't listed on the handoff sheet.", SERVERS[server])
             }
             Trouble::NotListed { server } => format!("CMU's configuration file didn't list {}.", SERVERS[server]),
-            Trouble::Certificate { which: "missing" } => {
+            Trouble::Certificate { which: CertificateProblem::Missing } => {
                 "The issuing certificate was missing from the client instance.".to_owned()
             }
             Trouble::Certificate { .. } => {
@@ -392,7 +395,7 @@ impl Scenario for Drill {
             ),
             (
                 "The HSMs don't all have the same users.",
-                Goal::Holds(Fact::ServersAgree { what: "users".to_owned(), name: None }),
+                Goal::Holds(Fact::ServersAgree { what: Comparison::Users, name: None }),
             ),
             ("On at least one HSM, a user's password doesn't match the handoff sheet.", each(&right_password)),
             (
@@ -401,7 +404,7 @@ impl Scenario for Drill {
             ),
             (
                 "The terminal is still waiting for you to answer a prompt.",
-                Goal::Holds(Fact::AtPrompt("command".to_owned())),
+                Goal::Holds(Fact::AtPrompt(PromptName::Command)),
             ),
         ];
         Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
@@ -411,19 +414,20 @@ impl Scenario for Drill {
 impl Drill {
     fn drawn(id: DrillId) -> Self {
         let mut prng = id.prng();
-        let officer = User { user_type: "CO", name: OFFICERS[prng.roll(OFFICERS.len())], password: prng.password() };
+        let officer =
+            User { user_type: UserKind::Co, name: OFFICERS[prng.roll(OFFICERS.len())], password: prng.password() };
         let first = prng.roll(USERS.len());
         let count = 3 + prng.roll(2);
         // Each trouble has a user of its own.
         let count = if id.level == Some(Level::Hard) { 4 } else { count };
         let user = |index: usize| User {
-            user_type: "CU",
+            user_type: UserKind::Cu,
             name: USERS[(first + index) % USERS.len()],
             password: prng.password(),
         };
         let users: Vec<User> = (0..count).map(user).collect();
         let (name, known) = ADMIN;
-        let admin = User { user_type: "CO", name, password: known.to_owned() };
+        let admin = User { user_type: UserKind::Co, name, password: known.to_owned() };
         let mut drill = Self { admin, officer, users, troubles: Vec::new() };
         match id.level {
             None => (0..1 + prng.roll(3)).for_each(|_| drill.add_trouble(EVERY_KIND, &mut prng)),
@@ -457,7 +461,9 @@ impl Drill {
             4 => Trouble::OfficersPassword { server },
             5 => Trouble::Leftover { server, name: LEFTOVERS[prng.roll(LEFTOVERS.len())] },
             6 => Trouble::NotListed { server },
-            _ => Trouble::Certificate { which: ["missing", "foreign"][prng.roll(2)] },
+            _ => {
+                Trouble::Certificate { which: [CertificateProblem::Missing, CertificateProblem::Foreign][prng.roll(2)] }
+            }
         };
         let is_new = |known: &Trouble| std::mem::discriminant(known) != std::mem::discriminant(&trouble);
         if self.troubles.iter().all(is_new) {
@@ -481,7 +487,7 @@ impl Drill {
             Trouble::OfficersPassword { server } => another_password(&self.admin, at(server)),
             Trouble::LockedOut { server, user } => Goal::Holds(is_locked(&self.users[user], at(server))),
             Trouble::Leftover { server, name } => {
-                Goal::Holds(Fact::UserIs { name: name.to_owned(), user_type: "CU".to_owned(), on: at(server) })
+                Goal::Holds(Fact::UserIs { name: name.to_owned(), user_type: UserKind::Cu, on: at(server) })
             }
             Trouble::NotListed { .. } => not(Fact::Configured),
             Trouble::Certificate { .. } => not(Fact::CertificateRight),
@@ -597,7 +603,7 @@ impl Prng {
 }
 
 pub(super) fn exists(user: &User, on: Quantifier) -> Fact {
-    Fact::UserIs { name: user.name.to_owned(), user_type: user.user_type.to_owned(), on }
+    Fact::UserIs { name: user.name.to_owned(), user_type: user.user_type, on }
 }
 
 pub(super) fn has_password(user: &User, on: Quantifier) -> Fact {

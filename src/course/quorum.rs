@@ -1,7 +1,7 @@
 //! Drills about a quorum: somebody has prepared the approval for a new user, and the HSMs refuse it
 //! (`docs/reference/hsm-model.md` 7).
 
-use dojo_lesson::{Aside, Block, Change, Document, Fact, Goal, Lesson, Quantifier, WorldChange};
+use dojo_lesson::{Aside, Block, Change, Document, Fact, Goal, Lesson, PromptName, Quantifier, UserKind, WorldChange};
 
 use super::{
     drill,
@@ -96,7 +96,7 @@ impl Scenario for Drill {
                 "The new crypto user doesn't have the required password on every HSM.",
                 has_password(&self.user, everywhere()),
             ),
-            ("The terminal is still waiting for you to answer a prompt.", Fact::AtPrompt("command".to_owned())),
+            ("The terminal is still waiting for you to answer a prompt.", Fact::AtPrompt(PromptName::Command)),
         ];
         let worded = |(why, fact)| Goal::Worded(Box::new(Goal::Holds(fact)), words(why));
         Goal::AllOf(parts.into_iter().map(worded).collect())
@@ -107,7 +107,7 @@ impl Drill {
     fn drawn(id: DrillId) -> Self {
         let mut prng = id.prng();
         let name = USERS[prng.roll(USERS.len())];
-        let user = User { user_type: "CU", name, password: prng.password() };
+        let user = User { user_type: UserKind::Cu, name, password: prng.password() };
         let approver = ["officer2", "officer3"][prng.roll(2)];
         // One or two of the three.
         let all = [Trouble::ApproverLeft, Trouble::OtherFile, Trouble::Expired];

@@ -11,6 +11,7 @@ use dojo_cluster::{
     hsm_text::parse_user_type,
     secret::Secret,
 };
+use dojo_lesson::CertificateProblem;
 
 use crate::{
     course::{Change, Condition, Lesson, WorldChange},
@@ -62,12 +63,12 @@ pub fn apply(change: &Change, world: &mut World) -> bool {
             let put = |(path, text): (&str, _)| world.put_file(MachineId::Instance, path, Some(text)).is_ok();
             files.into_iter().all(put)
         }
-        WorldChange::HasCertificate(which) => {
-            let name = if which == "to-install" { NEW_CUSTOMER_CA } else { assets::CUSTOMER_CA };
-            world.instance.spoil_issuing_certificate(which == "foreign", name);
+        WorldChange::HasCertificate(problem) => {
+            let name = if *problem == CertificateProblem::ToInstall { NEW_CUSTOMER_CA } else { assets::CUSTOMER_CA };
+            world.instance.spoil_issuing_certificate(*problem == CertificateProblem::Foreign, name);
             true
         }
-        WorldChange::Road(parts) => parts.iter().all(|part| account::stage(world, part)),
+        WorldChange::Road(stages) => stages.iter().all(|stage| account::complete_stage(world, *stage).is_some()),
         WorldChange::HasKey(words) => keys::stage(world, words, change.server.as_deref()),
         WorldChange::HasFile { name, text } => world.put_file(MachineId::Instance, name, Some(text.clone())).is_ok(),
         what => {

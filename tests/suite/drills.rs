@@ -290,7 +290,7 @@ fn a_drill_ends_at_a_resting_prompt_and_says_what_is_still_wrong_only_when_asked
 fn the_utility_reports_what_is_broken_on_the_client_instance() {
     let has = |drill: &Terminal, which: &str| {
         let mut changes = drill.lab.lesson().unwrap().changes.iter();
-        changes.any(|change| matches!(&change.what, WorldChange::HasCertificate(found) if found == which))
+        changes.any(|change| matches!(&change.what, WorldChange::HasCertificate(found) if found.to_string() == which))
     };
     for (which, printed) in [
         ("missing", "partition owner certificate not exist at given path"),

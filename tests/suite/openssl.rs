@@ -1,6 +1,7 @@
 //! `openssl` on the client instance: the lines of `docs/reference/host.md` 7 and 19, and keys and signatures that the
 //! real OpenSSL of this machine accepts, and makes.
 
+use dojo_lesson::PromptName;
 use std::fs;
 
 use hsm_dojo::{
@@ -234,7 +235,7 @@ fn a_front_end_can_run_the_jobs_itself() {
 fn a_passphrase_is_kept_while_its_command_runs() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
-    let hidden = Goal::Holds(Fact::AtPrompt("hidden".to_owned()));
+    let hidden = Goal::Holds(Fact::AtPrompt(PromptName::Hidden));
     assert!(hidden.is_reached(&terminal.scene(), &|_| false), "lessons know it");
     assert_eq!(terminal.prompt(), "Verifying - Enter pass phrase for a.key:");
     let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());

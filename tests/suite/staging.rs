@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use dojo_lesson::loader;
+use dojo_lesson::{CertificateProblem, loader};
 use hsm_dojo::{
     clock::LabTime,
     cloud::{Fault, Faults},
@@ -112,7 +112,7 @@ fn the_files_of_the_client_instance_change() {
         ("foreign", true, "customerCA.crt"),
         ("to-install", false, "customerRootCA.crt"),
     ] {
-        let (world, found) = changed(None, WorldChange::HasCertificate(which.to_owned()));
+        let (world, found) = changed(None, WorldChange::HasCertificate(which.parse().unwrap()));
         assert!(found && !world.has_right_certificate());
         assert_eq!(file(&world, "/opt/cloudhsm/etc/customerCA.crt").is_ok(), is_there, "{which}");
         assert!(world.has_trust_anchor(&format!("/home/ec2-user/{home}")), "{which}");
@@ -251,7 +251,7 @@ fn changes_are_read_from_toml() {
         ("user = { type = \"CU\", name = \"bob\", absent = true }", plain(bob(Condition::Absent))),
         ("user = { type = \"CU\", name = \"bob\", elsewhere = true }", plain(bob(Condition::Elsewhere))),
         ("lists = [\"10.0.2.9\"]", plain(WorldChange::Lists(vec![FIRST.to_owned()]))),
-        ("certificate = \"foreign\"", plain(WorldChange::HasCertificate("foreign".to_owned()))),
+        ("certificate = \"foreign\"", plain(WorldChange::HasCertificate(CertificateProblem::Foreign))),
         (
             "user = { type = \"CU\", name = \"bob\", key = \"bob\" }",
             plain(bob(Condition::QuorumKey("known".to_owned()))),

@@ -3,11 +3,16 @@
 //! A new one is a variant of [`Fact`] and a row of [`FACTS`]. The compiler then asks for its sentence
 //! (`loader/missing.rs`) and for when it holds (`src/course/goal/mod.rs` of the app).
 
-use std::net::Ipv4Addr;
+use std::{net::Ipv4Addr, str::FromStr};
 
 use serde::{Deserialize, Serialize};
+use strum::VariantNames;
 
-use crate::events::{invalid_choice, meant, unknown_field};
+use crate::{
+    CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, UserKind,
+    events::{meant, unknown_field},
+    parse_value,
+};
 
 /// What a lesson sees of a lab.
 pub trait Scene {
@@ -21,14 +26,14 @@ pub trait Scene {
 pub enum Fact {
     /// State of the cluster, in the words of the API.
     ClusterState(String),
-    /// The road from an empty account has come so far: a name of [`ROAD`].
-    Road(String),
+    /// Cluster setup has reached this milestone.
+    Road(Milestone),
     /// A user of this type exists.
     UserIs {
         /// Name of the user.
         name: String,
         /// Type of the user.
-        user_type: String,
+        user_type: UserKind,
         /// On which servers.
         on: Quantifier,
     },
@@ -59,11 +64,10 @@ pub enum Fact {
     },
     /// An officer is logged in, from this terminal or from anywhere else.
     OfficerLoggedIn(Quantifier),
-    /// The HSMs of the cluster hold the same `users` (names and types), with the same `ids`, or with the same
-    /// `passwords`.
+    /// The cluster's HSMs have the same users.
     ServersAgree {
         /// What they agree in.
-        what: String,
+        what: Comparison,
         /// Name of the users that are compared; `None` for all.
         name: Option<String>,
     },
@@ -116,15 +120,14 @@ pub enum Fact {
     /// The topmost program of the terminal.
     /// PowerShell is both `shell` and `powershell`.
     TopProgram(String),
-    /// The machine on which the terminal is: `laptop` or `instance`.
-    OnMachine(String),
+    /// The terminal is on this machine.
+    OnMachine(Place),
     /// The full path of the current folder of the shell.
     InFolder(String),
-    /// What the terminal waits for: `command`, `hidden`, `confirm`, `retry`, `host-key`, `rest` for the next line of a
-    /// command of the shell, or `input` for what a program such as `cat` reads.
-    AtPrompt(String),
-    /// The mode of the terminal's utility: `global`, `server` or `limited`.
-    Mode(String),
+    /// The terminal is at this kind of prompt.
+    AtPrompt(PromptName),
+    /// CMU is running in the terminal, in this mode.
+    Mode(CmuMode),
     /// Somebody is logged in on every server of the terminal's utility.
     LoggedIn,
     /// An officer is logged in on servers of the terminal's utility.
@@ -134,7 +137,7 @@ pub enum Fact {
         /// Name of the user.
         name: String,
         /// Type of the user.
-        user_type: String,
+        user_type: UserKind,
         /// On which HSMs.
         on: Quantifier,
     },
@@ -143,7 +146,7 @@ pub enum Fact {
         /// Name of the user.
         name: String,
         /// Type of the user.
-        user_type: String,
+        user_type: UserKind,
         /// On which of the utility's servers.
         on: Quantifier,
     },
@@ -160,8 +163,8 @@ pub enum Fact {
     KeyRegistered {
         /// Name of the user.
         name: String,
-        /// What the key is for: `quorum`, or `login` for a second factor.
-        purpose: String,
+        /// What the key is for.
+        purpose: KeyPurpose,
         /// Name of the file in the learner's home on the client instance that has this key; `None` for any key.
         file: Option<String>,
         /// On which servers.
@@ -229,40 +232,6 @@ impl Quantifier {
     }
 }
 
-/// What the fact `road` can ask about the cluster at hand, each with the sentence for when it is not so. A file is
-/// saved anywhere in the learner's home on the client instance. It is in place under the name that the guide gives it.
-pub const ROAD: &[(&str, &str)] = &[
-    ("cluster", "Your AWS account doesn't have a cluster."),
-    ("waiting", "No cluster operation is in progress."),
-    ("hsm-ordered", "The cluster doesn't have an HSM that's ready or being created."),
-    ("hsm-ready", "The cluster doesn't have an `ACTIVE` HSM."),
-    ("hsm-degraded", "The cluster doesn't have a `DEGRADED` HSM."),
-    ("two-zones", "The cluster doesn't have two `ACTIVE` HSMs in different Availability Zones."),
-    ("request-saved", "You haven't saved the cluster's current CSR in your home directory."),
-    ("request-in-place", "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR."),
-    ("identity-saved", "Your home directory is missing the HSM certificate or one of the two hardware certificates."),
-    ("key-saved", "There's no private key in your home directory."),
-    ("root-saved", "Your CA's root certificate isn't in your home directory."),
-    ("root-in-place", "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."),
-    ("signed", "Your home directory doesn't contain a cluster certificate that you signed."),
-    (
-        "signed-in-place",
-        "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by your current CA for the \
-         cluster's current CSR.",
-    ),
-    ("claimed", "AWS CloudHSM hasn't accepted your certificates to initialize the cluster."),
-    ("anchor-in-place", "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor."),
-    ("client-installed", "CloudHSM CLI isn't installed."),
-    ("ports-open", "The cluster's security group doesn't allow traffic from the client instance."),
-    ("availability-checked", "CloudHSM CLI is configured to allow keys that exist on only one HSM."),
-    ("key-store", "Your AWS account doesn't have a custom key store."),
-    ("key-store-connected", "Your custom key store isn't in the `CONNECTED` state."),
-    ("key-store-failed", "Your custom key store isn't in the `FAILED` state."),
-];
-
-/// The names of what a terminal may wait for.
-const PROMPTS: &[&str] = &["command", "hidden", "confirm", "retry", "rollback", "answer", "host-key", "rest", "input"];
-
 /// How authors write a fact.
 pub struct FactKind {
     /// Its name.
@@ -281,19 +250,14 @@ const fn kind(name: &'static str, fields: &'static [&'static str], read: Read) -
 /// Every fact.
 pub static FACTS: &[FactKind] = &[
     kind("cluster-state", &["is"], |given| Ok(Fact::ClusterState(given.text("is")?))),
-    kind("road", &["is"], |given| {
-        Ok(Fact::Road(given.one_of("is", &ROAD.iter().map(|(name, _)| *name).collect::<Vec<_>>())?))
-    }),
+    kind("road", &["is"], |given| Ok(Fact::Road(given.one_of("is")?))),
     kind("healthy", &[], |_| Ok(Fact::EachHealthy)),
     kind("planned", &["is", "on"], |given| Ok(Fact::Planned { fault: given.text("is")?, at: given.text("on")? })),
     kind("servers-agree", &["in", "name"], |given| {
-        Ok(Fact::ServersAgree {
-            what: given.one_of("in", &["users", "ids", "passwords"])?,
-            name: given.optional("name"),
-        })
+        Ok(Fact::ServersAgree { what: given.one_of("in")?, name: given.optional("name") })
     }),
     kind("user", &["name", "type", "on"], |given| {
-        Ok(Fact::UserIs { name: given.text("name")?, user_type: given.user_type()?, on: given.on()? })
+        Ok(Fact::UserIs { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
     }),
     kind("no-other-users", &["names"], |given| {
         Ok(Fact::NoOtherUsers(given.text("names")?.split(' ').map(str::to_owned).collect()))
@@ -309,7 +273,7 @@ pub static FACTS: &[FactKind] = &[
     kind("officers", &["least", "on"], |given| Ok(Fact::Officers { least: given.least()?, on: given.on()? })),
     kind("key-registered", &["name", "for", "file", "on"], |given| {
         Ok(Fact::KeyRegistered {
-            purpose: given.one_of("for", &["quorum", "login"])?,
+            purpose: given.one_of("for")?,
             name: given.text("name")?,
             file: given.optional("file"),
             on: given.on()?,
@@ -328,10 +292,10 @@ pub static FACTS: &[FactKind] = &[
     }),
     kind("logged-in", &[], |_| Ok(Fact::LoggedIn)),
     kind("logged-in-as", &["name", "type", "on"], |given| {
-        Ok(Fact::LoggedInAs { name: given.text("name")?, user_type: given.user_type()?, on: given.on()? })
+        Ok(Fact::LoggedInAs { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
     }),
     kind("logged-in-elsewhere", &["name", "type", "on"], |given| {
-        Ok(Fact::LoggedInElsewhere { name: given.text("name")?, user_type: given.user_type()?, on: given.on()? })
+        Ok(Fact::LoggedInElsewhere { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
     }),
     kind("officer-here", &["on"], |given| Ok(Fact::OfficerHere(given.on()?))),
     kind("officer-logged-in", &["on"], |given| Ok(Fact::OfficerLoggedIn(given.on()?))),
@@ -339,11 +303,11 @@ pub static FACTS: &[FactKind] = &[
     kind("server-number", &["on", "is"], |given| {
         Ok(Fact::ServerNumber { at: given.text("on")?, number: given.text("is")? })
     }),
-    kind("mode", &["is"], |given| Ok(Fact::Mode(given.one_of("is", &["global", "server", "limited"])?))),
+    kind("mode", &["is"], |given| Ok(Fact::Mode(given.one_of("is")?))),
     kind("restorable", &[], |_| Ok(Fact::Restorable)),
     kind("program", &["is"], |given| Ok(Fact::TopProgram(given.text("is")?))),
-    kind("prompt", &["is"], |given| Ok(Fact::AtPrompt(given.one_of("is", PROMPTS)?))),
-    kind("place", &["is"], |given| Ok(Fact::OnMachine(given.one_of("is", &["laptop", "instance"])?))),
+    kind("prompt", &["is"], |given| Ok(Fact::AtPrompt(given.one_of("is")?))),
+    kind("place", &["is"], |given| Ok(Fact::OnMachine(given.one_of("is")?))),
     kind("folder", &["is"], |given| Ok(Fact::InFolder(given.text("is")?))),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
@@ -380,6 +344,26 @@ impl Fact {
         }
     }
 
+    /// Returns the HSMs that the fact is about, if it has an `on` field.
+    pub fn on(&self) -> Option<&Quantifier> {
+        match self {
+            Self::UserIs { on, .. }
+            | Self::LockedOut { on, .. }
+            | Self::Failures { on, .. }
+            | Self::Officers { on, .. }
+            | Self::PasswordIs { on, .. }
+            | Self::LoggedInAs { on, .. }
+            | Self::LoggedInElsewhere { on, .. }
+            | Self::KeyRegistered { on, .. }
+            | Self::KeyWith { on, .. }
+            | Self::MValue { on, .. }
+            | Self::OfficerHere(on)
+            | Self::OfficerLoggedIn(on)
+            | Self::Connected(on) => Some(on),
+            _ => None,
+        }
+    }
+
     /// Returns true if it holds now.
     pub fn holds(&self, scene: &dyn Scene) -> bool {
         scene.holds(self)
@@ -405,15 +389,8 @@ impl Fields<'_> {
         self.text(key)?.parse().map_err(|_| format!("{key}: the value must be a number"))
     }
 
-    fn one_of(&self, key: &str, words: &[&str]) -> Result<String, String> {
-        match self.text(key)? {
-            word if words.contains(&word.as_str()) => Ok(word),
-            other => Err(invalid_choice(key, &other, words)),
-        }
-    }
-
-    fn user_type(&self) -> Result<String, String> {
-        self.one_of("type", &["PRECO", "CO", "PCO", "CU", "AU"])
+    fn one_of<T: FromStr + VariantNames>(&self, key: &str) -> Result<T, String> {
+        parse_value(key, &self.text(key)?)
     }
 
     fn least(&self) -> Result<u32, String> {

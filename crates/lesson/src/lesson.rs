@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Document, Goal, Inline, Scene};
+use crate::{CertificateProblem, Document, Goal, Inline, Scene, Stage};
 
 /// One lesson.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -77,9 +77,8 @@ pub enum WorldChange {
     /// The configurations of the tools on the client instance list exactly these addresses. Without any, that of
     /// CloudHSM CLI is as its package brings it.
     Lists(Vec<String>),
-    /// The issuing certificate on the client instance is `missing`, or another one (`foreign`). The right one is in the
-    /// user's home. One `to-install` is missing, and has the name there that today's pages give it.
-    HasCertificate(String),
+    /// The issuing certificate on the client instance has this problem.
+    HasCertificate(CertificateProblem),
     /// The learner's home on the client instance has this file.
     HasFile {
         /// Name of the file.
@@ -91,40 +90,13 @@ pub enum WorldChange {
     TokensExpired,
     /// Somebody else typed these lines into a shell of the client instance, one every 20 seconds.
     WasTyped(Vec<String>),
-    /// These parts of the road from an empty account are done, in this order: names of [`STAGES`].
-    Road(Vec<String>),
+    /// These stages of cluster setup are completed, in order.
+    Road(Vec<Stage>),
     /// The HSMs have a key: `NUMBERS LABEL OWNER`, followed by attributes as CloudHSM CLI writes them, `shared=NAME`
     /// and `quorum=2`. The numbers are `aes-1` to `aes-3`, `secret-1`, `rsa-1`, `ec-1` or `ec-2`. A pair also has a
     /// public key, `LABEL-public`.
     HasKey(String),
 }
-
-/// The parts of the road that a lesson can begin with.
-pub const STAGES: &[&str] = &[
-    // A cluster in two zones.
-    "cluster",
-    // Its first HSM: ready, or DEGRADED, or deleted and created again.
-    "hsm",
-    "failed-hsm",
-    "replaced-hsm",
-    // The files of the guide in the learner's home: the CSR as it is now, a CA, and its certificate for the first CSR.
-    "request",
-    "ca",
-    "signed",
-    // The service has accepted these.
-    "initialized",
-    // CloudHSM CLI, its trust anchor, and the address in its configuration.
-    "client",
-    "certificate",
-    "configured",
-    // The client instance has the security group of the cluster.
-    "ports",
-    // In an active cluster: only the first HSM is left.
-    "one-hsm",
-    // A key store of the KMS with the password `password1`, and an attempt to connect it.
-    "key-store",
-    "key-store-connected",
-];
 
 /// The state of a user on an HSM.
 #[derive(Clone, Debug, Serialize, Deserialize)]

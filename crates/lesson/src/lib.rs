@@ -7,9 +7,13 @@ mod facts;
 mod goal;
 mod lesson;
 pub mod loader;
+mod setup;
+mod values;
 
 pub use document::{Block, Document, Inline};
 pub use events::{EVENTS, EventKind, EventPattern, Stream, check_event};
-pub use facts::{FACTS, Fact, FactKind, Quantifier, ROAD, Scene};
+pub use facts::{FACTS, Fact, FactKind, Quantifier, Scene};
 pub use goal::Goal;
-pub use lesson::{Aside, Change, Condition, Lesson, Note, STAGES, Situation, Step, WorldChange};
+pub use lesson::{Aside, Change, Condition, Lesson, Note, Situation, Step, WorldChange};
+pub use setup::{CertificateProblem, Milestone, Stage};
+pub use values::{CmuMode, Comparison, KeyPurpose, Place, PromptName, UserKind, parse_value};

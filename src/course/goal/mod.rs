@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use dojo_base::event::ToolEvent;
+use dojo_base::{event::ToolEvent, program::InputKind};
 use dojo_cluster::{
     hsm::{AuditEvent, Hsm, PublicKey, Service, Token, User, UserType},
     hsm_text::user_type_word,
     secret::Secret,
 };
-use dojo_lesson::{EventPattern, Fact, Quantifier, Stream};
+use dojo_lesson::{Comparison, EventPattern, Fact, KeyPurpose, Place, PromptName, Quantifier, Stream, UserKind};
 
 use crate::host::{ClientFiles, KEY_FILE, Machine, Session, World, account, keys};
 
@@ -80,7 +80,7 @@ impl dojo_lesson::Scene for Scene<'_> {
     fn holds(&self, fact: &Fact) -> bool {
         match fact {
             Fact::ClusterState(state) => self.world.cluster.state().word() == state,
-            Fact::UserIs { name, user_type, on } => self.user(on, name, &|_, user| is_of(user, user_type)),
+            Fact::UserIs { name, user_type, on } => self.user(on, name, &|_, user| is_of(user, *user_type)),
             Fact::NoOtherUsers(names) => self.device(&Quantifier::Everywhere, &|hsm| {
                 let is_known = |user: &User| names.iter().any(|name| is_called(user, name));
                 hsm.users().iter().all(|user| user.user_type() == UserType::Au || is_known(user))
@@ -103,9 +103,9 @@ impl dojo_lesson::Scene for Scene<'_> {
             }
             Fact::ServersAgree { what, name } => {
                 let nodes = self.world.cluster.nodes();
-                nodes.windows(2).all(|pair| agree(pair[0].hsm(), pair[1].hsm(), what, name.as_deref()))
+                nodes.windows(2).all(|pair| agree(pair[0].hsm(), pair[1].hsm(), *what, name.as_deref()))
             }
-            Fact::Road(name) => account::holds(self.world, name),
+            Fact::Road(milestone) => account::has_reached(self.world, *milestone),
             // Without a cluster both would hold for lack of any HSM.
             Fact::Configured | Fact::EachHealthy if !self.world.cluster.state().is_claimed() => false,
             Fact::Configured => self.world.is_configured(),
@@ -117,7 +117,10 @@ impl dojo_lesson::Scene for Scene<'_> {
             Fact::FileWith { name: None, text, .. } => self.world.instance.files.has_text("", text),
             Fact::FileWith { name: Some(name), text, newer } => self.world.has_file(name, text, newer.as_deref()),
             Fact::KeyRegistered { name, purpose, file, on } => self.user(on, name, &|_, user| {
-                let key = if purpose == "quorum" { user.quorum_key() } else { user.two_factor() };
+                let key = match purpose {
+                    KeyPurpose::Quorum => user.quorum_key(),
+                    KeyPurpose::Login => user.two_factor(),
+                };
                 let is_in = |file: &String, key: &PublicKey| {
                     key.pem().is_some_and(|pem| self.world.has_file(file, pem.trim(), None))
                 };
@@ -160,31 +163,25 @@ impl dojo_lesson::Scene for Scene<'_> {
                 self.server_number(at).is_some_and(|found| found.to_string() == *number)
             }
             Fact::Restorable => self.terminal(Session::can_restore),
-            Fact::Mode(mode) => self.terminal(|session| session.mode(self.world) == mode),
+            Fact::Mode(mode) => self.terminal(|session| session.mode(self.world) == mode.to_string()),
             Fact::TopProgram(program) if program == "powershell" => self.terminal(|session| session.is_at_powershell()),
             Fact::TopProgram(program) => self.terminal(|session| session.program() == program),
-            Fact::OnMachine(machine) => self.terminal(|session| session.is_connected() == (machine == "instance")),
+            Fact::OnMachine(place) => self.terminal(|session| session.is_connected() == (*place == Place::Instance)),
             Fact::InFolder(folder) => {
                 self.terminal(|session| session.folder(self.world).is_some_and(|here| here == *folder))
             }
-            Fact::AtPrompt(what) if what == "input" => self.terminal(|session| session.reads_input(self.world)),
-            Fact::AtPrompt(what) if what == "hidden" => {
-                self.terminal(|session| session.prompt(self.world).is_some_and(|prompt| !prompt.echoes()))
-            }
-            Fact::AtPrompt(what) => {
-                self.terminal(|session| session.input_kind().is_some_and(|kind| <&str>::from(kind) == what))
-            }
+            Fact::AtPrompt(prompt) => self.terminal(|session| is_at(*prompt, session, self.world)),
             Fact::LoggedIn => self.login(&Quantifier::Everywhere, &|_| true),
             Fact::OfficerHere(on) => self.login(on, &|user| user.user_type().is_officer()),
             Fact::LoggedInElsewhere { name, user_type, on } => {
-                let is_meant = |user: &User| is_called(user, self.name(name)) && is_of(user, user_type);
+                let is_meant = |user: &User| is_called(user, self.name(name)) && is_of(user, *user_type);
                 let here = self.session.map(Session::client);
                 self.device(on, &|hsm| {
                     hsm.sessions().any(|(client, user)| Some(client) != here && user.is_some_and(is_meant))
                 })
             }
             Fact::LoggedInAs { name, user_type, on } => {
-                self.login(on, &|user| is_called(user, self.name(name)) && is_of(user, user_type))
+                self.login(on, &|user| is_called(user, self.name(name)) && is_of(user, *user_type))
             }
         }
     }
@@ -248,16 +245,38 @@ fn is_called(user: &User, name: &str) -> bool {
     user.name().eq_ignore_ascii_case(name)
 }
 
-fn is_of(user: &User, user_type: &str) -> bool {
-    user_type_word(user.user_type()) == user_type
+fn is_of(user: &User, kind: UserKind) -> bool {
+    let user_type = match kind {
+        UserKind::Preco => UserType::Preco,
+        UserKind::Co => UserType::Co,
+        UserKind::Pco => UserType::Pco,
+        UserKind::Cu => UserType::Cu,
+        UserKind::Au => UserType::Au,
+    };
+    user.user_type() == user_type
+}
+
+fn is_at(prompt: PromptName, session: &Session, world: &World) -> bool {
+    let kind = match prompt {
+        PromptName::Input => return session.reads_input(world),
+        PromptName::Hidden => return session.prompt(world).is_some_and(|prompt| !prompt.echoes()),
+        PromptName::Command => InputKind::Command,
+        PromptName::Confirm => InputKind::Confirm,
+        PromptName::Retry => InputKind::Retry,
+        PromptName::Rollback => InputKind::Rollback,
+        PromptName::Answer => InputKind::Answer,
+        PromptName::HostKey => InputKind::HostKey,
+        PromptName::Rest => InputKind::Rest,
+    };
+    session.input_kind() == Some(kind)
 }
 
 /// Returns true if two devices hold the same users, or the same users of one name, compared by `what`.
-fn agree(one: &Hsm, other: &Hsm, what: &str, name: Option<&str>) -> bool {
+fn agree(one: &Hsm, other: &Hsm, what: Comparison, name: Option<&str>) -> bool {
     let alike = |user: &User, twin: &User| match what {
-        "ids" => user.id() == twin.id(),
-        "passwords" => user.shares_password(twin),
-        _ => true,
+        Comparison::Ids => user.id() == twin.id(),
+        Comparison::Passwords => user.shares_password(twin),
+        Comparison::Users => true,
     };
     let same = |user: &User, twin: &User| {
         user.user_type() == twin.user_type() && is_called(user, twin.name()) && alike(user, twin)

@@ -9,7 +9,7 @@ use dojo_cluster::{
     cloud::{Cluster, Fault, Node},
     hsm::{Client, Operation, Policy, PublicKey, UserType},
 };
-use dojo_lesson::Goal;
+use dojo_lesson::{CmuMode, Goal, Place, PromptName, UserKind};
 use std::collections::{BTreeMap, BTreeSet};
 use strum::IntoEnumIterator;
 
@@ -27,7 +27,7 @@ fn facts_are_read_from_the_world() {
     let session = Session::shell(Client(1), MachineId::Laptop, world);
     let scene = Scene { world, session: Some(&session) };
     let admin = || "admin".to_owned();
-    let user = |user_type: &str, on| Fact::UserIs { name: admin(), user_type: user_type.to_owned(), on };
+    let user = |user_type: &str, on| Fact::UserIs { name: admin(), user_type: user_type.parse().unwrap(), on };
     let password = |name: &str, password: &str| Fact::PasswordIs {
         name: name.to_owned(),
         password: password.to_owned(),
@@ -40,11 +40,11 @@ fn facts_are_read_from_the_world() {
         (user("CO", Quantifier::Somewhere), false),
         (Fact::LockedOut { name: admin(), on: Quantifier::Somewhere }, false),
         (Fact::TopProgram("shell".to_owned()), true),
-        (Fact::OnMachine("laptop".to_owned()), true),
-        (Fact::OnMachine("instance".to_owned()), false),
+        (Fact::OnMachine(Place::Laptop), true),
+        (Fact::OnMachine(Place::Instance), false),
         (Fact::InFolder("/home/learner".to_owned()), true),
-        (Fact::AtPrompt("command".to_owned()), true),
-        (Fact::AtPrompt("confirm".to_owned()), false),
+        (Fact::AtPrompt(PromptName::Command), true),
+        (Fact::AtPrompt(PromptName::Confirm), false),
         (Fact::LoggedIn, false),
         (password("admin", "password"), true),
         (password("ADMIN", "password"), true),
@@ -53,8 +53,8 @@ fn facts_are_read_from_the_world() {
         (Fact::Officers { least: 1, on: Quantifier::Somewhere }, false),
         (Fact::Configured, true),
         (Fact::CertificateRight, true),
-        (Fact::Mode("global".to_owned()), false),
-        (Fact::LoggedInAs { name: admin(), user_type: "PRECO".to_owned(), on: Quantifier::Somewhere }, false),
+        (Fact::Mode(CmuMode::Global), false),
+        (Fact::LoggedInAs { name: admin(), user_type: UserKind::Preco, on: Quantifier::Somewhere }, false),
         (Fact::PasswordIsPlaceholder { name: admin() }, false),
     ] {
         assert_eq!(Goal::Holds(fact.clone()).is_reached(&scene, &|_| false), holds, "{fact:?}");
@@ -101,7 +101,7 @@ fn holds(fact: &Fact, world: &World) -> bool {
 #[test]
 fn a_quantifier_is_everywhere_somewhere_or_at_one_address() {
     let world = cluster([device("co12345", 1), device("other12", 0)]);
-    let user = |on| Fact::UserIs { name: "user_3".to_owned(), user_type: "CU".to_owned(), on };
+    let user = |on| Fact::UserIs { name: "user_3".to_owned(), user_type: UserKind::Cu, on };
     let password = |on| Fact::PasswordIs { name: "admin".to_owned(), password: "other12".to_owned(), on };
     for (on, has_user, has_password) in [
         (Quantifier::Everywhere, false, false),
@@ -167,7 +167,7 @@ fn files_registered_keys_and_m_values_are_facts() {
     assert!(!file(Some("b.key"), "", None) && !file(Some("a.key"), "public", None) && !file(None, "nowhere", None));
     assert!(file(Some("a.pub"), "", Some("a.key")) && !file(Some("a.key"), "", Some("a.pub")));
     let registered = |purpose: &str, file: Option<&str>, on| {
-        let (name, purpose) = ("Officer1".to_owned(), purpose.to_owned());
+        let (name, purpose) = ("Officer1".to_owned(), purpose.parse().unwrap());
         holds(&Fact::KeyRegistered { name, purpose, file: file.map(str::to_owned), on }, &world)
     };
     assert!(registered("quorum", None, Quantifier::Somewhere) && !registered("quorum", None, Quantifier::Everywhere));
@@ -189,7 +189,7 @@ fn a_cluster_with_one_fault_is_not_healthy() {
 #[test]
 fn servers_agree_in_users_in_ids_and_in_passwords() {
     let agree = |one, other, what: &str| {
-        holds(&Fact::ServersAgree { what: what.to_owned(), name: None }, &cluster([one, other]))
+        holds(&Fact::ServersAgree { what: what.parse().unwrap(), name: None }, &cluster([one, other]))
     };
     let same = || device("co12345", 2);
     for what in ["users", "ids", "passwords"] {
@@ -209,7 +209,7 @@ fn servers_agree_in_users_in_ids_and_in_passwords() {
 #[test]
 fn servers_agree_in_the_users_of_one_name() {
     let agree = |what: &str, name: &str| {
-        let fact = Fact::ServersAgree { what: what.to_owned(), name: Some(name.to_owned()) };
+        let fact = Fact::ServersAgree { what: what.parse().unwrap(), name: Some(name.to_owned()) };
         holds(&fact, &cluster([device("co12345", 1), device("other12", 2)]))
     };
     for (what, admins) in [("users", true), ("ids", true), ("passwords", false)] {
@@ -278,7 +278,7 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
         world.clock = due;
         session.tick(&mut world, &mut console);
     }
-    let user = |name: &str, on| Fact::LoggedInAs { name: name.to_owned(), user_type: "CO".to_owned(), on };
+    let user = |name: &str, on| Fact::LoggedInAs { name: name.to_owned(), user_type: UserKind::Co, on };
     let reaches = || {
         [
             Quantifier::Everywhere,
@@ -305,14 +305,14 @@ fn the_terminal_knows_its_mode_and_who_is_logged_in_on_which_server() {
     ] {
         session.line(line, &mut world, &mut console);
         let scene = Scene { world: &world, session: Some(&session) };
-        assert!(Fact::Mode(mode.to_owned()).holds(&scene), "{line}");
+        assert!(Fact::Mode(mode.parse().unwrap()).holds(&scene), "{line}");
         assert_eq!(Fact::LoggedIn.holds(&scene), everywhere, "{line}");
         assert_eq!(reaches().map(|on| user("Admin", on).holds(&scene)), logged_in, "{line}");
         assert_eq!(reaches().map(|on| user("alice", on).holds(&scene)), [false; 4], "{line}");
         assert_eq!(reaches().map(|on| Fact::OfficerHere(on).holds(&scene)), logged_in, "{line}");
     }
     let elsewhere = |session: &Session| {
-        let (name, user_type) = ("Admin".to_owned(), "CO".to_owned());
+        let (name, user_type) = ("Admin".to_owned(), UserKind::Co);
         Fact::LoggedInElsewhere { name, user_type, on: Quantifier::Everywhere }
             .holds(&Scene { world: &world, session: Some(session) })
     };

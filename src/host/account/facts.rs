@@ -1,4 +1,4 @@
-//! How far the road has come with the cluster at hand. `dojo_lesson::ROAD` says what each name means.
+//! Checks which [`Milestone`]s the setup of the current cluster has reached.
 
 use dojo_base::saved::{self, Value};
 use dojo_cluster::{
@@ -7,6 +7,7 @@ use dojo_cluster::{
     hsm::first_certificate,
     service::{KeyStore, Phase, Record, identity::Identity},
 };
+use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
 use crate::host::{ClientPaths, World, keys};
@@ -24,7 +25,7 @@ pub(super) fn cli_config(world: &World) -> Option<Value> {
     saved::parse(str::from_utf8(world.instance.bytes(world.instance.flavour.cli_config())?).ok()?).ok()
 }
 
-pub(crate) fn holds(world: &World, name: &str) -> bool {
+pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
     let (cluster, state) = (&world.cluster, world.cluster.state());
     let identity = record(world).and_then(Record::identity);
     let slots = record(world).map_or(&[][..], |record| &record.slots);
@@ -38,40 +39,41 @@ pub(crate) fn holds(world: &World, name: &str) -> bool {
     let is_after = |one: Option<&Entry>, other: Option<&Entry>| {
         one.zip(other).is_some_and(|(one, other)| one.modified >= other.modified)
     };
-    match name {
-        "cluster" => !matches!(state, ClusterState::Deleted | ClusterState::DeleteInProgress),
-        "waiting" => record(world).is_some_and(|record| record.pending(cluster).is_some()),
-        "hsm-ordered" => is_ready || has(|phase| matches!(phase, Phase::Creating(_))),
-        "hsm-ready" => is_ready,
-        "hsm-degraded" => has(|phase| phase == Phase::Degraded),
-        "two-zones" => cluster.nodes().windows(2).any(|pair| pair[0].availability_zone != pair[1].availability_zone),
-        "request-saved" => identity.is_some_and(|identity| is_saved(identity.request)),
-        "request-in-place" => {
+    match milestone {
+        Milestone::Cluster => !matches!(state, ClusterState::Deleted | ClusterState::DeleteInProgress),
+        Milestone::Waiting => record(world).is_some_and(|record| record.pending(cluster).is_some()),
+        Milestone::HsmOrdered => is_ready || has(|phase| matches!(phase, Phase::Creating(_))),
+        Milestone::HsmReady => is_ready,
+        Milestone::HsmDegraded => has(|phase| phase == Phase::Degraded),
+        Milestone::TwoZones => {
+            cluster.nodes().windows(2).any(|pair| pair[0].availability_zone != pair[1].availability_zone)
+        }
+        Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.request)),
+        Milestone::RequestInPlace => {
             identity.zip(usual("ClusterCsr.csr")).is_some_and(|(identity, file)| has_text(file, identity.request))
         }
-        "identity-saved" => {
+        Milestone::IdentitySaved => {
             identity.is_some_and(|it| [it.hsm, it.aws_hardware, it.manufacturer_hardware].into_iter().all(is_saved))
         }
-        "key-saved" => files(world).any(|file| has_text(file, "PRIVATE KEY-----")),
-        "root-saved" => files(world).filter_map(certificate).any(|der| is_own_root(&der)),
-        "root-in-place" => root.and_then(certificate).is_some() && is_after(root, key),
-        "signed" => is_signed(world),
-        "signed-in-place" => {
+        Milestone::KeySaved => files(world).any(|file| has_text(file, "PRIVATE KEY-----")),
+        Milestone::RootSaved => files(world).filter_map(certificate).any(|der| is_own_root(&der)),
+        Milestone::RootInPlace => root.and_then(certificate).is_some() && is_after(root, key),
+        Milestone::Signed => is_signed(world),
+        Milestone::SignedInPlace => {
             let signed = usual("CustomerHsmCertificate.crt");
             identity.zip(signed).is_some_and(|(identity, file)| is_for(file, identity)) && is_after(signed, root)
         }
-        "claimed" => state.is_claimed(),
-        "anchor-in-place" => root
+        Milestone::Claimed => state.is_claimed(),
+        Milestone::AnchorInPlace => root
             .and_then(certificate)
             .is_some_and(|der| cluster.own_trust_anchor().and_then(first_certificate) == Some(der)),
-        "client-installed" => world.instance.files.has_program("cloudhsm-cli"),
-        "ports-open" => record(world).is_some() && cluster.admits(SDK_PORT),
-        "availability-checked" => cli_config(world)
+        Milestone::ClientInstalled => world.instance.files.has_program("cloudhsm-cli"),
+        Milestone::PortsOpen => record(world).is_some() && cluster.admits(SDK_PORT),
+        Milestone::AvailabilityChecked => cli_config(world)
             .is_none_or(|file| file["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true),
-        "key-store" => store(world).is_some(),
-        "key-store-connected" => store(world).is_some_and(KeyStore::is_connected),
-        "key-store-failed" => store(world).is_some_and(KeyStore::has_failed),
-        _ => false,
+        Milestone::KeyStore => store(world).is_some(),
+        Milestone::KeyStoreConnected => store(world).is_some_and(KeyStore::is_connected),
+        Milestone::KeyStoreFailed => store(world).is_some_and(KeyStore::has_failed),
     }
 }
 

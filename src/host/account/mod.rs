@@ -14,8 +14,8 @@ use dojo_cluster::{
 
 pub use self::facts::is_signed;
 pub(crate) use self::{
-    facts::{fill, holds},
-    staging::stage,
+    facts::{fill, has_reached},
+    staging::complete_stage,
 };
 use super::World;
 

@@ -1,4 +1,4 @@
-//! Does parts of the road for a lesson that begins half way. `dojo_lesson::STAGES` says what each name means.
+//! Completes [`Stage`]s of cluster setup for a lesson that starts partway through.
 
 use dojo_base::{replay::Need, saved::Value};
 use dojo_cluster::service::{
@@ -6,71 +6,69 @@ use dojo_cluster::service::{
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
     table::OPERATIONS,
 };
+use dojo_lesson::Stage;
 use serde_json::json;
 
 use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
-pub(crate) fn stage(world: &mut World, name: &str) -> bool {
-    part(world, name).is_some()
-}
-
-fn part(world: &mut World, name: &str) -> Option<()> {
+/// Returns `None` if something that the stage builds on is missing.
+pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     let (id, group) =
         (world.cluster.id().to_owned(), world.account.as_ref()?.record_at_hand().map(|record| record.group.clone()));
-    match name {
-        "cluster" => {
+    match stage {
+        Stage::Cluster => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
             call(world, "CreateCluster", &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }))
         }
-        "hsm" => call(world, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] })),
-        "failed-hsm" => {
-            part(world, "hsm")?;
+        Stage::Hsm => call(world, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] })),
+        Stage::FailedHsm => {
+            complete_stage(world, Stage::Hsm)?;
             world.change_account(|account| account.clusters.get_mut(account.at_hand)?.fail_hsm())?
         }
-        "replaced-hsm" => {
+        Stage::ReplacedHsm => {
             let slots = &world.account.as_ref()?.record_at_hand()?.slots;
             let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
             call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
-            part(world, "hsm")
+            complete_stage(world, Stage::Hsm)
         }
-        "request" => {
+        Stage::Request => {
             let request = world.account.as_ref()?.record_at_hand()?.identity().map(|identity| identity.request);
             // Before the first HSM is ready, the command of the guide writes an empty file.
             put(world, &format!("{id}_ClusterCsr.csr"), &request.map(|text| format!("{text}\n")).unwrap_or_default())
         }
-        "ca" => put(world, "customerCA.key", identity::text("customer key")).and(put(
+        Stage::Ca => put(world, "customerCA.key", identity::text("customer key")).and(put(
             world,
             "customerCA.crt",
             identity::text("customer"),
         )),
-        "signed" => put(world, &format!("{id}_CustomerHsmCertificate.crt"), identity::text("signed")),
-        "initialized" => {
+        Stage::Signed => put(world, &format!("{id}_CustomerHsmCertificate.crt"), identity::text("signed")),
+        Stage::Initialized => {
             let (now, [signed, anchor]) = (world.clock, ["signed", "customer"].map(identity::text));
             world.change_account(|account| {
                 account.clusters.get_mut(account.at_hand).map(|cluster| cluster.claim(signed, anchor, now))
             })??;
             wait(world)
         }
-        "client" => {
+        Stage::Client => {
             install::install_today(&mut world.instance, world.clock);
             Some(())
         }
-        "certificate" => put(world, world.instance.flavour.customer_ca(), identity::text("customer")),
-        "configured" => {
+        Stage::Certificate => put(world, world.instance.flavour.customer_ca(), identity::text("customer")),
+        Stage::Configured => {
             let files = world.instance.configurations_for(&[&world.cluster.nodes().first()?.eni_ip]);
             files.into_iter().try_for_each(|(path, text)| put(world, path, &text))
         }
-        "ports" => call(
+        Stage::Ports => call(
             world,
             "ModifyInstanceAttribute",
             &json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group?] }),
         ),
-        "one-hsm" => {
+        Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
             call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
-            part(world, "configured")
+            complete_stage(world, Stage::Configured)
         }
-        "key-store" => {
+        Stage::KeyStore => {
             let request = json!({
                 "CustomKeyStoreName": "payments",
                 "CloudHsmClusterId": id,
@@ -79,11 +77,10 @@ fn part(world: &mut World, name: &str) -> Option<()> {
             });
             call(world, "CreateCustomKeyStore", &request)
         }
-        "key-store-connected" => {
+        Stage::KeyStoreConnected => {
             let store = world.account.as_ref()?.key_stores.first()?.id.clone();
             call(world, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
         }
-        _ => None,
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Each sentence is the opposite of its part, so it is true whenever the part is missing.
 
-use crate::{EventPattern, Fact, Goal, Quantifier, ROAD, Stream};
+use crate::{CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier, Stream};
 
 /// Returns a sentence for what is missing, in Markdown; `None` for a part that needs words of the author.
 pub(super) fn sentence(goal: &Goal) -> Option<String> {
@@ -31,7 +31,7 @@ fn opposite(fact: &Fact) -> Option<String> {
             Quantifier::Everywhere => format!("The `{user_type}` user `{name}` is missing from at least one HSM."),
             _ => format!("There's no `{user_type}` user named `{name}`{}.", not_on(on)),
         },
-        Fact::Road(name) => ROAD.iter().find(|(known, _)| known == name)?.1.to_owned(),
+        Fact::Road(milestone) => milestone.missing().to_owned(),
         Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
         Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", not_on(on)),
@@ -54,15 +54,17 @@ fn opposite(fact: &Fact) -> Option<String> {
         Fact::OfficerLoggedIn(on) => format!("No crypto officer is logged in{}.", not_on(on)),
         Fact::PasswordIs { name, on, .. } => format!("`{name}` doesn't have the expected password{}.", not_on(on)),
         Fact::PasswordIsPlaceholder { name } => format!("The password for `{name}` isn't enclosed in angle brackets."),
-        Fact::ServersAgree { what, name: Some(name) } => match what.as_str() {
-            "ids" => format!("`{name}` doesn't have the same user ID on every HSM."),
-            "passwords" => format!("`{name}` doesn't have the same password on every HSM."),
-            _ => format!("`{name}` is missing from some HSMs or doesn't have the same user type on all of them."),
+        Fact::ServersAgree { what, name: Some(name) } => match what {
+            Comparison::Ids => format!("`{name}` doesn't have the same user ID on every HSM."),
+            Comparison::Passwords => format!("`{name}` doesn't have the same password on every HSM."),
+            Comparison::Users => {
+                format!("`{name}` is missing from some HSMs or doesn't have the same user type on all of them.")
+            }
         },
-        Fact::ServersAgree { what, name: None } => match what.as_str() {
-            "ids" => "The HSMs don't all have the same users and user IDs.".to_owned(),
-            "passwords" => "The HSMs don't all have the same users and passwords.".to_owned(),
-            _ => "The HSMs don't all have the same users.".to_owned(),
+        Fact::ServersAgree { what, name: None } => match what {
+            Comparison::Ids => "The HSMs don't all have the same users and user IDs.".to_owned(),
+            Comparison::Passwords => "The HSMs don't all have the same users and passwords.".to_owned(),
+            Comparison::Users => "The HSMs don't all have the same users.".to_owned(),
         },
         Fact::Configured => "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned(),
         Fact::CliConfigured => {
@@ -87,7 +89,10 @@ fn opposite(fact: &Fact) -> Option<String> {
             format!("`{name}` hasn't registered the key in `{file}`.")
         }
         Fact::KeyRegistered { name, purpose, on, .. } => {
-            let purpose = if purpose == "quorum" { "quorum" } else { "two-factor" };
+            let purpose = match purpose {
+                KeyPurpose::Quorum => "quorum",
+                KeyPurpose::Login => "two-factor",
+            };
             format!("`{name}` hasn't registered a key for {purpose} authentication{}.", not_on(on))
         }
         Fact::MValue { service, value, on } => {
@@ -117,14 +122,12 @@ fn opposite(fact: &Fact) -> Option<String> {
         },
         Fact::TopProgram(program) if program == "shell" => "You aren't at a shell prompt.".to_owned(),
         Fact::TopProgram(program) => format!("{} isn't running in this terminal.", tool(program)),
-        Fact::OnMachine(machine) if machine == "laptop" => "You aren't on your local computer.".to_owned(),
-        Fact::OnMachine(_) => "You aren't on the client instance.".to_owned(),
+        Fact::OnMachine(Place::Laptop) => "You aren't on your local computer.".to_owned(),
+        Fact::OnMachine(Place::Instance) => "You aren't on the client instance.".to_owned(),
         Fact::InFolder(folder) => format!("Your current directory isn't `{folder}`."),
-        Fact::AtPrompt(prompt) if prompt == "command" => {
-            "The terminal is still waiting for you to answer a prompt.".to_owned()
-        }
+        Fact::AtPrompt(PromptName::Command) => "The terminal is still waiting for you to answer a prompt.".to_owned(),
         Fact::AtPrompt(_) => return None,
-        Fact::Mode(mode) if mode == "limited" => return None,
+        Fact::Mode(CmuMode::Limited) => return None,
         Fact::Mode(mode) => format!("CMU isn't in {mode} mode."),
         Fact::LoggedIn => "You aren't logged in on every HSM.".to_owned(),
         Fact::OfficerHere(on) => format!("You aren't logged in as a crypto officer{}.", not_on(on)),

@@ -3,10 +3,12 @@
 use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use serde::Deserialize;
+use strum::VariantNames;
 
 use crate::{
-    Condition, EventPattern, Fact, Goal, STAGES, Stream, WorldChange, check_event,
-    events::{check_value, choices, invalid_choice},
+    Condition, EventPattern, Fact, Goal, Stage, Stream, WorldChange, check_event,
+    events::{check_value, choices},
+    parse_value,
 };
 
 /// A value with its place in the file. The schema needs a type of this crate.
@@ -359,7 +361,7 @@ impl RawChange {
             fault.as_ref().map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
             user.as_ref().map(|user| user.what(keys)),
             lists.as_ref().map(|hosts| Ok(WorldChange::Lists(hosts.clone()))),
-            certificate.as_ref().map(|which| certificate_change(which)),
+            certificate.as_ref().map(|which| parse_value("certificate", which).map(WorldChange::HasCertificate)),
             file.as_ref().map(|file| file.what(keys)),
             tokens_expired.then_some(Ok(WorldChange::TokensExpired)),
             typed.as_ref().map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
@@ -380,17 +382,10 @@ impl RawChange {
 }
 
 fn road_change(parts: &[String]) -> Result<WorldChange, String> {
-    match parts.iter().find(|part| !STAGES.contains(&part.as_str())) {
-        Some(other) => Err(format!("road: each stage must be {}, not \"{other}\"", choices(STAGES))),
-        None => Ok(WorldChange::Road(parts.to_vec())),
-    }
-}
-
-fn certificate_change(which: &str) -> Result<WorldChange, String> {
-    match which {
-        "missing" | "foreign" | "to-install" => Ok(WorldChange::HasCertificate(which.to_owned())),
-        _ => Err(invalid_choice("certificate", which, &["missing", "foreign", "to-install"])),
-    }
+    let stage = |name: &String| {
+        name.parse().map_err(|_| format!("road: each stage must be {}, not \"{name}\"", choices(Stage::VARIANTS)))
+    };
+    parts.iter().map(stage).collect::<Result<_, _>>().map(WorldChange::Road)
 }
 
 fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {

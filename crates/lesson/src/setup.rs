@@ -1,0 +1,144 @@
+//! Cluster setup, which lesson files call `road`: the milestones that a goal can check, and the stages that a lesson
+//! can complete in advance.
+
+use serde::{Deserialize, Serialize};
+use strum::{Display, EnumString, VariantNames};
+
+/// A point in the setup of the current cluster.
+///
+/// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's *in place* if it
+/// also has the name that AWS's guide gives it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum Milestone {
+    /// The account has a cluster that isn't being deleted.
+    Cluster,
+    /// A change to the cluster or one of its HSMs is in progress.
+    Waiting,
+    /// An HSM is ready or being created.
+    HsmOrdered,
+    /// An HSM is `ACTIVE`.
+    HsmReady,
+    /// An HSM is `DEGRADED`.
+    HsmDegraded,
+    /// There are `ACTIVE` HSMs in two Availability Zones.
+    TwoZones,
+    /// The current CSR is saved.
+    RequestSaved,
+    /// The current CSR is in place.
+    RequestInPlace,
+    /// The HSM certificate and both hardware certificates are saved.
+    IdentitySaved,
+    /// A private key is saved.
+    KeySaved,
+    /// The learner's root certificate is saved.
+    RootSaved,
+    /// The root certificate is in place and no older than its key.
+    RootInPlace,
+    /// A cluster certificate that the learner signed is saved.
+    Signed,
+    /// That certificate is in place and no older than the root certificate.
+    SignedInPlace,
+    /// AWS CloudHSM has accepted the certificates.
+    Claimed,
+    /// The root certificate that's in place is the cluster's trust anchor.
+    AnchorInPlace,
+    /// CloudHSM CLI is installed.
+    ClientInstalled,
+    /// The cluster's security group admits the client instance.
+    PortsOpen,
+    /// CloudHSM CLI's key availability check is on.
+    AvailabilityChecked,
+    /// The account has a custom key store.
+    KeyStore,
+    /// The newest key store is `CONNECTED`.
+    KeyStoreConnected,
+    /// The newest key store is `FAILED`.
+    KeyStoreFailed,
+}
+
+impl Milestone {
+    /// Tells the learner that this milestone hasn't been reached.
+    pub const fn missing(self) -> &'static str {
+        match self {
+            Self::Cluster => "Your AWS account doesn't have a cluster.",
+            Self::Waiting => "No cluster operation is in progress.",
+            Self::HsmOrdered => "The cluster doesn't have an HSM that's ready or being created.",
+            Self::HsmReady => "The cluster doesn't have an `ACTIVE` HSM.",
+            Self::HsmDegraded => "The cluster doesn't have a `DEGRADED` HSM.",
+            Self::TwoZones => "The cluster doesn't have two `ACTIVE` HSMs in different Availability Zones.",
+            Self::RequestSaved => "You haven't saved the cluster's current CSR in your home directory.",
+            Self::RequestInPlace => "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR.",
+            Self::IdentitySaved => {
+                "Your home directory is missing the HSM certificate or one of the two hardware certificates."
+            }
+            Self::KeySaved => "There's no private key in your home directory.",
+            Self::RootSaved => "Your CA's root certificate isn't in your home directory.",
+            Self::RootInPlace => "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`.",
+            Self::Signed => "Your home directory doesn't contain a cluster certificate that you signed.",
+            Self::SignedInPlace => {
+                "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by your current CA for the \
+         cluster's current CSR."
+            }
+            Self::Claimed => "AWS CloudHSM hasn't accepted your certificates to initialize the cluster.",
+            Self::AnchorInPlace => "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor.",
+            Self::ClientInstalled => "CloudHSM CLI isn't installed.",
+            Self::PortsOpen => "The cluster's security group doesn't allow traffic from the client instance.",
+            Self::AvailabilityChecked => "CloudHSM CLI is configured to allow keys that exist on only one HSM.",
+            Self::KeyStore => "Your AWS account doesn't have a custom key store.",
+            Self::KeyStoreConnected => "Your custom key store isn't in the `CONNECTED` state.",
+            Self::KeyStoreFailed => "Your custom key store isn't in the `FAILED` state.",
+        }
+    }
+}
+
+/// A part of cluster setup that the simulator does for the learner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum Stage {
+    /// Creates a cluster in two Availability Zones.
+    Cluster,
+    /// Creates its first HSM.
+    Hsm,
+    /// Creates an HSM that ends up `DEGRADED`.
+    FailedHsm,
+    /// Deletes the first HSM and creates another.
+    ReplacedHsm,
+    /// Saves the current CSR in the learner's home directory.
+    Request,
+    /// Saves a CA's key and root certificate there.
+    Ca,
+    /// Saves that CA's certificate for the first CSR there.
+    Signed,
+    /// Initializes the cluster with those certificates.
+    Initialized,
+    /// Installs CloudHSM CLI.
+    Client,
+    /// Installs the trust anchor on the client instance.
+    Certificate,
+    /// Configures the tools with the first HSM's IP address.
+    Configured,
+    /// Attaches the cluster's security group to the client instance.
+    Ports,
+    /// Deletes the second HSM of an active cluster.
+    OneHsm,
+    /// Creates a custom key store with the password `password1`.
+    KeyStore,
+    /// Tries to connect that key store.
+    KeyStoreConnected,
+}
+
+/// What's wrong with the issuing certificate on the client instance. The right one is always in the home directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
+pub enum CertificateProblem {
+    /// It isn't installed.
+    Missing,
+    /// It belongs to another CA.
+    Foreign,
+    /// It isn't installed, and the copy in the home directory has the name that AWS's current guide uses.
+    ToInstall,
+}
