@@ -4,13 +4,12 @@
 use dojo_cluster::{
     cloud::Fault,
     hsm::{Opcode, Service, is_user_name},
-    hsm_text::parse_user_type,
 };
 
 use crate::{
-    course::{Change, Condition, Fact, Goal, Quantifier, Stream, WorldChange},
+    course::{Change, Fact, Goal, Quantifier, Stream, WorldChange},
     host::{World, keys},
-    lab::staging,
+    lab::staging::{self, StagingError},
 };
 
 /// Checks that a world has an HSM. One with an account may get others.
@@ -23,12 +22,7 @@ fn address(address: &str, world: &World) -> Result<(), String> {
 }
 
 fn fault(words: &str) -> Result<(), String> {
-    Fault::find_all(words).map(drop).ok_or_else(|| {
-        format!(
-            "\"{words}\" isn't a valid fault (use \"slow\", \"unreachable\", \"healthy\", or a planned fault that \
-             starts with \"fails\" or \"drops\")"
-        )
-    })
+    Fault::find_all(words).map(drop).ok_or_else(|| StagingError::InvalidFault(words.to_owned()).to_string())
 }
 
 fn program(name: &str) -> Result<(), String> {
@@ -83,33 +77,10 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
 /// Why it cannot be made.
 pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
     change.server.iter().try_for_each(|server| address(server, world))?;
-    let why = match &change.what {
-        WorldChange::HasFault(words) => {
-            fault(words).map(|()| "this scenario has no HSM to apply the fault to".to_owned())?
-        }
-        WorldChange::HasUser { user_type, .. } if parse_user_type(user_type).is_none() => {
-            format!("type: the value must be \"CO\" or \"CU\", not \"{user_type}\"")
-        }
-        WorldChange::HasUser { name, .. } if !is_user_name(name) => {
-            return Err(format!("\"{name}\" isn't a valid username"));
-        }
-        WorldChange::HasUser { with: Condition::Password(_), .. } => {
-            "this scenario has no HSM to create the user on".to_owned()
-        }
-        WorldChange::HasUser { user_type, name, .. } => {
-            format!(
-                "the {user_type} user \"{name}\" doesn't exist; create the user with an earlier change that sets a \
-                 password"
-            )
-        }
-        WorldChange::HasKey(words) => {
-            format!(
-                "key: couldn't create a key from \"{words}\"; check that the value has the form \"MATERIAL LABEL OWNER \
-                 NAME=VALUE\" and that the owner exists"
-            )
-        }
-        WorldChange::Road(_) => "road: this scenario can't complete these setup stages in the order listed".to_owned(),
-        _ => "this change can't be applied to this scenario".to_owned(),
-    };
-    if staging::apply(change, world) { Ok(()) } else { Err(why) }
+    if let WorldChange::HasUser { name, .. } = &change.what
+        && !is_user_name(name)
+    {
+        return Err(format!("\"{name}\" isn't a valid username"));
+    }
+    staging::apply(change, world).map_err(|error| error.to_string())
 }

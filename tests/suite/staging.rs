@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use dojo_lesson::{CertificateProblem, loader};
+use dojo_lesson::{CertificateProblem, Stage, loader};
 use hsm_dojo::{
     clock::LabTime,
     cloud::{Fault, Faults},
     course::{self, Change, Condition, Exercise, WorldChange},
     host::{ClientFiles, Flavour, Preset, World},
     hsm::{Client, HsmError, Opcode, User, UserType},
-    lab::{Input, Lab, Start, staging},
+    lab::{Input, Lab, Start, staging, staging::StagingError},
     secret::Secret,
 };
 
@@ -26,7 +26,7 @@ fn world() -> World {
 }
 
 fn apply(server: Option<&str>, what: WorldChange, world: &mut World) -> bool {
-    staging::apply(&Change { after: None, until: None, server: server.map(str::to_owned), what }, world)
+    staging::apply(&Change { after: None, until: None, server: server.map(str::to_owned), what }, world).is_ok()
 }
 
 /// Returns the preset with one change, and whether the change was possible.
@@ -143,20 +143,29 @@ fn a_user_logged_in_elsewhere_is_recorded_and_busy() {
 }
 
 #[test]
-fn a_change_of_something_missing_returns_false() {
+fn a_change_that_is_not_possible_names_its_cause() {
     let broken = "{\"fails\":{\"times\":1,\"error\":\"no-such-error\"}}";
     let unknown =
         WorldChange::HasUser { user_type: "XX".to_owned(), name: "bob".to_owned(), with: password("bobs-own") };
-    for (server, what) in [
-        (Some("10.0.9.9"), WorldChange::HasFault("slow".to_owned())),
-        (None, WorldChange::HasFault("\"broken\"".to_owned())),
-        (None, WorldChange::HasFault(broken.to_owned())),
-        (None, bob(Condition::Absent)),
-        (None, bob(Condition::FailedLogins(1))),
-        (None, bob(Condition::Elsewhere)),
-        (None, unknown),
+    let no_bob = || StagingError::NoSuchUser(UserType::Cu, "bob".to_owned());
+    let key = |words: &str| WorldChange::HasKey(words.to_owned());
+    let app_user =
+        WorldChange::HasUser { user_type: "AU".to_owned(), name: "app_user".to_owned(), with: Condition::Elsewhere };
+    for (server, what, error) in [
+        (Some("10.0.9.9"), WorldChange::HasFault("slow".to_owned()), StagingError::NoHsmAt("10.0.9.9".to_owned())),
+        (None, WorldChange::HasFault("\"broken\"".to_owned()), StagingError::InvalidFault("\"broken\"".to_owned())),
+        (None, WorldChange::HasFault(broken.to_owned()), StagingError::InvalidFault(broken.to_owned())),
+        (None, bob(Condition::Absent), no_bob()),
+        (None, bob(Condition::FailedLogins(1)), no_bob()),
+        (None, bob(Condition::Elsewhere), no_bob()),
+        (None, app_user, StagingError::LoginRejected("app_user".to_owned())),
+        (None, unknown, StagingError::InvalidUserType("XX".to_owned())),
+        (None, key("aes-9 k bob"), StagingError::InvalidKey("aes-9 k bob".to_owned())),
+        (None, key("aes-1 k bob"), StagingError::KeyRejected("aes-1 k bob".to_owned())),
+        (None, WorldChange::Road(vec![Stage::Hsm]), StagingError::Stage(Stage::Hsm)),
     ] {
-        assert!(!changed(server, what.clone()).1, "{server:?} {what:?}");
+        let change = Change { after: None, until: None, server: server.map(str::to_owned), what };
+        assert_eq!(staging::apply(&change, &mut world()), Err(error), "{change:?}");
     }
 }
 
@@ -165,7 +174,7 @@ fn every_change_of_the_lessons_names_existing_things() {
     for lesson in course::lessons() {
         let mut world = Preset::find(&lesson.world).unwrap().world(Flavour::Linux, 1);
         for change in lesson.changes.iter() {
-            assert!(staging::apply(change, &mut world), "{}: {change:?}", lesson.id);
+            assert_eq!(staging::apply(change, &mut world), Ok(()), "{}: {change:?}", lesson.id);
         }
     }
 }

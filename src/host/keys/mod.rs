@@ -11,8 +11,8 @@ use dojo_cluster::{
 };
 
 pub(super) use self::presets::furnish;
+pub(crate) use self::staging::described;
 pub use self::staging::numbers;
-pub(crate) use self::staging::stage;
 
 /// Returns true if a device has a key that fits all words: `NAME=VALUE` for an attribute as CloudHSM CLI names it, or
 /// for `owner`, `shared` (one of the users) and `quorum` (to sign). `count=2` asks for two such keys.

@@ -6,7 +6,7 @@ use dojo_base::clock::Era;
 use dojo_cluster::{assets::CUSTOMER_CA, hsm::DeviceKind, service::Account};
 use dojo_machine::files::Contents;
 
-use super::stage;
+use super::described;
 use crate::host::{
     ClientPaths, Preset, Software, World,
     client::{config, install},
@@ -26,9 +26,20 @@ const KEYS: [&str; 7] = [
 /// Completes the world of a preset.
 pub(in crate::host) fn furnish(world: &mut World, preset: Preset) {
     match preset {
-        Preset::Keys => KEYS.iter().for_each(|words| _ = stage(world, words, None)),
+        Preset::Keys => add_keys(world),
         Preset::ActiveCluster => bring_to_today(world),
         _ => {}
+    }
+}
+
+fn add_keys(world: &mut World) {
+    let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect();
+    for words in KEYS {
+        for key in described(words, world).expect("the preset's keys are valid") {
+            for address in &addresses {
+                world.cluster.change_device(address, |hsm| hsm.put_key(&key));
+            }
+        }
     }
 }
 

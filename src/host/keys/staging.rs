@@ -16,17 +16,11 @@ pub fn numbers(name: &str) -> Option<Material> {
     saved::read_tree(saved::parse(include_str!("numbers.json")).ok()?.get(name)?).ok()
 }
 
-/// Gives all HSMs, or the one at an address, the key that `dojo_lesson::WorldChange::HasKey` describes. Returns false
-/// where that is not possible.
-pub(crate) fn stage(world: &mut World, words: &str, address: Option<&str>) -> bool {
-    let Some(mut keys) = read(words, world) else { return false };
+/// Builds the key or key pair that a `WorldChange::HasKey` describes, with the cluster's next free handles.
+pub(crate) fn described(words: &str, world: &World) -> Option<Vec<Rc<Key>>> {
+    let mut keys = read(words, world)?;
     number_keys(&mut keys, &world.cluster);
-    let nodes = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
-    let addresses: Vec<_> = nodes.filter(|ip| address.is_none_or(|address| address == ip)).collect();
-    let put = |key: Rc<Key>| {
-        addresses.iter().all(|ip| world.cluster.change_device(ip, |hsm| hsm.put_key(&key)) == Some(true))
-    };
-    !addresses.is_empty() && keys.into_iter().map(Rc::new).all(put)
+    Some(keys.into_iter().map(Rc::new).collect())
 }
 
 fn read(words: &str, world: &World) -> Option<Vec<Key>> {
