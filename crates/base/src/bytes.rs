@@ -18,6 +18,12 @@ enum SavedBytes<'a> {
     Hex(String),
 }
 
+impl AsRef<[u8]> for Bytes {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
 impl Serialize for Bytes {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let saved = match std::str::from_utf8(&self.0) {

@@ -69,14 +69,34 @@ impl<E> From<Need> for Stop<E> {
     }
 }
 
-/// An answer as a program records it. Each program has a type of its own, because that is its saved form.
-pub trait Recorded {
-    /// Returns the line that it is.
-    fn line(&self) -> Option<&str>;
-    /// Returns the result of a file request that it is: the bytes, or `None` for a failure.
-    fn file(&self) -> Option<Option<&[u8]>>;
-    /// Returns the output of a job that it is.
-    fn job(&self) -> Option<&JobOutput>;
+/// Something that a command has waited for, in the form that's saved.
+///
+/// `T` lists whatever else a program records, and `B` determines how the bytes of a file are saved.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Given<T = NothingElse, B = Bytes> {
+    /// A line of input.
+    Line(String),
+    /// The contents of a file that was read, no bytes for a file that was written, or `None` if the request failed.
+    File(Option<B>),
+    /// The digest of a file, or `None` if the file couldn't be read.
+    Digest(Option<Bytes>),
+    /// The result of a job.
+    Job(JobOutput),
+    /// A program-specific value.
+    #[serde(untagged)]
+    Other(T),
+}
+
+/// The `T` of a [`Given`] for a program that records only the common answers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NothingElse {}
+
+impl<T, B: AsRef<[u8]>> Given<T, B> {
+    /// Returns the result of a file request: the bytes, or `Some(None)` if it failed.
+    pub fn file(&self) -> Option<Option<&[u8]>> {
+        if let Self::File(file) = self { Some(file.as_ref().map(B::as_ref)) } else { None }
+    }
 }
 
 /// Hands a command its answers so far, in their order.
@@ -113,27 +133,28 @@ impl<'a, A> Replay<'a, A> {
     }
 }
 
-impl<'a, A: Recorded> Replay<'a, A> {
+impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
     /// Asks for a line.
     pub fn line(&mut self, prompt: &str) -> Result<&'a str, Need> {
-        self.take(A::line).ok_or_else(|| Need::Line(prompt.to_owned()))
+        let line = self.take(|given| if let Given::Line(line) = given { Some(line.as_str()) } else { None });
+        line.ok_or_else(|| Need::Line(prompt.to_owned()))
     }
 
     /// Reads a file; `None` where that fails.
     pub fn read(&mut self, path: &str) -> Result<Option<&'a [u8]>, Need> {
-        self.take(A::file).ok_or_else(|| Need::Read(path.to_owned()))
+        self.take(Given::file).ok_or_else(|| Need::Read(path.to_owned()))
     }
 
     /// Writes a file; false where that fails.
     pub fn write(&mut self, path: &str, bytes: Vec<u8>) -> Result<bool, Need> {
-        self.take(A::file)
+        self.take(Given::file)
             .map(|file| file.is_some())
             .ok_or_else(|| Need::Write { path: path.to_owned(), bytes: Bytes(bytes) })
     }
 
     /// Has a job run.
     pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
-        self.take(A::job).ok_or(Need::Job(job))
+        self.take(|given| if let Given::Job(output) = given { Some(output) } else { None }).ok_or(Need::Job(job))
     }
 }
 
@@ -141,23 +162,12 @@ impl<'a, A: Recorded> Replay<'a, A> {
 mod tests {
     use super::*;
 
-    enum Given {
-        Line(&'static str),
-        File(Option<&'static [u8]>),
+    fn line(text: &str) -> Given {
+        Given::Line(text.to_owned())
     }
 
-    impl Recorded for Given {
-        fn line(&self) -> Option<&str> {
-            if let Self::Line(line) = self { Some(line) } else { None }
-        }
-
-        fn file(&self) -> Option<Option<&[u8]>> {
-            if let Self::File(file) = self { Some(*file) } else { None }
-        }
-
-        fn job(&self) -> Option<&JobOutput> {
-            None
-        }
+    fn file(bytes: &[u8]) -> Given {
+        Given::File(Some(Bytes(bytes.to_vec())))
     }
 
     fn copy(answers: &[Given]) -> Result<bool, Stop<&'static str>> {
@@ -169,7 +179,7 @@ mod tests {
 
     #[test]
     fn a_command_gets_further_with_each_answer() {
-        let answers = [Given::Line("a"), Given::File(Some(b"text")), Given::File(None)];
+        let answers = [line("a"), file(b"text"), Given::File(None)];
         let write = Need::Write { path: "copy".into(), bytes: Bytes(b"text".to_vec()) };
         for (count, need) in [Need::Line("From:".into()), Need::Read("a".into()), write].into_iter().enumerate() {
             assert_eq!(copy(&answers[..count]), Err(Stop::Waits(need)));
@@ -179,6 +189,6 @@ mod tests {
 
     #[test]
     fn an_answer_that_nobody_has_asked_for_is_passed_over() {
-        assert_eq!(copy(&[Given::File(Some(b"")), Given::Line("a"), Given::File(None)]), Err(Stop::Ended("no file")));
+        assert_eq!(copy(&[file(b""), line("a"), Given::File(None)]), Err(Stop::Ended("no file")));
     }
 }

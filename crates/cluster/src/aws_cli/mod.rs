@@ -24,9 +24,8 @@ use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
     console::Console,
-    crypto::JobOutput,
     program::{Event, Waiting},
-    replay::{self, Need, Recorded},
+    replay::{self, Given, Need},
 };
 pub use failure::Version;
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
@@ -90,29 +89,6 @@ pub struct AwsCli {
     arguments: Vec<String>,
     given: Vec<Given>,
     wants: Option<Need>,
-}
-
-/// Something for which the program has waited.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Given {
-    Line(String),
-    File(Option<Bytes>),
-    Job(JobOutput),
-}
-
-impl Recorded for Given {
-    fn line(&self) -> Option<&str> {
-        if let Self::Line(line) = self { Some(line) } else { None }
-    }
-
-    fn file(&self) -> Option<Option<&[u8]>> {
-        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &bytes.0[..])) } else { None }
-    }
-
-    fn job(&self) -> Option<&JobOutput> {
-        if let Self::Job(output) = self { Some(output) } else { None }
-    }
 }
 
 type Replay<'a> = replay::Replay<'a, Given>;

@@ -10,7 +10,7 @@ use dojo_base::{
         keys::{Algorithm, Answer, Material, Reading, Task},
     },
     event::{EventKey, HsmChange, ToolEvent},
-    replay::{Need, Recorded, Replay},
+    replay::{Given, Need, Replay},
 };
 
 use super::{Connections, EventOrigin, Network};
@@ -72,7 +72,7 @@ impl KeyOrder {
     ///
     /// # Errors
     /// The job that is waited for.
-    pub fn make<A: Recorded>(self, seed: [u8; 32], replay: &mut Replay<A>) -> Result<Option<Material>, Need> {
+    pub fn make<T>(self, seed: [u8; 32], replay: &mut Replay<Given<T>>) -> Result<Option<Material>, Need> {
         let task = match self.algorithm {
             Algorithm::Rsa => {
                 let search = Search { exponent: Some(self.exponent), ..Search::new(self.size as u32, seed) };

@@ -2,8 +2,8 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::{JobOutput, keys::Hash},
-    replay::{self, Need, Recorded},
+    crypto::keys::Hash,
+    replay::{self, Need},
 };
 use serde::{Deserialize, Serialize};
 
@@ -15,36 +15,15 @@ use crate::{
 
 pub(super) type Replay<'a> = replay::Replay<'a, Given>;
 
-/// What a command was given.
+pub(super) type Given = replay::Given<Remembered>;
+
+/// The result of something that a command must not do twice.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Given {
-    /// A line.
-    Line(String),
-    /// A file: its bytes, none for a file that was written, and `None` where that failed.
-    File(Option<Bytes>),
-    /// The digest of a file, or `None` if the file couldn't be read.
-    Digest(Option<Bytes>),
-    /// What a job has given.
-    Job(JobOutput),
-    /// What the command has kept: bytes of each server, by its index.
+pub(super) enum Remembered {
+    /// The bytes that each server returned, by server index.
     Kept(Vec<(usize, Bytes)>),
-    /// A text that the command has kept.
     Noted(String),
-}
-
-impl Recorded for Given {
-    fn line(&self) -> Option<&str> {
-        if let Self::Line(line) = self { Some(line) } else { None }
-    }
-
-    fn file(&self) -> Option<Option<&[u8]>> {
-        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
-    }
-
-    fn job(&self) -> Option<&JobOutput> {
-        if let Self::Job(output) = self { Some(output) } else { None }
-    }
 }
 
 /// Why a command does not go on.
@@ -92,21 +71,26 @@ pub(super) fn keep(
     replay: &mut Replay,
     ask: impl FnOnce() -> Result<Vec<(usize, Vec<u8>)>, HsmError>,
 ) -> Result<Vec<(usize, Vec<u8>)>, Stop> {
-    if let Some(kept) = replay.take(|given| if let Given::Kept(kept) = given { Some(kept) } else { None }) {
+    if let Some(kept) =
+        replay.take(|given| if let Given::Other(Remembered::Kept(kept)) = given { Some(kept) } else { None })
+    {
         return Ok(kept.iter().map(|(server, bytes)| (*server, bytes.0.clone())).collect());
     }
     let made = ask()?;
-    replay.keep(Given::Kept(made.iter().map(|(server, bytes)| (*server, Bytes(bytes.clone()))).collect()));
+    let kept = made.iter().map(|(server, bytes)| (*server, Bytes(bytes.clone()))).collect();
+    replay.keep(Given::Other(Remembered::Kept(kept)));
     Ok(made)
 }
 
 /// Does something once, and keeps the text that it gives.
 pub(super) fn once(replay: &mut Replay, act: impl FnOnce() -> Result<String, Refusal>) -> Result<String, Stop> {
-    if let Some(kept) = replay.take(|given| if let Given::Noted(kept) = given { Some(kept) } else { None }) {
+    if let Some(kept) =
+        replay.take(|given| if let Given::Other(Remembered::Noted(kept)) = given { Some(kept) } else { None })
+    {
         return Ok(kept.clone());
     }
     let made = act()?;
-    replay.keep(Given::Noted(made.clone()));
+    replay.keep(Given::Other(Remembered::Noted(made.clone())));
     Ok(made)
 }
 

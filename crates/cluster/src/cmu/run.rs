@@ -12,7 +12,10 @@ use super::{
     Cmu, Context, Request, State, commands,
     line::{self, Parsed},
     table::{Availability, FailurePrompt, Run, Servers},
-    task::{Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Stage, Stop, Target, Task, WaitsFor},
+    task::{
+        Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Remembered, Stage, Stop, Target, Task,
+        WaitsFor,
+    },
     wording,
 };
 use crate::{client::Server, hsm::Operation, inferred, secret::Secret};
@@ -165,7 +168,7 @@ impl Cmu {
             WaitsFor::Line { hidden: true, .. } => {
                 // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
                 context.console.print("\n");
-                self.proceed(task.with(Given::Secret(Secret::new(context.salt, line))), context)
+                self.proceed(task.with(Given::Other(Remembered::Secret(Secret::new(context.salt, line)))), context)
             }
             WaitsFor::Line { hidden: false, .. } => {
                 let answer = if line.trim().is_empty() { "blank" } else { "given" };
@@ -298,7 +301,7 @@ fn enter_password(task: &mut Task, context: &mut Context) -> Next {
         return commands::stop(request, &refusal, context);
     }
     task.request.secret = match entries.last() {
-        Some(Given::Secret(secret)) => Some(secret.clone()),
+        Some(Given::Other(Remembered::Secret(secret))) => Some(secret.clone()),
         _ => None,
     };
     Next::Done

@@ -10,7 +10,7 @@ use super::{
     Cmu, Request, State,
     commands::{certificates::GET_CERT, encryption::ENABLE_E2E},
     table::{FailurePrompt, Run},
-    task::{Bytes, Collected, Given, Item, Stage, Task, WaitsFor},
+    task::{Bytes, Collected, Given, Item, Remembered, Stage, Task, WaitsFor},
 };
 use crate::{
     client::Connections,
@@ -131,7 +131,7 @@ impl TryFrom<SavedForm> for Cmu {
             SavedState::Running { task, waits_for } => running(task, waits_for)?,
             SavedState::Hidden { request, entries } => {
                 let prompt = request.command.hidden_prompts.get(entries.len()).ok_or(IMPOSSIBLE)?;
-                let answers = entries.into_iter().map(Given::Secret).collect();
+                let answers = entries.into_iter().map(Remembered::Secret).map(Given::Other).collect();
                 let waits_for = WaitsFor::Line { prompt: (*prompt).to_owned(), hidden: true };
                 running(Task { answers, ..Task::new(request) }, waits_for)?
             }
@@ -206,10 +206,10 @@ mod tests {
     fn task(command: &'static CmuCommand, stage: Stage) -> Task {
         let answers = vec![
             Given::Line("x".into()),
-            Given::Secret(Secret::new(&Salt::from_seed(1), "secret12")),
+            Given::Other(Remembered::Secret(Secret::new(&Salt::from_seed(1), "secret12"))),
             Given::File(None),
             Given::File(Some(Bytes(vec![0xff, 0]))),
-            Given::Kept(Bytes(b"reply".to_vec())),
+            Given::Other(Remembered::Kept(Bytes(b"reply".to_vec()))),
         ];
         let item = Item::Bytes(Bytes(b"text".to_vec()));
         let collected = vec![Collected { server: 1, item }];

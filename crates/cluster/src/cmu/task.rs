@@ -18,10 +18,9 @@ use std::fmt;
 
 use dojo_base::{
     clock::LabTime,
-    crypto,
     crypto::Job,
     program::InputKind,
-    replay::{self, Need, Recorded, Replay},
+    replay::{self, Need, Replay},
 };
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,
@@ -107,34 +106,16 @@ impl From<Need> for WaitsFor {
     }
 }
 
-/// What a command was given.
+pub(super) type Given = replay::Given<Remembered, Bytes>;
+
+/// What CMU records in addition to the usual answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(super) enum Given {
-    /// A line.
-    Line(String),
-    /// A line that was hidden.
+pub(super) enum Remembered {
+    /// A line that was entered at a hidden prompt.
     Secret(Secret),
-    /// A file: its bytes, none for a file that was written, and `None` where that failed.
-    File(Option<Bytes>),
-    /// What a job has given.
-    Job(crypto::JobOutput),
-    /// What the command has kept itself, such as the reply of a device.
+    /// The result of something that must not be done twice, such as an HSM's reply.
     Kept(Bytes),
-}
-
-impl Recorded for Given {
-    fn line(&self) -> Option<&str> {
-        if let Self::Line(line) = self { Some(line) } else { None }
-    }
-
-    fn file(&self) -> Option<Option<&[u8]>> {
-        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
-    }
-
-    fn job(&self) -> Option<&crypto::JobOutput> {
-        if let Self::Job(output) = self { Some(output) } else { None }
-    }
 }
 
 /// Why a command does not go on.
@@ -155,6 +136,12 @@ impl From<HsmError> for Stop {
 /// Bytes, such as those of a file. They are saved as a text where they are one, or else as a list of numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Bytes(pub Vec<u8>);
+
+impl AsRef<[u8]> for Bytes {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
 
 impl Serialize for Bytes {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

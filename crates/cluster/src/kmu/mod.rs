@@ -14,10 +14,9 @@ use dojo_base::{
     bytes::Bytes,
     clock::LabTime,
     console::{Console, Prompt},
-    crypto::JobOutput,
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
-    replay::{self, Need, Recorded},
+    replay::{self, Given, Need},
 };
 use serde::{Deserialize, Serialize};
 use table::{Parsed, Request};
@@ -91,30 +90,6 @@ enum State {
     Working { request: Request, due: LabTime },
     /// In the middle of a command that needs more: with what it was given so far.
     Replaying { request: Request, given: Vec<Given>, wants: Need },
-}
-
-/// What a command was given.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Given {
-    Line(String),
-    /// The bytes of a file, none for a file that was written, and `None` where that failed.
-    File(Option<Bytes>),
-    Job(JobOutput),
-}
-
-impl Recorded for Given {
-    fn line(&self) -> Option<&str> {
-        if let Self::Line(line) = self { Some(line) } else { None }
-    }
-
-    fn file(&self) -> Option<Option<&[u8]>> {
-        if let Self::File(file) = self { Some(file.as_ref().map(|bytes| &*bytes.0)) } else { None }
-    }
-
-    fn job(&self) -> Option<&JobOutput> {
-        if let Self::Job(output) = self { Some(output) } else { None }
-    }
 }
 
 type Replay<'a> = replay::Replay<'a, Given>;

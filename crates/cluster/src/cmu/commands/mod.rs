@@ -153,7 +153,7 @@ mod tests {
         cloud::{Cluster, Fault, Node},
         cmu::{
             table::{FailurePrompt, Run, Servers},
-            task::{Bytes, Collected, Given, Item, Target, WaitsFor},
+            task::{Bytes, Collected, Given, Item, Remembered, Target, WaitsFor},
             wording,
         },
         hsm::{Client, Hsm, HsmError, Policy, UserType},
@@ -194,10 +194,12 @@ mod tests {
     fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
         if task.replay().is_caught_up() {
             let id = target.read(COLLECT.name, context)?.id().into();
-            task.answers.push(Given::Kept(Bytes(id)));
+            task.answers.push(Given::Other(Remembered::Kept(Bytes(id))));
         }
         let mut replay = task.replay();
-        let id = replay.take(|given| if let Given::Kept(id) = given { Some(id.clone()) } else { None }).unwrap();
+        let id = replay
+            .take(|given| if let Given::Other(Remembered::Kept(id)) = given { Some(id.clone()) } else { None })
+            .unwrap();
         if replay.line(&format!("Take {}?", String::from_utf8_lossy(&id.0)))? != "yes" {
             return Ok(stop(&task.request, &Refusal { id: "stopped", reason: "stopped".into() }, context));
         }

@@ -16,7 +16,7 @@ use super::{read_file, write_file};
 use crate::{
     cmu::{
         Cmu, Context,
-        task::{Bytes, Collected, Given, Item, Next, Stop, Target, Task},
+        task::{Bytes, Collected, Given, Item, Next, Remembered, Stop, Target, Task},
         wording,
     },
     hsm::{Operation, Proof, Reply},
@@ -53,7 +53,7 @@ pub fn exchange_file(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> R
     // The servers are asked once. In a later call the file is written already.
     if task.replay().is_caught_up() {
         text = challenge(cmu, task, context);
-        task.answers.push(Given::Kept(Bytes(Vec::new())));
+        task.answers.push(Given::Other(Remembered::Kept(Bytes(Vec::new()))));
     }
     let mut replay = task.replay();
     write_file(&mut replay, &path, text.into_bytes())?;
