@@ -13,8 +13,8 @@ const LAB_BEGINS_UNIX_SECONDS: u64 = 1_683_900_131;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LabTime(u64);
 
-/// The time in which a lab plays. It decides the versions of all programs, and which HSMs can be created.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// When a lab takes place. [`Era::versions`] lists what depends on it. Later eras compare as greater.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Era {
     /// May 2023: Amazon Linux 2, `hsm1.medium`, and both generations of the client.
     #[default]

@@ -12,6 +12,7 @@ pub mod program;
 pub mod replay;
 pub mod saved;
 pub mod text;
+pub mod versions;
 
 /// The name by which notices speak of the simulator.
 pub const SIMULATOR: &str = "HSM Dojo";

@@ -33,7 +33,7 @@ pub(super) fn root(file: &str) -> Option<&'static str> {
 }
 
 impl World {
-    /// Returns the time in which it plays.
+    /// Returns the era that determines software versions.
     pub fn era(&self) -> Era {
         self.instance.era
     }

@@ -1,7 +1,10 @@
 //! The packages of the client, and the machines of a lab with the client installed (`docs/reference/host.md` 3.1, 8 and
 //! 14, `docs/reference/cloudhsm-cli.md` 2.1).
 
-use dojo_base::clock::{Era, LabTime};
+use dojo_base::{
+    clock::{Era, LabTime},
+    versions::ClientSdk,
+};
 use dojo_cluster::assets;
 use dojo_machine::{
     Flavour, Machine, MachineId, Package, archive,
@@ -96,10 +99,10 @@ fn set_up_on_windows(machine: &mut Machine, at: LabTime) {
 /// certificates that the guide has people download.
 pub fn new_instance(flavour: Flavour, era: Era, software: Software) -> Machine {
     let mut machine = Machine::new(MachineId::Instance, flavour).of_era(era);
-    match era {
+    match era.versions().client_sdk {
         _ if software == Software::None => {}
-        Era::Y2026 => install_today(&mut machine, LabTime::default()),
-        Era::Y2023 => {
+        ClientSdk::V5_17 => install_today(&mut machine, LabTime::default()),
+        ClientSdk::V5_8 => {
             machine = Machine { start: machine.start, ..instance(flavour, &[], software) };
             unconfigure(&mut machine);
         }

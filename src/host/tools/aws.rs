@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use dojo_base::{
-    clock::Era,
     console::Console,
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
 };
 use dojo_cluster::{
-    aws_cli::{AwsCli, Context, Home, VARIABLES, Version, take_variables, with_home},
+    aws_cli::{AwsCli, Context, Home, VARIABLES, take_variables, with_home},
     service::{Account, network::REGION},
 };
 use dojo_machine::{
@@ -54,10 +53,10 @@ impl Run for Aws {
             (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
             (event, _) => event,
         };
-        let version = match (context.machine().era, context.flavour()) {
-            (Era::Y2023, _) => Version::V2_11,
-            (Era::Y2026, Flavour::Linux) => Version::V2_33,
-            (Era::Y2026, Flavour::Windows) => Version::V2_36,
+        let versions = context.machine().era.versions();
+        let version = match context.flavour() {
+            Flavour::Linux => versions.linux_aws_cli,
+            Flavour::Windows => versions.windows_aws_cli,
         };
         let before = read_home(context, &self.caller_variables);
         let (mut home, mut console) = (before.clone(), Console::default());

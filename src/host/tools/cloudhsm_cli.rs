@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use dojo_base::{
-    clock::Era,
     console::{Console, PromptKind},
     event::ToolEvent,
     program::{Event, InputKind, Outcome, Waiting},
+    versions::Versions,
 };
 use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
@@ -31,17 +31,17 @@ impl Run for Cli {
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
         turn_to_servers(world, self.cli.servers(), &event, cli::configured_hosts);
-        let era = world.era();
+        let Versions { client_sdk: version, hsm_type, .. } = world.era().versions();
         let has_several = world.account.as_ref().is_some_and(|account| account.clusters.len() > 1);
         let others = if has_several { others_mut(&mut world.account).collect() } else { Vec::new() };
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let environment = &super::environment(&context.derived);
         let mut tool_context =
-            cli::Context { network, others, era, salt: &world.salt, config, environment, console: &mut console };
+            cli::Context { network, others, version, salt: &world.salt, config, environment, console: &mut console };
         let outcome = self.cli.handle(event, &mut tool_context);
         // The command may have named another cluster.
         turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
-        if era == Era::Y2026 && console.events().contains(&ToolEvent::HsmInfoShown) {
+        if hsm_type != "hsm1.medium" && console.events().contains(&ToolEvent::HsmInfoShown) {
             console.notice(
                 "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo doesn't have those \
                  details for hsm2m.medium.",

@@ -10,10 +10,10 @@ mod key_mgmt_util;
 use std::any::Any;
 
 use dojo_base::{
-    clock::Era,
     diagnosis::{self, Expected},
     program::{Event, Waiting},
     saved::{self, Value},
+    versions::ClientSdk,
 };
 use dojo_cluster::{
     aws_cli,
@@ -130,12 +130,15 @@ fn explain_trust_anchor(world: &World) -> Option<String> {
 
 /// Answers `--version` for a program of the Client SDK 5 of 2026. Returns false for any other arguments or machine.
 fn tells_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
-    let asks =
-        matches!(arguments, [only] if only == "--version" || only == "-V") && context.machine().era == Era::Y2026;
-    if asks {
-        context.line(&format!("{program} 5.17.2"));
+    if !matches!(arguments, [only] if only == "--version" || only == "-V") {
+        return false;
     }
-    asks
+    match context.machine().era.versions().client_sdk {
+        // The tool's table has this version.
+        ClientSdk::V5_8 => return false,
+        ClientSdk::V5_17 => context.line(&format!("{program} 5.17.2")),
+    }
+    true
 }
 
 /// Returns the variables of CloudHSM CLI that a machine keeps for it. Damaged ones count as not set.

@@ -1,39 +1,19 @@
 //! The versions of the program, and how each words a failure (`docs/reference/host.md` 6.1,
 //! `docs/reference/road-from-an-empty-account.md` 4).
 
-use dojo_base::{SIMULATOR, clock::Era, event::ToolEvent};
+use dojo_base::{SIMULATOR, event::ToolEvent};
 
-use super::{Context, End, PROGRAM};
+use super::{Context, End, PROGRAM, Version};
 use crate::service::ApiError;
 
-/// A version of the AWS CLI.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Version {
-    /// That of May 2023.
-    V2_11,
-    /// That of Amazon Linux 2023.
-    V2_33,
-    /// That of the installer for Windows in 2026.
-    V2_36,
-}
-
-impl Version {
-    /// Returns the era of the service models that this version ships with.
-    pub(super) fn era(self) -> Era {
-        if self == Self::V2_11 { Era::Y2023 } else { Era::Y2026 }
-    }
-
-    /// Returns what `aws --version` prints.
-    pub(super) fn text(self) -> &'static str {
-        match self {
-            Self::V2_11 => {
-                "aws-cli/2.11.21 Python/3.11.3 Linux/4.14.314-237.533.amzn2.x86_64 exe/x86_64.amzn.2 prompt/off"
-            }
-            Self::V2_33 => {
-                "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 source/x86_64.amzn.2023"
-            }
-            Self::V2_36 => crate::inferred::AWS_VERSION_ON_WINDOWS,
+/// Returns what `aws --version` prints.
+pub(super) fn version_text(version: Version) -> &'static str {
+    match version {
+        Version::V2_11 => {
+            "aws-cli/2.11.21 Python/3.11.3 Linux/4.14.314-237.533.amzn2.x86_64 exe/x86_64.amzn.2 prompt/off"
         }
+        Version::V2_33 => "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 source/x86_64.amzn.2023",
+        Version::V2_36 => crate::inferred::AWS_VERSION_ON_WINDOWS,
     }
 }
 

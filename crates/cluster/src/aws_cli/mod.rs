@@ -19,6 +19,7 @@ mod table;
 mod validation;
 mod values;
 
+pub use dojo_base::versions::AwsCli as Version;
 use dojo_base::{
     SIMULATOR,
     bytes::Bytes,
@@ -27,7 +28,6 @@ use dojo_base::{
     program::{Event, Waiting},
     replay::{self, Given, Need},
 };
-pub use failure::Version;
 pub use home::{Home, VARIABLES, take_variables, variable_argument};
 use serde::{Deserialize, Serialize};
 pub use values::with_home;
@@ -146,7 +146,9 @@ pub fn may_read_backups(arguments: &[String]) -> bool {
 fn run(line: &Line, replay: &mut Replay, file_flaws: &mut Vec<String>, context: &mut Context) -> Result<End, Stop> {
     let profile = context.home.profile(line.global("profile"));
     match &line.command {
-        Command::Version => Ok(End { output: format!("{}\n", context.version.text()), ..End::default() }),
+        Command::Version => {
+            Ok(End { output: format!("{}\n", failure::version_text(context.version)), ..End::default() })
+        }
         Command::Configure(words) => configure::run(words, &profile, replay, context.home),
         Command::Operation(operation, options) => {
             run_operation(line, operation, options, &profile, replay, file_flaws, context)

@@ -27,13 +27,14 @@ use dojo_base::{
     arguments,
     arguments::{CommandSpec, EarlyExit, Name},
     bytes::Bytes,
-    clock::{Era, LabTime},
+    clock::LabTime,
     console::{Console, Effect, Prompt, output_hiding},
     crypto,
     event::ToolEvent,
     program::{Event, FileRequest, InputKind, Outcome, Waiting},
     replay::Need,
     saved,
+    versions::ClientSdk,
 };
 pub use environment::{Environment, PIN, ROLE};
 use given::{Given, Replay, Stop};
@@ -70,8 +71,8 @@ pub struct Context<'a> {
     pub network: Network<'a>,
     /// The other clusters of the account.
     pub others: Vec<&'a mut Cluster>,
-    /// The time in which the tool was made.
-    pub era: Era,
+    /// The release of the tool.
+    pub version: ClientSdk,
     /// Salt of the lab, for secrets.
     pub salt: &'a Salt,
     /// Path of the configuration that is read if the arguments name none.
@@ -383,7 +384,7 @@ fn parse(
     let early_exit = |EarlyExit { text, status }, context: &mut Context| {
         if status == 0 {
             let (older, newer) = help::LATER_SERVICES;
-            context.console.print(&if context.era == Era::Y2026 { text.replace(older, newer) } else { text });
+            context.console.print(&if context.version >= ClientSdk::V5_17 { text.replace(older, newer) } else { text });
         } else {
             context.console.ask(Effect::PrintError(output_hiding(&text, passwords.iter().map(String::as_str))));
             // No command of this tool has capitals. Most commands of CMU have.

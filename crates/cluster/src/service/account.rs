@@ -215,10 +215,7 @@ impl Account {
 
     /// Returns the only HSM type that can be created.
     pub fn hsm_type(&self) -> &'static str {
-        match self.era {
-            Era::Y2023 => "hsm1.medium",
-            Era::Y2026 => "hsm2m.medium",
-        }
+        self.era.versions().hsm_type
     }
 
     /// Returns the record of a cluster that has nothing yet.

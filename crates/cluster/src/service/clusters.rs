@@ -26,7 +26,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
     if call.text("HsmType") != Some(call.account.hsm_type()) {
         return Err(invalid("hsm-type", UNSUPPORTED_TYPE));
     }
-    if call.account.era == Era::Y2026 && mode.is_none() {
+    if call.account.era >= Era::Y2026 && mode.is_none() {
         return Err(invalid("no-mode", "Mode is a required argument for this hsm type."));
     }
     let subnets = subnets(call)?;

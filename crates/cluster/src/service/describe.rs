@@ -57,7 +57,7 @@ impl Backup {
 impl Call<'_> {
     /// Returns `None` in a 2023 lab, for a response member that was added to the API later.
     pub(super) fn since_2024<T>(&self, value: T) -> Option<T> {
-        (self.account.era == Era::Y2026).then_some(value)
+        (self.account.era >= Era::Y2026).then_some(value)
     }
 
     /// Describes a cluster. The reply to its creation has no tags.
@@ -116,7 +116,7 @@ impl Call<'_> {
             "HsmType": self.since_2024(&record.hsm_type),
             "State": phase.word(),
             "StateMessage": match phase {
-                Phase::Unclaimed if self.account.era == Era::Y2023 => Some("HSM created."),
+                Phase::Unclaimed if self.account.era < Era::Y2026 => Some("HSM created."),
                 Phase::Degraded => Some("HSM creation failed. Please delete this HSM and try again."),
                 _ => None,
             },

@@ -99,7 +99,7 @@ impl Member {
 
     /// Returns `true` if the service model of `era` has this member.
     pub fn exists_in(&self, era: Era) -> bool {
-        self.since == Era::Y2023 || era == Era::Y2026
+        era >= self.since
     }
 }
 

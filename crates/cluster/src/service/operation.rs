@@ -60,7 +60,7 @@ impl Operation {
 
     /// Returns `true` if the service model of `era` has this operation.
     pub fn exists_in(&self, era: Era) -> bool {
-        self.since == Era::Y2023 || era == Era::Y2026
+        era >= self.since
     }
 
     /// Finds the first top-level member of `request` that needs a feature that isn't simulated, and names the feature.

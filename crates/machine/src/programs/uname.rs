@@ -1,6 +1,6 @@
 //! `uname`: which system runs on a machine.
 
-use dojo_base::clock::Era;
+use dojo_base::versions::AmazonLinux;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -30,9 +30,11 @@ impl SimpleProgram for Uname {
             Err(status) => return status,
         };
         let name = context.machine().full_host_name();
-        let (release, version) = match context.machine().era {
-            Era::Y2023 => ("5.10.178-162.673.amzn2.x86_64", "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
-            Era::Y2026 => ("6.1.163-186.299.amzn2023.x86_64", "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026"),
+        let (release, version) = match context.machine().era.versions().linux {
+            AmazonLinux::V2 => ("5.10.178-162.673.amzn2.x86_64", "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
+            AmazonLinux::V2023 => {
+                ("6.1.163-186.299.amzn2023.x86_64", "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026")
+            }
         };
         let all = [
             ('s', "Linux"),

@@ -3,9 +3,9 @@
 use std::fmt::Write;
 
 use dojo_base::{
-    clock::Era,
     console::Prompt,
     program::{Event, Outcome, Waiting},
+    versions::AmazonLinux,
 };
 use serde::{Deserialize, Serialize};
 
@@ -41,7 +41,7 @@ impl Interactive for Yum {
 impl Run for Yum {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) if context.machine().era == Era::Y2026 => {
+            Event::Started(arguments) if context.machine().era.versions().linux >= AmazonLinux::V2023 => {
                 context.start_program(registry::by_id("dnf"), arguments, None);
                 Outcome::Running
             }

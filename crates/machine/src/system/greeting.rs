@@ -1,9 +1,6 @@
 //! What a machine prints when somebody arrives or leaves (`docs/reference/host.md` 2 and 14.1).
 
-use dojo_base::{
-    clock::{Era, LabTime},
-    console::Console,
-};
+use dojo_base::{clock::LabTime, console::Console, versions::AmazonLinux};
 
 use super::{
     flavour::Flavour,
@@ -14,7 +11,7 @@ use super::{
 pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
     let last = machine.last_login.replace(now);
     match machine.flavour {
-        Flavour::Linux if machine.era == Era::Y2026 => {
+        Flavour::Linux if machine.era.versions().linux >= AmazonLinux::V2023 => {
             console.print(AMAZON_LINUX_2023);
             last.into_iter().for_each(|last| console.line(&last_login(last)));
         }

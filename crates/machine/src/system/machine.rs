@@ -4,6 +4,7 @@ use dojo_base::{
     clock::{Era, LabTime},
     program::{FileFailure, FileRequest},
     saved::is_default,
+    versions::AmazonLinux,
 };
 use serde::{Deserialize, Serialize};
 
@@ -77,7 +78,9 @@ impl Machine {
     #[must_use]
     pub fn of_era(mut self, era: Era) -> Self {
         self.era = era;
-        if (era, self.flavour, self.id) == (Era::Y2026, Flavour::Linux, MachineId::Instance) {
+        if era.versions().linux >= AmazonLinux::V2023
+            && (self.flavour, self.id) == (Flavour::Linux, MachineId::Instance)
+        {
             linux::upgrade(&mut self.files);
         }
         self

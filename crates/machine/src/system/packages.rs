@@ -1,7 +1,10 @@
 //! Packages (`docs/reference/host.md` 8). An installed package is its files: nothing else says
 //! whether it is there.
 
-use dojo_base::clock::{Era, LabTime};
+use dojo_base::{
+    clock::{Era, LabTime},
+    versions::AmazonLinux,
+};
 
 use crate::{
     Flavour, Machine, ProgramContext,
@@ -135,5 +138,8 @@ const OF_SYSTEM_2023: &[(&str, &str)] = &[
 
 /// Returns those of a machine.
 pub fn of_system(context: &ProgramContext) -> &'static [(&'static str, &'static str)] {
-    if context.machine().era == Era::Y2026 { OF_SYSTEM_2023 } else { OF_SYSTEM }
+    match context.machine().era.versions().linux {
+        AmazonLinux::V2 => OF_SYSTEM,
+        AmazonLinux::V2023 => OF_SYSTEM_2023,
+    }
 }

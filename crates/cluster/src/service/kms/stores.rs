@@ -199,7 +199,7 @@ pub fn update(call: &mut Call) -> Answer {
     let new_cluster = call.text("CloudHsmClusterId");
 
     let only_renames = name.is_some() && password.is_none() && new_cluster.is_none();
-    let may_stay_connected = only_renames && store.is_connected() && call.account.era == Era::Y2026;
+    let may_stay_connected = only_renames && store.is_connected() && call.account.era >= Era::Y2026;
     if store.state != Connection::Disconnected && !may_stay_connected {
         return Err(store.wrong_state());
     }

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 
 use dojo_base::{
     bytes::Bytes,
-    clock::{Era, LabTime},
+    clock::LabTime,
     crypto,
     crypto::{Encryption, Form, Job, JobOutput, KeyKind, Refusal, Search},
     event::ToolEvent,
     replay::{self, Replay},
+    versions::OpenSsl,
 };
 use serde::{Deserialize, Serialize};
 
@@ -151,7 +152,7 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns true for OpenSSL 3, and false for 1.0.2.
     pub fn is_3(&self) -> bool {
-        self.context.machine().era == Era::Y2026
+        self.context.machine().era.versions().openssl >= OpenSsl::V3
     }
 
     /// Returns when the command was started.

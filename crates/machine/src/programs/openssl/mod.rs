@@ -21,11 +21,11 @@ mod version_3;
 mod x509;
 
 use dojo_base::{
-    clock::Era,
     console::Prompt,
     crypto::{Job, JobOutput},
     event::ToolEvent,
     program::{Event, Outcome, Waiting},
+    versions::OpenSsl,
 };
 use serde::{Deserialize, Serialize};
 
@@ -161,7 +161,7 @@ impl Openssl {
     /// Takes the answer to the job that it waits for.
     fn take(&mut self, answer: JobOutput, context: &mut ProgramContext) {
         let Some(Need::Job(job)) = self.progress.waits_for.take() else { return };
-        let is_3 = context.machine().era == Era::Y2026;
+        let is_3 = context.machine().era.versions().openssl >= OpenSsl::V3;
         let mut show = |tested, found| {
             if !(is_3 && self.arguments.first().is_some_and(|name| name == "genrsa")) {
                 context.error(&keys::progress(tested, found, is_3));
@@ -188,7 +188,7 @@ fn refuse(name: &str, context: &mut ProgramContext) -> i32 {
         return context.report_unsupported(&format!("openssl {name}"));
     }
     context.refuse("openssl", "usage");
-    if context.machine().era == Era::Y2026 {
+    if context.machine().era.versions().openssl >= OpenSsl::V3 {
         context.error_line(&format!("Invalid command '{name}'; type \"help\" for a list."));
         return 1;
     }

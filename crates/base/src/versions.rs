@@ -1,0 +1,93 @@
+//! The software and hardware versions that each [`Era`] simulates.
+
+use crate::clock::Era;
+
+/// Everything that depends on when a lab takes place. Behavior that the AWS APIs gained at some point is instead tied
+/// to the first era that has it, as in `era >= Era::Y2026`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Versions {
+    /// The distribution on Linux machines.
+    pub linux: AmazonLinux,
+    /// OpenSSL, on both operating systems.
+    pub openssl: OpenSsl,
+    /// The release of Client SDK 5, which includes CloudHSM CLI.
+    pub client_sdk: ClientSdk,
+    /// The AWS CLI on Linux.
+    pub linux_aws_cli: AwsCli,
+    /// The AWS CLI on Windows.
+    pub windows_aws_cli: AwsCli,
+    /// The only HSM type that new clusters can have.
+    pub hsm_type: &'static str,
+}
+
+impl Era {
+    /// Returns the versions that this era simulates.
+    pub const fn versions(self) -> Versions {
+        match self {
+            Self::Y2023 => Versions {
+                linux: AmazonLinux::V2,
+                openssl: OpenSsl::V1_0_2,
+                client_sdk: ClientSdk::V5_8,
+                linux_aws_cli: AwsCli::V2_11,
+                windows_aws_cli: AwsCli::V2_11,
+                hsm_type: "hsm1.medium",
+            },
+            Self::Y2026 => Versions {
+                linux: AmazonLinux::V2023,
+                openssl: OpenSsl::V3,
+                client_sdk: ClientSdk::V5_17,
+                linux_aws_cli: AwsCli::V2_33,
+                windows_aws_cli: AwsCli::V2_36,
+                hsm_type: "hsm2m.medium",
+            },
+        }
+    }
+}
+
+/// A release of Amazon Linux.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AmazonLinux {
+    /// Amazon Linux 2, which uses `yum`.
+    V2,
+    /// Amazon Linux 2023, which uses `dnf`.
+    V2023,
+}
+
+/// A release of OpenSSL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OpenSsl {
+    /// 1.0.2.
+    V1_0_2,
+    /// 3.x.
+    V3,
+}
+
+/// A release of Client SDK 5.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ClientSdk {
+    /// 5.8.0, which can be installed alongside Client SDK 3.
+    V5_8,
+    /// 5.17.2.
+    V5_17,
+}
+
+/// A release of the AWS CLI.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AwsCli {
+    /// The release from May 2023.
+    V2_11,
+    /// The release that comes with Amazon Linux 2023.
+    V2_33,
+    /// The Windows installer's release in 2026.
+    V2_36,
+}
+
+impl AwsCli {
+    /// Returns the era of the service models that this release ships with.
+    pub const fn era(self) -> Era {
+        match self {
+            Self::V2_11 => Era::Y2023,
+            Self::V2_33 | Self::V2_36 => Era::Y2026,
+        }
+    }
+}
