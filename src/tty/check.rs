@@ -4,7 +4,8 @@ mod words;
 
 use dojo_base::text::visible;
 use dojo_cluster::hsm::is_user_name;
-use dojo_lesson::{FACTS, FactKind};
+use dojo_lesson::{FACTS, FactKind, Quantifier, UserKind};
+use strum::VariantNames;
 
 use self::words::Word;
 use super::{
@@ -79,11 +80,11 @@ const DOES_NOT_HOLD: i32 = 1;
 
 type Fields = Vec<(String, String)>;
 
-/// A fact as it was written.
-struct Claim {
-    kind: &'static FactKind,
-    fields: Fields,
-    /// The `NAME=VALUE` conditions of the fact `key`.
+/// A condition from the command line.
+struct Condition {
+    /// It's true if any of these is. There are several when the condition allows more than one user type.
+    facts: Vec<Fact>,
+    /// The `NAME=VALUE` pairs of a `key` condition. Unlike those in a lesson, their values can contain spaces.
     key_conditions: Vec<String>,
     is_negated: bool,
 }
@@ -98,12 +99,11 @@ pub(super) fn run(request: Request) -> Result<i32, Failure> {
     screen::say(&describe_unsupported(&world.unsupported));
     for words in &target.words {
         let wrong = |why| Failure::Usage(format!("{words:?}: {why}"));
-        let claim = Claim::parse(words, &world).map_err(wrong)?;
-        let holds = claim.holds(&claim.fields, &world).map_err(wrong)?;
-        if let Some(name) = claim.unknown_user(&world) {
+        let condition = Condition::parse(words, &world).map_err(wrong)?;
+        if let Some(name) = condition.unknown_user(&world) {
             report += &format!("check failed: {} (no HSM has a user named {name})\n", visible(words));
-        } else if !holds {
-            report += &format!("check failed: {}{}\n", visible(words), claim.exceptions(&world));
+        } else if !condition.holds(&world) {
+            report += &format!("check failed: {}{}\n", visible(words), condition.exceptions(&world));
         }
     }
     target.ensure_intact()?;
@@ -128,13 +128,13 @@ fn describe_unsupported(calls: &UnsupportedCalls) -> String {
     text
 }
 
-impl Claim {
+impl Condition {
     /// Reads a fact. Passwords and labels can contain quotes themselves, so quotes are removed only if the fact makes
     /// no sense with them, or if it's about a key and no key has that label with the quotes.
     fn parse(fact: &str, world: &World) -> Result<Self, String> {
         let unquoted = words::unquoted(fact).and_then(|words| Self::from_words(&words, world));
         match Self::from_words(&words::literal(fact), world) {
-            Ok(literal) if literal.kind.name != "key" || literal.names_existing_label(world) => Ok(literal),
+            Ok(literal) if literal.key_conditions.is_empty() || literal.names_existing_label(world) => Ok(literal),
             Ok(literal) => Ok(unquoted.unwrap_or(literal)),
             Err(_) => unquoted,
         }
@@ -216,54 +216,67 @@ impl Claim {
                 _ => {}
             }
         }
-        Ok(Self { kind, fields, key_conditions, is_negated })
+        Ok(Self { facts: read_facts(kind, &fields)?, key_conditions, is_negated })
     }
 
-    fn holds(&self, fields: &Fields, world: &World) -> Result<bool, String> {
-        let types = match field_of(fields, "type") {
-            _ if !self.kind.fields.contains(&"type") => vec![None],
-            None => ["PRECO", "CO", "PCO", "CU", "AU"].map(Some).to_vec(),
-            Some("admin") => vec![Some("CO"), Some("PCO")],
-            Some("crypto-user") => vec![Some("CU")],
-            other => vec![other],
+    fn holds(&self, world: &World) -> bool {
+        self.holds_on(None, world)
+    }
+
+    /// Evaluates the condition, on the given HSMs instead of its own if there are any.
+    fn holds_on(&self, hsms: Option<&Quantifier>, world: &World) -> bool {
+        let holds = |fact: &Fact| match (fact, hsms) {
+            (Fact::KeyWith { on, .. }, _) => {
+                let conditions = as_strs(&self.key_conditions);
+                let nodes = world.cluster.nodes().iter();
+                let verdicts = nodes.map(|node| (node.eni_ip.as_str(), keys::has_key_with(node.hsm(), &conditions)));
+                hsms.unwrap_or(on).is_met(&verdicts.collect::<Vec<_>>())
+            }
+            (_, Some(hsms)) => fact.clone().with_on(hsms.clone()).holds(&Scene { world, session: None }),
+            (_, None) => fact.holds(&Scene { world, session: None }),
         };
-        let mut holds = false;
-        for user_type in types {
-            let fields = user_type.map_or_else(|| fields.clone(), |word| with(fields, "type", word));
-            let fact = Fact::read(self.kind.name, &fields).map_err(|why| why + ".")?;
-            holds |= match &fact {
-                // A lesson's `key` fact splits its conditions at every space and comma.
-                Fact::KeyWith { on, .. } => {
-                    let conditions = as_strs(&self.key_conditions);
-                    let nodes = world.cluster.nodes().iter();
-                    let verdicts =
-                        nodes.map(|node| (node.eni_ip.as_str(), keys::has_key_with(node.hsm(), &conditions)));
-                    on.is_met(&verdicts.collect::<Vec<_>>())
-                }
-                _ => fact.holds(&Scene { world, session: None }),
-            };
-        }
-        Ok(holds != self.is_negated)
+        self.facts.iter().any(holds) != self.is_negated
     }
 
-    /// Returns the user whom the claim describes, if there is none of that name. Else a typing mistake would pass.
+    /// Returns the user that the condition is about, if no HSM has that user. That's probably a typo, so the condition
+    /// fails even when it's negated.
     fn unknown_user(&self, world: &World) -> Option<&str> {
-        let name = field_of(&self.fields, "name").filter(|_| self.kind.name != "user")?;
+        let (Fact::PasswordIs { name, .. }
+        | Fact::LockedOut { name, .. }
+        | Fact::Failures { name, .. }
+        | Fact::KeyRegistered { name, .. }
+        | Fact::ServersAgree { name: Some(name), .. }) = self.facts.first()?
+        else {
+            return None;
+        };
         let mut users = world.cluster.nodes().iter().flat_map(|node| node.hsm().users());
         (!users.any(|user| user.name().eq_ignore_ascii_case(name))).then_some(name)
     }
 
-    /// Names the HSMs because of which the claim does not hold, if the others are as it says.
+    /// Names the HSMs on which the condition fails, unless it fails on all of them.
     fn exceptions(&self, world: &World) -> String {
         let addresses = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str());
-        let fails = |address: &&str| self.holds(&with(&self.fields, "on", address), world) == Ok(false);
+        let fails = |address: &&str| !self.holds_on(Some(&Quantifier::At((*address).to_owned())), world);
         let failing: Vec<_> = addresses.filter(fails).collect();
-        let is_about_all = matches!(field_of(&self.fields, "on"), Some("everywhere" | "somewhere"));
+        let on = self.facts.first().and_then(Fact::on);
+        let is_about_all = matches!(on, Some(Quantifier::Everywhere | Quantifier::Somewhere));
         match is_about_all && (1..world.cluster.nodes().len()).contains(&failing.len()) {
             true => format!(" (fails on {})", visible(&failing.join(", "))),
             false => String::new(),
         }
     }
+}
+
+/// Reads one fact for each user type that the fields allow.
+fn read_facts(kind: &FactKind, fields: &Fields) -> Result<Vec<Fact>, String> {
+    let read = |fields: &Fields| Fact::read(kind.name, fields).map_err(|why| why + ".");
+    let types = match field_of(fields, "type") {
+        None if kind.fields.contains(&"type") => UserKind::VARIANTS,
+        Some("admin") => &["CO", "PCO"],
+        Some("crypto-user") => &["CU"],
+        _ => return Ok(vec![read(fields)?]),
+    };
+    types.iter().map(|user_type| read(&with(fields, "type", user_type))).collect()
 }
 
 fn as_strs(texts: &[String]) -> Vec<&str> {

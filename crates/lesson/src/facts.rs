@@ -364,6 +364,28 @@ impl Fact {
         }
     }
 
+    /// Returns the same fact about other HSMs. A fact without an `on` field is unchanged.
+    #[must_use]
+    pub fn with_on(mut self, hsms: Quantifier) -> Self {
+        match &mut self {
+            Self::UserIs { on, .. }
+            | Self::LockedOut { on, .. }
+            | Self::Failures { on, .. }
+            | Self::Officers { on, .. }
+            | Self::PasswordIs { on, .. }
+            | Self::LoggedInAs { on, .. }
+            | Self::LoggedInElsewhere { on, .. }
+            | Self::KeyRegistered { on, .. }
+            | Self::KeyWith { on, .. }
+            | Self::MValue { on, .. }
+            | Self::OfficerHere(on)
+            | Self::OfficerLoggedIn(on)
+            | Self::Connected(on) => *on = hsms,
+            _ => {}
+        }
+        self
+    }
+
     /// Returns true if it holds now.
     pub fn holds(&self, scene: &dyn Scene) -> bool {
         scene.holds(self)
