@@ -119,7 +119,7 @@ fn run(state: &Path, line: &str, input: &str) -> String {
 fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     let state = directory.join(format!("backups-{backups}"));
     let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);
-    Rc::make_mut(world.account.as_mut().unwrap()).backups.clear();
+    world.cluster.account_mut().unwrap().backups.clear();
     // Copying one key is much quicker than generating thousands.
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     let is_template = |key: &&Rc<Key>| key.class == Class::Secret && key.is_owned_by("alice");

@@ -15,7 +15,7 @@ use crate::{
 /// Checks that a world has an HSM. One with an account may get others.
 fn address(address: &str, world: &World) -> Result<(), String> {
     let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
-    match known.contains(&address) || world.account.is_some() {
+    match known.contains(&address) || world.account().is_some() {
         true => Ok(()),
         false => Err(format!("there's no HSM at {address} (this scenario's HSMs are at {})", known.join(", "))),
     }

@@ -81,7 +81,7 @@ impl World {
     /// The change is impossible.
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
         let impossible = |why: &str| Unchanged { is_so_already: false, why: why.to_owned() };
-        if self.account.as_ref().is_some_and(|account| account.has_role) {
+        if self.account().is_some_and(|account| account.has_role) {
             return Err(impossible("in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'"));
         }
         // A cluster that lost its only HSM before activation gets one in the same state.

@@ -1,7 +1,5 @@
 //! Presets: the worlds a lab can start in (`docs/reference/README.md`, "Presets").
 
-use std::rc::Rc;
-
 use dojo_base::clock::{Era, LabTime};
 use dojo_cluster::{
     assets::CUSTOMER_CA,
@@ -282,10 +280,9 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         .collect();
     World {
         clock: LabTime::default(),
-        cluster: Cluster::new(format!("cluster-{}", base32(seed, "cluster", 0)), nodes),
+        cluster: Cluster::new(format!("cluster-{}", base32(seed, "cluster", 0)), nodes).into(),
         laptop: install::laptop(flavour),
         instance: install::instance(flavour, &names, software),
-        account: None,
         certificates: None,
         real_time: None,
         salt,
@@ -300,8 +297,7 @@ fn empty(flavour: Flavour, era: Era, seed: u64, software: Software) -> World {
     let mut world = World {
         salt: Salt::from_seed(seed),
         clock: LabTime::default(),
-        cluster: Cluster::none(),
-        account: Some(Rc::new(Account::empty(era, &instance.address))),
+        cluster: Account::empty(era, &instance.address).into(),
         laptop: install::laptop(flavour).of_era(era),
         instance,
         whole: true,
@@ -348,7 +344,8 @@ impl World {
     pub(super) fn restore_hsm(&mut self) -> Option<String> {
         let count = self.cluster.nodes().len();
         let (backup, room) = (self.cluster.source_of_added()?, count < HSMS_MAX);
-        let is_taken = |ip: &str| self.cluster.at(ip).is_some() || self.account.iter().any(|all| all.has_hsm_at(ip));
+        let is_taken =
+            |ip: &str| self.cluster.at(ip).is_some() || self.account().is_some_and(|account| account.has_hsm_at(ip));
         let (ip, zone) = (count..).map(spread).find(|(ip, _)| !is_taken(ip)).filter(|_| room)?;
         // A world does not keep its seed. Lab time and cluster make the new identifier differ from all others.
         let id = |number| format!("hsm-{}", base32(self.clock.micros(), self.cluster.id(), number));

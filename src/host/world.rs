@@ -8,53 +8,71 @@ use dojo_cluster::{
     client::SDK_PORT,
     cloud::{Cluster, ClusterState, Node},
     secret::Salt,
-    service::Account,
+    service::{Account, Clusters},
 };
 use dojo_machine::{Machine, MachineId, files::FileError};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use super::{ClientFiles, ClientPaths, UnsupportedCalls};
 
-/// The world of a lab.
+/// The simulated environment of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "SavedWorld", into = "SavedWorld")]
 pub struct World {
     /// Salt of the lab's secrets.
     pub salt: Salt,
     /// Lab time.
     pub clock: LabTime,
-    /// The cluster at hand: the first one, or the one whose HSMs were changed or connected to last. An empty account
-    /// has [`Cluster::none`].
-    pub cluster: Cluster,
-    /// The account, with any other clusters. A world that began with a cluster has none until `aws` is used.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub account: Option<Rc<Account>>,
+    /// The clusters and their AWS account. This dereferences to the current cluster.
+    pub cluster: Clusters,
     /// The learner's own computer.
-    #[serde(deserialize_with = "with_assets")]
     pub laptop: Machine,
     /// The client instance.
-    #[serde(deserialize_with = "with_assets")]
     pub instance: Machine,
     /// Its files are as they were written. Earlier versions, whose records lack this field, saved a mask in place of
     /// what they took for a password.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole: bool,
     /// The calls that got a "not simulated" notice.
-    #[serde(default, skip_serializing_if = "UnsupportedCalls::is_empty")]
     pub unsupported: UnsupportedCalls,
     /// The texts of the devices' certificates. A lab lends them while programs run; they are no part of the state.
-    #[serde(skip)]
     pub certificates: Option<Rc<Certificates>>,
     /// What [`Lab::set_real_time`](crate::lab::Lab::set_real_time) was given. Like the certificates, it's only set
     /// while programs run.
-    #[serde(skip)]
     pub real_time: Option<u64>,
 }
 
-/// Reads a machine, which has saved only the names of its certificates and keys.
-fn with_assets<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Machine, D::Error> {
-    let mut machine = Machine::deserialize(deserializer)?;
-    machine.files.attach_assets(assets::installed);
-    Ok(machine)
+/// The saved form of a [`World`], which stores the current cluster outside its account.
+#[derive(Serialize, Deserialize)]
+struct SavedWorld {
+    salt: Salt,
+    clock: LabTime,
+    cluster: Cluster,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    account: Option<Account>,
+    laptop: Machine,
+    instance: Machine,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    whole: bool,
+    #[serde(default, skip_serializing_if = "UnsupportedCalls::is_empty")]
+    unsupported: UnsupportedCalls,
+}
+
+impl From<World> for SavedWorld {
+    fn from(World { salt, clock, cluster, laptop, instance, whole, unsupported, .. }: World) -> Self {
+        let (cluster, account) = cluster.to_saved();
+        Self { salt, clock, cluster, account, laptop, instance, whole, unsupported }
+    }
+}
+
+impl From<SavedWorld> for World {
+    fn from(saved: SavedWorld) -> Self {
+        let SavedWorld { salt, clock, cluster, account, mut laptop, mut instance, whole, unsupported } = saved;
+        // A machine saves only the names of its built-in certificates and keys.
+        laptop.files.attach_assets(assets::installed);
+        instance.files.attach_assets(assets::installed);
+        let cluster = Clusters::from_saved(cluster, account);
+        Self { salt, clock, cluster, laptop, instance, whole, unsupported, certificates: None, real_time: None }
+    }
 }
 
 impl World {
@@ -106,8 +124,9 @@ impl World {
 
     /// Returns true when the file at a path of the client instance is the trust anchor of every HSM.
     pub fn has_trust_anchor(&self, path: &str) -> bool {
-        let has_owner =
-            !self.cluster.nodes().is_empty() || self.cluster.state() == ClusterState::Active || self.account.is_none();
+        let has_owner = !self.cluster.nodes().is_empty()
+            || self.cluster.state() == ClusterState::Active
+            || self.account().is_none();
         has_owner && self.instance.bytes(path).is_some_and(|file| self.cluster.is_owned_by(file))
     }
 

@@ -98,8 +98,9 @@ impl Detached {
         }
         self.sealed.push(sealed);
         self.keys.push(keys);
-        let account = state.world.account.as_mut().filter(|account| account.has_bulky_backups());
-        self.accounts.push(account.map(|account| writer.detach_account(Rc::make_mut(account))));
+        let is_bulky = state.world.account().is_some_and(Account::has_bulky_backups);
+        let account = state.world.cluster.account_mut().filter(|_| is_bulky);
+        self.accounts.push(account.map(|account| writer.detach_account(account)));
     }
 
     /// Returns the head for what is left of the states, in the oldest format that can express it.
@@ -146,7 +147,7 @@ impl Detached {
                 hsm.attach_sealed(chunks.chain(last.as_ref())?);
             }
             if let Some(Some(account)) = self.accounts.get(index) {
-                chunks.attach_account(state.world.account.as_mut().map(Rc::make_mut), account)?;
+                chunks.attach_account(state.world.cluster.account_mut(), account)?;
             }
         }
         Ok(())
@@ -182,10 +183,8 @@ fn lab_head<'a>(
 
 /// Returns `true` if writing everything inline would repeat a lot of data.
 pub(super) fn needs_bundle(world: &World) -> bool {
-    let account = world.account.as_deref();
-    let others = account.into_iter().flat_map(|account| &account.clusters).map(|record| &record.cluster);
-    let mut nodes = others.chain([&world.cluster]).flat_map(Cluster::nodes);
-    account.is_some_and(Account::has_bulky_backups)
+    let mut nodes = world.cluster.all().flat_map(Cluster::nodes);
+    world.account().is_some_and(Account::has_bulky_backups)
         || nodes.any(|node| node.hsm().key_list().len() > PAGE_SIZE as usize)
 }
 

@@ -114,10 +114,7 @@ impl Exchange {
             lab.forget_history();
         }
         // A script may sleep between two processes while the service works.
-        if !opened
-            && !self.has_fixed_clock()
-            && world.account.as_ref().is_some_and(|account| account.pending(&world.cluster).is_some())
-        {
+        if !opened && !self.has_fixed_clock() && world.account().is_some_and(|account| account.pending().is_some()) {
             world.clock = world.clock.plus_micros(micros_since_change(file.path()));
             world.settle();
         }

@@ -20,7 +20,7 @@ pub struct AccountView {
     pub title: String,
     /// Its network.
     pub network: String,
-    /// The cluster at hand; `None` in an empty account.
+    /// The current cluster; `None` in an empty account.
     pub cluster: Option<String>,
     /// The zones that have a subnet.
     pub zones: Vec<Zone>,
@@ -39,7 +39,7 @@ pub struct AccountView {
 pub struct Zone {
     /// Its name.
     pub name: &'static str,
-    /// The cluster at hand has a subnet in it.
+    /// The current cluster has a subnet in it.
     pub is_used: bool,
     /// Its HSMs in that cluster: `ready`, `coming`, `failed` or `leaving`.
     pub hsms: Vec<&'static str>,
@@ -47,8 +47,8 @@ pub struct Zone {
 
 /// Returns the account of a world; `None` where nobody has asked the service yet.
 pub fn account(world: &World) -> Option<AccountView> {
-    let (account, cluster, state) = (world.account.as_ref()?, &world.cluster, world.cluster.state());
-    let record = account.record_at_hand();
+    let (account, cluster, state) = (world.account()?, &world.cluster, world.cluster.state());
+    let record = account.selected_record();
     let zone = |name: &&'static str| {
         let nodes = cluster.nodes().iter().filter(|node| node.availability_zone == *name).map(|_| Phase::Unclaimed);
         let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.zone == *name);
@@ -63,7 +63,6 @@ pub fn account(world: &World) -> Option<AccountView> {
     };
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
     let is_claimed = state.is_claimed();
-    let others = account.clusters.iter().enumerate().filter(|(index, _)| *index != account.at_hand);
     Some(AccountView {
         title: format!("Account {ACCOUNT}, {REGION}"),
         network: format!("VPC {VPC_RANGE}"),
@@ -76,8 +75,11 @@ pub fn account(world: &World) -> Option<AccountView> {
             ("Initialized", is_initialized),
             ("Active", state == ClusterState::Active),
         ],
-        others: others.map(|(_, other)| format!("{}: {}", other.cluster.id(), other.cluster.state())).collect(),
-        pending: account.pending(cluster).map(|pending| {
+        others: account
+            .other_records()
+            .map(|other| format!("{}: {}", other.cluster.id(), other.cluster.state()))
+            .collect(),
+        pending: account.pending().map(|pending| {
             let minutes = pending.due.micros().saturating_sub(world.clock.micros()).div_ceil(60_000_000).max(1);
             (format!("{} in about {minutes} min (simulated time).", pending.result), pending.due)
         }),

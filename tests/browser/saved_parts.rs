@@ -325,7 +325,7 @@ async fn backups_share_their_keys_in_storage_and_survive_export_and_import() {
             work.apply(Input::Tick);
         }
     }
-    assert_eq!(work.lab.world().account.as_ref().unwrap().backups.len(), 5);
+    assert_eq!(work.lab.world().account().unwrap().backups.len(), 5);
     let copies_of_a_key = || stored().iter().map(|(_, text)| text.matches("\"handle\":6,").count()).sum::<usize>();
 
     storage::save_lab(address, &work.lab, &mut work.chunk_writer).unwrap();

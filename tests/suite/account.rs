@@ -65,15 +65,18 @@ impl Shell {
     /// Types a call that the service must refuse, and returns its class and its text.
     #[track_caller]
     pub fn refused(&mut self, line: &str) -> String {
-        let before = self.0.lab.world().account.clone();
+        // Every request first brings the account up to date, even one that's then rejected.
+        let world = self.0.lab.world();
+        let mut before = world.account().cloned();
+        before.iter_mut().for_each(|account| account.settle(world.clock, &world.salt));
         let (printed, status) = self.answer(line);
         assert_eq!(status, 254, "{line}\n{printed}");
-        assert!(self.0.lab.world().account == before, "{line} has changed the account");
+        assert!(self.0.lab.world().account() == before.as_ref(), "{line} has changed the account");
         let (class, rest) = printed.split_once('(').and_then(|(_, rest)| rest.split_once(')')).unwrap();
         format!("{class}: {}", rest.split_once("operation: ").unwrap().1.trim_end())
     }
 
-    /// Returns the answer to a query about the cluster at hand, as text.
+    /// Returns the answer to a query about the current cluster, as text.
     #[track_caller]
     pub fn ask(&mut self, query: &str) -> String {
         let describe = "aws cloudhsmv2 describe-clusters --filters clusterIds={cluster} --output text";

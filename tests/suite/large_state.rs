@@ -99,7 +99,7 @@ fn a_saved_journal_of_format_4_opens_with_everything_in_it() {
 fn a_saved_bundle_opens_whole_and_as_the_parts_that_a_browser_keeps() {
     let whole = SavedLab::read(BUNDLE).unwrap();
     assert_eq!(whole.world().cluster.nodes()[1].hsm().keys().len(), 65);
-    assert_eq!(whole.world().account.as_ref().unwrap().backups.len(), 2);
+    assert_eq!(whole.world().account().unwrap().backups.len(), 2);
 
     let mut head = saved::parse(BUNDLE).unwrap();
     let chunks = head.as_object_mut().unwrap().remove("chunks").unwrap();

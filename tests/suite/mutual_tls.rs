@@ -142,9 +142,7 @@ fn keys_and_users_are_replicated_between_clones() {
         shell.error(&format!("{on_first} key list")),
         format!("Cluster {first} is not in the configuration file")
     );
-    let world = shell.0.lab.world();
-    let records = world.account.iter().flat_map(|account| &account.clusters);
-    assert!(records.map(|record| &record.cluster).chain([&world.cluster]).all(|cluster| cluster.clients().is_empty()));
+    assert!(shell.0.lab.world().cluster.all().all(|cluster| cluster.clients().is_empty()));
 }
 
 #[test]

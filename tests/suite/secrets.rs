@@ -120,5 +120,5 @@ fn output_and_the_audit_log_are_saved_as_they_are() {
     assert!(saved_screen(&terminal).contains("\"username\": \"bobsmith12\""));
     let mut terminal = at("before the login");
     terminal.play(&["loginHSM CO nobody99 hunter22"]);
-    assert!(saved::write(&terminal.lab.world().cluster).contains("nobody99"));
+    assert!(saved::write(&*terminal.lab.world().cluster).contains("nobody99"));
 }

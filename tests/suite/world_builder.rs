@@ -72,7 +72,7 @@ impl WorldBuilder {
             true => Node::new(address, &node.availability_zone, self.initialized(node.hsm(), users)),
             false => node.clone(),
         };
-        self.world.cluster = Cluster::new(before.id(), before.nodes().iter().map(initialized).collect());
+        *self.world.cluster = Cluster::new(before.id(), before.nodes().iter().map(initialized).collect());
         self
     }
 

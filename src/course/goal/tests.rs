@@ -67,7 +67,7 @@ fn facts_are_read_from_the_world() {
 fn cluster(devices: impl IntoIterator<Item = Hsm>) -> World {
     let node = |(index, hsm)| Node::new(format!("10.0.0.{index}"), "us-west-2a", hsm);
     let cluster = Cluster::new("cluster-1", devices.into_iter().enumerate().map(node).collect());
-    World { cluster, ..Preset::ThreeHsms.world(Flavour::Linux, 1) }
+    World { cluster: cluster.into(), ..Preset::ThreeHsms.world(Flavour::Linux, 1) }
 }
 
 fn device(password: &str, crypto_users: u32) -> Hsm {

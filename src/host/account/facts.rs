@@ -13,11 +13,11 @@ use dojo_machine::files::Entry;
 use crate::host::{ClientPaths, World, keys};
 
 fn record(world: &World) -> Option<&Record> {
-    world.account.as_ref()?.record_at_hand()
+    world.account()?.selected_record()
 }
 
 fn store(world: &World) -> Option<&KeyStore> {
-    world.account.as_ref()?.key_stores.last()
+    world.account()?.key_stores.last()
 }
 
 /// Returns the configuration of CloudHSM CLI on the client instance.
@@ -41,7 +41,7 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
     };
     match milestone {
         Milestone::Cluster => !matches!(state, ClusterState::Deleted | ClusterState::DeleteInProgress),
-        Milestone::Waiting => record(world).is_some_and(|record| record.pending(cluster).is_some()),
+        Milestone::Waiting => record(world).is_some_and(|record| record.pending().is_some()),
         Milestone::HsmOrdered => is_ready || has(|phase| matches!(phase, Phase::Creating(_))),
         Milestone::HsmReady => is_ready,
         Milestone::HsmDegraded => has(|phase| phase == Phase::Degraded),
@@ -77,7 +77,7 @@ pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
     }
 }
 
-/// Returns true if the client instance has a certificate of the learner for the key of the cluster at hand.
+/// Returns true if the client instance has a certificate of the learner for the key of the current cluster.
 pub fn is_signed(world: &World) -> bool {
     record(world).and_then(Record::identity).is_some_and(|identity| files(world).any(|file| is_for(file, identity)))
 }

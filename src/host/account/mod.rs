@@ -3,8 +3,6 @@
 mod facts;
 mod staging;
 
-use std::rc::Rc;
-
 use dojo_base::clock::Era;
 use dojo_cluster::{
     cloud::Cluster,
@@ -38,56 +36,30 @@ impl World {
         self.instance.era
     }
 
+    /// Returns the AWS account. A lab that starts with a cluster has none until the learner uses `aws`.
+    pub fn account(&self) -> Option<&Account> {
+        self.cluster.account()
+    }
+
     /// Completes the changes of the account that are due.
     pub fn settle(&mut self) {
-        if self.account.as_ref().is_some_and(|account| account.is_due(&self.cluster, self.clock)) {
-            let (now, salt) = (self.clock, self.salt.clone());
-            self.change_account(|account| account.settle(now, &salt));
+        if self.account().is_some_and(|account| account.is_due(self.clock))
+            && let Some(account) = self.cluster.account_mut()
+        {
+            account.settle(self.clock, &self.salt);
         }
-    }
-
-    /// Changes the account, with all of its clusters in their records. Returns `None` where there is no account.
-    pub(super) fn change_account<T>(&mut self, act: impl FnOnce(&mut Account) -> T) -> Option<T> {
-        Some(Rc::make_mut(self.account.as_mut()?).with(&mut self.cluster, act))
-    }
-
-    /// Takes another cluster of the account in hand, if that passes a test.
-    pub(super) fn turn_to(&mut self, is_meant: impl Fn(&Cluster) -> bool) {
-        let Some(account) = self.account.as_ref().filter(|_| !is_meant(&self.cluster)) else { return };
-        if let Some(index) = account.clusters.iter().position(|record| is_meant(&record.cluster)) {
-            self.change_account(|account| account.at_hand = index);
-        }
-    }
-
-    /// The same for the cluster that has an HSM at one of these addresses.
-    pub(super) fn turn_to_hosts(&mut self, hosts: &[impl AsRef<str>]) {
-        self.turn_to(|cluster| hosts.iter().any(|host| cluster.at(host.as_ref()).is_some()));
-    }
-
-    /// Returns the cluster that has an HSM at an address, or else the one at hand.
-    pub(super) fn cluster_at(&self, address: &str) -> &Cluster {
-        let mut others = self.account.iter().flat_map(|account| &account.clusters).map(|record| &record.cluster);
-        others.find(|cluster| cluster.at(address).is_some()).unwrap_or(&self.cluster)
     }
 
     /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its
     /// sessions.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
-        let now = self.clock;
-        self.cluster.drop_lost_clients(now, &alive);
-        let has_lost = |cluster: &Cluster| cluster.clients().into_iter().any(|client| !alive(client));
-        if self.account.iter().flat_map(|account| &account.clusters).any(|record| has_lost(&record.cluster)) {
-            others_mut(&mut self.account).for_each(|cluster| cluster.drop_lost_clients(now, &alive));
+        for cluster in self.cluster.all_mut() {
+            cluster.drop_lost_clients(self.clock, &alive);
         }
     }
 
     /// Returns the devices of all clusters, so that a saver can detach and attach chunks of their logs.
     pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
-        [&mut self.cluster].into_iter().chain(others_mut(&mut self.account)).flat_map(Cluster::devices_mut)
+        self.cluster.all_mut().flat_map(Cluster::devices_mut)
     }
-}
-
-/// Returns the clusters of an account that are not at hand.
-pub(super) fn others_mut(account: &mut Option<Rc<Account>>) -> impl Iterator<Item = &mut Cluster> {
-    account.iter_mut().flat_map(|account| &mut Rc::make_mut(account).clusters).map(|record| &mut record.cluster)
 }

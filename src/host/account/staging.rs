@@ -14,7 +14,7 @@ use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 /// Returns `None` if something that the stage builds on is missing.
 pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     let (id, group) =
-        (world.cluster.id().to_owned(), world.account.as_ref()?.record_at_hand().map(|record| record.group.clone()));
+        (world.cluster.id().to_owned(), world.account()?.selected_record().map(|record| record.group.clone()));
     match stage {
         Stage::Cluster => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
@@ -23,16 +23,16 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::Hsm => call(world, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] })),
         Stage::FailedHsm => {
             complete_stage(world, Stage::Hsm)?;
-            world.change_account(|account| account.clusters.get_mut(account.at_hand)?.fail_hsm())?
+            world.cluster.account_mut()?.selected_record_mut()?.fail_hsm()
         }
         Stage::ReplacedHsm => {
-            let slots = &world.account.as_ref()?.record_at_hand()?.slots;
+            let slots = &world.account()?.selected_record()?.slots;
             let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
             call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
             complete_stage(world, Stage::Hsm)
         }
         Stage::Request => {
-            let request = world.account.as_ref()?.record_at_hand()?.identity().map(|identity| identity.request);
+            let request = world.account()?.selected_record()?.identity().map(|identity| identity.request);
             // Before the first HSM is ready, the command of the guide writes an empty file.
             put(world, &format!("{id}_ClusterCsr.csr"), &request.map(|text| format!("{text}\n")).unwrap_or_default())
         }
@@ -44,9 +44,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::Signed => put(world, &format!("{id}_CustomerHsmCertificate.crt"), identity::text("signed")),
         Stage::Initialized => {
             let (now, [signed, anchor]) = (world.clock, ["signed", "customer"].map(identity::text));
-            world.change_account(|account| {
-                account.clusters.get_mut(account.at_hand).map(|cluster| cluster.claim(signed, anchor, now))
-            })??;
+            world.cluster.account_mut()?.selected_record_mut()?.claim(signed, anchor, now);
             wait(world)
         }
         Stage::Client => {
@@ -78,7 +76,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             call(world, "CreateCustomKeyStore", &request)
         }
         Stage::KeyStoreConnected => {
-            let store = world.account.as_ref()?.key_stores.first()?.id.clone();
+            let store = world.account()?.key_stores.first()?.id.clone();
             call(world, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
         }
     }
@@ -91,25 +89,22 @@ fn put(world: &mut World, path: &str, text: &str) -> Option<()> {
 /// Calls an operation that needs no job, and waits for what it has begun.
 fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
     let (operation, request) = (OPERATIONS.iter().find(|operation| operation.name == name)?, request.as_object()?);
-    let (mut clock, salt) = (world.clock, world.salt.clone());
-    let job = &mut |job| Err(Need::Job(job));
-    let answer = world.change_account(|account| {
-        operation.invoke(&mut Call {
-            account,
-            clock: &mut clock,
-            real_time: None,
-            salt: &salt,
-            region: REGION,
-            has_role: true,
-            request,
-            job,
-        })
-    });
-    answer?.ok().and(wait(world))
+    let mut call = Call {
+        account: world.cluster.account_mut()?,
+        clock: &mut world.clock,
+        real_time: None,
+        salt: &world.salt,
+        region: REGION,
+        has_role: true,
+        request,
+        job: &mut |job| Err(Need::Job(job)),
+    };
+    operation.invoke(&mut call).ok()?;
+    wait(world)
 }
 
 fn wait(world: &mut World) -> Option<()> {
-    while let Some(pending) = world.account.as_ref()?.pending(&world.cluster) {
+    while let Some(pending) = world.account()?.pending() {
         world.clock = world.clock.max(pending.due);
         world.settle();
     }

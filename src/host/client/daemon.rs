@@ -42,14 +42,14 @@ pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
     reached(world, id).map(|_| "libevmulti_init: Ready !")
 }
 
-/// Takes the cluster of the daemon in hand, and returns the state of the daemon. `servers` are those of a utility that
-/// has begun.
-pub fn turn_to(world: &mut World, runs_anyway: bool, servers: &[Server]) -> State {
+/// Selects the cluster that the daemon is configured for, or the one that a running KMU already has `servers` in, and
+/// returns the daemon's state.
+pub fn select_cluster(world: &mut World, runs_anyway: bool, servers: &[Server]) -> State {
     let machine = &world.instance;
     let mut own = SERVICES.iter().filter(|(flavour, _)| *flavour == machine.flavour);
     let runs = runs_anyway || own.any(|(_, service)| machine.runs_since(service).is_some());
     let hosts: Vec<_> = servers.iter().map(|server| server.hostname.clone()).chain([host(machine)]).collect();
-    world.turn_to_hosts(&hosts);
+    world.cluster.select_by_address(hosts.iter().map(String::as_str));
     match reached(world, MachineId::Instance) {
         _ if !runs => State::Stopped,
         Some(_) => State::Connected,
@@ -67,7 +67,8 @@ fn host(machine: &Machine) -> String {
 /// Returns the cluster whose HSM the client daemon of a machine is configured for, if it reaches that.
 fn reached(world: &World, id: MachineId) -> Option<&Cluster> {
     let host = &host(world.machine(id));
-    let (cluster, anchor) = (world.cluster_at(host), world.instance.bytes(world.instance.flavour.customer_ca())?);
+    let (cluster, anchor) =
+        (world.cluster.with_hsm_at(host)?, world.instance.bytes(world.instance.flavour.customer_ca())?);
     (cluster.is_reached(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
 }
 

@@ -1,9 +1,7 @@
 //! What the presets `keys` and `active-cluster` have beside their HSMs and users.
 
-use std::rc::Rc;
-
 use dojo_base::clock::Era;
-use dojo_cluster::{assets::CUSTOMER_CA, hsm::DeviceKind, service::Account};
+use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::DeviceKind, service::Account};
 use dojo_machine::files::Contents;
 
 use super::described;
@@ -57,12 +55,12 @@ fn bring_to_today(world: &mut World) {
     }
     world.begin_at(era.beginning());
     world.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m));
-    let mut account = Account::around(&world.cluster, &world.instance.address, &world.salt);
+    let mut account = Account::around(Cluster::clone(&world.cluster), &world.instance.address, &world.salt);
     (account.era, account.has_role) = (era, true);
     let hsm_type = account.hsm_type();
     for record in &mut account.clusters {
         (record.hsm_type, record.is_backed_up) = (hsm_type.to_owned(), false);
     }
-    world.account = Some(Rc::new(account));
+    world.cluster = account.into();
     world.settle();
 }

@@ -1,7 +1,5 @@
 //! The AWS CLI as a program of a machine: it gives the program its account, and the settings of its user.
 
-use std::rc::Rc;
-
 use dojo_base::{
     console::Console,
     event::ToolEvent,
@@ -9,6 +7,7 @@ use dojo_base::{
 };
 use dojo_cluster::{
     aws_cli::{AwsCli, Context, Home, VARIABLES, take_variables, with_home},
+    cloud::Cluster,
     service::{Account, network::REGION},
 };
 use dojo_machine::{
@@ -61,30 +60,30 @@ impl Run for Aws {
         let before = read_home(context, &self.caller_variables);
         let (mut home, mut console) = (before.clone(), Console::default());
         let world = lab_world_mut(context.world);
-        let around = || Account::around(&world.cluster, &world.instance.address, &world.salt);
-        let real_time = world.real_time;
-        let has_windows_instance = world.instance.flavour == Flavour::Windows;
-        let had_account = world.account.is_some();
-        let mut account = world.account.take().map_or_else(around, Rc::unwrap_or_clone);
-        let end = account.with(&mut world.cluster, |account| {
-            let (clock, salt) = (&mut world.clock, &world.salt);
-            self.cli.handle(
-                event,
-                &mut Context {
-                    account,
-                    clock,
-                    real_time,
-                    salt,
-                    version,
-                    has_windows_instance,
-                    home: &mut home,
-                    console: &mut console,
-                },
-            )
-        });
-        // A world that began with a cluster keeps its account from the first answer on.
+        // A standalone cluster joins an account only once a request succeeds.
+        let mut new_account = None;
+        let account = match world.cluster.account_mut() {
+            Some(account) => account,
+            None => {
+                let cluster = Cluster::clone(&world.cluster);
+                new_account.insert(Account::around(cluster, &world.instance.address, &world.salt))
+            }
+        };
+        let mut tool_context = Context {
+            account,
+            clock: &mut world.clock,
+            real_time: world.real_time,
+            salt: &world.salt,
+            version,
+            has_windows_instance: world.instance.flavour == Flavour::Windows,
+            home: &mut home,
+            console: &mut console,
+        };
+        let end = self.cli.handle(event, &mut tool_context);
         let has_answer = console.events().iter().any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
-        world.account = (had_account || has_answer).then(|| Rc::new(account));
+        if let Some(account) = new_account.filter(|_| has_answer) {
+            world.cluster = account.into();
+        }
         context.pass_on(console);
         if home != before {
             write_home(&home, context);
@@ -102,7 +101,7 @@ impl Run for Aws {
 /// Returns true if a program has credentials without an access key. A machine on which a script runs is taken to have
 /// them.
 pub(super) fn has_role(context: &ProgramContext) -> bool {
-    let account = lab_world(context.world).account.as_ref();
+    let account = lab_world(context.world).account();
     context.has_no_shell() || context.machine == MachineId::Instance && account.is_some_and(|account| account.has_role)
 }
 

@@ -12,8 +12,8 @@ use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmC
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-use super::{lab_world, lab_world_mut, tells_version, turn_to_servers};
-use crate::host::{ClientPaths, account::others_mut};
+use super::{lab_world, lab_world_mut, tells_version};
+use crate::host::ClientPaths;
 
 /// The tool.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -30,17 +30,12 @@ impl Run for Cli {
         let mut console = Console::default();
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
-        turn_to_servers(world, self.cli.servers(), &event, cli::configured_hosts);
         let Versions { client_sdk: version, hsm_type, .. } = world.era().versions();
-        let has_several = world.account.as_ref().is_some_and(|account| account.clusters.len() > 1);
-        let others = if has_several { others_mut(&mut world.account).collect() } else { Vec::new() };
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let environment = &super::environment(&context.derived);
         let mut tool_context =
-            cli::Context { network, others, version, salt: &world.salt, config, environment, console: &mut console };
+            cli::Context { network, version, salt: &world.salt, config, environment, console: &mut console };
         let outcome = self.cli.handle(event, &mut tool_context);
-        // The command may have named another cluster.
-        turn_to_servers(world, self.cli.servers(), &Event::Time, cli::configured_hosts);
         if hsm_type != "hsm1.medium" && console.events().contains(&ToolEvent::HsmInfoShown) {
             console.notice(
                 "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo doesn't have those \

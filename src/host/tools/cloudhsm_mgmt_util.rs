@@ -11,7 +11,7 @@ use dojo_cluster::{client::Network, cloudhsm_cli, cmu, cmu::Cmu, hsm::Client};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-use super::{lab_world, lab_world_mut, turn_to_servers};
+use super::{lab_world, lab_world_mut};
 
 /// The utility.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -23,7 +23,6 @@ pub struct CloudhsmMgmtUtil {
 impl Run for CloudhsmMgmtUtil {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let mut console = Console::default();
-        turn_to_servers(lab_world_mut(context.world), self.cmu.servers(), &event, cmu::configured_hosts);
         let outcome = self.cmu.handle(event, &mut tool_context(context, &mut console));
         context.pass_on(console);
         if let Outcome::Ended(status) = outcome {

@@ -82,7 +82,7 @@ fn list_one(address: &str, context: &mut ProgramContext) -> Result<(), String> {
 fn list_cluster(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     let address = checked(address)?;
     let world = lab_world_mut(context.world);
-    world.turn_to_hosts(&[address]);
+    world.cluster.select_by_address([address].into_iter());
     world.clock = world.clock.plus_micros(world.cluster.opening_delay(address, PORT));
     let asked = world.cluster.nodes().iter().position(|node| node.eni_ip == address);
     let Some(first) = asked.filter(|_| world.cluster.is_reached(address, PORT) && world.has_right_certificate()) else {

@@ -193,9 +193,9 @@ fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<Stri
     }
     let world = lab_world_mut(context.world);
     world.settle();
-    let region = matches.get("region").filter(|_| world.account.is_some()).unwrap_or(REGION);
-    world.turn_to(|cluster| cluster.id() == id);
-    if let Some(record) = world.account.as_ref().map(|account| account.record_at_hand()) {
+    let region = matches.get("region").filter(|_| world.account().is_some()).unwrap_or(REGION);
+    world.cluster.select_id(id);
+    if let Some(record) = world.account().map(|account| account.selected_record()) {
         let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.phase == Phase::Unclaimed);
         let ready = world.cluster.nodes().iter().map(|node| &node.eni_ip).chain(slots.map(|slot| &slot.address));
         let addresses: Vec<_> = ready.filter(|_| world.cluster.id() == id && region == REGION).cloned().collect();

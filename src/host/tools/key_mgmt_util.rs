@@ -30,7 +30,7 @@ impl Run for KeyMgmtUtil {
         let (mut console, has_no_shell) = (Console::default(), context.has_no_shell());
         let world = lab_world_mut(context.world);
         // The machine of a script is taken to run the daemon.
-        let daemon = daemon::turn_to(world, has_no_shell, self.kmu.servers());
+        let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
         let cannot_start = matches!(event, Event::Started(_)) && daemon == kmu::Daemon::Lost;
         let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
         let outcome =

@@ -11,13 +11,12 @@ use std::any::Any;
 
 use dojo_base::{
     diagnosis::{self, Expected},
-    program::{Event, Waiting},
+    program::Waiting,
     saved::{self, Value},
     versions::ClientSdk,
 };
 use dojo_cluster::{
     aws_cli,
-    client::Server,
     cloudhsm_cli::{self as cli, Environment},
     cmu, kmu,
     secret::{self, Secret},
@@ -108,16 +107,6 @@ fn with_stand_ins(tool: &dyn Interactive, line: &str, view: View) -> String {
         false if is_no_command && users.any(|user| user.has_password(&typed)) => secret::stand_in(salt, word),
         true => secret::stand_in(salt, line),
         false => secret::with_stand_ins(salt, line, tool.passwords(line, view)),
-    }
-}
-
-/// Takes the cluster in hand with which a tool works: that of its servers, or of the configuration that it reads.
-fn turn_to_servers(world: &mut World, servers: &[Server], event: &Event, configured: fn(&str) -> Vec<String>) {
-    if world.account.as_ref().is_some_and(|account| account.clusters.len() > 1) {
-        world.turn_to_hosts(&match (servers, event) {
-            ([], Event::File(Ok(file))) => configured(&String::from_utf8_lossy(file)),
-            _ => servers.iter().map(|server| server.hostname.clone()).collect(),
-        });
     }
 }
 

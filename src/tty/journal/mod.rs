@@ -48,7 +48,6 @@ use std::{
     fs::File,
     io::{self, ErrorKind},
     os::unix::fs::MetadataExt,
-    rc::Rc,
 };
 
 pub(super) use cache::Damage;
@@ -223,7 +222,7 @@ impl Journal {
         }
         let mut source = LazySource::new(&self.cache, &mut self.writer, damage);
         source.attach_devices(world.devices_mut(), devices)?;
-        source.attach_account(world.account.as_mut().map(Rc::make_mut), account)?;
+        source.attach_account(world.cluster.account_mut(), account)?;
         Ok(())
     }
 
@@ -269,14 +268,14 @@ impl Journal {
     }
 
     fn split(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Result<Option<Split>, Error> {
-        let is_large = world.account.as_ref().is_some_and(|account| account.has_bulky_backups())
+        let is_large = world.account().is_some_and(|account| account.has_bulky_backups())
             || world.devices_mut().any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
         if !is_large {
             return Ok(None);
         }
         self.cache.share_pages(&mut self.writer);
         // A changed backup list is written again, but the backups in the old one aren't, and may not have been read.
-        let list = world.account.as_ref().and_then(|account| account.backups.contents().digest());
+        let list = world.account().and_then(|account| account.backups.contents().digest());
         let old_list = self.last.as_ref().and_then(|last| last.footer.account.backup_list());
         if let Some(old_list) = old_list.filter(|old_list| Some(old_list.as_str()) != list) {
             for key in self.cache.references(old_list)? {
@@ -284,7 +283,7 @@ impl Journal {
             }
         }
         let devices = world.devices_mut().map(|hsm| self.writer.detach_device(hsm)).collect();
-        let account = world.account.as_mut().map(|account| self.writer.detach_account(Rc::make_mut(account)));
+        let account = world.cluster.account_mut().map(|account| self.writer.detach_account(account));
         Ok(Some(Split { devices, account: account.unwrap_or_default(), world_line: text(&world) + "\n" }))
     }
 

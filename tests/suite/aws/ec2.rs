@@ -65,7 +65,7 @@ fn rules_can_be_written_in_every_form() {
     ];
     assert_eq!(added_rules(&mut shell), expected.concat());
     let reopened = support::load(&shell.0.lab.save()).unwrap();
-    assert_eq!(reopened.world().account, shell.0.lab.world().account);
+    assert_eq!(reopened.world().account(), shell.0.lab.world().account());
 
     let without_description = "--protocol tcp --port 80 --cidr 10.0.0.0/8";
     assert!(shell.refused(&format!("{AUTHORIZE} {without_description}")).starts_with("InvalidPermission.Duplicate"));

@@ -228,14 +228,15 @@ mod tests {
         cloud::{Fault, Node},
         hsm::{Client, Policy, UserType},
         secret::{Salt, Secret},
+        service::Clusters,
     };
 
     const IP: &str = "10.0.2.9";
 
-    fn cluster() -> Cluster {
+    fn cluster() -> Clusters {
         let officer = (UserType::Co, "admin", Secret::new(&Salt::from_seed(1), "co12345"));
         let hsm = Hsm::initialized("hsm-1", Policy::default(), officer);
-        Cluster::new("cluster-1", vec![Node::new(IP, "us-west-2a", hsm)])
+        Cluster::new("cluster-1", vec![Node::new(IP, "us-west-2a", hsm)]).into()
     }
 
     fn connections(port: u16) -> Connections {

@@ -15,8 +15,8 @@ pub use keys::{Answered, FoundKey, KeyOrder, event_about, key_event, number_keys
 pub use server::{PORT, SDK_PORT, Server, is_host};
 
 use crate::{
-    cloud::Cluster,
     hsm::{Client, Closing, HsmError, Operation, Reply},
+    service::Clusters,
 };
 
 /// Lab time, in microseconds, that an operation takes on each server (`docs/reference/README.md`, "Data").
@@ -24,8 +24,8 @@ pub const MICROS_PER_SERVER: u64 = 50_000;
 
 /// What a tool reaches of the world: the cluster, the time, and the process that holds its sessions.
 pub struct Network<'a> {
-    /// The cluster.
-    pub cluster: &'a mut Cluster,
+    /// The lab's clusters. The selected one is the tool's, once it has called [`Network::select`].
+    pub cluster: &'a mut Clusters,
     /// Lab time. Operations move it on.
     pub clock: &'a mut LabTime,
     /// The process that runs the tool.
@@ -33,6 +33,11 @@ pub struct Network<'a> {
 }
 
 impl Network<'_> {
+    /// Selects the cluster that these servers belong to.
+    pub fn select(&mut self, connections: &Connections) {
+        self.cluster.select_by_address(connections.servers().iter().map(|server| server.hostname.as_str()));
+    }
+
     /// Moves lab time on.
     fn pass(&mut self, micros: u64) {
         *self.clock = self.clock.plus_micros(micros);

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{CloudhsmCli, Context, reply::Refusal, request::Request, table::CLUSTER_IDS, token_sign::Factors};
 use crate::{
-    client::{Connections, Server},
+    client::Connections,
     cloud::Cluster,
     hsm::HsmError,
     inferred::{self, fill},
@@ -51,16 +51,6 @@ impl Link {
     }
 }
 
-impl Context<'_> {
-    /// Makes the network that of the cluster with one of these servers.
-    pub(super) fn turn_to(&mut self, servers: &[Server]) {
-        let has_one = |cluster: &&mut &mut Cluster| servers.iter().any(|server| cluster.at(&server.hostname).is_some());
-        if let Some(other) = self.others.iter_mut().find(has_one) {
-            swap(&mut self.network.cluster, other);
-        }
-    }
-}
-
 impl CloudhsmCli {
     /// Works with the next cluster. After as many turns as there are clusters, it is the same one again.
     pub(super) fn turn(&mut self, context: &mut Context) {
@@ -68,7 +58,7 @@ impl CloudhsmCli {
             swap(&mut self.link, link);
             swap(&mut self.connections, connections);
             self.others.rotate_left(1);
-            context.turn_to(self.connections.servers());
+            context.network.select(&self.connections);
         }
     }
 
@@ -108,7 +98,7 @@ impl CloudhsmCli {
     /// Goes on from the source of a replication to its destination, where somebody must be logged in. Returns true if
     /// that can read the masked objects of the source.
     pub(super) fn turn_to_destination(&mut self, request: &Request, context: &mut Context) -> Result<bool, Refusal> {
-        let source = context.network.cluster.clone();
+        let source = Cluster::clone(context.network.cluster);
         self.choose(request.option(CLUSTER_IDS[1]), context)?;
         if self.connections.connected().is_empty() {
             return Err(HsmError::SessionLost.into());

@@ -69,8 +69,6 @@ const INTERRUPTED: i32 = 130;
 pub struct Context<'a> {
     /// The cluster, the time, and the process that runs the tool.
     pub network: Network<'a>,
-    /// The other clusters of the account.
-    pub others: Vec<&'a mut Cluster>,
     /// The release of the tool.
     pub version: ClientSdk,
     /// Salt of the lab, for secrets.
@@ -136,7 +134,7 @@ enum State {
 impl CloudhsmCli {
     /// Handles one event. An event that the tool does not wait for changes nothing. Time comes only when it is due.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
-        context.turn_to(self.connections.servers());
+        context.network.select(&self.connections);
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
             Event::Line(line) => self.line(&line, context),

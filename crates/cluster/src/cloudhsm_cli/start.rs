@@ -78,7 +78,7 @@ impl CloudhsmCli {
             Err(text) => return fail("config-file", &text, context),
         };
         (self.link, self.connections) = self.others.remove(0);
-        context.turn_to(self.connections.servers());
+        context.network.select(&self.connections);
         let due = self.with_each(context, |cli, context| {
             let (cluster, network) = (cluster(context), &context.network);
             let is_there = cli.servers().iter().any(|server| network.cluster.at(&server.hostname).is_some());

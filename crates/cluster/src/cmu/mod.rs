@@ -93,6 +93,7 @@ impl Cmu {
     /// [`Event::Bytes`] is such an event: the utility reads lines at prompts, so a shell hands over a pipe line by
     /// line.
     pub fn handle(&mut self, event: Event, context: &mut Context) -> Outcome {
+        context.network.select(&self.connections);
         match event {
             Event::Started(arguments) => self.start(&arguments, context),
             Event::Line(line) => self.line(&line, context),

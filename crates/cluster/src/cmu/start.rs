@@ -42,6 +42,7 @@ impl Cmu {
             return Outcome::Ended(1);
         };
         self.connections = Connections::new(servers);
+        context.network.select(&self.connections);
         context.console.print(wording::START);
         self.connect(0, context)
     }

@@ -20,10 +20,7 @@ use crate::{
 /// Tags with their values, in the order in which they were first given.
 pub(super) type Tags = Vec<(String, String)>;
 
-/// An account.
-///
-/// Its world keeps one cluster apart: the one at hand, with which tools and lessons work. The record of that cluster
-/// has a stand-in, except within [`Account::with`].
+/// An AWS account. It owns its clusters, one in each [`Record`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
     /// The time in which it is.
@@ -38,8 +35,9 @@ pub struct Account {
     pub groups: Vec<Group>,
     /// The clusters, oldest first.
     pub clusters: Vec<Record>,
-    /// The index of the cluster at hand.
-    pub at_hand: usize,
+    /// The index of the current cluster: the first one, or the one that was most recently changed or connected to.
+    #[serde(rename = "at_hand")]
+    pub selected: usize,
     /// The backups in all Regions, oldest first.
     pub backups: BackupList,
     /// Clusters that are gone but still listed as `DELETED`. The `due` time of each is when it leaves the list.
@@ -157,7 +155,7 @@ impl Account {
             instance_groups: vec![DEFAULT_GROUP.to_owned()],
             groups: vec![Group { id: DEFAULT_GROUP.to_owned(), name: "default".to_owned(), rules }],
             clusters: Vec::new(),
-            at_hand: 0,
+            selected: 0,
             backups: BackupList::default(),
             deleted_clusters: Vec::new(),
             next_purge: None,
@@ -167,30 +165,16 @@ impl Account {
         }
     }
 
-    /// Returns the account of a world that began with this cluster at hand. Its client instance has no role.
-    pub fn around(cluster: &Cluster, instance_address: &str, salt: &Salt) -> Self {
+    /// Creates an account that owns an existing cluster. Its client instance has no role.
+    pub fn around(cluster: Cluster, instance_address: &str, salt: &Salt) -> Self {
         let mut account = Self { has_role: false, ..Self::empty(Era::Y2023, instance_address) };
         let mut record = account.new_record(cluster.id(), LabTime::default(), salt);
         record.subnets = SUBNETS[..3].iter().map(|subnet| subnet.id.to_owned()).collect();
         record.is_backed_up = cluster.state() == ClusterState::Active;
         account.instance_groups.push(record.group.clone());
         account.groups.push(record.new_group(cluster.id()));
-        account.clusters.push(record);
+        account.clusters.push(Record { cluster, ..record });
         account
-    }
-
-    /// Puts the cluster at hand into its record while `act` runs. Afterwards it may be another one.
-    pub fn with<T>(&mut self, at_hand: &mut Cluster, act: impl FnOnce(&mut Self) -> T) -> T {
-        self.exchange(at_hand);
-        let result = act(self);
-        self.exchange(at_hand);
-        result
-    }
-
-    fn exchange(&mut self, cluster: &mut Cluster) {
-        if let Some(record) = self.clusters.get_mut(self.at_hand) {
-            std::mem::swap(&mut record.cluster, cluster);
-        }
     }
 
     /// Returns true if the groups of the instance let the learner's own computer in, by SSH or Remote Desktop.
@@ -208,9 +192,19 @@ impl Account {
         self.clusters.iter().any(has)
     }
 
-    /// Returns the record of the cluster at hand.
-    pub fn record_at_hand(&self) -> Option<&Record> {
-        self.clusters.get(self.at_hand)
+    /// Returns the record of the current cluster.
+    pub fn selected_record(&self) -> Option<&Record> {
+        self.clusters.get(self.selected)
+    }
+
+    /// Returns the record of the current cluster, for modification.
+    pub fn selected_record_mut(&mut self) -> Option<&mut Record> {
+        self.clusters.get_mut(self.selected)
+    }
+
+    /// Iterates over the records of all clusters except the current one.
+    pub fn other_records(&self) -> impl Iterator<Item = &Record> {
+        self.clusters.iter().enumerate().filter(|(index, _)| *index != self.selected).map(|(_, record)| record)
     }
 
     /// Returns the only HSM type that can be created.

@@ -47,7 +47,7 @@ pub(super) type Answer = Result<Value, Stop>;
 
 /// A call. An operation is [replayed](replay), so it changes nothing before its last job is done.
 pub struct Call<'a> {
-    /// The account, with all of its clusters in their records.
+    /// The account that the request is for.
     pub account: &'a mut Account,
     /// Lab time. A query may move it on.
     pub clock: &'a mut LabTime,

@@ -61,8 +61,8 @@ pub(super) fn create(call: &mut Call) -> Answer {
     record.cluster.set_state(ClusterState::CreateInProgress);
     let reply = call.describe_cluster(&record, false);
     // A cluster that is created twice by mistake does not take the place of the one that is being worked on.
-    if call.account.record_at_hand().is_none_or(|other| other.cluster.state() == ClusterState::DeleteInProgress) {
-        call.account.at_hand = call.account.clusters.len();
+    if call.account.selected_record().is_none_or(|other| other.cluster.state() == ClusterState::DeleteInProgress) {
+        call.account.selected = call.account.clusters.len();
     }
     call.account.clusters.push(record);
     Ok(json!({ "Cluster": reply }))
@@ -107,7 +107,7 @@ pub(super) fn describe(call: &mut Call) -> Answer {
     let states = texts(&call.get("Filters")["states"]);
     let watched =
         call.clusters().iter().filter(|record| is_meant(call, record, states.first().copied().unwrap_or_default()));
-    let next_change = watched.filter_map(|record| record.pending(&record.cluster)).min().map(|pending| pending.due);
+    let next_change = watched.filter_map(|record| record.pending()).min().map(|pending| pending.due);
     // A script may also poll until a deleted cluster is no longer listed.
     let unlisted = deleted(call).iter().filter(|record| is_meant(call, record, record.state_word()));
     call.approach(next_change.or(unlisted.filter_map(|record| record.due).min()));

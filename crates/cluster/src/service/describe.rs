@@ -33,7 +33,7 @@ impl Record {
     /// Returns the state that the API prints.
     pub(super) fn state_word(&self) -> &'static str {
         match self.cluster.state() {
-            ClusterState::Active if self.pending(&self.cluster).is_some() => "UPDATE_IN_PROGRESS",
+            ClusterState::Active if self.pending().is_some() => "UPDATE_IN_PROGRESS",
             ClusterState::Deleted => "DELETED",
             state => state.word(),
         }

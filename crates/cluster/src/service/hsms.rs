@@ -38,7 +38,7 @@ pub(super) fn create(call: &mut Call) -> Answer {
     let reply = call.describe_hsm(&call.account.clusters[index], &id, zone, &address, phase);
     call.account.back_up(index, *call.clock, call.salt);
     call.account.clusters[index].slots.push(Slot { id, zone: zone.to_owned(), address, phase, source });
-    call.account.at_hand = index;
+    call.account.selected = index;
     Ok(json!({ "Hsm": reply }))
 }
 
@@ -87,6 +87,6 @@ pub(super) fn delete(call: &mut Call) -> Answer {
             return Err(invalid("wrong-state", fill(inferred::API_HSM_STATE, &[("id", &record.slots[slot].id)])));
         }
     };
-    call.account.at_hand = index;
+    call.account.selected = index;
     Ok(json!({ "HsmId": id }))
 }

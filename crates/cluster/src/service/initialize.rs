@@ -56,7 +56,7 @@ pub(super) fn initialize(call: &mut Call) -> Answer {
     check_dates(call, &certificate, &anchors)?;
     let now = *call.clock;
     call.account.clusters[index].claim(signed, anchor, now);
-    call.account.at_hand = index;
+    call.account.selected = index;
     Ok(json!({
         "State": ClusterState::InitializeInProgress.word(),
         "StateMessage": "Cluster is initializing. State will change to INITIALIZED upon completion.",

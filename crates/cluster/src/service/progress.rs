@@ -37,9 +37,9 @@ pub struct Pending {
 }
 
 impl Record {
-    /// Returns its change that is done first. `cluster` is its own, wherever that is kept.
-    pub fn pending(&self, cluster: &Cluster) -> Option<Pending> {
-        let result = match cluster.state() {
+    /// Returns the change that will finish first.
+    pub fn pending(&self) -> Option<Pending> {
+        let result = match self.cluster.state() {
             ClusterState::CreateInProgress => "The cluster will be created",
             ClusterState::InitializeInProgress => "The cluster will be initialized",
             _ => "The cluster will be deleted",
@@ -62,9 +62,9 @@ impl Record {
     }
 
     /// Returns true for a cluster that was saved when devices had no kind.
-    fn lacks_kind(&self, cluster: &Cluster) -> bool {
+    fn lacks_kind(&self) -> bool {
         let is_oldest = |node: &Node| node.hsm().policy().kind == DeviceKind::Hsm1;
-        self.kind() != DeviceKind::Hsm1 && cluster.nodes().iter().any(is_oldest)
+        self.kind() != DeviceKind::Hsm1 && self.cluster.nodes().iter().any(is_oldest)
     }
 
     /// Completes the change of its state.
@@ -124,24 +124,18 @@ impl Record {
 
 impl Account {
     /// Returns the change of any cluster that is done first.
-    pub fn pending(&self, at_hand: &Cluster) -> Option<Pending> {
-        let cluster = |index, own| if index == self.at_hand { at_hand } else { own };
-        self.clusters
-            .iter()
-            .enumerate()
-            .filter_map(|(index, record)| record.pending(cluster(index, &record.cluster)))
-            .min()
+    pub fn pending(&self) -> Option<Pending> {
+        self.clusters.iter().filter_map(Record::pending).min()
     }
 
     /// Returns true if [`Account::settle`] has something to do for a cluster.
-    pub fn is_due(&self, at_hand: &Cluster, now: LabTime) -> bool {
-        let is_new = self.record_at_hand().is_some_and(|record| !record.is_backed_up);
-        self.pending(at_hand).is_some_and(|pending| pending.due <= now)
-            || is_new && at_hand.state() == ClusterState::Active
-            || self.record_at_hand().is_some_and(|record| record.lacks_kind(at_hand))
+    pub fn is_due(&self, now: LabTime) -> bool {
+        let needs_backup = |record: &Record| !record.is_backed_up && record.cluster.state() == ClusterState::Active;
+        self.pending().is_some_and(|pending| pending.due <= now)
+            || self.selected_record().is_some_and(|record| needs_backup(record) || record.lacks_kind())
     }
 
-    /// Completes all changes that are due. Call it within [`Account::with`].
+    /// Completes all changes that are due.
     pub fn settle(&mut self, now: LabTime, salt: &Salt) {
         for index in 0..self.clusters.len() {
             let record = &mut self.clusters[index];
@@ -152,7 +146,7 @@ impl Account {
                 record.complete(salt);
             }
             let (kind, before) = (record.kind(), record.cluster.nodes().len());
-            if record.lacks_kind(&record.cluster) {
+            if record.lacks_kind() {
                 record.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(kind));
             }
             record.complete_hsms(now);
@@ -190,7 +184,7 @@ impl Account {
             let group = &record.group;
             // A group that the instance still has cannot be deleted.
             self.groups.retain(|other| other.id != *group || self.instance_groups.contains(group));
-            self.at_hand = self.at_hand.saturating_sub(usize::from(index <= self.at_hand));
+            self.selected = self.selected.saturating_sub(usize::from(index <= self.selected));
             // Its users, keys and certificates survive only in its backups.
             let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
             record.cluster.set_id(deleted.id());

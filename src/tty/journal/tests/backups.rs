@@ -3,6 +3,8 @@
 
 use std::fs;
 
+use std::rc::Rc;
+
 use dojo_cluster::{
     hsm::{Key, UserType},
     secret::Secret,
@@ -100,7 +102,7 @@ fn compact(file: &StateFile) {
 }
 
 fn backup_count(world: &World) -> usize {
-    world.account.as_ref().unwrap().backups.len()
+    world.account().unwrap().backups.len()
 }
 
 fn has_parsed_keys(world: &World) -> bool {
@@ -108,11 +110,11 @@ fn has_parsed_keys(world: &World) -> bool {
 }
 
 fn has_parsed_backup_list(world: &World) -> bool {
-    world.account.as_ref().unwrap().backups.contents().parsed().is_some()
+    world.account().unwrap().backups.contents().parsed().is_some()
 }
 
 fn has_parsed_backup_contents(world: &World) -> bool {
-    let mut backups = world.account.as_ref().unwrap().backups.to_vec();
+    let mut backups = world.account().unwrap().backups.to_vec();
     backups.iter_mut().any(|backup| backup.image_mut().detach().parsed().is_some())
 }
 
@@ -294,7 +296,7 @@ proptest! {
         let setup_steps = setup.len();
         for (number, (step, process, compacts)) in setup.into_iter().chain(steps).enumerate() {
             if number == setup_steps {
-                prop_assert_eq!(expected.account.as_ref().unwrap().clusters.len(), 2);
+                prop_assert_eq!(expected.account().unwrap().clusters.len(), 2);
             }
             // As in the real program, only a command that can restore a backup reads its contents.
             let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));

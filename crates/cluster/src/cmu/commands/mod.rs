@@ -158,6 +158,7 @@ mod tests {
         },
         hsm::{Client, Hsm, HsmError, Policy, UserType},
         secret::Salt,
+        service::Clusters,
     };
 
     /// A command that uses every stage: it reads a file before the CAUTION box, asks for another one and for a pass
@@ -215,7 +216,7 @@ mod tests {
     }
 
     struct Fixture {
-        cluster: Cluster,
+        cluster: Clusters,
         clock: LabTime,
         salt: Salt,
         console: Console,
@@ -232,7 +233,7 @@ mod tests {
             };
             let cluster = Cluster::new("cluster-1", vec![node("hsm-1", "10.0.0.1"), node("hsm-2", "10.0.0.2")]);
             let (clock, console, cmu) = (LabTime::default(), Console::default(), Cmu::default());
-            let mut fixture = Self { cluster, clock, salt, console, cmu };
+            let mut fixture = Self { cluster: cluster.into(), clock, salt, console, cmu };
             let config =
                 br#"{"servers": [{"name": "a", "hostname": "10.0.0.1"}, {"name": "b", "hostname": "10.0.0.2"}]}"#;
             let anchor = assets::installed(assets::CUSTOMER_CA).unwrap().as_bytes();

@@ -1,0 +1,120 @@
+//! The clusters of a lab, and the one that's selected.
+
+use std::{
+    ops::{Deref, DerefMut},
+    rc::Rc,
+};
+
+use super::Account;
+use crate::cloud::Cluster;
+
+/// Every cluster of a lab. It dereferences to the selected one, which lessons and the diagram refer to.
+///
+/// The clusters belong to an [`Account`]. A lab that starts with a ready-made cluster has no account until the learner
+/// first uses `aws`, so until then that cluster stands alone.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Clusters {
+    account: Option<Rc<Account>>,
+    /// What this dereferences to if the account has no cluster: the standalone one, or else [`Cluster::none`].
+    standalone: Cluster,
+}
+
+impl From<Cluster> for Clusters {
+    fn from(standalone: Cluster) -> Self {
+        Self { account: None, standalone }
+    }
+}
+
+impl From<Account> for Clusters {
+    fn from(account: Account) -> Self {
+        Self { account: Some(Rc::new(account)), standalone: Cluster::none() }
+    }
+}
+
+impl Deref for Clusters {
+    type Target = Cluster;
+
+    fn deref(&self) -> &Cluster {
+        self.account().and_then(Account::selected_record).map_or(&self.standalone, |record| &record.cluster)
+    }
+}
+
+impl DerefMut for Clusters {
+    fn deref_mut(&mut self) -> &mut Cluster {
+        let record = self.account.as_mut().and_then(|account| Rc::make_mut(account).selected_record_mut());
+        record.map_or(&mut self.standalone, |record| &mut record.cluster)
+    }
+}
+
+impl Clusters {
+    /// Returns the account, or `None` while the only cluster stands alone.
+    pub fn account(&self) -> Option<&Account> {
+        self.account.as_deref()
+    }
+
+    /// Returns the account for modification. Snapshots that share it keep the old one.
+    pub fn account_mut(&mut self) -> Option<&mut Account> {
+        self.account.as_mut().map(Rc::make_mut)
+    }
+
+    /// Iterates over every cluster, starting with the selected one. Saved chunks depend on this order.
+    pub fn all(&self) -> impl Iterator<Item = &Cluster> {
+        let others = self.account().into_iter().flat_map(Account::other_records).map(|record| &record.cluster);
+        [&**self].into_iter().chain(others)
+    }
+
+    /// Like [`Clusters::all`], for modification.
+    pub fn all_mut(&mut self) -> impl Iterator<Item = &mut Cluster> {
+        let mut all = Vec::new();
+        let mut selected = &mut self.standalone;
+        if let Some(account) = self.account.as_mut().map(Rc::make_mut) {
+            for (index, record) in account.clusters.iter_mut().enumerate() {
+                if index == account.selected {
+                    selected = &mut record.cluster;
+                } else {
+                    all.push(&mut record.cluster);
+                }
+            }
+        }
+        [selected].into_iter().chain(all)
+    }
+
+    /// Returns the cluster that has an HSM at `address`.
+    pub fn with_hsm_at(&self, address: &str) -> Option<&Cluster> {
+        self.all().find(|cluster| cluster.at(address).is_some())
+    }
+
+    /// Selects the cluster with this ID. If there's none, the selection doesn't change.
+    pub fn select_id(&mut self, id: &str) {
+        self.select(|cluster| cluster.id() == id);
+    }
+
+    /// Selects a cluster that has an HSM at one of these addresses. If there's none, the selection doesn't change.
+    pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
+        self.select(|cluster| addresses.clone().any(|address| cluster.at(address).is_some()));
+    }
+
+    fn select(&mut self, is_wanted: impl Fn(&Cluster) -> bool) {
+        if !is_wanted(self)
+            && let Some(account) = &mut self.account
+            && let Some(index) = account.clusters.iter().position(|record| is_wanted(&record.cluster))
+        {
+            Rc::make_mut(account).selected = index;
+        }
+    }
+
+    /// Returns the saved form, in which the selected cluster is separate and its record in the account is empty.
+    pub fn to_saved(&self) -> (Cluster, Option<Account>) {
+        let mut account = self.account().cloned();
+        let record = account.as_mut().and_then(Account::selected_record_mut);
+        let selected = record.map(|record| std::mem::replace(&mut record.cluster, Cluster::none()));
+        (selected.unwrap_or_else(|| self.standalone.clone()), account)
+    }
+
+    /// Reverses [`Clusters::to_saved`].
+    pub fn from_saved(selected: Cluster, account: Option<Account>) -> Self {
+        let mut clusters = Self { account: account.map(Rc::new), standalone: Cluster::none() };
+        *clusters = selected;
+        clusters
+    }
+}
