@@ -2,9 +2,8 @@
 
 use dojo_base::{replay::Need, saved::Value};
 use dojo_cluster::service::{
-    Call, Phase, identity,
+    self, Call, Phase, Service, identity,
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
-    table::OPERATIONS,
 };
 use dojo_lesson::Stage;
 use serde_json::json;
@@ -18,9 +17,16 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
     match stage {
         Stage::Cluster => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
-            call(world, "CreateCluster", &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }))
+            call(
+                world,
+                Service::CloudHsm,
+                "CreateCluster",
+                &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }),
+            )
         }
-        Stage::Hsm => call(world, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] })),
+        Stage::Hsm => {
+            call(world, Service::CloudHsm, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] }))
+        }
         Stage::FailedHsm => {
             complete_stage(world, Stage::Hsm)?;
             world.cluster.account_mut()?.selected_record_mut()?.fail_hsm()
@@ -28,7 +34,7 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         Stage::ReplacedHsm => {
             let slots = &world.account()?.selected_record()?.slots;
             let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
-            call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
+            call(world, Service::CloudHsm, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
             complete_stage(world, Stage::Hsm)
         }
         Stage::Request => {
@@ -58,12 +64,13 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         }
         Stage::Ports => call(
             world,
+            Service::Ec2,
             "ModifyInstanceAttribute",
             &json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group?] }),
         ),
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
-            call(world, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
+            call(world, Service::CloudHsm, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
             complete_stage(world, Stage::Configured)
         }
         Stage::KeyStore => {
@@ -73,11 +80,11 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
                 "TrustAnchorCertificate": world.cluster.trust_anchor(),
                 "KeyStorePassword": "password1",
             });
-            call(world, "CreateCustomKeyStore", &request)
+            call(world, Service::Kms, "CreateCustomKeyStore", &request)
         }
         Stage::KeyStoreConnected => {
             let store = world.account()?.key_stores.first()?.id.clone();
-            call(world, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
+            call(world, Service::Kms, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
         }
     }
 }
@@ -87,8 +94,7 @@ fn put(world: &mut World, path: &str, text: &str) -> Option<()> {
 }
 
 /// Calls an operation that needs no job, and waits for what it has begun.
-fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
-    let (operation, request) = (OPERATIONS.iter().find(|operation| operation.name == name)?, request.as_object()?);
+fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Option<()> {
     let mut call = Call {
         account: world.cluster.account_mut()?,
         clock: &mut world.clock,
@@ -96,10 +102,10 @@ fn call(world: &mut World, name: &str, request: &Value) -> Option<()> {
         salt: &world.salt,
         region: REGION,
         has_role: true,
-        request,
+        request: request.as_object()?,
         job: &mut |job| Err(Need::Job(job)),
     };
-    operation.invoke(&mut call).ok()?;
+    service::invoke(service, name, &mut call).ok()?;
     wait(world)
 }
 

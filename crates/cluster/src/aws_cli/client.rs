@@ -10,7 +10,7 @@ use super::{
     validation,
 };
 use crate::service::{
-    Call, Request,
+    self, Call, Request,
     network::REGION,
     table::{Operation, Service, is_region},
 };
@@ -69,12 +69,11 @@ impl Client {
         }
         let real_time = context.real_time;
         let Context { account, clock, salt, .. } = context;
-        account.settle(**clock, salt);
         self.before.get_or_insert(Before { clock: **clock, admitted_learner: account.admits_learner() });
 
         let job = &mut |job| replay.job(job).cloned();
         let mut call = Call { account, clock, real_time, salt, region, has_role: !self.has_access_key, request, job };
-        operation.invoke(&mut call).map_err(|stop| match stop {
+        service::invoke(operation.service, operation.name, &mut call).map_err(|stop| match stop {
             replay::Stop::Waits(need) => Stop::Waits(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => {
                 let what = match operation.missing_feature(request) {

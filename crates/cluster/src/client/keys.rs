@@ -109,6 +109,24 @@ impl Connections {
         servers
     }
 
+    /// Copies several token keys from one server to the others. Returns every server's first failure, if it had one.
+    pub fn spread_keys(
+        &mut self,
+        handles: impl IntoIterator<Item = u32>,
+        from: usize,
+        network: &mut Network,
+    ) -> Answered {
+        let connected = self.connected();
+        let reached = |index| (index, if connected.contains(&index) { Ok(()) } else { Err(HsmError::SessionLost) });
+        let mut answers: Vec<_> = (0..self.len()).map(reached).collect();
+        for handle in handles {
+            for (index, answer) in self.spread_key(handle, from, network) {
+                answers[index].1 = answers[index].1.and(answer);
+            }
+        }
+        answers
+    }
+
     /// Copies a token key from a server to the other connected ones that lack it. Returns their answers.
     pub fn spread_key(&mut self, handle: u32, from: usize, network: &mut Network) -> Answered {
         let lacks = |index: &usize| {

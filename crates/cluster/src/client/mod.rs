@@ -1,18 +1,30 @@
-//! A tool's connections to the HSMs of a cluster, shared by all tools.
+//! The client side of a cluster, shared by all tools. Nothing here prints, because each tool has its own wording.
 //!
-//! A [`Connections`] holds one server for each HSM of a tool's configuration, with the session that the tool has on it.
-//! This module opens and encrypts sessions, performs operations, reads, gives up lost connections, and closes sessions.
-//! It prints nothing: every tool has its own words.
+//! There are two levels. [`Connections`] holds a session on each HSM and sends an operation to the ones it's told to.
+//! The Client SDK 3 tools, which report each HSM's response separately, mostly work at this level. [`ClusterClient`]
+//! builds on it to treat the cluster as one device, as Client SDK 5 does: it logs in, finds, creates and uses keys, and
+//! enforces the rules for key availability, weak hashes and quorums.
 
+mod answers;
 mod connections;
+mod error;
+mod key_management;
+mod key_use;
 mod keys;
+mod quorum;
 mod server;
+mod session;
 
+pub use answers::{Answers, finished, succeeded};
 pub use connections::{Connections, Encryption, OpenError};
 use dojo_base::clock::LabTime;
 pub use dojo_base::event::EventOrigin;
+pub use error::ClientError;
+pub use key_use::Prepared;
 pub use keys::{Answered, FoundKey, KeyOrder, event_about, key_event, number_keys};
+pub use quorum::Approvals;
 pub use server::{PORT, SDK_PORT, Server, is_host};
+pub use session::{ClientOptions, ClusterClient, ConnectError, Factors, Login, LoginError};
 
 use crate::{
     hsm::{Client, Closing, HsmError, Operation, Reply},
@@ -33,6 +45,11 @@ pub struct Network<'a> {
 }
 
 impl Network<'_> {
+    /// Borrows the network for a shorter lifetime.
+    pub fn reborrow(&mut self) -> Network<'_> {
+        Network { cluster: self.cluster, clock: self.clock, client: self.client }
+    }
+
     /// Selects the cluster that these servers belong to.
     pub fn select(&mut self, connections: &Connections) {
         self.cluster.select_by_address(connections.servers().iter().map(|server| server.hostname.as_str()));

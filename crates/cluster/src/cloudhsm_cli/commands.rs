@@ -8,15 +8,13 @@ use dojo_base::event::{HsmChange, ToolEvent};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    answers::{Answers, finished, succeeded},
     given::{Replay, Stop},
     reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users, role_word, success},
     request::{Action, PASSWORD_LENGTH, Request, Role},
     table::CLUSTER_IDS,
-    token_sign::Factors,
 };
 use crate::{
-    client::{EventOrigin, key_event},
+    client::{Answers, Factors, Login, LoginError, finished, succeeded},
     hsm::{Hsm, HsmError, KeyChange, Operation, Reply, User, UserType},
     inferred,
     secret::Secret,
@@ -79,7 +77,7 @@ impl CloudhsmCli {
                 return Ok(success(&NamedUser { username, role: role_word(user_type) }));
             }
             Action::Logout => {
-                self.log_out(context)?;
+                self.client(context).log_out()?;
                 return Ok(success("Logout successful"));
             }
             Action::Login | Action::LoginWithFactor => {
@@ -118,22 +116,15 @@ impl CloudhsmCli {
     pub(super) fn perform_on(&mut self, servers: &[usize], operation: &Operation, context: &mut Context) -> Answers {
         // Before anything changes: the event tells who did it, and whether the password is a new one.
         let events: Vec<_> = servers.iter().map(|index| self.event(*index, operation, context)).collect();
-        let answers = self.connections.perform_on(servers, operation, &mut context.network);
+        let answers = self.client(context).perform_on(servers, operation);
         let done = events.into_iter().zip(&answers).filter(|(_, answer)| answer.is_ok());
         done.filter_map(|(event, _)| event).for_each(|event| context.console.report(event));
         answers
     }
 
-    /// Returns who is logged in on a server, and its address, for events.
-    pub(super) fn origin(&self, index: usize, context: &Context) -> EventOrigin {
-        let server = &self.connections.servers()[index];
-        let by = server.logged_in(context.network.cluster).map_or("", User::name).to_owned();
-        EventOrigin { program: PROGRAM, by, address: server.hostname.clone(), alone: false, single: self.single }
-    }
-
-    /// Returns the event of an operation that succeeds; `None` for one that has none.
-    fn event(&self, index: usize, operation: &Operation, context: &Context) -> Option<ToolEvent> {
-        let origin = self.origin(index, context);
+    /// Returns the event for an operation on users or quorum settings, whose fields use this tool's role names.
+    fn event(&mut self, index: usize, operation: &Operation, context: &mut Context) -> Option<ToolEvent> {
+        let origin = self.client(context).origin(index);
         let word = |user_type: UserType| role_word(user_type).to_owned();
         Some(match *operation {
             Operation::CreateUser { user_type, name, password, .. } => ToolEvent::Changed(
@@ -168,11 +159,7 @@ impl CloudhsmCli {
             Operation::GetToken { service } => {
                 ToolEvent::Changed(HsmChange::TokenIssued { service: service.number() }, origin)
             }
-            Operation::ApproveToken { approvals, .. } => {
-                ToolEvent::Changed(HsmChange::TokenApproved { approvals: approvals.len() }, origin)
-            }
             Operation::DeleteTokens(_) => ToolEvent::Changed(HsmChange::TokenDeleted, origin),
-            Operation::Key(operation) => return key_event(operation, self.hsm(index, context)?, &origin),
             _ => return None,
         })
     }
@@ -180,7 +167,7 @@ impl CloudhsmCli {
     /// Gives the cluster its first admin (`docs/reference/cloudhsm-cli.md` 5).
     fn activate(&mut self, password: &Secret, context: &mut Context) -> Result<String, Refusal> {
         let (user_type, (name, initial)) = (UserType::Preco, UNACTIVATED);
-        let servers = self.reading("", context)?;
+        let servers = self.client(context).read("")?;
         let is_new = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
         let new: Vec<_> = servers.into_iter().filter(|index| self.hsm(*index, context).is_some_and(is_new)).collect();
         if new.is_empty() {
@@ -203,8 +190,6 @@ impl CloudhsmCli {
         Ok(success("Cluster activation successful"))
     }
 
-    /// Logs a user in on all HSMs. One HSM checks the password first, each time the next one, so that a wrong password
-    /// counts on one HSM only (`docs/reference/cloudhsm-cli.md` 6.4).
     pub(super) fn log_in(
         &mut self,
         role: Role,
@@ -213,55 +198,21 @@ impl CloudhsmCli {
         factors: &Factors,
         context: &mut Context,
     ) -> Result<(), Refusal> {
-        let servers = self.connections.connected();
-        if servers.iter().any(|index| self.logged_in(*index, context)) {
-            return Err(Refusal::new("logged-in", inferred::CLI_LOGGED_IN));
-        }
-        let user_type = role.user_type();
-        self.check_coverage(user_type, name, context)?;
-        let operation =
-            |index: usize| Operation::Login { user_type, name, password, second_factor: factors.get(&index) };
-        let first = servers.get(self.logins % servers.len().max(1)).copied().ok_or(HsmError::SessionLost)?;
-        self.logins = self.logins.wrapping_add(1);
-        // A lock on one HSM is enough to refuse the user.
-        let was_locked = servers.iter().any(|index| self.is_locked(*index, user_type, name, context));
-        let others: Vec<_> = servers.into_iter().filter(|index| *index != first).collect();
-        let mut outcome = succeeded(&self.perform_on(&[first], &operation(first), context));
-        if outcome.is_err() && self.is_locked(first, user_type, name, context) {
-            let (user_type, user) = (role.word().to_owned(), name.to_owned());
-            context.console.report(ToolEvent::LockedOut {
-                user_type: user_type.to_owned(),
-                user: user.to_owned(),
-                new: !was_locked,
-            });
-        }
-        if outcome.is_ok() && !others.is_empty() {
-            // A signature is for one HSM. Without one, all are asked at once.
-            outcome = match factors.is_empty() {
-                true => succeeded(&self.perform_on(&others, &operation(first), context)),
-                false => others
-                    .into_iter()
-                    .try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index), context))),
-            };
-            if outcome.is_err() {
-                self.perform(&Operation::Logout, context);
+        let login = Login { user_type: role.user_type(), name, password, factors };
+        let mut attempts = self.logins;
+        let outcome = self.client(context).log_in(&login, &mut attempts);
+        self.logins = attempts;
+        outcome.map_err(|error| match error {
+            LoginError::AlreadyLoggedIn => Refusal::new("logged-in", inferred::CLI_LOGGED_IN),
+            LoginError::Inconsistent => inconsistent_user(),
+            LoginError::Rejected(error) => error.into(),
+            LoginError::FactorMissing => Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() },
+            LoginError::LockedOut { error, is_new } => {
+                let (user_type, user) = (role.word().to_owned(), name.to_owned());
+                context.console.report(ToolEvent::LockedOut { user_type, user, new: is_new });
+                error.into()
             }
-        }
-        // The tool does not learn that a second factor is missing. The event tells it.
-        let knows = |index: &usize| {
-            let user = self.hsm(*index, context).and_then(|hsm| hsm.user(user_type, name));
-            user.is_some_and(|user| user.has_two_factor() && user.has_password(password))
-        };
-        if outcome == Err(HsmError::LoginFailure) && factors.is_empty() && !was_locked && knows(&first) {
-            return Err(Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() });
-        }
-        // The tool does not say whether the user or the password is wrong.
-        outcome.map_err(|error| if error == HsmError::NoSuchUser { HsmError::LoginFailure } else { error })?;
-        Ok(())
-    }
-
-    fn log_out(&mut self, context: &mut Context) -> Result<(), HsmError> {
-        succeeded(&self.perform(&Operation::Logout, context))
+        })
     }
 
     /// Sets a password, and changes the keys of the user as the options say.
@@ -295,14 +246,8 @@ impl CloudhsmCli {
 
     /// Refuses a user who exists on some of the HSMs only.
     fn check_coverage(&self, user_type: UserType, name: &str, context: &Context) -> Result<(), Refusal> {
-        let servers = self.connections.connected();
-        let has_user =
-            |index: &&usize| self.hsm(**index, context).is_some_and(|hsm| hsm.user(user_type, name).is_some());
-        let count = servers.iter().filter(has_user).count();
-        if count == 0 || count == servers.len() {
-            return Ok(());
-        }
-        Err(Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster"))
+        let is_consistent = self.connections.is_user_consistent(user_type, name, context.network.cluster);
+        if is_consistent { Ok(()) } else { Err(inconsistent_user()) }
     }
 
     /// Copies a user from the first HSM of the source that has it to the HSMs of the destination that lack it
@@ -350,7 +295,7 @@ impl CloudhsmCli {
     }
 
     fn list_users(&mut self, context: &mut Context) -> Result<String, Refusal> {
-        let servers = self.reading("listUsers", context)?;
+        let servers = self.client(context).read("listUsers")?;
         let users = self.user_rows(&servers, context);
         for index in servers {
             let address = self.connections.servers()[index].hostname.clone();
@@ -392,37 +337,20 @@ impl CloudhsmCli {
     }
 
     fn hsm_info(&mut self, context: &mut Context) -> Result<String, Refusal> {
-        let servers = self.reading("getHSMInfo", context)?;
+        let servers = self.client(context).read("getHSMInfo")?;
         let row = |index: &usize| self.hsm(*index, context).map(|hsm| HsmRow::new(hsm.serial_number()));
         let hsms = servers.iter().filter_map(row).collect();
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(success(&Hsms { hsms }))
     }
 
-    /// Reads from all HSMs for a command of [`cloud::COMMANDS`](crate::cloud::COMMANDS), and returns those that have
-    /// answered.
-    pub(super) fn reading(&mut self, command: &str, context: &mut Context) -> Result<Vec<usize>, HsmError> {
-        let refusals = self.connections.read_all(command, &mut context.network);
-        let answering = self.connections.connected();
-        match refusals.into_iter().find(|error| *error != HsmError::SessionLost) {
-            Some(refusal) => Err(refusal),
-            None if answering.is_empty() => Err(HsmError::SessionLost),
-            None => Ok(answering),
-        }
-    }
-
     pub(super) fn hsm<'c>(&self, index: usize, context: &'c Context) -> Option<&'c Hsm> {
-        context.network.cluster.at(&self.connections.servers()[index].hostname)
+        self.connections.hsm(index, context.network.cluster)
     }
+}
 
-    fn logged_in(&self, index: usize, context: &Context) -> bool {
-        self.connections.servers()[index].logged_in(context.network.cluster).is_some()
-    }
-
-    fn is_locked(&self, index: usize, user_type: UserType, name: &str, context: &Context) -> bool {
-        let hsm = self.hsm(index, context);
-        hsm.is_some_and(|hsm| hsm.user(user_type, name).is_some_and(|user| hsm.is_locked(user)))
-    }
+fn inconsistent_user() -> Refusal {
+    Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster")
 }
 
 /// Returns the place of a user in the list: officers first.

@@ -6,9 +6,9 @@ use std::mem::swap;
 use dojo_base::saved::{self, Value};
 use serde::{Deserialize, Serialize};
 
-use super::{CloudhsmCli, Context, reply::Refusal, request::Request, table::CLUSTER_IDS, token_sign::Factors};
+use super::{CloudhsmCli, Context, PROGRAM, reply::Refusal, request::Request, table::CLUSTER_IDS};
 use crate::{
-    client::Connections,
+    client::{ClientOptions, ClusterClient, Connections, Factors},
     cloud::Cluster,
     hsm::HsmError,
     inferred::{self, fill},
@@ -52,6 +52,19 @@ impl Link {
 }
 
 impl CloudhsmCli {
+    /// Returns the client for the cluster that the tool is working with.
+    pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
+        let Link { skips_availability, takes_weak_hashes, .. } = self.link;
+        ClusterClient {
+            connections: &mut self.connections,
+            network: context.network.reborrow(),
+            options: ClientOptions { skips_availability, takes_weak_hashes },
+            program: PROGRAM,
+            single: self.single,
+            console: context.console,
+        }
+    }
+
     /// Works with the next cluster. After as many turns as there are clusters, it is the same one again.
     pub(super) fn turn(&mut self, context: &mut Context) {
         if let Some((link, connections)) = self.others.first_mut() {
@@ -103,12 +116,12 @@ impl CloudhsmCli {
         if self.connections.connected().is_empty() {
             return Err(HsmError::SessionLost.into());
         }
-        if self.single && self.user_here(context).is_none() {
+        if self.single && self.connections.user(context.network.cluster).is_none() {
             let environment = context.environment;
             let login = environment.destination()?;
             self.log_in(login.role, login.username, login.password, &Factors::new(), context)?;
         }
-        self.require_user(true, context)?;
+        self.connections.require_user(true, context.network.cluster)?;
         Ok(context.network.cluster.is_clone_of(&source))
     }
 }

@@ -5,7 +5,7 @@
 //! that can be saved. The tool knows no lesson and no colour. Sources: `docs/reference/cloudhsm-cli.md`, and
 //! `docs/reference/cloudhsm-cli-keys.md` for `keys`, `mtls` and `links`.
 
-mod answers;
+mod client_errors;
 mod commands;
 mod config;
 mod environment;
@@ -277,8 +277,10 @@ impl CloudhsmCli {
         if !self.others.is_empty() {
             // It stays with the cluster of this command where none was named at the start.
             _ = self.choose(None, context);
-            self.prompt =
-                self.user_here(context).map(|user| format!("{}@{} > ", user.name().to_ascii_lowercase(), self.link.id));
+            self.prompt = self
+                .connections
+                .user(context.network.cluster)
+                .map(|user| format!("{}@{} > ", user.name().to_ascii_lowercase(), self.link.id));
         }
         if self.single { self.quit(status, context) } else { Outcome::Running }
     }

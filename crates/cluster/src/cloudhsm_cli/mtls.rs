@@ -15,13 +15,13 @@ use serde_json::json;
 
 use super::{
     Action, CloudhsmCli, Context,
-    answers::{finished, succeeded},
     given::{self, Replay, Stop},
     keys::attributes::number,
     reply::{INCONSISTENT, Refusal, coverage, message, success},
     request::Request,
 };
 use crate::{
+    client::{finished, succeeded},
     hsm::{DeviceKind, HsmError, MtlsOperation, MutualTls, Operation, TrustAnchor},
     inferred,
 };
@@ -37,8 +37,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        given::once(replay, || Ok(self.reading("", context).map(|_| String::new())?))?;
-        if self.kind(context) == DeviceKind::Hsm1 {
+        given::once(replay, || Ok(self.client(context).read("").map(|_| String::new())?))?;
+        if self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1 {
             return Err(Refusal::new("older-hsm", inferred::CLI_OLDER_HSM).into());
         }
         match request.action {
@@ -53,7 +53,7 @@ impl CloudhsmCli {
             }
             Action::SetEnforcement => self.set_enforcement(request, replay, context),
             Action::GetEnforcement => {
-                self.require_user(true, context)?;
+                self.connections.require_user(true, context.network.cluster)?;
                 let all = self.known(context);
                 let level = match all.iter().filter(|known| known.is_enforced).count() {
                     0 => "none",

@@ -23,8 +23,8 @@ use super::{
     table,
 };
 use crate::{
-    client::{Connections, Encryption, SDK_PORT, Server},
-    hsm::{Closing, MtlsOperation, Operation},
+    client::{ConnectError, Connections},
+    hsm::Closing,
     inferred::fill,
 };
 
@@ -80,7 +80,7 @@ impl CloudhsmCli {
         (self.link, self.connections) = self.others.remove(0);
         context.network.select(&self.connections);
         let due = self.with_each(context, |cli, context| {
-            let (cluster, network) = (cluster(context), &context.network);
+            let (cluster, network) = (Connections::to_every_hsm(context.network.cluster), &context.network);
             let is_there = cli.servers().iter().any(|server| network.cluster.at(&server.hostname).is_some());
             if cli.link.id.is_empty() && is_there {
                 network.cluster.id().clone_into(&mut cli.link.id);
@@ -168,44 +168,16 @@ impl CloudhsmCli {
 
     /// Opens and encrypts a session on each HSM of the present cluster.
     fn open(&mut self, credentials: &Credentials, context: &mut Context) -> Result<(), Refusal> {
-        let network = &mut context.network;
-        let is_found = (0..self.connections.len()).any(|index| self.connections.open(index, SDK_PORT, network).is_ok());
-        self.connections.close(Closing::Quit, network);
-        self.connections = if is_found { cluster(context) } else { Connections::default() };
-        let (network, mut failure) = (&mut context.network, None);
-        for index in 0..self.connections.len() {
-            if self.connections.open(index, SDK_PORT, network).is_err() {
-                continue;
+        let Credentials { trust_anchor, issuers, client_notice } = credentials;
+        self.client(context).connect(trust_anchor, issuers).map_err(|error| match error {
+            ConnectError::Unreachable => Refusal::new("no-hsm", UNREACHABLE),
+            ConnectError::WrongTrustAnchor => {
+                let notice = diagnosis::explain(&self.link.trust_anchor, trust_anchor, Expected::Certificate);
+                Refusal::new("wrong-certificate", UNREACHABLE).explained(notice)
             }
-            for issuer in &credentials.issuers {
-                // An HSM that lacks this anchor takes the client for one without a certificate.
-                _ = self.connections.perform(index, &Operation::Mtls(MtlsOperation::Present(issuer)), network);
-            }
-            match self.connections.encrypt(index, Some(credentials.trust_anchor), network) {
-                Ok(Encryption::Done) => {}
-                Ok(_) => {
-                    let path = &self.link.trust_anchor;
-                    let notice = diagnosis::explain(path, credentials.trust_anchor, Expected::Certificate);
-                    failure = Some(Refusal::new("wrong-certificate", UNREACHABLE).explained(notice));
-                }
-                Err(_) => {
-                    failure =
-                        Some(Refusal::new("not-mutual", NOT_ADMITTED).explained(credentials.client_notice.clone()));
-                }
-            }
-        }
-        let nobody = self.connections.connected().is_empty().then(|| Refusal::new("no-hsm", UNREACHABLE));
-        let Some(failure) = failure.or(nobody) else { return Ok(()) };
-        self.connections.close(Closing::Quit, network);
-        Err(failure)
+            ConnectError::NotAdmitted => Refusal::new("not-mutual", NOT_ADMITTED).explained(client_notice.clone()),
+        })
     }
-}
-
-/// Returns the HSMs of the cluster, without sessions.
-fn cluster(context: &Context) -> Connections {
-    let address = |node: &crate::cloud::Node| node.eni_ip.clone();
-    let server = |ip: String| Server::new(ip.clone(), ip, SDK_PORT, String::new());
-    Connections::new(context.network.cluster.nodes().iter().map(address).map(server).collect())
 }
 
 /// Ends a tool that cannot start. Standard output is for JSON.

@@ -14,17 +14,14 @@ use sha2::{Digest, Sha256};
 
 use super::{
     CloudhsmCli, Context, PROGRAM,
-    answers::succeeded,
     given::{self, Replay, Stop},
     keys::attributes::reference,
     reply::{INCONSISTENT, Refusal, Timeouts, TokenRow, TokenRows, success},
     request::Request,
 };
 use crate::{
-    hsm::{
-        Approval, Hsm, HsmError, KeyOperation, Operation, Proof, PublicKey, RECORD_LENGTH, Reply, Service, Token,
-        TokenScope, User, UserType,
-    },
+    client::{Approvals, Factors, succeeded},
+    hsm::{Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, Token, TokenScope, UserType},
     inferred,
 };
 
@@ -72,19 +69,6 @@ struct Signature {
     username: String,
     signature: String,
 }
-
-/// The approvals of one file, with their signatures compared for each server.
-pub(super) struct Approvals {
-    records: Vec<u8>,
-    by_server: Vec<(usize, Vec<Approval>)>,
-    approvers: UserType,
-}
-
-/// Somebody has signed who may not, or something else, or for a token that has served.
-const BAD_PAIR: &str = "Invalid username-signature pair for quorum authorization";
-
-/// The signatures of a second factor, by the index of the server.
-pub(super) type Factors = BTreeMap<usize, Proof>;
 
 fn digest(bytes: &[u8]) -> Vec<u8> {
     Sha256::digest(bytes).to_vec()
@@ -208,7 +192,7 @@ impl CloudhsmCli {
     ) -> Result<(), Stop> {
         let Some(path) = request.option("approval") else { return Ok(()) };
         let approvals = self.read_approvals(path, UserType::Co, replay, context)?;
-        Ok(self.hand_in(&approvals, context)?)
+        Ok(self.client(context).approve(&approvals)?)
     }
 
     /// Reads a file of approvals by users of this type, and has their signatures compared.
@@ -224,67 +208,9 @@ impl CloudhsmCli {
             return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
         }
         let records = Proof::decoded(&file.approval_data);
-        let digest = digest(&records);
-        let mut by_server = Vec::new();
-        for server in self.connections.connected() {
-            let mut approvals = Vec::new();
-            for Signature { username, signature } in &file.signatures {
-                let user = self.hsm(server, context).and_then(|hsm| hsm.user(approvers, username));
-                let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default().to_owned();
-                let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(signature)))?;
-                let proof = Proof::new(&key, digest.clone(), answer);
-                approvals.push(Approval { user_type: approvers, name: username.clone(), proof });
-            }
-            by_server.push((server, approvals));
-        }
-        Ok(Approvals { records, by_server, approvers })
-    }
-
-    /// Hands approvals in. A command begins again after each job, so it does this when no job is left.
-    pub(super) fn hand_in(&mut self, read: &Approvals, context: &mut Context) -> Result<(), Refusal> {
-        let (mut is_known, records) = (false, &read.records);
-        for (server, approvals) in &read.by_server {
-            let operation = Operation::ApproveToken { records, approvals };
-            match succeeded(&self.perform_on(&[*server], &operation, context)) {
-                Ok(()) => is_known = true,
-                // An HSM that has carried the command out before has used its token up.
-                Err(HsmError::NoSuchToken) => {}
-                Err(error) => {
-                    return Err(self.approval_refused(error, *server, records, approvals.len(), context));
-                }
-            }
-        }
-        match read.approvers {
-            _ if is_known => Ok(()),
-            UserType::Cu => Err(Refusal::new(HsmError::NoSuchToken.id(), BAD_PAIR)),
-            _ => Err(HsmError::NoSuchToken.into()),
-        }
-    }
-
-    /// Returns the refusal of an approval in the words of this tool (`docs/reference/cloudhsm-cli.md` 10).
-    fn approval_refused(
-        &self,
-        error: HsmError,
-        server: usize,
-        records: &[u8],
-        approvals: usize,
-        context: &Context,
-    ) -> Refusal {
-        let is_meant = |record: &&[u8]| records.chunks(RECORD_LENGTH).any(|other| other == *record);
-        match (error, self.hsm(server, context)) {
-            (HsmError::QuorumMissing, Some(hsm)) => {
-                let token = hsm.tokens().iter().find(|token| is_meant(&token.record()));
-                let needed = token.map_or(0, |token| hsm.approvals_for(token));
-                let words = format!(
-                    "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
-                );
-                Refusal::new("approval-too-few", words)
-            }
-            (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
-                Refusal::new(error.id(), BAD_PAIR)
-            }
-            _ => error.into(),
-        }
+        let signatures: Vec<_> =
+            file.signatures.iter().map(|one| (&*one.username, Proof::decoded(&one.signature))).collect();
+        Ok(Approvals::check(records, &signatures, approvers, &self.connections, context.network.cluster, replay)?)
     }
 
     /// `quorum token-sign generate`.
@@ -298,7 +224,9 @@ impl CloudhsmCli {
         let registers = request.option("service") == Some("registration");
         let (service, mut servers, mut key) = (service(request), self.connections.connected(), None);
         let operation = match service {
-            _ if registers => self.require_user(true, context).map(|()| Operation::Challenge)?,
+            _ if registers => {
+                self.connections.require_user(true, context.network.cluster).map(|()| Operation::Challenge)?
+            }
             Service::KeyUsage | Service::KeyManagement => {
                 if request.list("filter").is_empty() {
                     return Err(Refusal::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
@@ -343,7 +271,7 @@ impl CloudhsmCli {
         let digest = Proof::decoded(&token.unsigned);
         let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(&token.signed)))?;
         let proof = &Proof::new(&key, digest, answer);
-        let user = self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
+        let user = self.connections.user(context.network.cluster).ok_or(HsmError::NotLoggedIn)?;
         let (name, user_type) = (user.name().to_owned(), user.user_type());
         let operation = Operation::RegisterQuorumKey { user_type, name: &name, proof };
         succeeded(&self.perform(&operation, context)).map_err(|error| {
@@ -352,15 +280,9 @@ impl CloudhsmCli {
         Ok((name, user_type))
     }
 
-    /// Returns the user who is logged in on the first HSM.
-    pub(super) fn user_here<'c>(&self, context: &'c Context) -> Option<&'c User> {
-        let servers = self.connections.servers().iter();
-        servers.filter_map(|server| server.logged_in(context.network.cluster)).next()
-    }
-
     /// Refuses if no admin is logged in. The tool knows that by itself.
     pub(super) fn require_officer(&self, context: &Context) -> Result<(), HsmError> {
-        match self.user_here(context) {
+        match self.connections.user(context.network.cluster) {
             None => Err(HsmError::NotLoggedIn),
             Some(user) if !user.user_type().is_officer() => Err(HsmError::NotPermitted),
             Some(_) => Ok(()),
@@ -383,7 +305,7 @@ impl CloudhsmCli {
 
     /// `quorum token-sign list-quorum-values`. It needs no login.
     pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
-        let servers = self.reading("getMValue", context)?;
+        let servers = self.client(context).read("getMValue")?;
         let mut values = Vec::new();
         let services = servers.first().and_then(|index| self.hsm(*index, context)).map_or(&[][..], Hsm::services);
         for service in services.iter().copied() {
@@ -404,14 +326,14 @@ impl CloudhsmCli {
 
     /// `quorum token-sign list-timeouts`. It needs no login.
     pub(super) fn list_timeouts(&mut self, context: &mut Context) -> Result<String, Stop> {
-        self.reading("", context)?;
+        self.client(context).read("")?;
         Ok(success(&Timeouts::default()))
     }
 
     /// `quorum token-sign list`. A token is on every HSM that has one for the same user and service at the same place.
     pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
-        self.user_here(context).ok_or(HsmError::NotLoggedIn)?;
-        let (servers, now) = (self.reading("listTokens", context)?, *context.network.clock);
+        self.connections.user(context.network.cluster).ok_or(HsmError::NotLoggedIn)?;
+        let (servers, now) = (self.client(context).read("listTokens")?, *context.network.clock);
         let mut rows: Vec<(usize, TokenRow)> = Vec::new();
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
             let mut passed: Vec<(u32, Service)> = Vec::new();

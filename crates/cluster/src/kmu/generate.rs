@@ -11,7 +11,7 @@ use super::{
     wording::{self, Failure},
 };
 use crate::{
-    client::{Answered, KeyOrder, key_event, number_keys},
+    client::{KeyOrder, key_event, number_keys},
     hsm::{
         Class, Flag, Hsm, HsmError, Key, KeyOperation, KeyQuorum, Lifetime, Operation, SessionHandle, Source, UserType,
     },
@@ -132,8 +132,9 @@ impl Kmu {
         let mut keys: Vec<_> = classes.iter().map(|class| new_key(*class, &material, &shared, request)).collect();
         number_keys(&mut keys, cluster);
         let operation = KeyOperation::Create(&keys, Source::Generated);
-        let event =
-            self.device(maker, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &self.origin(maker)));
+        // The event is reported only if the key reaches enough HSMs.
+        let origin = self.client(context).origin(maker);
+        let event = self.device(maker, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &origin));
         if let Err(error) = self.connections.perform(maker, &Operation::Key(operation), &mut context.network) {
             if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
                 context.console.notice(
@@ -145,7 +146,7 @@ impl Kmu {
         }
         let mut answers = vec![(maker, Ok(()))];
         if !request.has("-sess") {
-            answers = self.spread(&keys.iter().map(|key| key.handle).collect::<Vec<_>>(), maker, context);
+            answers = self.connections.spread_keys(keys.iter().map(|key| key.handle), maker, &mut context.network);
         }
         let text = wording::generated(function, &keys, request.has("-attest"), &self.nodes(&answers, context));
         let (copies, all) = (answers.iter().filter(|(_, answer)| answer.is_ok()).count(), answers.len());
@@ -157,19 +158,6 @@ impl Kmu {
         }
         event.into_iter().for_each(|event| context.console.report(event));
         Ok(if wanted > all { text + &wording::too_few_servers(all) } else { text })
-    }
-
-    /// Copies keys from one server to the others. Returns the first failure of each server.
-    pub(super) fn spread(&mut self, keys: &[u32], from: usize, context: &mut Context) -> Answered {
-        let connected = self.connections.connected();
-        let reached = |index| (index, if connected.contains(&index) { Ok(()) } else { Err(HsmError::SessionLost) });
-        let mut answers: Vec<_> = (0..self.connections.len()).map(reached).collect();
-        for key in keys {
-            for (index, answer) in self.connections.spread_key(*key, from, &mut context.network) {
-                answers[index].1 = answers[index].1.and(answer);
-            }
-        }
-        answers
     }
 }
 

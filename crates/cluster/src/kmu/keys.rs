@@ -12,7 +12,7 @@ use super::{
     wording::{self, Failure},
 };
 use crate::{
-    client::{Answered, key_event},
+    client::{Answered, succeeded},
     hsm::{Change, Hsm, HsmError, Key, KeyOperation, Operation},
     inferred::{self, fill},
     key_text::{self, class_number, type_number},
@@ -163,7 +163,7 @@ impl Kmu {
         let index = any(&self.look_up(key, context)).map_err(refused)?;
         let operation = Operation::Key(KeyOperation::Change(key, &Change::Persist));
         self.connections.perform(index, &operation, &mut context.network).map_err(refused)?;
-        let answers = self.spread(&[key], index, context);
+        let answers = self.connections.spread_keys([key], index, &mut context.network);
         Ok(wording::done(FUNCTION, &self.nodes(&answers, context)))
     }
 
@@ -176,12 +176,9 @@ impl Kmu {
         if any(&answers) == Err(HsmError::BadObjectHandle) {
             return Err(Failure::of(FIND, HsmError::BadObjectHandle, Some(&self.nodes(&answers, context))).into());
         }
-        let operation = KeyOperation::Delete(key);
+        let operation = Operation::Key(KeyOperation::Delete(key));
         for (index, answer) in answers.iter_mut().filter(|(_, answer)| answer.is_ok()) {
-            let event =
-                self.device(*index, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &self.origin(*index)));
-            *answer = self.connections.perform(*index, &Operation::Key(operation), &mut context.network).map(|_| ());
-            event.filter(|_| answer.is_ok()).into_iter().for_each(|event| context.console.report(event));
+            *answer = succeeded(&self.client(context).perform_on(&[*index], &operation));
         }
         match any(&answers) {
             Ok(_) => Ok(wording::done(FUNCTION, &self.nodes(&answers, context))),

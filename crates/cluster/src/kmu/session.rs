@@ -9,7 +9,7 @@ use super::{
     wording::{self, Failure, Node, Status},
 };
 use crate::{
-    client::{Answered, Connections, EventOrigin, SDK_PORT, Server},
+    client::{Answered, ClientOptions, ClusterClient, Connections, SDK_PORT, Server},
     hsm::{Closing, Hsm, HsmError, Operation, SessionHandle, UserType},
     hsm_text::{hardware_lines, parse_user_type},
     secret::Secret,
@@ -52,10 +52,16 @@ impl Kmu {
         self.servers()[index].device(context.network.cluster)
     }
 
-    pub(super) fn origin(&self, index: usize) -> EventOrigin {
-        let by = self.login.as_ref().map(|(name, _)| name.clone()).unwrap_or_default();
-        let address = self.servers()[index].hostname.clone();
-        EventOrigin { program: PROGRAM, by, address, alone: false, single: self.single.is_some() }
+    pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
+        ClusterClient {
+            connections: &mut self.connections,
+            network: context.network.reborrow(),
+            // Client SDK 3 has neither check.
+            options: ClientOptions { skips_availability: true, takes_weak_hashes: true },
+            program: PROGRAM,
+            single: self.single.is_some(),
+            console: context.console,
+        }
     }
 
     /// Returns the lines of a cluster block for these answers.

@@ -34,5 +34,6 @@ pub use backup_list::{BackupList, BackupSummary};
 pub use call::{ApiError, Call, Request, Stop};
 pub use image::ClusterImage;
 pub use kms::{KMS_USER, KeyStore};
+pub use operation::{Service, invoke};
 pub use owner::Clusters;
 pub use progress::{Pending, QUERY_MICROS};

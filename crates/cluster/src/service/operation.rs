@@ -8,6 +8,7 @@ use super::{
     ec2,
     model::{Member, kebab_case},
     pages::Paging,
+    table::OPERATIONS,
     validation,
 };
 
@@ -50,6 +51,20 @@ pub struct Operation {
     pub since: Era,
     /// Handles a request that has passed validation. A paginated operation returns all of its items.
     pub(super) run: fn(&mut Call) -> Answer,
+}
+
+/// Calls an operation by its name in the API, such as `CreateCluster`. This is how every client reaches the service.
+///
+/// Changes that are due are completed first. An operation that needs a cryptographic job stops without changing
+/// anything, and the client calls it again once [`Call::job`] has the result.
+///
+/// # Errors
+/// The service rejects the request, the operation or one of its options isn't simulated, or the call needs a job.
+pub fn invoke(service: Service, name: &str, call: &mut Call) -> Answer {
+    let operation = OPERATIONS.iter().find(|operation| operation.service == service && operation.name == name);
+    let operation = operation.ok_or_else(|| not_simulated(format!("the {} operation {name}", service.name())))?;
+    call.account.settle(*call.clock, call.salt);
+    operation.invoke(call)
 }
 
 impl Operation {

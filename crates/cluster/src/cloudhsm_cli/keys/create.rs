@@ -10,22 +10,19 @@ use dojo_base::{
 use serde_json::json;
 
 use super::{
-    Guarded,
     attributes::{CURVES, Setting, named},
-    compute, seed, unavailable,
+    compute, seed,
 };
 use crate::{
-    client::{KeyOrder, number_keys},
+    client::KeyOrder,
     cloudhsm_cli::{
         CloudhsmCli, Context,
+        client_errors::stopped,
         given::{self, Replay, Stop},
         reply::{Refusal, success},
         request::Request,
     },
-    hsm::{
-        Attribute, Change, Class, Flag, HsmError, Key, KeyOperation, KeyQuorum, LABEL_MAX, Lifetime, Operation,
-        SessionHandle, Source,
-    },
+    hsm::{Attribute, Change, Class, Flag, HsmError, Key, KeyQuorum, LABEL_MAX, Lifetime, SessionHandle, Source},
     inferred,
 };
 
@@ -118,18 +115,18 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        self.check_new_key(request, context)?;
+        self.client(context).check_new_key(request.option("session").is_none())?;
         let halves: &[_] = match request.option("label") {
             Some(_) => &[(Class::Secret, "", "key")],
             None => &[(Class::Public, "public-", "public_key"), (Class::Private, "private-", "private_key")],
         };
         let templates = halves.iter().map(|(class, half, _)| Template::new(request, *class, half));
         let (templates, order) = (templates.collect::<Result<Vec<_>, _>>()?, order(request)?);
-        let servers = self.connections.connected();
-        servers.iter().filter_map(|index| self.hsm(*index, context)).try_for_each(|hsm| order.check(hsm))?;
-        let material = order.make(seed(replay, context)?, replay)?.ok_or(HsmError::InvalidInput)?;
+        let seed = seed(replay, context)?;
+        let material = self.client(context).generate(order, seed, replay).map_err(stopped)?;
         let keys = templates.into_iter().map(|template| template.key(material.clone())).collect();
-        let objects = self.store(keys, Source::Generated, &servers, &[], context)?;
+        let stored = self.client(context).store(keys, Source::Generated)?;
+        let objects = stored.iter().map(|found| self.key_object(found, context));
         Ok(success(&halves.iter().map(|(.., member)| *member).zip(objects).collect::<Value>()))
     }
 
@@ -139,7 +136,7 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        self.check_new_key(request, context)?;
+        self.client(context).check_new_key(request.option("session").is_none())?;
         let template = Template::new(request, Class::Public, "")?;
         let path = request.option("path").unwrap_or_default();
         let file = given::read(replay, path)?;
@@ -152,48 +149,7 @@ impl CloudhsmCli {
             });
             return Err(Refusal::from(HsmError::BadPublicKey).explained(notice).into());
         };
-        let servers = self.connections.connected();
-        let objects = self.store(vec![template.key(material)], Source::Imported, &servers, &[], context)?;
-        Ok(success(&json!({ "key": objects[0], "message": "Successfully imported key" })))
-    }
-
-    /// Refuses a new key before any work: without a crypto user, or where it could not be available.
-    pub(super) fn check_new_key(&self, request: &Request, context: &Context) -> Result<(), Refusal> {
-        let hsms = self.logins(context.network.cluster).len();
-        if hsms == 0 {
-            return Err(HsmError::SessionLost.into());
-        }
-        self.require_user(false, context)?;
-        if request.option("session").is_some() || self.is_available(hsms) { Ok(()) } else { Err(unavailable()) }
-    }
-
-    /// Has one of these servers store new keys, copies them to all others, and returns their objects. Keys that have
-    /// not become available are deleted again.
-    pub(super) fn store(
-        &mut self,
-        mut keys: Vec<Key>,
-        source: Source,
-        servers: &[usize],
-        guarded: &[Guarded],
-        context: &mut Context,
-    ) -> Result<Vec<Value>, Refusal> {
-        number_keys(&mut keys, context.network.cluster);
-        let servers = self.connections.makers(servers, context.network.cluster);
-        let maker = self.perform_once(&servers, KeyOperation::Create(&keys, source), guarded, context)?;
-        for key in keys.iter().filter(|key| key.is_token()) {
-            self.connections.spread_key(key.handle, maker, &mut context.network);
-        }
-        let found = |key: &Key| self.connections.key(key.handle, context.network.cluster);
-        let found: Vec<_> = keys.iter().filter_map(found).collect();
-        if found.len() < keys.len() {
-            return Err(HsmError::SessionLost.into());
-        }
-        if found.iter().any(|found| found.key().is_token() && !self.is_available(found.servers().len())) {
-            for found in found {
-                self.perform_on(&found.servers(), &Operation::Key(KeyOperation::Discard(found.key().handle)), context);
-            }
-            return Err(unavailable());
-        }
-        Ok(found.iter().map(|found| self.key_object(found, context)).collect())
+        let stored = self.client(context).store(vec![template.key(material)], Source::Imported)?;
+        Ok(success(&json!({ "key": self.key_object(&stored[0], context), "message": "Successfully imported key" })))
     }
 }

@@ -25,10 +25,11 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         let keys = self.find_keys(request.list("filter"), true, context)?;
-        let is_verbose = request.option("verbose").is_some() && self.require_user(false, context).is_ok();
+        let is_verbose = request.option("verbose").is_some()
+            && self.connections.require_user(false, context.network.cluster).is_ok();
         let first = request.number("starting-token").unwrap_or(0).min(keys.len());
         let end = first.saturating_add(request.number("max-items").unwrap_or(PAGE)).min(keys.len());
-        let kind = self.kind(context);
+        let kind = self.connections.device_kind(context.network.cluster);
         let object = |found: &FoundKey| match is_verbose {
             true => self.key_object(found, context),
             false => json!({
@@ -48,7 +49,7 @@ impl CloudhsmCli {
 
     /// Returns the whole object of a key.
     pub(super) fn key_object(&self, found: &FoundKey, context: &Context) -> Value {
-        let (key, kind) = (found.key(), self.kind(context));
+        let (key, kind) = (found.key(), self.connections.device_kind(context.network.cluster));
         // A session key is meant for one HSM.
         let hsms = if key.is_token() { self.connections.connected().len() } else { 1 };
         let user = |name: &String, has: fn(&Key, &str) -> bool| {

@@ -6,17 +6,16 @@ use dojo_base::{
     event::HsmChange,
 };
 
-use super::{attributes::Setting, compute, refusal, unavailable};
+use super::{attributes::Setting, compute};
 use crate::{
-    client::event_about,
+    client::{ClientError, event_about},
     cloudhsm_cli::{
         Action, CloudhsmCli, Context, Role,
-        answers::succeeded,
         given::{self, Replay, Stop},
         reply::{Refusal, message},
         request::Request,
     },
-    hsm::{Change, Class, DeviceKind, Flag, HsmError, KeyOperation, Operation, Service},
+    hsm::{Change, Class, DeviceKind, Flag, HsmError},
     inferred,
 };
 
@@ -28,8 +27,7 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         let found = self.select(request, "filter", replay, context)?;
-        let operation = Operation::Key(KeyOperation::Delete(found.key().handle));
-        succeeded(&self.perform_on(&found.servers(), &operation, context)).map_err(refusal)?;
+        self.client(context).delete_key(&found)?;
         Ok(message("Key deleted successfully"))
     }
 
@@ -44,19 +42,9 @@ impl CloudhsmCli {
         if request.role != Some(Role::CryptoUser) {
             return Err(Refusal::new("share-with-admin", inferred::CLI_SHARE_WITH_ADMIN).into());
         }
-        self.approve_keys(request, &[(found.key(), Service::KeyManagement, "approval")], replay, context)?;
+        let approvals = self.key_approvals(request, "approval", replay, context)?;
         let begins = request.action == Action::ShareKey;
-        let operation = KeyOperation::Share { key: found.key().handle, user: &request.username, begins };
-        // A change that has reached some HSMs already goes to the others.
-        let lacking = found.servers().into_iter().zip(found.copies());
-        let lacking = lacking.filter(|(_, copy)| copy.is_shared_with(&request.username) != begins);
-        let lacking: Vec<_> = lacking.map(|(server, _)| server).collect();
-        let (all, key) = (found.servers(), found.key().handle);
-        let answers =
-            self.perform_on(if lacking.is_empty() { &all } else { &lacking }, &Operation::Key(operation), context);
-        succeeded(&answers).map_err(refusal)?;
-        let others: Vec<_> = all.into_iter().filter(|server| !lacking.contains(server)).collect();
-        self.perform_on(&others, &Operation::Key(KeyOperation::SpendToken(key, Service::KeyManagement)), context);
+        self.client(context).set_shared(&found, &request.username, begins, approvals.as_ref())?;
         Ok(message(if begins { "Key shared successfully" } else { "Key unshared successfully" }))
     }
 
@@ -71,23 +59,19 @@ impl CloudhsmCli {
         let found = self.select(request, "filter", replay, context)?;
         let (key, mut change) = (found.key(), setting.change());
         // This restriction is documented only for CloudHSM CLI (`docs/reference/cloudhsm-cli-keys.md` 9).
-        let is_hsm1_rsa = self.kind(context) == DeviceKind::Hsm1 && key.material.algorithm == Algorithm::Rsa;
+        let is_hsm1_rsa = self.connections.device_kind(context.network.cluster) == DeviceKind::Hsm1
+            && key.material.algorithm == Algorithm::Rsa;
         if matches!(change, Change::Flag(Flag::Derive, _)) && is_hsm1_rsa {
             change = Change::Impossible;
         }
-        let persists = change == Change::Persist && !key.is_token();
-        if persists && !self.is_available(self.connections.connected().len()) {
-            return Err(unavailable().into());
-        }
-        self.approve_keys(request, &[(key, Service::KeyManagement, "approval")], replay, context)?;
-        let operation = Operation::Key(KeyOperation::Change(key.handle, &change));
-        succeeded(&self.perform_on(&found.servers(), &operation, context)).map_err(|error| match error {
-            HsmError::AttributeReadOnly => Refusal::new(error.id(), setting.refusal()),
-            other => refusal(other),
+        self.client(context).check_change(&found, &change)?;
+        let approvals = self.key_approvals(request, "approval", replay, context)?;
+        self.client(context).change_key(&found, &change, approvals.as_ref()).map_err(|error| match error {
+            ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
+                Refusal::new(error.id(), setting.refusal())
+            }
+            other => other.into(),
         })?;
-        if persists {
-            self.connections.spread_key(key.handle, found.servers()[0], &mut context.network);
-        }
         Ok(message("Attribute set successfully"))
     }
 
@@ -118,7 +102,8 @@ impl CloudhsmCli {
                  signatures and certificates. To sign with this key, run 'crypto sign' instead."
             ));
         }
-        context.console.report(event_about(HsmChange::KeySaved, key, &self.origin(found.servers()[0], context)));
+        let origin = self.client(context).origin(found.servers()[0]);
+        context.console.report(event_about(HsmChange::KeySaved, key, &origin));
         Ok(message("Successfully generated key file"))
     }
 }

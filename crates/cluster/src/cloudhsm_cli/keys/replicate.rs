@@ -3,8 +3,8 @@
 
 use serde_json::json;
 
-use super::refusal;
 use crate::{
+    client::ClientError,
     cloudhsm_cli::{
         CloudhsmCli, Context,
         given::{Replay, Stop},
@@ -31,7 +31,8 @@ impl CloudhsmCli {
             .into());
         }
         let extract = Operation::Key(KeyOperation::Extract(key.handle));
-        let extracted = self.perform_on(&found.servers()[..1], &extract, context).remove(0).map_err(refusal)?;
+        let extracted =
+            self.perform_on(&found.servers()[..1], &extract, context).remove(0).map_err(ClientError::KeyOperation)?;
         let Reply::MaskedKey(masked) = extracted else { return Err(HsmError::BadObjectHandle.into()) };
         let is_clone = self.turn_to_destination(request, context)?;
         // A key that has arrived on some HSMs keeps its handle, so the same command finishes the work.

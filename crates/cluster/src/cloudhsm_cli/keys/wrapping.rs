@@ -3,24 +3,25 @@
 use base64::{Engine, prelude::BASE64_STANDARD};
 use dojo_base::{
     bytes::{Bytes, to_hex},
-    crypto::keys::{Algorithm, Answer, Reading, Task, Wrapping},
+    crypto::keys::{Algorithm, Reading, Wrapping},
 };
 use serde_json::json;
 
 use super::{
     attributes::{hexadecimal, reference},
-    bytes_of, compute,
+    bytes_of,
     create::Template,
     hash, seed,
 };
 use crate::{
     cloudhsm_cli::{
         CloudhsmCli, Context,
+        client_errors::stopped,
         given::{self, Replay, Stop},
         reply::{Refusal, success},
         request::Request,
     },
-    hsm::{Class, Flag, HsmError, KeyOperation, Service, Source},
+    hsm::{Class, HsmError},
 };
 
 /// The bytes of the initialization vector of GCM.
@@ -31,9 +32,6 @@ const TAG_BITS: [usize; 7] = [32, 64, 96, 104, 112, 120, 128];
 
 /// The mechanism that has its initialization vector in front of the wrapped key.
 const WITH_IV: &str = "cloudhsm-aes-gcm";
-
-const RSA_PKCS_DEPRECATED: &str = "As of January 1, 2024, clusters in FIPS mode don't allow key wrapping with PKCS #1 \
-                                   v1.5 padding (rsa-pkcs). Use rsa-oaep or rsa-aes instead.";
 
 /// Returns the mechanism of a request. `iv` is for GCM.
 fn mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, Refusal> {
@@ -57,13 +55,6 @@ fn in_hex(request: &Request, option: &str) -> Vec<u8> {
 }
 
 impl CloudhsmCli {
-    /// Fails if the cluster's FIPS mode doesn't allow a mechanism.
-    fn check_mechanism(&self, mechanism: &Wrapping, context: &Context) -> Result<(), Refusal> {
-        let mut hsms = self.connections.connected().into_iter().filter_map(|index| self.hsm(index, context));
-        hsms.try_for_each(|hsm| hsm.offers_wrapping(*context.network.clock, mechanism))
-            .map_err(|error| Refusal::from(error).explained(RSA_PKCS_DEPRECATED.to_owned()))
-    }
-
     pub(in crate::cloudhsm_cli) fn wrap(
         &mut self,
         request: &Request,
@@ -73,23 +64,18 @@ impl CloudhsmCli {
         let payload = self.select_for_use(request, "payload-filter", replay, context)?;
         let wrapping = self.select_for_use(request, "wrapping-filter", replay, context)?;
         let (key, with, seed) = (payload.key(), wrapping.key(), seed(replay, context)?);
-        let operation = KeyOperation::Wrap { payload: key.handle, with: with.handle };
         let (iv, how) = (&seed[..IV], mechanism(request, &seed[..IV])?);
-        self.check_mechanism(&how, context)?;
-        let task = Task::Wrap((*with.material).clone(), how, key.material.secret.clone(), Bytes(seed.to_vec()));
-        let Answer::Made(Bytes(mut wrapped)) = compute(&task, replay)? else {
-            return Err(self.unfit(&payload, operation, context));
-        };
-        let guarded =
-            [(key, Service::KeyManagement, "payload-approval"), (with, Service::KeyManagement, "wrapping-approval")];
-        let read = self.read_key_approvals(request, &guarded, replay, context)?;
+        let prepared = self.client(context).wrap(&payload, &wrapping, how, seed, replay).map_err(stopped)?;
+        let approvals = [
+            self.key_approvals(request, "payload-approval", replay, context)?,
+            self.key_approvals(request, "wrapping-approval", replay, context)?,
+        ];
         // The file is written after the HSM has agreed, and the command is replayed for that.
         given::once(replay, || {
-            self.hand_in_for_keys(request, &guarded, &read, context)?;
-            let with_both: Vec<_> =
-                payload.servers().into_iter().filter(|one| wrapping.servers().contains(one)).collect();
-            self.perform_once(&with_both, operation, &guarded, context).map(|_| String::new())
+            self.client(context).authorize(&prepared, &approvals)?;
+            Ok(String::new())
         })?;
+        let mut wrapped = prepared.output;
         let mut data =
             json!({ "payload_key_reference": reference(key.handle), "wrapping_key_reference": reference(with.handle) });
         match &*request.kind {
@@ -110,7 +96,7 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        self.check_new_key(request, context)?;
+        self.client(context).check_new_key(request.option("session").is_none())?;
         let (reading, class) = match request.option("key-type-class") {
             Some("aes") => (Reading::Secret(Algorithm::Aes), Class::Secret),
             Some("des3") => (Reading::Secret(Algorithm::Des3), Class::Secret),
@@ -120,22 +106,16 @@ impl CloudhsmCli {
         };
         let template = Template::new(request, class, "")?;
         let found = self.select_for_use(request, "filter", replay, context)?;
-        let (with, Bytes(mut wrapped)) = (found.key(), bytes_of(request, "data", replay)?);
+        let Bytes(mut wrapped) = bytes_of(request, "data", replay)?;
         let iv = if request.kind == WITH_IV {
             wrapped.drain(..IV.min(wrapped.len())).collect()
         } else {
             in_hex(request, "iv")
         };
         let how = mechanism(request, &iv)?;
-        self.check_mechanism(&how, context)?;
-        let task = Task::Unwrap((*with.material).clone(), how, Bytes(wrapped), reading);
-        let Answer::Key(material) = compute(&task, replay)? else {
-            return Err(self.unfit(&found, KeyOperation::Use(with.handle, Flag::Unwrap), context));
-        };
-        let guarded = [(with, Service::KeyManagement, "approval")];
-        self.approve_keys(request, &guarded, replay, context)?;
-        let source = Source::Unwrapped(with.handle);
-        let objects = self.store(vec![template.key(material)], source, &found.servers(), &guarded, context)?;
-        Ok(success(&json!({ "key": objects[0] })))
+        let material = self.client(context).unwrap(&found, how, Bytes(wrapped), reading, replay).map_err(stopped)?;
+        let approvals = self.key_approvals(request, "approval", replay, context)?;
+        let stored = self.client(context).store_unwrapped(template.key(material), &found, approvals.as_ref())?;
+        Ok(success(&json!({ "key": self.key_object(&stored, context) })))
     }
 }

@@ -1,0 +1,41 @@
+//! Why a key operation or an approval fails.
+
+use dojo_base::replay::Stop;
+
+use crate::hsm::HsmError;
+
+/// An error from a [`ClusterClient`](super::ClusterClient).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClientError {
+    /// The session is unusable, or an HSM rejected a step that leads up to the operation.
+    Hsm(HsmError),
+    /// An HSM rejected the key operation itself.
+    KeyOperation(HsmError),
+    /// A token key must be on at least two HSMs, and this one isn't or wouldn't be.
+    KeyUnavailable,
+    /// The hash function has fewer bits of security than the ECDSA key.
+    WeakHash,
+    /// The cluster's FIPS mode doesn't allow the wrapping mechanism.
+    MechanismNotAllowed(HsmError),
+    /// A quorum token has valid approvals, but not enough of them.
+    TooFewApprovals {
+        /// The number of approvals that were submitted.
+        given: usize,
+        /// The quorum minimum value.
+        needed: u32,
+    },
+    /// The signer isn't authorized, signed the wrong data, or used a spent token.
+    InvalidApproval(HsmError),
+}
+
+impl From<HsmError> for ClientError {
+    fn from(error: HsmError) -> Self {
+        Self::Hsm(error)
+    }
+}
+
+impl From<ClientError> for Stop<ClientError> {
+    fn from(error: ClientError) -> Self {
+        Self::Ended(error)
+    }
+}

@@ -1,0 +1,133 @@
+//! Quorum approvals: checking the signatures on a token and submitting them to the HSMs.
+
+use dojo_base::replay::{Given, Need, Replay};
+use sha2::{Digest, Sha256};
+
+use super::{ClientError, ClusterClient, Connections, succeeded};
+use crate::{
+    cloud::Cluster,
+    hsm::{Approval, HsmError, Key, KeyOperation, Operation, Proof, PublicKey, RECORD_LENGTH, Service, User, UserType},
+};
+
+/// The signatures on a token, checked against each HSM's copy of the approvers' public keys.
+pub struct Approvals {
+    records: Vec<u8>,
+    by_server: Vec<(usize, Vec<Approval>)>,
+    approvers: UserType,
+}
+
+impl Approvals {
+    /// Checks `signatures`, which are pairs of a username and a signature over `records`.
+    ///
+    /// # Errors
+    /// The next job to wait for.
+    pub fn check<T>(
+        records: Vec<u8>,
+        signatures: &[(&str, Vec<u8>)],
+        approvers: UserType,
+        connections: &Connections,
+        cluster: &Cluster,
+        replay: &mut Replay<Given<T>>,
+    ) -> Result<Self, Need> {
+        let digest = Sha256::digest(&records).to_vec();
+        let mut by_server = Vec::new();
+        for server in connections.connected() {
+            let mut approvals = Vec::new();
+            for (name, signature) in signatures {
+                let user = connections.hsm(server, cluster).and_then(|hsm| hsm.user(approvers, name));
+                let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default();
+                let output = replay.job(Proof::job(key, digest.clone(), signature.clone()))?;
+                let proof = Proof::new(key, digest.clone(), output);
+                approvals.push(Approval { user_type: approvers, name: (*name).to_owned(), proof });
+            }
+            by_server.push((server, approvals));
+        }
+        Ok(Self { records, by_server, approvers })
+    }
+}
+
+/// A key whose use or management may require a quorum, along with any approvals that the caller has.
+#[derive(Clone, Copy)]
+pub(super) struct Guard<'a> {
+    pub key: &'a Key,
+    pub service: Service,
+    pub approvals: Option<&'a Approvals>,
+}
+
+impl ClusterClient<'_> {
+    /// Submits approvals to every HSM. A command restarts after each job, so call this only once no job is left.
+    ///
+    /// # Errors
+    /// There are too few approvals, one is invalid, or no HSM knows the token.
+    pub fn approve(&mut self, checked: &Approvals) -> Result<(), ClientError> {
+        let records = &checked.records;
+        let mut is_known = false;
+        for (server, approvals) in &checked.by_server {
+            match succeeded(&self.perform_on(&[*server], &Operation::ApproveToken { records, approvals })) {
+                Ok(()) => is_known = true,
+                // An HSM that has already carried out the operation has spent its token.
+                Err(HsmError::NoSuchToken) => {}
+                Err(error) => return Err(self.approval_error(error, *server, records, approvals.len())),
+            }
+        }
+        match checked.approvers {
+            _ if is_known => Ok(()),
+            UserType::Cu => Err(ClientError::InvalidApproval(HsmError::NoSuchToken)),
+            _ => Err(HsmError::NoSuchToken.into()),
+        }
+    }
+
+    fn approval_error(&self, error: HsmError, server: usize, records: &[u8], given: usize) -> ClientError {
+        match (error, self.connections.hsm(server, self.network.cluster)) {
+            (HsmError::QuorumMissing, Some(hsm)) => {
+                let is_meant = |record: &[u8]| records.chunks(RECORD_LENGTH).any(|other| other == record);
+                let token = hsm.tokens().iter().find(|token| is_meant(token.record()));
+                ClientError::TooFewApprovals { given, needed: token.map_or(0, |token| hsm.approvals_for(token)) }
+            }
+            (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
+                ClientError::InvalidApproval(error)
+            }
+            _ => error.into(),
+        }
+    }
+
+    /// Submits the approvals for the keys of one operation.
+    pub(super) fn approve_keys(&mut self, guards: &[Guard]) -> Result<(), ClientError> {
+        // A token stays approved after a failed operation, but it only counts if its approvals are presented again.
+        for guard in guards.iter().filter(|guard| guard.approvals.is_none()) {
+            self.spend_tokens(guard, &self.connections.connected());
+        }
+        guards.iter().filter_map(|guard| guard.approvals).try_for_each(|approvals| self.approve(approvals))
+    }
+
+    fn spend_tokens(&mut self, &Guard { key, service, .. }: &Guard, servers: &[usize]) {
+        if key.approvals(service) > 1 {
+            self.perform_on(servers, &Operation::Key(KeyOperation::SpendToken(key.handle, service)));
+        }
+    }
+
+    /// Performs an operation on the first of `servers` that responds, and returns that server. A token is good for only
+    /// one operation, so the other HSMs give theirs up.
+    pub(super) fn perform_once(
+        &mut self,
+        servers: &[usize],
+        operation: KeyOperation,
+        guards: &[Guard],
+    ) -> Result<usize, ClientError> {
+        for server in servers {
+            match succeeded(&self.perform_on(&[*server], &Operation::Key(operation))) {
+                Err(HsmError::SessionLost) => {}
+                Err(error) => return Err(ClientError::KeyOperation(error)),
+                Ok(()) => {
+                    let mut others = self.connections.connected();
+                    others.retain(|other| other != server);
+                    for guard in guards {
+                        self.spend_tokens(guard, &others);
+                    }
+                    return Ok(*server);
+                }
+            }
+        }
+        Err(if servers.is_empty() { HsmError::BadObjectHandle } else { HsmError::SessionLost }.into())
+    }
+}

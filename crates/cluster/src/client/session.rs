@@ -1,0 +1,282 @@
+//! A client's session on a whole cluster: connecting, logging in and sending operations to its HSMs.
+
+use std::collections::BTreeMap;
+
+use dojo_base::{
+    console::Console,
+    event::{EventOrigin, HsmChange, ToolEvent},
+};
+
+use super::{
+    Connections, Encryption, Network, SDK_PORT, Server,
+    answers::{Answers, succeeded},
+    key_event,
+};
+use crate::{
+    cloud::Cluster,
+    hsm::{Closing, DeviceKind, Hsm, HsmError, MtlsOperation, Operation, Proof, User, UserType},
+    secret::Secret,
+};
+
+/// The settings from a client's configuration file that affect what it's allowed to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClientOptions {
+    /// Token keys can be created and used even if only one HSM has them.
+    pub skips_availability: bool,
+    /// ECDSA can use a hash function that's weaker than its key.
+    pub takes_weak_hashes: bool,
+}
+
+/// What Client SDK 5 does for any application. It prints nothing, so each tool words the errors itself.
+///
+/// This only borrows the client's state, so create one for each call.
+pub struct ClusterClient<'a> {
+    /// The client's sessions, one for each HSM.
+    pub connections: &'a mut Connections,
+    /// The cluster and the clock.
+    pub network: Network<'a>,
+    /// The client's settings.
+    pub options: ClientOptions,
+    /// The program that events name.
+    pub program: &'static str,
+    /// The program was started for a single command.
+    pub single: bool,
+    /// Receives an event for each key operation and approval.
+    pub console: &'a mut Console,
+}
+
+/// Why a client can't connect to its cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ConnectError {
+    /// None of the configured HSMs responds.
+    Unreachable,
+    /// The trust anchor isn't the cluster's.
+    WrongTrustAnchor,
+    /// An HSM requires mutual TLS and doesn't accept the client's certificate.
+    NotAdmitted,
+}
+
+/// The second-factor signatures for a login, by server index.
+pub type Factors = BTreeMap<usize, Proof>;
+
+/// A user's credentials.
+pub struct Login<'a> {
+    /// The user's type.
+    pub user_type: UserType,
+    /// The username.
+    pub name: &'a str,
+    /// The password.
+    pub password: &'a Secret,
+    /// Empty for a user without two-factor authentication.
+    pub factors: &'a Factors,
+}
+
+/// Why a login failed. A real client reports the last two as [`HsmError::LoginFailure`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LoginError {
+    /// The client has to log out first.
+    AlreadyLoggedIn,
+    /// The user exists on only some of the HSMs.
+    Inconsistent,
+    /// An HSM rejected the login.
+    Rejected(HsmError),
+    /// The password is right, but the user also needs a second factor.
+    FactorMissing,
+    /// The HSM that checked the password has locked the user out.
+    LockedOut {
+        /// How the HSM responded.
+        error: HsmError,
+        /// No HSM had locked the user out before this attempt.
+        is_new: bool,
+    },
+}
+
+impl Connections {
+    /// Returns the HSM behind a server, if it still exists.
+    pub fn hsm<'c>(&self, index: usize, cluster: &'c Cluster) -> Option<&'c Hsm> {
+        cluster.at(&self.servers()[index].hostname)
+    }
+
+    /// Returns the kind of the connected HSMs.
+    pub fn device_kind(&self, cluster: &Cluster) -> DeviceKind {
+        let mut devices = self.connected().into_iter().filter_map(|index| self.hsm(index, cluster));
+        devices.next().map_or_else(DeviceKind::default, |hsm| hsm.policy().kind)
+    }
+
+    /// Returns the user who's logged in.
+    pub fn user<'c>(&self, cluster: &'c Cluster) -> Option<&'c User> {
+        self.servers().iter().find_map(|server| server.logged_in(cluster))
+    }
+
+    /// Checks, without contacting an HSM, that a crypto user is logged in. With `admins`, an admin will do too.
+    ///
+    /// # Errors
+    /// [`HsmError::NotLoggedIn`] or [`HsmError::NotPermitted`].
+    pub fn require_user(&self, admins: bool, cluster: &Cluster) -> Result<(), HsmError> {
+        let user = self.user(cluster).ok_or(HsmError::NotLoggedIn)?;
+        if admins || !user.user_type().is_officer() { Ok(()) } else { Err(HsmError::NotPermitted) }
+    }
+
+    /// Returns `true` if a user exists on all of the connected HSMs or on none of them.
+    pub fn is_user_consistent(&self, user_type: UserType, name: &str, cluster: &Cluster) -> bool {
+        let servers = self.connected();
+        let has_user =
+            |index: &&usize| self.hsm(**index, cluster).is_some_and(|hsm| hsm.user(user_type, name).is_some());
+        let count = servers.iter().filter(has_user).count();
+        count == 0 || count == servers.len()
+    }
+
+    /// Returns unopened connections to every HSM of a cluster, which Client SDK 5 discovers by itself.
+    pub fn to_every_hsm(cluster: &Cluster) -> Self {
+        let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
+        Self::new(cluster.nodes().iter().map(|node| server(&node.eni_ip)).collect())
+    }
+}
+
+impl ClusterClient<'_> {
+    /// Uses the configured servers to discover the cluster, then opens an encrypted session on each of its HSMs.
+    /// `issuers` are the mutual TLS trust anchors that issued the client's certificate.
+    ///
+    /// # Errors
+    /// No session stays open after an error.
+    pub fn connect(&mut self, trust_anchor: &[u8], issuers: &[String]) -> Result<(), ConnectError> {
+        let Self { connections, network, .. } = self;
+        network.select(connections);
+        let is_found = (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
+        connections.close(Closing::Quit, network);
+        **connections = if is_found { Connections::to_every_hsm(network.cluster) } else { Connections::default() };
+        let mut failure = None;
+        for index in 0..connections.len() {
+            if connections.open(index, SDK_PORT, network).is_err() {
+                continue;
+            }
+            for issuer in issuers {
+                // An HSM that lacks this trust anchor treats the client as having no certificate.
+                _ = connections.perform(index, &Operation::Mtls(MtlsOperation::Present(issuer)), network);
+            }
+            match connections.encrypt(index, Some(trust_anchor), network) {
+                Ok(Encryption::Done) => {}
+                Ok(_) => failure = Some(ConnectError::WrongTrustAnchor),
+                Err(_) => failure = Some(ConnectError::NotAdmitted),
+            }
+        }
+        let nobody = connections.connected().is_empty().then_some(ConnectError::Unreachable);
+        let Some(failure) = failure.or(nobody) else { return Ok(()) };
+        connections.close(Closing::Quit, network);
+        Err(failure)
+    }
+
+    /// Logs a user in on every HSM.
+    ///
+    /// One HSM checks the password first, so a wrong password counts against that HSM only. The HSMs take turns, based
+    /// on `attempts`, which the client keeps between logins (`docs/reference/cloudhsm-cli.md` 6.4).
+    ///
+    /// # Errors
+    /// A login that fails on any HSM is undone on the others.
+    pub fn log_in(&mut self, login: &Login, attempts: &mut usize) -> Result<(), LoginError> {
+        let Login { user_type, name, password, factors } = *login;
+        if self.connections.user(self.network.cluster).is_some() {
+            return Err(LoginError::AlreadyLoggedIn);
+        }
+        if !self.connections.is_user_consistent(user_type, name, self.network.cluster) {
+            return Err(LoginError::Inconsistent);
+        }
+        let mut others = self.connections.connected();
+        if others.is_empty() {
+            return Err(LoginError::Rejected(HsmError::SessionLost));
+        }
+        let was_locked = others.iter().any(|index| self.user_passes(*index, login, Hsm::is_locked));
+        let first = others.remove(*attempts % others.len());
+        *attempts = attempts.wrapping_add(1);
+
+        let operation = |index| Operation::Login { user_type, name, password, second_factor: factors.get(&index) };
+        let mut outcome = succeeded(&self.perform_on(&[first], &operation(first)));
+        let is_locked = outcome.is_err() && self.user_passes(first, login, Hsm::is_locked);
+        if outcome.is_ok() && !others.is_empty() {
+            outcome = if factors.is_empty() {
+                succeeded(&self.perform_on(&others, &operation(first)))
+            } else {
+                // Each HSM needs its own signature.
+                others.into_iter().try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index))))
+            };
+            if outcome.is_err() {
+                _ = self.log_out();
+            }
+        }
+
+        let Err(error) = outcome else { return Ok(()) };
+        // A client doesn't reveal whether the username or the password was wrong.
+        let hidden = if error == HsmError::NoSuchUser { HsmError::LoginFailure } else { error };
+        let needs_factor = |_: &Hsm, user: &User| user.has_two_factor() && user.has_password(password);
+        Err(if is_locked {
+            LoginError::LockedOut { error: hidden, is_new: !was_locked }
+        } else if error == HsmError::LoginFailure
+            && factors.is_empty()
+            && !was_locked
+            && self.user_passes(first, login, needs_factor)
+        {
+            LoginError::FactorMissing
+        } else {
+            LoginError::Rejected(hidden)
+        })
+    }
+
+    fn user_passes(&self, server: usize, login: &Login, test: impl FnOnce(&Hsm, &User) -> bool) -> bool {
+        let hsm = self.connections.hsm(server, self.network.cluster);
+        hsm.is_some_and(|hsm| hsm.user(login.user_type, login.name).is_some_and(|user| test(hsm, user)))
+    }
+
+    /// Logs out on every HSM.
+    ///
+    /// # Errors
+    /// The first HSM's error.
+    pub fn log_out(&mut self) -> Result<(), HsmError> {
+        succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
+    }
+
+    /// Contacts every HSM for a read-only `command`, and returns the servers that responded.
+    ///
+    /// # Errors
+    /// An HSM rejected the command, or none responded.
+    pub fn read(&mut self, command: &str) -> Result<Vec<usize>, HsmError> {
+        let errors = self.connections.read_all(command, &mut self.network);
+        let responding = self.connections.connected();
+        match errors.into_iter().find(|error| *error != HsmError::SessionLost) {
+            Some(error) => Err(error),
+            None if responding.is_empty() => Err(HsmError::SessionLost),
+            None => Ok(responding),
+        }
+    }
+
+    /// Performs an operation on several servers at once, and returns their responses in the same order.
+    pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Answers {
+        // An event describes its key as it was before the operation.
+        let events: Vec<_> = servers.iter().map(|index| self.event(*index, operation)).collect();
+        let answers = self.connections.perform_on(servers, operation, &mut self.network);
+        for (event, answer) in events.into_iter().zip(&answers) {
+            if let (Some(event), Ok(_)) = (event, answer) {
+                self.console.report(event);
+            }
+        }
+        answers
+    }
+
+    /// Describes the user and HSM of one server, for an event.
+    pub fn origin(&self, index: usize) -> EventOrigin {
+        let server = &self.connections.servers()[index];
+        let by = server.logged_in(self.network.cluster).map_or("", User::name).to_owned();
+        EventOrigin { program: self.program, by, address: server.hostname.clone(), alone: false, single: self.single }
+    }
+
+    fn event(&self, index: usize, operation: &Operation) -> Option<ToolEvent> {
+        match *operation {
+            Operation::Key(operation) => {
+                key_event(operation, self.connections.hsm(index, self.network.cluster)?, &self.origin(index))
+            }
+            Operation::ApproveToken { approvals, .. } => {
+                Some(ToolEvent::Changed(HsmChange::TokenApproved { approvals: approvals.len() }, self.origin(index)))
+            }
+            _ => None,
+        }
+    }
+}
