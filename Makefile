@@ -42,7 +42,8 @@ build: export CARGO_ENCODED_RUSTFLAGS := $(shell printf '%s\037%s\037%s\037%s' -
 	'--remap-path-prefix=$(or $(CARGO_HOME),$(HOME)/.cargo)/registry/src=' '--remap-path-prefix=$(CURDIR)=')
 build: ## Build the web app for release in dist/
 	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl
-	trunk build --release --dist target/page
+	@# Trunk can't minify the module that imports the chunk loader. scripts/seal replaces that module anyway.
+	trunk --log info,trunk::processing::minify=error build --release --dist target/page
 	scripts/seal target/page dist
 
 single: build ## Build the web app as a single HTML file, packages/hsm-dojo.html
@@ -62,7 +63,7 @@ dist: single scorm ## Build and smoke-test the release archives, with checksums,
 # Each stage compiles its code once, and would only pay for what makes a second time faster.
 test: export CARGO_INCREMENTAL ?= 0
 test: ## Run the full test suite: the targets from check through test-webkit below
-	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny expect pexpect jq python browser firefox $(WEBKIT) audits platforms
+	@scripts/setup rust wasm-bindgen trunk wasm-split wasm-opt esbuild openssl cargo-deny shellcheck expect pexpect jq python browser firefox $(WEBKIT) audits platforms
 	@scripts/test check test-native -- build single scorm test-web test-plain -- test-shipped audit test-firefox $(WEBKIT:%=test-%)
 
 quick: export HSM_DOJO_TEST_EFFORT := quick
@@ -71,9 +72,10 @@ quick: ## Run the lints and native tests with fewer test cases, for fast feedbac
 	cargo fmt --all --check
 	$(LINTED) cargo test --locked --workspace
 
-check: ## Check formatting, native and wasm32 lints, and dependency licenses and sources
+check: ## Check formatting, Rust and script lints, and dependency licenses and sources
 	@scripts/setup rust cargo-deny
 	cargo fmt --all --check
+	scripts/lint-scripts
 	$(LINTED) cargo build --locked --workspace --all-targets
 	$(LINTED) cargo build --locked --workspace --test journey --test oracle
 	$(LINTED) cargo build --locked --target $(WASM) --bins --test browser $(COMPONENT_TESTS)
