@@ -10,7 +10,7 @@ use dojo_base::{
 
 use crate::{
     course::Cause,
-    host::{MachineId, NodeChange},
+    host::{MachineId, NodeChange, World},
 };
 
 /// The most characters that a line can have, as in a Linux terminal. A longer line is rejected.
@@ -96,6 +96,16 @@ pub enum Input {
     Redo,
     /// The lab starts over. This can be undone.
     Reset,
+    /// Opens a shell in a terminal that doesn't exist yet. It's on the client instance, unless the first terminal of a
+    /// lesson is still on the learner's own computer.
+    OpenTerminal,
+    /// Closes a terminal other than the first. Its programs' HSM sessions end as if their process had been killed.
+    CloseTerminal,
+    /// Keeps the unsaved text of the terminal's editor, so that it's saved with the lab. The file doesn't change.
+    Draft(String),
+    /// Replaces the environment, for example with changes that another process made to a state file. New audit events
+    /// don't count as the learner's. This isn't recorded in an attempt.
+    ReplaceWorld(Box<World>),
 }
 
 impl Input {

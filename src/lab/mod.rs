@@ -135,7 +135,25 @@ impl Lab {
     }
 
     /// Handles an input for a terminal. `at` is the present lab time; a time before the lab's own counts as now.
+    ///
+    /// Opening or closing a terminal, keeping a draft and replacing the world take no time and have no effects.
     pub fn apply(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
+        match input {
+            Input::OpenTerminal => self.open_terminal(terminal),
+            Input::CloseTerminal => self.close_terminal(terminal),
+            Input::Draft(text) => {
+                if let Some(session) = self.state.sessions.get_mut(&terminal) {
+                    session.keep_draft(text, &mut self.state.world);
+                }
+            }
+            Input::ReplaceWorld(world) => self.state.set_world(*world),
+            input => return self.advance(at, terminal, input),
+        }
+        Vec::new()
+    }
+
+    /// Handles an input that moves the clock and that the lesson reacts to.
+    fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         let mut console = Console::default();
         let input = self.permitted(input, &mut console);
         self.record_input(at, terminal, &input);
@@ -206,9 +224,8 @@ impl Lab {
         &self.state.world
     }
 
-    /// Replaces the world by another state of it, which another process or the simulator has left. New audit events do
-    /// not count as done by the learner.
+    /// Applies [`Input::ReplaceWorld`].
     pub fn set_world(&mut self, world: World) {
-        self.state.set_world(world);
+        self.apply(self.world().clock, FIRST_TERMINAL, Input::ReplaceWorld(Box::new(world)));
     }
 }

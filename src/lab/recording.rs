@@ -257,6 +257,8 @@ impl Lab {
             (Input::Undo, _) => within(true, Done::Undo),
             (Input::Redo, _) => within(false, Done::Redo),
             (Input::Reset, _) => Done::Leave,
+            // A terminal is recorded when it actually opens or closes. The other two aren't replayed.
+            (Input::OpenTerminal | Input::CloseTerminal | Input::Draft(_) | Input::ReplaceWorld(_), _) => return,
         };
         self.record_after_time(at.micros().saturating_sub(self.world().clock.micros()), terminal, done);
     }

@@ -39,11 +39,9 @@ impl Lab {
         self.session(terminal)?.editing(&self.state.world)
     }
 
-    /// Keeps the present text of that editor, so that it is saved with the lab. The file does not change.
+    /// Applies [`Input::Draft`].
     pub fn keep_draft(&mut self, terminal: TerminalId, text: String) {
-        if let Some(session) = self.state.sessions.get_mut(&terminal) {
-            session.keep_draft(text, &mut self.state.world);
-        }
+        self.apply(self.world().clock, terminal, Input::Draft(text));
     }
 
     /// Returns the completions of a line that is being typed.
@@ -79,15 +77,22 @@ impl Lab {
         self.state.sessions.insert(terminal, session);
     }
 
-    /// Opens another terminal and returns its number. It is a shell on the client instance, or on the learner's own
-    /// computer if the first terminal is still there. Saved numbers are far below the largest one (`State::is_sound`).
+    /// Applies [`Input::OpenTerminal`] to the next free terminal, and returns its number.
     pub fn open_shell(&mut self) -> TerminalId {
-        let id = self.terminals().last().map_or(FIRST_TERMINAL, |last| last + 1);
+        // Saved numbers are far below the largest one (`State::is_sound`).
+        let id = self.terminals().last().map_or(FIRST_TERMINAL, |last| last.saturating_add(1));
+        self.apply(self.world().clock, id, Input::OpenTerminal);
+        id
+    }
+
+    pub(super) fn open_terminal(&mut self, id: TerminalId) {
+        if self.session(id).is_some() {
+            return;
+        }
         let connected = self.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
         let machine = if connected || self.start.lesson.is_none() { MachineId::Instance } else { MachineId::Laptop };
         self.state.sessions.insert(id, Session::shell(Client(id), machine, &self.state.world));
         self.record(id, Done::Open(machine));
-        id
     }
 
     /// Returns where a line of a lesson is typed while the learner is at `terminal`, and the line without its mark.
@@ -115,8 +120,12 @@ impl Lab {
         }
     }
 
-    /// Closes a terminal other than the first. The device sessions of its programs end as those of a lost process.
+    /// Applies [`Input::CloseTerminal`].
     pub fn close_shell(&mut self, terminal: TerminalId) {
+        self.apply(self.world().clock, terminal, Input::CloseTerminal);
+    }
+
+    pub(super) fn close_terminal(&mut self, terminal: TerminalId) {
         if terminal == FIRST_TERMINAL {
             return;
         }

@@ -355,3 +355,21 @@ fn a_line_for_a_shell_goes_to_another_terminal_while_a_tool_has_this_one() {
     assert_eq!(place(&mut terminal, "> an answer"), (2, "an answer"));
     assert_eq!(place(&mut terminal, "$ ls"), (3, "ls"), "the other one is busy");
 }
+
+#[test]
+fn terminals_and_the_world_change_through_inputs_that_take_no_time() {
+    let mut lab = Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None);
+    let later = lab.world().clock.plus_micros(1_000_000);
+    assert_eq!(lab.apply(later, 2, Input::OpenTerminal), []);
+    lab.apply(lab.world().clock, 2, Input::Line("cd /tmp".to_owned()));
+    let before = lab.save();
+    lab.apply(later, 2, Input::OpenTerminal);
+    lab.apply(later, FIRST_TERMINAL, Input::CloseTerminal);
+    assert_eq!(lab.save(), before, "an open terminal isn't reopened, and the first one can't be closed");
+
+    lab.apply(later, 2, Input::CloseTerminal);
+    assert_eq!(lab.terminals().collect::<Vec<_>>(), [FIRST_TERMINAL]);
+    let three = Preset::ThreeHsms.world(Flavour::Linux, 1);
+    lab.apply(later, FIRST_TERMINAL, Input::ReplaceWorld(Box::new(three.clone())));
+    assert_eq!(*lab.world(), three);
+}
