@@ -35,20 +35,11 @@
 //!
 //! The API used in this example is stable across versions. See `ARCHITECTURE.md` for a guide to the rest of the code.
 
-pub mod authoring;
-pub mod course;
-pub mod handed;
-pub mod host;
-pub mod lab;
-pub mod platform;
-pub mod results;
-pub mod view;
-
-// The interface of a lab has types of these modules.
 pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
 pub use dojo_cluster::{
     assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret, service,
 };
+pub use dojo_lab::{authoring, course, handed, host, lab, platform, results, view};
 pub use dojo_machine::files;
 
 #[cfg(not(target_arch = "wasm32"))]

@@ -99,7 +99,7 @@ pub async fn until(what: &str, holds: impl Fn() -> bool) {
 }
 
 /// The names and the contents of the files of the lessons.
-const LESSONS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/texts.rs"));
+const LESSONS: &[(&str, &str)] = hsm_dojo::course::TEXTS;
 
 /// The text of a lesson, as the host has it.
 pub fn lesson_text(id: &str) -> &'static str {

@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 use regex_lite::Regex;
 
 #[allow(dead_code, reason = "only the list of files is tested")]
-#[path = "../../build.rs"]
+#[path = "../../crates/lab/build.rs"]
 mod build;
 
 #[test]

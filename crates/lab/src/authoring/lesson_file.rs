@@ -9,13 +9,13 @@ use super::values;
 use crate::{course::Exercise, host::Software, lab::Own};
 
 /// A small lesson to begin with.
-pub const TEMPLATE: &str = include_str!("../../static/lesson-template.toml");
+pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml");
 
 /// The JSON Schema of lesson files. A test makes it from the types of the loader.
-pub const SCHEMA: &str = include_str!("../../static/lesson.schema.json");
+pub const SCHEMA: &str = include_str!("../../../../static/lesson.schema.json");
 
 /// The notes and situations that a lesson can take by their ids.
-const SHARED: (&str, &str) = ("shared.toml", include_str!("../../static/courses/shared.toml"));
+const SHARED: (&str, &str) = ("shared.toml", include_str!("../../../../static/courses/shared.toml"));
 
 /// Bytes of a file. The longest built-in lesson has a sixth of it.
 const BYTES_MAX: usize = 500_000;
