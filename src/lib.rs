@@ -43,6 +43,6 @@ pub use dojo_lab::{authoring, course, handed, host, lab, platform, results, view
 pub use dojo_machine::files;
 
 #[cfg(not(target_arch = "wasm32"))]
-pub mod tty;
+pub use dojo_cli as tty;
 #[cfg(target_arch = "wasm32")]
 pub mod web;

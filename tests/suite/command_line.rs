@@ -68,7 +68,7 @@ fn every_command_option_variable_and_exit_status_is_in_the_help_and_the_man_page
     let completions = generated("bash");
     let accepted = completed("hsm-dojo ''");
     let commands = accepted.split_whitespace().filter(|word| !word.starts_with('-'));
-    let source = include_str!("../../src/tty/environment.rs");
+    let source = include_str!("../../crates/cli/src/args/environment.rs");
     let variables = source.split('"').filter(|word| word.starts_with("HSM_DOJO_") || word.starts_with("AWS_"));
     let variables = variables.filter(|word| !word.contains(' ')).chain(["CLOUDHSM_ROLE", "CLOUDHSM_PIN"]);
     let expected: Vec<_> =

@@ -1,0 +1,148 @@
+//! The help pages and the man page. Both are built from the same tables as the parser, so they can't drift apart.
+
+mod commands;
+mod page;
+mod topics;
+
+use self::page::{Block, Page};
+use super::options::{FLAGS, Flag, Subcommand, TOOLS, TOPICS, Topic, Value, tool_summary};
+
+const SUMMARY: &str = "a training simulator for AWS CloudHSM";
+
+/// The options that the overview has room for, in the order it lists them.
+const COMMON_OPTIONS: [&str; 7] = ["list", "lesson", "drill", "preset", "state", "help", "version"];
+
+/// Formats a help page for the terminal.
+pub(crate) fn help(topic: Topic) -> String {
+    let page = match topic {
+        Topic::Overview => overview(),
+        Topic::Command(command) => commands::subcommand(command),
+        Topic::Tool(tool) => commands::tool(tool),
+        Topic::Shell => topics::shell(),
+        Topic::Options => topics::options(),
+        Topic::Environment => topics::environment(),
+        Topic::ExitStatus => topics::exit_status(),
+        Topic::Files => topics::files(),
+        Topic::All => {
+            let section = |(title, page): (String, Page)| format!("{}\n\n{}", title.to_uppercase(), page::text(&page));
+            return manual().into_iter().map(section).collect::<Vec<_>>().join("\n");
+        }
+    };
+    page::text(&page)
+}
+
+/// Formats the whole manual as roff.
+pub(crate) fn man_page() -> String {
+    let version = page::escape(env!("CARGO_PKG_VERSION"));
+    let head = format!(".TH HSM\\-DOJO 1 \"\" \"HSM Dojo {version}\" \"\"\n.SH NAME\nhsm\\-dojo \\- {SUMMARY}\n");
+    let section =
+        |(title, page): (String, Page)| format!(".SH {}\n{}", page::escape(&title.to_uppercase()), page::roff(&page));
+    head + &manual().into_iter().map(section).collect::<String>()
+}
+
+fn overview() -> Page {
+    let tools = TOOLS.map(|(tool, word, _)| (word, tool_summary(tool)));
+    let commands = Subcommand::ALL.map(|command| (command.name(), command.what()));
+    let options = COMMON_OPTIONS.iter().filter_map(|name| FLAGS.iter().find(|flag| flag.name == *name));
+    let topics = TOPICS.map(|(name, _)| name).join(", ");
+    vec![
+        Block::text(format!("HSM Dojo is {SUMMARY}.")),
+        Block::Heading("Usage"),
+        Block::table([
+            ("hsm-dojo [OPTIONS]", "Open a shell on the simulated client instance"),
+            ("hsm-dojo COMMAND [ARGUMENTS]", "Run one of the tools or commands below"),
+        ]),
+        Block::Heading("Simulated tools"),
+        Block::table(tools),
+        Block::Heading("Commands"),
+        Block::table(commands),
+        Block::Heading("Common options"),
+        Block::table(options.map(|flag| (flag_form(flag), flag.summary()))),
+        Block::text(format!(
+            "Run 'hsm-dojo help COMMAND' for details and an example, or 'hsm-dojo help TOPIC' for one of these \
+             topics: {topics}."
+        )),
+    ]
+}
+
+/// Returns the sections of the man page and of `hsm-dojo help all`, with their titles.
+fn manual() -> Vec<(String, Page)> {
+    let forms = topics::SHELL_FORMS.map(str::to_owned).into_iter();
+    let forms = forms.chain(TOOLS.map(|(_, word, _)| commands::tool_form(word)));
+    let forms = forms.chain(Subcommand::ALL.map(|command| command.form().to_owned()));
+    let synopsis = vec![Block::code(forms.chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]))];
+    let mut sections = vec![
+        ("Synopsis".to_owned(), synopsis),
+        ("Description".to_owned(), topics::shell_description()),
+        ("Options".to_owned(), topics::options()),
+    ];
+    sections.extend(TOOLS.map(|(tool, word, _)| (format!("hsm-dojo {word}"), commands::tool_description(tool))));
+    sections.extend(
+        Subcommand::ALL.map(|command| (format!("hsm-dojo {}", command.name()), commands::description(command))),
+    );
+    let examples = topics::SHELL_EXAMPLES.into_iter().chain(TOOLS.map(|(tool, ..)| commands::tool_example(tool)));
+    sections.extend([
+        ("Environment".to_owned(), topics::environment()),
+        ("Exit status".to_owned(), topics::exit_status()),
+        ("Files".to_owned(), topics::files()),
+        ("Examples".to_owned(), vec![Block::code(examples.chain(Subcommand::ALL.map(commands::example)))]),
+    ]);
+    sections
+}
+
+/// Lists the options that match `filter`, with their full descriptions.
+fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
+    Block::table(FLAGS.iter().filter(|flag| filter(flag)).map(|flag| (flag_form(flag), flag.what)))
+}
+
+/// Formats an option with its short form and its value, such as `--state FILE`.
+fn flag_form(flag: &Flag) -> String {
+    let letter = flag.letter().map(|letter| format!("-{letter}, ")).unwrap_or_default();
+    let value = match flag.value {
+        Value::None => String::new(),
+        Value::Number => " NUMBER".to_owned(),
+        Value::File => " FILE".to_owned(),
+        Value::Word(name, _) | Value::Text(name) => format!(" {name}"),
+        Value::OptionalWord(name, _) => format!("[={name}]"),
+    };
+    format!("{letter}--{}{value}", flag.name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        commands::{check, fault, lesson},
+        interactive::shell,
+    };
+
+    #[test]
+    fn the_overview_lists_every_command_and_common_option() {
+        let overview = help(Topic::Overview);
+        for word in TOOLS.map(|(_, word, _)| word).into_iter().chain(Subcommand::ALL.map(Subcommand::name)) {
+            assert!(overview.contains(&format!("\n  {word} ")), "{word}");
+        }
+        for name in COMMON_OPTIONS {
+            assert!(overview.contains(&format!(" --{name}")), "{name}");
+        }
+    }
+
+    #[test]
+    fn every_table_entry_is_on_its_help_page_and_in_the_man_page() {
+        let man_page = man_page();
+        let terms = |table: &[(&str, &str)]| table.iter().map(|(term, _)| (*term).to_owned()).collect::<Vec<_>>();
+        for (topic, terms) in [
+            (Topic::Options, FLAGS.iter().map(flag_form).collect()),
+            (Topic::Shell, terms(shell::COMMANDS)),
+            (Topic::Command(Subcommand::Check), terms(check::FORMS)),
+            (Topic::Command(Subcommand::Fault), terms(fault::CHANGES)),
+            (Topic::Command(Subcommand::Lesson), terms(lesson::FORMS)),
+        ] {
+            let text = help(topic);
+            for term in terms {
+                assert!(text.contains(&format!("\n  {term}  ")), "{topic:?}: {term}");
+                assert!(man_page.contains(&format!(".TP\n\\fB{}\\fR\n", page::escape(&term))), "{term}");
+            }
+        }
+    }
+}

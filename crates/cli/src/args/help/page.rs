@@ -1,0 +1,73 @@
+//! Lays out a help page as plain text or as roff.
+
+use crate::terminal::prose;
+
+/// The width of a standard terminal. Narrower ones wrap the text again when it's printed.
+const WIDTH: usize = 80;
+
+pub(super) type Page = Vec<Block>;
+
+pub(super) enum Block {
+    /// A label for the block that follows.
+    Heading(&'static str),
+    Text(String),
+    /// Terms and their descriptions.
+    Table(Vec<(String, String)>),
+    /// Command lines, which aren't wrapped.
+    Code(Vec<String>),
+}
+
+impl Block {
+    pub fn text(text: impl Into<String>) -> Self {
+        Self::Text(text.into())
+    }
+
+    pub fn table(rows: impl IntoIterator<Item = (impl Into<String>, impl Into<String>)>) -> Self {
+        Self::Table(rows.into_iter().map(|(term, description)| (term.into(), description.into())).collect())
+    }
+
+    pub fn code(lines: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self::Code(lines.into_iter().map(Into::into).collect())
+    }
+}
+
+/// Formats a page for the terminal.
+pub(super) fn text(page: &[Block]) -> String {
+    let mut lines = Vec::new();
+    for block in page {
+        match block {
+            Block::Heading(heading) => {
+                lines.push(format!("{heading}:"));
+                continue;
+            }
+            Block::Text(text) => lines.extend(prose::wrapped(text, "", WIDTH)),
+            Block::Table(rows) => {
+                let width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or_default();
+                for (term, description) in rows {
+                    lines.extend(prose::wrapped(description, &format!("  {term:width$}  "), WIDTH));
+                }
+            }
+            Block::Code(code) => lines.extend(code.iter().map(|line| format!("  {line}"))),
+        }
+        lines.push(String::new());
+    }
+    lines.join("\n")
+}
+
+/// Formats a page as the body of a man page section.
+pub(super) fn roff(page: &[Block]) -> String {
+    let row =
+        |(term, description): &(String, String)| format!(".TP\n\\fB{}\\fR\n{}\n", escape(term), escape(description));
+    let block = |block: &Block| match block {
+        Block::Heading(heading) => format!(".SS {}\n", escape(heading)),
+        Block::Text(text) => format!(".PP\n{}\n", escape(text)),
+        Block::Table(rows) => rows.iter().map(row).collect(),
+        Block::Code(lines) => format!(".PP\n.nf\n{}\n.fi\n", escape(&lines.join("\n"))),
+    };
+    page.iter().map(block).collect()
+}
+
+/// Escapes the characters that roff would interpret or turn into typographic ones.
+pub(super) fn escape(text: &str) -> String {
+    text.replace('\\', "\\e").replace('-', "\\-").replace('\'', "\\(aq")
+}

@@ -1,0 +1,175 @@
+//! Files that a tool without a shell reads and writes: those of this machine. What it does not have is read in the lab.
+
+use std::{
+    borrow::Cow,
+    fs, io,
+    io::Read,
+    path::{Path, PathBuf},
+};
+
+use dojo_base::{
+    crypto::{Hasher, keys::Hash},
+    program::FileFailure,
+};
+use dojo_lab::host::World;
+
+use crate::{
+    terminal::screen,
+    world::{
+        client_folder,
+        client_folder::{ClientFolder, ETC},
+    },
+};
+
+/// The largest file that's read into memory. A larger one is rejected. Files that are only hashed have no limit.
+const FILE_BYTES_MAX: u64 = 1 << 20;
+
+/// How much of a file is in memory at a time while it's hashed.
+const BUFFER_BYTES: usize = 64 << 10;
+
+/// A file of this machine, as far as it could be read.
+#[derive(Debug)]
+pub(crate) enum LocalFile {
+    Bytes(Vec<u8>),
+    Missing,
+    Unreadable(io::Error),
+}
+
+impl LocalFile {
+    /// Reads what [`locate`] has found.
+    pub fn read(path: Option<&Path>) -> Self {
+        let Some(path) = path else { return Self::Missing };
+        match fs::File::open(path).and_then(read_whole) {
+            Ok(bytes) => Self::Bytes(bytes),
+            Err(error) if is_missing(&error) => Self::Missing,
+            Err(error) => Self::Unreadable(error),
+        }
+    }
+
+    /// Returns the error message for a file that's over the size limit, or `None` for any other file.
+    pub fn size_error(&self, path: &str) -> Option<String> {
+        match self {
+            Self::Unreadable(error) if error.kind() == io::ErrorKind::FileTooLarge => {
+                Some(format!("Can't read {path}: {error}."))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the bytes of the file, or those of the lab's own file if this machine has none.
+    pub fn or_in_lab(&self, world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
+        let machine = &world.instance;
+        match self {
+            Self::Bytes(bytes) => Ok(bytes.clone()),
+            Self::Missing => {
+                let path = machine.files.style().path(path);
+                machine.files.read(&path, &machine.user).map(<[u8]>::to_vec).map_err(|_| FileFailure)
+            }
+            Self::Unreadable(_) => Err(FileFailure),
+        }
+    }
+
+    /// Returns the text of the file, where this machine has it.
+    pub fn text(&self) -> Option<Cow<'_, str>> {
+        match self {
+            Self::Bytes(bytes) => Some(String::from_utf8_lossy(bytes)),
+            _ => None,
+        }
+    }
+}
+
+/// Reads a stream to its end, or fails as soon as it exceeds [`FILE_BYTES_MAX`].
+fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    stream.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > FILE_BYTES_MAX {
+        let message = format!("it's larger than HSM Dojo's limit of {} MiB", FILE_BYTES_MAX >> 20);
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
+    }
+    Ok(bytes)
+}
+
+/// Hashes a stream in constant memory. Returns `None` if `is_canceled` becomes true first, since a stream such as
+/// `/dev/zero` never ends.
+pub(crate) fn digest(mut stream: impl Read, hash: Hash, is_canceled: impl Fn() -> bool) -> io::Result<Option<Vec<u8>>> {
+    let mut hasher = Hasher::new(hash);
+    let mut buffer = vec![0; BUFFER_BYTES];
+    loop {
+        let read = stream.read(&mut buffer);
+        // Checked after the read: Ctrl-C also ends the program that writes to a pipe, and that isn't the real end.
+        if is_canceled() {
+            return Ok(None);
+        }
+        match read {
+            Ok(0) => return Ok(Some(hasher.finish())),
+            Ok(count) => hasher.update(&buffer[..count]),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+/// Returns where this machine has the file that a tool asks for; `None` where it has none. The file is not opened,
+/// because it may be a pipe.
+pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBuf> {
+    let is_there = |path: &PathBuf| !fs::metadata(path).is_err_and(|error| is_missing(&error));
+    let name = path.strip_prefix(ETC);
+    let in_folder = folder.zip(name).map(|(folder, name)| folder.path().join(name)).filter(is_there);
+    // A file that `install` has made there belongs to another world, or it would be in the folder of this one.
+    let is_meant = |_: &PathBuf| !name.is_some_and(client_folder::is_installed_at_real_path);
+    in_folder.or_else(|| Some(PathBuf::from(path)).filter(is_there).filter(is_meant))
+}
+
+/// Returns true if the lab answers for a path: this machine has no such file, or the lab has a copy of it.
+pub(crate) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
+    let is_shared = folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_shared);
+    is_shared && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
+}
+
+/// Writes a file of this machine, and says why where that fails.
+pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
+    fs::write(path, bytes).map(|()| Vec::new()).map_err(|error| {
+        screen::say(&format!("Can't write to {path} on this computer: {error}."));
+        FileFailure
+    })
+}
+
+/// Returns true for the error of a file that is not there.
+fn is_missing(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    #[test]
+    fn a_file_at_the_limit_is_read_whole_and_a_larger_one_is_rejected() {
+        let bytes = read_whole(io::repeat(7).take(FILE_BYTES_MAX)).unwrap();
+        assert_eq!(bytes.len() as u64, FILE_BYTES_MAX);
+        for length in [FILE_BYTES_MAX + 1, u64::MAX] {
+            let error = read_whole(io::repeat(7).take(length)).unwrap_err();
+            assert_eq!(error.kind(), io::ErrorKind::FileTooLarge);
+        }
+    }
+
+    #[test]
+    fn a_stream_is_hashed_one_buffer_at_a_time() {
+        let bytes = vec![7; 40 * BUFFER_BYTES + 1];
+        let reads = Cell::new(0);
+        let count_read = || {
+            reads.set(reads.get() + 1);
+            false
+        };
+        let streamed = digest(bytes.as_slice(), Hash::Sha256, count_read).unwrap();
+        assert_eq!(streamed, Some(Hash::Sha256.digest(&bytes)));
+        assert_eq!(reads.get(), 42);
+    }
+
+    #[test]
+    fn hashing_an_endless_stream_can_be_canceled() {
+        assert_eq!(digest(io::repeat(0), Hash::Sha256, || true).unwrap(), None);
+    }
+}

@@ -1,0 +1,174 @@
+//! Caches the users, keys and backups read from a journal. They stay unparsed until something uses them.
+
+use std::{
+    cell::{Cell, RefCell},
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    fs::File,
+    rc::Rc,
+};
+
+use dojo_base::saved::Lazy;
+use dojo_cluster::{
+    cloud::Cluster,
+    hsm::{AuditChunk, KeyCounts, KeyList, User},
+    service::{BackupList, BackupSummary},
+};
+use dojo_lab::lab::{
+    LoadError,
+    chunks::{ChunkKey, ChunkReader, ChunkSource, ChunkWriter, references},
+};
+
+use super::{
+    Error,
+    lines::{Span, check_spans, read_span, split_chunk_line},
+};
+
+/// Records that a chunk turned out to be damaged when it was finally parsed.
+///
+/// The simulation carries on with an empty value in that case, so nothing it computed may be shown or saved.
+#[derive(Clone, Debug, Default)]
+pub struct Damage(Rc<Cell<bool>>);
+
+impl Damage {
+    pub fn was_found(&self) -> bool {
+        self.0.get()
+    }
+
+    fn unwrap_or<T>(&self, parsed: Result<T, LoadError>, empty: fn() -> T) -> T {
+        parsed.unwrap_or_else(|_| {
+            self.0.set(true);
+            empty()
+        })
+    }
+}
+
+struct Chunk {
+    span: Span,
+    text: String,
+}
+
+/// Chunks of one file, except for audit logs. Unparsed values keep it alive, so they outlast the file's compaction.
+pub(super) struct ChunkCache {
+    chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>>,
+    spans: BTreeSet<Span>,
+    /// Parses the text in `chunks`.
+    reader: Rc<RefCell<ChunkReader<'static>>>,
+}
+
+impl Default for ChunkCache {
+    fn default() -> Self {
+        let chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>> = Rc::default();
+        let texts = Rc::clone(&chunks);
+        let reader = ChunkReader::new(move |key| texts.borrow().get(key).map(|chunk| chunk.text.clone()));
+        Self { chunks, spans: BTreeSet::new(), reader: Rc::new(RefCell::new(reader)) }
+    }
+}
+
+impl fmt::Debug for ChunkCache {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ChunkCache").field("spans", &self.spans).finish_non_exhaustive()
+    }
+}
+
+impl ChunkCache {
+    pub fn insert(&mut self, key: &ChunkKey, span: Span, text: &str) {
+        self.spans.insert(span);
+        self.chunks.borrow_mut().insert(key.clone(), Chunk { span, text: text.to_owned() });
+    }
+
+    /// Reads the chunks at these positions, all of which lie before `end`. Returns the ones that weren't cached yet.
+    pub fn read_spans(&mut self, file: &File, spans: &[Span], end: u64) -> Result<Vec<ChunkKey>, Error> {
+        check_spans(spans, end)?;
+        let mut keys = Vec::new();
+        for span in spans {
+            if !self.spans.contains(span) {
+                let line = read_span(file, *span)?;
+                let (key, text) = str::from_utf8(&line).ok().and_then(split_chunk_line).ok_or(Error::Damaged)?;
+                let key = ChunkKey::from(key);
+                self.insert(&key, *span, text);
+                keys.push(key);
+            }
+        }
+        Ok(keys)
+    }
+
+    /// Returns the chunks that a cached chunk refers to directly.
+    pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
+        Ok(references(key, &self.chunks.borrow().get(key).ok_or(Error::Damaged)?.text)?)
+    }
+
+    /// Returns the positions of these chunks, in file order.
+    pub fn spans<'a>(&self, keys: impl Iterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
+        let chunks = self.chunks.borrow();
+        let spans: Option<BTreeSet<Span>> = keys.map(|key| chunks.get(key).map(|chunk| chunk.span)).collect();
+        Ok(spans.ok_or(Error::Damaged)?.into_iter().collect())
+    }
+
+    /// Tells a writer about the pages that have been parsed, so that it doesn't serialize the unchanged ones.
+    pub fn share_pages(&self, writer: &mut ChunkWriter) {
+        writer.learn_pages(&self.reader.borrow());
+    }
+}
+
+/// Creates values that are parsed from a cache on first use.
+#[derive(Clone)]
+struct LazyParser {
+    reader: Rc<RefCell<ChunkReader<'static>>>,
+    damage: Damage,
+}
+
+impl LazyParser {
+    fn unparsed<T: 'static>(
+        &self,
+        key: &ChunkKey,
+        parse: impl Fn(&mut ChunkReader<'static>, &ChunkKey) -> Result<T, LoadError> + 'static,
+        empty: fn() -> T,
+    ) -> Lazy<T> {
+        let Self { reader, damage } = self.clone();
+        let own_key = key.clone();
+        Lazy::unparsed(key.as_str(), move || damage.unwrap_or(parse(&mut reader.borrow_mut(), &own_key), empty))
+    }
+
+    fn backup(&self, key: &ChunkKey) -> Lazy<Cluster> {
+        self.unparsed(key, |reader, key| Ok(reader.backup(key)?.get().clone()), Cluster::none)
+    }
+}
+
+/// Resolves references from a cache, leaving keys and backups unparsed.
+pub(super) struct LazySource<'a> {
+    parser: LazyParser,
+    /// Knows the audit records that are in memory.
+    logs: &'a mut ChunkWriter,
+}
+
+impl<'a> LazySource<'a> {
+    pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, damage: &Damage) -> Self {
+        Self { parser: LazyParser { reader: Rc::clone(&cache.reader), damage: damage.clone() }, logs }
+    }
+}
+
+impl ChunkSource for LazySource<'_> {
+    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+        Ok(self.logs.log(last, count))
+    }
+
+    fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError> {
+        self.parser.reader.borrow_mut().users(pages)
+    }
+
+    fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError> {
+        let parse = move |reader: &mut ChunkReader<'_>, index: &ChunkKey| {
+            Ok(reader.key_list(index, counts)?.as_slice().to_vec())
+        };
+        Ok(KeyList::stored(self.parser.unparsed(index, parse, Vec::new), counts))
+    }
+
+    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError> {
+        let parser = self.parser.clone();
+        let parse = move |reader: &mut ChunkReader<'static>, list: &ChunkKey| {
+            reader.backups(list, summary, |_, key| Ok(parser.backup(key)))
+        };
+        Ok(BackupList::stored(self.parser.unparsed(key, parse, Vec::new), summary))
+    }
+}

@@ -1,0 +1,108 @@
+//! Reads format 3 journals, which keep backups inline and locate pages by position. The next save converts the file.
+//!
+//! ```text
+//! {"program":"hsm-dojo","kind":"world","format":3}
+//! {"key":"...","chunk":{...}}                          a chunk of an audit log
+//! [{"id":1,...},...]                                   a page of users or keys
+//! {"program":"hsm-dojo","kind":"world","format":1,...} the world without these chunks and pages
+//! {"sealed":[["...",1]],"pages":...}                   the footer
+//! ```
+
+use std::{fs::File, rc::Rc};
+
+use dojo_cluster::hsm::{Key, User};
+use dojo_lab::{
+    host::World,
+    lab::{ChunkKey, ChunkWriter},
+};
+use serde::{Deserialize, de::DeserializeOwned};
+
+use super::{
+    Error, LOG_CHUNKS_MAX,
+    lines::{Span, check_spans, chunk_lines, last_line, parse_line, read_span},
+};
+
+/// The first line.
+pub const HEADER: &str = "{\"program\":\"hsm-dojo\",\"kind\":\"world\",\"format\":3}\n";
+
+/// How every footer starts, in format 2 as well.
+pub(super) const FOOTER_START: &[u8] = b"{\"sealed\":";
+
+#[derive(Deserialize)]
+struct Footer {
+    /// For each HSM, the last chunk of its log and how many chunks the log has.
+    sealed: Vec<(Option<ChunkKey>, usize)>,
+    #[serde(rename = "pages")]
+    user_pages: Vec<Span>,
+    /// For each HSM, indexes into `user_pages`. Empty if its users are in the world line.
+    users: Vec<Vec<usize>>,
+    #[serde(default)]
+    key_pages: Vec<Span>,
+    /// Like `users`, but left out altogether if no HSM has key pages.
+    #[serde(default)]
+    keys: Vec<Vec<usize>>,
+    #[serde(rename = "state")]
+    world_bytes: u64,
+}
+
+/// The last complete save.
+pub struct Saved {
+    /// The world without its chunks and pages.
+    pub text: String,
+    footer: Footer,
+    logs: ChunkWriter,
+    user_pages: Vec<Vec<Rc<User>>>,
+    key_pages: Vec<Vec<Rc<Key>>>,
+}
+
+impl Saved {
+    pub fn read(file: &File) -> Result<Self, Error> {
+        let (footer, (footer_start, _)) = last_line::<Footer>(file, FOOTER_START)?;
+        let start = footer_start.checked_sub(footer.world_bytes).ok_or(Error::Damaged)?;
+        let text = String::from_utf8(read_span(file, (start, footer.world_bytes))?).map_err(|_| Error::Damaged)?;
+        let mut logs = ChunkWriter::default();
+        for line in chunk_lines(&read_span(file, (0, start))?, 0) {
+            logs.learn(&line.key, line.text)?;
+        }
+        let user_pages = read_pages(file, &footer.user_pages, start)?;
+        let key_pages = read_pages(file, &footer.key_pages, start)?;
+        Ok(Self { text, footer, logs, user_pages, key_pages })
+    }
+
+    /// Puts the audit logs, users and keys back into the world that was parsed from `text`.
+    pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
+        let Footer { sealed, users, keys, .. } = &self.footer;
+        let devices: Vec<_> = world.devices_mut().collect();
+        if devices.len() != sealed.len() || devices.len() != users.len() || ![0, devices.len()].contains(&keys.len()) {
+            return Err(Error::Damaged);
+        }
+        for (index, hsm) in devices.into_iter().enumerate() {
+            let (last, count) = &sealed[index];
+            if *count > LOG_CHUNKS_MAX {
+                return Err(Error::Damaged);
+            }
+            hsm.attach_sealed(self.logs.log(last.as_ref(), *count));
+            if !users[index].is_empty() {
+                hsm.attach_users(Rc::new(join(&self.user_pages, &users[index])?));
+            }
+            if let Some(indexes) = keys.get(index).filter(|indexes| !indexes.is_empty()) {
+                hsm.attach_keys(join(&self.key_pages, indexes)?.into());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Parses the pages at these positions, all of which lie before `end`.
+fn read_pages<T: DeserializeOwned>(file: &File, spans: &[Span], end: u64) -> Result<Vec<Vec<Rc<T>>>, Error> {
+    check_spans(spans, end)?;
+    spans.iter().map(|span| parse_line(&read_span(file, *span)?)).collect()
+}
+
+fn join<T>(pages: &[Vec<Rc<T>>], indexes: &[usize]) -> Result<Vec<Rc<T>>, Error> {
+    if indexes.len() > pages.len() {
+        return Err(Error::Damaged);
+    }
+    let selected: Option<Vec<&[Rc<T>]>> = indexes.iter().map(|index| pages.get(*index).map(Vec::as_slice)).collect();
+    Ok(selected.ok_or(Error::Damaged)?.concat())
+}

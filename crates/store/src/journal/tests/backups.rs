@@ -1,0 +1,325 @@
+//! Tests worlds with keys, backups and multiple clusters: what each command parses, and that every save can be
+//! reopened.
+
+use std::fs;
+
+use std::rc::Rc;
+
+use dojo_cluster::{
+    hsm::{Key, UserType},
+    secret::Secret,
+};
+use dojo_lab::lab::{ChunkReader, Effect, FIRST_TERMINAL, Input, Lab, SavedLab, Start};
+use proptest::{prelude::*, test_runner::RngSeed};
+
+use super::*;
+
+const CLI: &str = "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 /opt/cloudhsm/bin/cloudhsm-cli";
+
+fn lab_in(world: &World) -> Lab {
+    let mut lab = Lab::new(Start::sandbox(Preset::ActiveCluster, Flavour::Linux, 1), None);
+    lab.set_world(world.clone());
+    lab
+}
+
+fn world_with_keys(count: u32) -> World {
+    let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);
+    shell(&mut world, &format!("{CLI} key generate-symmetric aes --key-length-bytes 32 --label first"));
+    add_keys(&mut world, count);
+    world
+}
+
+/// Gives every HSM of the current cluster more keys, without the time that generating them would take.
+fn add_keys(world: &mut World, count: u32) {
+    let Some(template) = world.cluster.nodes().first().and_then(|node| node.hsm().keys().first().cloned()) else {
+        return;
+    };
+    let first = world.cluster.next_key();
+    for handle in first..first + count {
+        let key = Rc::new(Key { handle, label: format!("key-{handle}"), ..Key::clone(&template) });
+        for hsm in world.cluster.devices_mut() {
+            hsm.put_key(&key);
+        }
+    }
+}
+
+/// Runs a shell command on the client instance and returns its output.
+fn shell(world: &mut World, line: &str) -> String {
+    let mut lab = lab_in(world);
+    let mut effects = lab.apply(world.clock, FIRST_TERMINAL, Input::Line(line.to_owned()));
+    while let Some(&Effect::WakeAt(due)) = effects.last() {
+        effects.pop();
+        effects.extend(lab.apply(due, FIRST_TERMINAL, Input::Tick));
+    }
+    *world = lab.world().clone();
+    effects
+        .iter()
+        .filter_map(|effect| if let Effect::Print(text) = effect { Some(text.plain()) } else { None })
+        .collect()
+}
+
+/// A shell substitution that picks one item, such as a `BackupId` from `Backups`, by its position.
+fn pick(list: &str, field: &str, position: i8) -> String {
+    let operation = list.to_lowercase();
+    format!("$(aws cloudhsmv2 describe-{operation} --query '{list}[{position}].{field}' --output text)")
+}
+
+fn create_hsm(cluster: i8) -> String {
+    let id = pick("Clusters", "ClusterId", cluster);
+    format!("aws cloudhsmv2 create-hsm --cluster-id {id} --availability-zone us-west-2a")
+}
+
+fn delete_hsm(cluster: i8) -> String {
+    let id = pick("Clusters", "ClusterId", cluster);
+    format!("aws cloudhsmv2 delete-hsm --cluster-id {id} --hsm-id {}", pick("Clusters", "Hsms[-1].HsmId", cluster))
+}
+
+fn restore(backup: i8) -> String {
+    format!(
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b \
+         --source-backup-id {}",
+        pick("Backups", "BackupId", backup)
+    )
+}
+
+/// Adds an HSM and deletes it again, which makes two backups.
+fn back_up_twice(world: &mut World) {
+    shell(world, &format!("{}; sleep 900; {}; sleep 900", create_hsm(0), delete_hsm(0)));
+}
+
+/// Saves a large file in the world until the journal is compacted, and then saves the world as it was.
+fn compact(file: &StateFile) {
+    let original = File::open(file.path()).unwrap();
+    let world = read(file);
+    let mut padded = world.clone();
+    padded.put_file(MachineId::Instance, "large", Some("x".repeat(600_000))).unwrap();
+    let is_replaced = (0..10).any(|_| {
+        save(file, &padded);
+        original.metadata().unwrap().nlink() == 0
+    });
+    assert!(is_replaced);
+    save(file, &world);
+}
+
+fn backup_count(world: &World) -> usize {
+    world.account().unwrap().backups.len()
+}
+
+fn has_parsed_keys(world: &World) -> bool {
+    world.cluster.nodes().iter().any(|node| node.hsm().key_list().contents().parsed().is_some())
+}
+
+fn has_parsed_backup_list(world: &World) -> bool {
+    world.account().unwrap().backups.contents().parsed().is_some()
+}
+
+fn has_parsed_backup_contents(world: &World) -> bool {
+    let mut backups = world.account().unwrap().backups.to_vec();
+    backups.iter_mut().any(|backup| backup.image_mut().detach().parsed().is_some())
+}
+
+#[test]
+fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
+    let folder = Folder::new();
+    let mut world = world_with_keys(100);
+    back_up_twice(&mut world);
+    save(&folder.file(), &world);
+    // Whether each command parses the keys, the list of backups, and the contents of a backup.
+    let cases = [
+        ("aws cloudhsmv2 describe-clusters".to_owned(), [false, false, false]),
+        (format!("{CLI} user list"), [false, false, false]),
+        (format!("{CLI} key list"), [true, false, false]),
+        ("aws cloudhsmv2 describe-backups".to_owned(), [false, true, false]),
+        (format!("{}; sleep 900", create_hsm(0)), [false, true, false]),
+        (restore(-1), [false, true, true]),
+    ];
+    for (line, expected) in cases {
+        let file = folder.file();
+        let before = read(&file);
+        let mut after = before.clone();
+        let output = shell(&mut after, &line);
+        assert!(output.starts_with('{'), "{line}: {output}");
+        save(&file, &after);
+        let parsed = [has_parsed_keys(&before), has_parsed_backup_list(&before), has_parsed_backup_contents(&before)];
+        assert_eq!(parsed, expected, "{line}");
+    }
+}
+
+#[test]
+fn backups_share_pages_with_the_live_keys_and_are_not_read_unless_needed() {
+    let folder = Folder::new();
+    let mut world = world_with_keys(640);
+    let bytes_read = |world: &World| {
+        fs::remove_file(&folder.path).ok();
+        save(&folder.file(), world);
+        let mut journal = Journal::default();
+        journal.read(&File::open(&folder.path).unwrap(), Scope { old_records: false, backup_contents: false }).unwrap();
+        let last = journal.last.unwrap();
+        last.lines.len() as u64 + last.footer.spans.iter().map(|(_, length)| length).sum::<u64>()
+    };
+    let read_without = bytes_read(&world);
+    let size_without = folder.size();
+    for _ in 0..26 {
+        back_up_twice(&mut world);
+    }
+    assert_eq!(backup_count(&world), 53, "no backup is dropped to make room");
+    let read_with = bytes_read(&world);
+    assert!(read_with < read_without * 6 / 5, "{read_without} bytes without backups, {read_with} with them");
+    assert!(folder.size() < 2 * size_without, "{size_without} bytes without backups, {} with them", folder.size());
+}
+
+#[test]
+fn compaction_keeps_the_keys_that_only_a_backup_has() {
+    let folder = Folder::new();
+    let mut expected = world_with_keys(100);
+    back_up_twice(&mut expected);
+    for hsm in expected.cluster.devices_mut() {
+        hsm.remove_keys(|key| key.handle > 20);
+    }
+    save(&folder.file(), &expected);
+    compact(&folder.file().recent_records_only());
+    assert!(saved::write(&folder.read()) == saved::write(&expected));
+}
+
+#[test]
+fn a_change_that_does_not_fit_is_rejected_and_the_file_still_works() {
+    let folder = Folder::new();
+    for keys in [0, 100] {
+        let before = world_with_keys(keys);
+        save(&folder.file(), &before);
+        let bytes = fs::read(&folder.path).unwrap();
+        let file = folder.file().with_size_limit(folder.size() + 5_000);
+
+        let mut too_large = read(&file);
+        add_keys(&mut too_large, 40);
+        let rejected = file.lock().unwrap().save(&State::World(Box::new(SharedWorld::new(too_large, None))));
+        assert!(matches!(rejected, Err(FileError { error: StateError::WouldBeTooLarge, .. })), "{rejected:?}");
+        assert!(fs::read(&folder.path).unwrap() == bytes);
+
+        // This fits only by compacting instead of appending.
+        let mut small = read(&file);
+        assert!(small == before);
+        add_keys(&mut small, 1);
+        save(&file, &small);
+        assert!(saved::write(&folder.read()) == saved::write(&small));
+    }
+}
+
+#[derive(Clone, Debug)]
+enum Step {
+    AddKeys(u32),
+    DeleteKeys(u32),
+    AddUsers(u32),
+    ChangePassword(u8),
+    Shell(String),
+}
+
+impl Step {
+    fn apply(&self, world: &mut World) {
+        let password = |number: u8| Secret::new(&world.salt, &format!("password{number}"));
+        match self {
+            Self::AddKeys(count) => add_keys(world, *count),
+            Self::DeleteKeys(divisor) => {
+                for hsm in world.cluster.devices_mut() {
+                    hsm.remove_keys(|key| key.handle > 6 && key.handle % divisor == 0);
+                }
+            }
+            Self::AddUsers(count) => {
+                let password = password(1);
+                for hsm in world.cluster.devices_mut() {
+                    *hsm = hsm.clone().with_crypto_users(*count, &password);
+                }
+            }
+            Self::ChangePassword(number) => {
+                let password = password(*number);
+                // Changing just one HSM makes its pages differ from the others'.
+                if let Some(hsm) = world.cluster.devices_mut().next() {
+                    hsm.set_user_password(UserType::Cu, "bob", password);
+                }
+            }
+            Self::Shell(line) => drop(shell(world, line)),
+        }
+    }
+}
+
+fn step() -> impl Strategy<Value = Step> {
+    let cluster = -1..=1_i8;
+    let backup = -2..=1_i8;
+    let on_backup = |operation: &'static str| {
+        backup.clone().prop_map(move |position| {
+            format!("aws cloudhsmv2 {operation} --backup-id {}", pick("Backups", "BackupId", position))
+        })
+    };
+    let line = prop_oneof![
+        4 => cluster.clone().prop_map(create_hsm),
+        2 => cluster.clone().prop_map(delete_hsm),
+        1 => cluster.prop_map(|position| {
+            format!("aws cloudhsmv2 delete-cluster --cluster-id {}", pick("Clusters", "ClusterId", position))
+        }),
+        2 => backup.clone().prop_map(restore),
+        1 => on_backup("delete-backup"),
+        1 => on_backup("copy-backup-to-region --destination-region us-east-1"),
+        2 => Just(format!("{CLI} key generate-symmetric aes --key-length-bytes 32 --label new")),
+    ];
+    let wait = prop_oneof![2 => Just("true"), 6 => Just("sleep 900"), 1 => Just("sleep 8d")];
+    prop_oneof![
+        2 => (1..70_u32).prop_map(Step::AddKeys),
+        1 => (2..9_u32).prop_map(Step::DeleteKeys),
+        1 => (1..70_u32).prop_map(Step::AddUsers),
+        1 => (2..9_u8).prop_map(Step::ChangePassword),
+        8 => (line, wait).prop_map(|(line, wait)| Step::Shell(format!("{line}; {wait}"))),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 6,
+        max_shrink_iters: 50,
+        rng_seed: RngSeed::Fixed(40),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    /// `expected` is never saved, so it has no digests and every comparison with it checks the actual contents.
+    #[test]
+    fn every_step_reopens_from_a_state_file_from_browser_parts_and_from_a_lab_file(
+        steps in prop::collection::vec((step(), 0..3_usize, prop::bool::weighted(0.2)), 15..25),
+    ) {
+        let folder = Folder::new();
+        let mut expected = world_with_keys(0);
+        save(&folder.file(), &world_with_keys(0));
+        let long_running = [folder.file(), folder.file().recent_records_only()];
+        let mut writer = ChunkWriter::default();
+        // Every case starts with a second cluster that was restored from a backup of several pages of keys.
+        let setup = [Step::AddKeys(70), Step::Shell(create_hsm(0) + "; sleep 900"), Step::Shell(restore(0))];
+        let setup = setup.map(|step| (step, 2, false));
+        let setup_steps = setup.len();
+        for (number, (step, process, compacts)) in setup.into_iter().chain(steps).enumerate() {
+            if number == setup_steps {
+                prop_assert_eq!(expected.account().unwrap().clusters.len(), 2);
+            }
+            // As in the real program, only a command that can restore a backup reads its contents.
+            let restores = matches!(&step, Step::Shell(line) if line.contains("create-cluster"));
+            let one_shot = folder.file().recent_records_only();
+            let one_shot = if restores { one_shot.with_backup_contents() } else { one_shot };
+            let file = long_running.get(process).filter(|_| process == 0 || !restores).unwrap_or(&one_shot);
+            let mut world = read(file);
+            step.apply(&mut world);
+            save(file, &world);
+            step.apply(&mut expected);
+            if compacts {
+                compact(file);
+            }
+
+            let reopened = folder.read();
+            prop_assert!(reopened == expected, "state file, after {:?}", step);
+
+            let lab = lab_in(&reopened);
+            let parts = lab.save_parts(&mut writer);
+            writer.retain(&parts.chunks);
+            let from_parts = SavedLab::read_parts(&parts.head, &mut ChunkReader::new(|key| writer.text(key))).unwrap();
+            prop_assert!(*from_parts.world() == expected, "browser parts, after {:?}", step);
+            prop_assert!(*SavedLab::read(&lab.save()).unwrap().world() == expected, "lab file, after {:?}", step);
+        }
+    }
+}

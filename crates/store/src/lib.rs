@@ -1,0 +1,24 @@
+//! State files, which let separate processes work on one simulated environment.
+//!
+//! Open a [`StateFile`], [lock](StateFile::lock) it, read the [`State`], change it, and save it. The crate handles
+//! atomic writes, the append-only journal for large files, and reading every format that an earlier release wrote.
+
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "this crate does I/O"
+)]
+
+mod error;
+mod journal;
+mod lock_file;
+mod origin;
+pub mod paths;
+mod state;
+mod state_file;
+
+pub use error::{FileError, StateError};
+pub use origin::Origin;
+pub use state::{SharedWorld, State};
+pub use state_file::{FileLock, ProcessSlot, StateFile};
