@@ -117,7 +117,7 @@ async fn progress_of_an_earlier_version_is_added_to() {
 
 #[wasm_bindgen_test]
 async fn the_saved_record_of_progress_opens_and_loses_nothing() {
-    let saved = include_str!("../suite/saved.txt").lines().find_map(|line| line.strip_prefix("progress ")).unwrap();
+    let saved = include_str!("../samples/saved.txt").lines().find_map(|line| line.strip_prefix("progress ")).unwrap();
     storage().clear().unwrap();
     storage().set_item(storage::PROGRESS, saved).unwrap();
     let (book, warning) = storage::read_progress();
@@ -263,7 +263,7 @@ async fn records_whose_removal_does_not_help_stay() {
 
 #[wasm_bindgen_test]
 async fn a_lab_of_an_earlier_version_names_its_masked_files_once() {
-    let (_, rest) = include_str!("../suite/saved.txt").split_once("name masked-files\nlab ").unwrap();
+    let (_, rest) = include_str!("../samples/saved.txt").split_once("name masked-files\nlab ").unwrap();
     let (id, lab) = ("from-cmu-to-cloudhsm-cli", rest.lines().next().unwrap());
     let page = TestPage::with_record(&format!("#/lesson/{id}"), &format!("hsm-dojo.1.lab.{id}"), lab).await;
     assert!(page.notes().contains("/home/ec2-user/approval.txt"), "{}", page.notes());

@@ -32,7 +32,7 @@ mod circumstances;
 mod cloudhsm_cli;
 mod driver;
 #[allow(dead_code, reason = "no journey is a property test")]
-#[path = "../suite/effort.rs"]
+#[path = "../suite/support/effort.rs"]
 mod effort;
 mod keyboard;
 mod keys;
@@ -44,10 +44,10 @@ mod page_audits;
 mod quorum;
 mod reloads;
 mod site;
-#[path = "../suite/solution.rs"]
+#[path = "../suite/support/solution.rs"]
 mod solution;
 mod transcript;
-#[path = "../suite/walk_through.rs"]
+#[path = "../suite/support/walk_through.rs"]
 mod walk_through;
 
 /// Tests that need the shipped build.

@@ -1,4 +1,4 @@
-//! Compares what the real programs of this machine answer with the record in `tests/suite/real_shell/`.
+//! Compares what the real programs of this machine answer with the record in `tests/suite/shell/real_shell/`.
 //!
 //! Without an argument it shows what differs, and fails if a difference has no reason. With `--renew` it also writes
 //! the answers and versions of this machine into the record. A case with a reason keeps what it has.
@@ -13,7 +13,7 @@ use std::{
 
 use record::{Answer, Case, Entry, Program};
 
-#[path = "../suite/real_shell/record.rs"]
+#[path = "../suite/shell/real_shell/record.rs"]
 mod record;
 
 fn main() -> ExitCode {

@@ -2,7 +2,7 @@
 
 use hsm_dojo::host::{Flavour, Preset};
 
-use crate::{account::Shell, pipe::Native};
+use crate::support::{aws_shell::Shell, native::Native};
 
 const TAG: &str = "aws cloudhsmv2 tag-resource --resource-id {cluster}";
 const LIST_TAGS: &str = "aws cloudhsmv2 list-tags --resource-id {cluster}";

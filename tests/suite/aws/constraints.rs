@@ -18,7 +18,7 @@ use dojo_cluster::{
 use hsm_dojo::host::{Flavour, Preset};
 use serde_json::{Value, json};
 
-use crate::account::Shell;
+use crate::support::aws_shell::Shell;
 
 /// Every pattern in the table matches at least one of these.
 const SAMPLES: [&str; 19] = [

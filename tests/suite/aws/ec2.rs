@@ -5,7 +5,10 @@ use dojo_cluster::service::table::{OPERATIONS, Service};
 use hsm_dojo::host::{Flavour, Preset};
 use serde_json::Value;
 
-use crate::{account::Shell, pipe::Native, support};
+use crate::{
+    support,
+    support::{aws_shell::Shell, native::Native},
+};
 
 const AUTHORIZE: &str = "aws ec2 authorize-security-group-ingress --group-id sg-1a7d3e58";
 const REVOKE: &str = "aws ec2 revoke-security-group-ingress --group-id sg-1a7d3e58";

@@ -2,9 +2,9 @@
 
 use hsm_dojo::host::{Flavour, Preset};
 
-use crate::{
-    account::{INITIALIZE, SIGN, SUBNETS, Shell},
-    pipe::Native,
+use crate::support::{
+    aws_shell::{INITIALIZE, SIGN, SUBNETS, Shell},
+    native::Native,
 };
 
 const CREATE_KEY: &str = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id {store}";
@@ -194,7 +194,7 @@ fn a_key_store_holds_only_symmetric_encryption_keys() {
 #[test]
 fn the_keys_of_a_state_file_without_a_key_list_can_be_deleted() {
     let native = Native::new();
-    native.put("w.json", include_str!("key_store_without_key_list.json"));
+    native.put("w.json", include_str!("../../samples/key_store_without_key_list.json"));
     let kms = "hsm-dojo aws --state w.json kms --output text";
     // These are the IDs that `create-key` printed when the file was written.
     let ids = "a48c4d65-25db-2823-419c-9266d74f0cdd\t234ae993-096a-720e-d4e5-f2ced3aad800\n";

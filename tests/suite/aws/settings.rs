@@ -1,6 +1,6 @@
 //! Where a native run of the AWS CLI gets its Region and profile.
 
-use crate::pipe::Native;
+use crate::support::native::Native;
 
 const AWS: &str = "hsm-dojo aws --state w.json";
 

@@ -6,8 +6,7 @@ use hsm_dojo::{
     lab::Input,
 };
 
-use super::set;
-use crate::account::Shell;
+use crate::{keys::commands::set, support::aws_shell::Shell};
 
 const POLICY: &str = "This operation violates the current configured/FIPS policies";
 const NEW_YEAR_2024: u64 = 1_704_067_200;

@@ -340,7 +340,7 @@ fn a_corrupted_footer_is_reported_instead_of_falling_back_to_the_save_before() {
 #[test]
 fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
     let folder = Folder::new();
-    let text = include_str!("../../../../tests/suite/backups_3.txt");
+    let text = include_str!("../../../../tests/samples/backups_3.txt");
     let changes = [
         ("\",2],[", "\",99999999999],["),
         ("\"key_pages\":[[", "\"key_pages\":[[1"),
@@ -355,7 +355,7 @@ fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
 
 #[test]
 fn a_damaged_file_of_format_2_is_refused_and_left_as_it_is() {
-    let (folder, text) = (Folder::new(), include_str!("../../../../tests/suite/long_log.txt"));
+    let (folder, text) = (Folder::new(), include_str!("../../../../tests/samples/long_log.txt"));
     let changes = [
         ("\"sealed\":[[0,1]", "\"sealed\":[[0,99999999999]"),
         ("\"sealed\":[[0,1]", "\"sealed\":["),

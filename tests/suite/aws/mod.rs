@@ -1,0 +1,12 @@
+//! The AWS CLI and the services behind it, including cluster initialization and its certificates.
+
+mod certificate_chain;
+mod certificates;
+mod command_line;
+mod constraints;
+mod ec2;
+mod initialize_checks;
+mod key_store;
+mod retention;
+mod service;
+mod settings;

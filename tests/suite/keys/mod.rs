@@ -1,0 +1,6 @@
+//! Keys in all three tools, checked against the reference and a real OpenSSL.
+
+mod commands;
+mod openssl;
+mod reference;
+mod restrictions;

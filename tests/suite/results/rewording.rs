@@ -1,0 +1,111 @@
+//! Rewording a lesson doesn't invalidate results, whether they have IDs or were saved before results had any.
+
+use std::rc::Rc;
+
+use hsm_dojo::{
+    course::{self, Exercise, Lesson},
+    lab::{Input, Lab, Start},
+    results::{self, Checked, Class, ResultFile, Verdict},
+    saved::{self, Value},
+};
+use serde_json::json;
+
+use crate::{
+    support,
+    support::learner::{Learner, verdict},
+};
+
+/// Results in the format and wording of the first release, one per line. Never edit them.
+const FIRST_RELEASE: &str = include_str!("../../samples/results_1.txt");
+
+/// Plays an unfinished attempt at the activation lesson, with one mistake and one use of `Show me`.
+fn unfinished_attempt(lesson: Lesson, seed: u64) -> Value {
+    let start = Start::lesson(Exercise::find(&lesson.id).unwrap(), seed).unwrap();
+    let mut learner = Learner::of(Lab::new(start, Some(Rc::new(lesson))));
+    learner.play(&["^connect", "^start", "loginHSM PRECO admin Wrong-one1"]);
+    learner.press(Input::Show("listUsers".into()));
+    saved::parse(&learner.result(&format!("Learner {seed}")).write()).unwrap()
+}
+
+fn current_lesson() -> Lesson {
+    course::built_in("activate-linux").unwrap()
+}
+
+fn reworded_lesson() -> Lesson {
+    let mut lesson = current_lesson();
+    lesson.title = "An older lesson title".to_owned();
+    for step in &mut lesson.steps {
+        step.title = format!("An older title for {}", step.id);
+    }
+    for teaches in lesson.coach.iter_mut().filter_map(|note| note.teaches.as_mut()) {
+        *teaches = "An older takeaway.".to_owned();
+    }
+    lesson
+}
+
+fn check(text: &str) -> Checked {
+    results::check_now("result.json".to_owned(), ResultFile::read(text).unwrap(), support::run_job)
+}
+
+#[test]
+fn a_result_from_a_reworded_lesson_is_verified_and_shown_in_the_current_wording() {
+    let old = unfinished_attempt(reworded_lesson(), 1);
+    assert_eq!(old["attempts"][0]["claim"]["stopped_at"], "An older title for log-in");
+
+    let checked = check(&saved::write(&old));
+    let current = check(&saved::write(&unfinished_attempt(current_lesson(), 1)));
+    assert!(matches!(checked.verdict, Verdict::Follows(_)), "{}", checked.verdict);
+    assert_eq!(checked, current);
+}
+
+#[test]
+fn a_class_groups_a_mistake_across_wordings() {
+    let results = [unfinished_attempt(reworded_lesson(), 1), unfinished_attempt(current_lesson(), 2)];
+    let class = Class::of(&results.map(|result| check(&saved::write(&result))));
+    assert!(!class.mistakes.is_empty());
+    for mistake in class.mistakes {
+        assert_eq!(mistake.people, ["Learner 1", "Learner 2"], "{}", mistake.text);
+    }
+}
+
+#[test]
+fn a_resealed_result_with_the_wrong_ids_fails_verification() {
+    let result = unfinished_attempt(current_lesson(), 1);
+    let ids = json!({ "stopped_at": "log-in", "shown": ["list-users"], "mistakes": { "wrong-password": 1 } });
+    assert_eq!(result["attempts"][0]["claim"]["ids"], ids);
+
+    for (field, value) in [("stopped_at", json!("quit")), ("shown", json!(["connect"])), ("mistakes", json!({}))] {
+        let mut forged = result.clone();
+        forged["attempts"][0]["claim"]["ids"][field] = value;
+        let verdict = verdict(&results::sealed(forged));
+        assert!(matches!(&verdict, Verdict::DoesNotFollow(how) if how.starts_with("attempt 1, ids")), "{verdict}");
+    }
+}
+
+#[test]
+fn results_from_the_first_release_are_verified() {
+    assert_eq!(FIRST_RELEASE.lines().count(), 3);
+    for text in FIRST_RELEASE.lines() {
+        let stored = ResultFile::read(text).unwrap().result;
+        let checked = check(text);
+        assert!(matches!(checked.verdict, Verdict::Follows(_)), "{}: {}", stored.exercise, checked.verdict);
+        for (stored, replayed) in stored.attempts.iter().zip(&checked.result.attempts) {
+            assert_eq!(stored.claim.ids, None);
+            assert_eq!(stored.claim.counts(), replayed.claim.counts());
+        }
+    }
+}
+
+#[test]
+fn completion_and_counts_are_still_compared_without_ids() {
+    let result = saved::parse(FIRST_RELEASE.lines().next().unwrap()).unwrap();
+    for (field, value) in
+        [("complete", json!(true)), ("hints", json!(0)), ("shown", json!([])), ("mistakes", json!([]))]
+    {
+        let mut forged = result.clone();
+        forged["attempts"][0]["claim"][field] = value;
+        assert_eq!(verdict(&saved::write(&forged)), Verdict::Edited(format!("attempt 1, {field}")));
+        // Another version may simulate differently, so this mismatch isn't reported as a forgery.
+        assert!(matches!(verdict(&results::sealed(forged)), Verdict::OtherVersion(_)), "{field}");
+    }
+}

@@ -1,0 +1,414 @@
+//! Random lines, scripts, interrupts and reloads in the shells and tools: nothing panics, something always waits, and a
+//! lab that is saved and opened after every input stays equal to one that is not.
+
+use hsm_dojo::{
+    host::{Flavour, Preset},
+    lab::{Effect, FIRST_TERMINAL, Input, Lab, Start},
+    program::FileFailure,
+};
+use proptest::prelude::*;
+
+use crate::support::{START_COMMANDS, Terminal, effort, load};
+
+/// Wakes after an input. What runs without end is interrupted then.
+const WAKES: usize = 12;
+
+const LINUX: &[&str] = &[
+    "Harbour-Lamp9",
+    "--password",
+    "'********'",
+    "ls",
+    "cat",
+    "echo",
+    "cp",
+    "/opt/cloudhsm/etc",
+    "*.cfg",
+    "client.crt",
+    "-l",
+    "$HOME",
+    "$?",
+    "$(ls)",
+    "`pwd`",
+    "\"$(ls -la)\"",
+    "'",
+    "\"",
+    "\\",
+    "|",
+    "|",
+    ";",
+    ";",
+    "&&",
+    "||",
+    "!",
+    "&",
+    "(",
+    ")",
+    "{",
+    "}",
+    ">",
+    ">>",
+    "<",
+    "2>&1",
+    "2>",
+    "/dev/null",
+    "<<no",
+    "no",
+    "<<<",
+    "if",
+    "then",
+    "else",
+    "fi",
+    "for x in",
+    "do",
+    "done",
+    "while",
+    "true",
+    "false",
+    "read x",
+    "$x",
+    "x=1",
+    "x=",
+    "cd ..",
+    "cd",
+    "head",
+    "head -1",
+    "wc",
+    "sort",
+    "tee",
+    "grep name",
+    "yes",
+    "sleep 1",
+    "exit",
+    "sudo",
+    "bash",
+    "bash -c",
+    "history",
+    "!!",
+    "$((1+2))",
+    "$((",
+    "))",
+    "${x:-1}",
+    "${",
+    "f() { ls; }",
+    "f",
+    "case 1 in 1)",
+    ";;",
+    "esac",
+    "#",
+    "~",
+    "[",
+    "]",
+    "test",
+    "\t",
+    "é",
+    "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+    "quit",
+    "info server 0",
+    "less",
+    "more",
+    "awk 1",
+    "awk NF",
+    "awk -F= 1",
+    "sed p",
+    "sed -n 1p",
+    "sed 1d",
+    "jq .",
+    "jq -c .[]",
+    "jq -n 1",
+    "find",
+    "find . -name '*.cfg'",
+    "xargs",
+    "xargs -n 1 echo",
+    "cut -d= -f2",
+    "cut -c 1",
+    "tr a b",
+    "tr -d a",
+    "printf %s",
+    "xxd",
+    "xxd -r",
+    "od -c",
+    "paste - -",
+    "column -t",
+    "mktemp",
+    "stat -c %a",
+    "basename",
+    "file",
+];
+
+const WINDOWS: &[&str] = &[
+    "Harbour-Lamp9",
+    "set PASSWORD=Kiyomizu7",
+    "dir",
+    "type",
+    "echo",
+    "copy",
+    "cd",
+    "..",
+    "C:\\ProgramData\\Amazon\\CloudHSM",
+    "%USERPROFILE%",
+    "%ERRORLEVEL%",
+    "%",
+    "\"",
+    "|",
+    "&",
+    "&&",
+    "||",
+    "(",
+    ")",
+    ">",
+    ">>",
+    "<",
+    "2>&1",
+    "nul",
+    "^",
+    "if exist",
+    "if errorlevel 1",
+    "else",
+    "for %i in",
+    "do",
+    "set x=1",
+    "set",
+    "goto",
+    ":no",
+    "@echo off",
+    "more",
+    "sort",
+    "find",
+    "findstr name",
+    "ver",
+    "exit",
+    "exit /b",
+    "powershell",
+    "ls",
+    "&",
+    "$env:USERPROFILE",
+    "cls",
+    "pause",
+    "call",
+    "call :no",
+    "configure.exe",
+    "cmd /v:on /c",
+    "%CD%%CD%",
+    "for /r %i in (*)",
+    "for /d %i in (*)",
+    "/?",
+    "find /c /v \"\"",
+    "findstr /ni name",
+    "timeout 1",
+    "ls env:",
+    "-rf",
+    "$x += 1",
+];
+
+/// Lines that belong together. `§` stands for a random text.
+const LINUX_SESSIONS: &[&[&str]] = &[
+    &["echo '§' > a", "printf '\\377%s' '§' >> b", "sha256sum a b"],
+    &["export TEAM='§'", "g() { echo \"$TEAM\" '§'; }", "alias h='g §'", "h", "history"],
+    &["cat > s.sh <<'EOF'", "echo '§'; sleep 1", "read -s -p '§' x", "echo \"$x\"", "EOF", "bash s.sh", "§"],
+    &["sed 's/^/§/' | awk '{ s = s $0; n += NR / 3 } END { print s, n }' | sort | tee -a a", "§", "§", "^D"],
+    &["jq -R --arg a '§' '. + $a' | grep -v 'x§' | xargs echo", "§", "^D"],
+    &["for x in '§' b", "do y=$(sleep 1; echo \"$x\"); echo \"$y\"", "done | tr a b"],
+    &["vi a", "§", "^D", "cat a"],
+    &["nano /etc/passwd", "§", "^D", "^C"],
+    &["touch '§'", "rm -i '§' a", "n", "y"],
+    &["yes '§' | head -100 | less", " ", "q"],
+    &["su", "§"],
+    &["sudo -i", "x='§'", "echo $x", "exit"],
+    &[
+        "openssl ecparam -genkey -name prime256v1 -noout -out k",
+        "openssl pkey -in k -aes256 -out p",
+        "§",
+        "§",
+        "openssl dgst -sha256 -sign p | base64",
+        "§",
+        "§",
+        "^D",
+    ],
+    &[
+        START_COMMANDS[0],
+        "loginHSM CO § §",
+        "loginHSM CO admin co12345",
+        "createUser CU § -hpswd",
+        "§",
+        "§",
+        "y",
+        "I",
+        "A",
+        "quit",
+    ],
+    &[START_COMMANDS[0], "changePswd CU § §", "y", "R", "A", "deleteUser CU §", "^C"],
+    &[
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<EOF | tee a",
+        "loginHSM CO admin co12345",
+        "createUser CU bob §",
+        "y",
+        "EOF",
+    ],
+    &[
+        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+        "login --username '§' --role admin",
+        "§",
+        "login --username admin --role admin --password co12345",
+        "user create --username '§' --role admin",
+        "§",
+        "§",
+        "quit",
+    ],
+    &[
+        "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN='§:§'",
+        "/opt/cloudhsm/bin/cloudhsm-cli user delete --username a --role admin",
+    ],
+];
+
+const WINDOWS_SESSIONS: &[&[&str]] = &[
+    &["echo §> a", "type a"],
+    &["set TEAM=§", "set /p x=§", "§", "echo %TEAM% %x%"],
+    &["(", "echo §", "timeout 1", ") | sort"],
+    &["notepad s.bat", "echo § & pause & echo %1", "^D", "s.bat §", ""],
+    &["powershell", "$x = '§'", "$x | Set-Content a", "Get-Content a", "exit"],
+    &[START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
+];
+
+/// Random lines and keys, whole sessions, and beginnings of sessions.
+fn lines(words: &'static [&str], sessions: &'static [&[&str]]) -> impl Strategy<Value = Vec<String>> {
+    let line = prop::collection::vec(prop::sample::select(words), 1..9).prop_map(|words| vec![words.join(" ")]);
+    let key = prop::sample::select(&["^C", "^D"]).prop_map(|key| vec![key.to_owned()]);
+    let text = prop_oneof![3 => "[A-Z][a-z]{6}[0-9]", 1 => "[ -~é🔑]{0,12}"];
+    let session = (prop::sample::select(sessions), text, 1..30_usize)
+        .prop_map(|(lines, text, most)| lines.iter().take(most).map(|line| line.replace('§', &text)).collect());
+    prop::collection::vec(prop_oneof![6 => line, 1 => key, 5 => session], 1..10).prop_map(|parts| parts.concat())
+}
+
+/// Types a line, and lets programs work for a while. `after_input` has the lab after each input, also after a tick. In
+/// an editor the line is its text, and `^D` saves it.
+fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Vec<Effect> {
+    let mut input = match (line, lab.editing(FIRST_TERMINAL)) {
+        ("^C", _) => Input::Interrupt,
+        ("^D", None) => Input::EndOfInput,
+        ("^D", Some(editing)) => Input::File(editing.draft.map(String::into_bytes).ok_or(FileFailure)),
+        (_, None) => Input::Line(line.to_owned()),
+        (_, Some(_)) => {
+            lab.keep_draft(FIRST_TERMINAL, line.to_owned());
+            Input::Tick
+        }
+    };
+    let (mut effects, mut at) = (Vec::new(), lab.world().clock);
+    for wakes in 0..WAKES + 2 {
+        effects.extend(lab.apply(at, FIRST_TERMINAL, input));
+        after_input(lab);
+        let Some(Effect::WakeAt(due)) = effects.last() else { break };
+        (at, input) = (*due, if wakes < WAKES { Input::Tick } else { Input::Interrupt });
+    }
+    effects
+}
+
+fn check(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
+    let mut one = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1)).lab;
+    let mut other = one.clone();
+    for line in lines {
+        let reload = |lab: &mut Lab| *lab = load(&lab.save()).unwrap();
+        prop_assert_eq!(enter(&mut one, &line, |_| {}), enter(&mut other, &line, reload), "{}", line);
+        // What saving changes or leaves out is the same in both saved forms, so the values are compared too.
+        prop_assert_eq!(one.world(), other.world(), "{}", line);
+        prop_assert_eq!(one.session(FIRST_TERMINAL), other.session(FIRST_TERMINAL), "{}", line);
+        prop_assert_eq!(one.save(), other.save(), "{}", line);
+    }
+    Ok(())
+}
+
+#[test]
+fn each_session_goes_on_exactly_after_every_reload() {
+    for (flavour, sessions) in [(Flavour::Linux, LINUX_SESSIONS), (Flavour::Windows, WINDOWS_SESSIONS)] {
+        for lines in sessions {
+            check(flavour, lines.iter().map(|line| line.replace('§', "Kiyomizu7")).collect()).unwrap();
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(effort::long_property(60, 1_000))]
+
+    #[test]
+    fn any_line_of_bash_can_be_interrupted_and_saved(lines in lines(LINUX, LINUX_SESSIONS)) {
+        check(Flavour::Linux, lines)?;
+    }
+
+    #[test]
+    fn any_line_of_cmd_can_be_interrupted_and_saved(lines in lines(WINDOWS, WINDOWS_SESSIONS)) {
+        check(Flavour::Windows, lines)?;
+    }
+}
+
+#[test]
+fn hard_lines_end() {
+    for line in [
+        "(".repeat(3000),
+        "$(".repeat(3000),
+        "{ ".repeat(500),
+        "if ".repeat(500),
+        "\"$(echo ".repeat(300),
+        "${x:-".repeat(500) + &"}".repeat(500),
+        "echo $((".to_owned() + &"(".repeat(500),
+        "echo {1..100000} | wc -w".to_owned(),
+        "echo {1..999}{1..999}{1..999} > no".to_owned(),
+    ] {
+        check_end(Flavour::Linux, line);
+    }
+}
+
+#[test]
+fn hard_programs_end() {
+    for line in [
+        "yes | head -3".to_owned(),
+        "yes".to_owned(),
+        "yes > no".to_owned(),
+        "f() { f; }; f".to_owned(),
+        "f() { f | f; }; f".to_owned(),
+        "while true; do :; done".to_owned(),
+        "x=1; while true; do x=$x$x; done".to_owned(),
+        "echo 'bash ./a' > a; bash a".to_owned(),
+        "a".repeat(4000),
+        "x=$(cat <<  ".to_owned(),
+        "echo ${x<<e}${".to_owned(),
+        format!("echo $(({}1))", "- ".repeat(900)),
+        format!("echo $(({}1))", "1?1:".repeat(900)),
+        "x=1; for i in {1..20}; do x=\"$x+$x\"; done; echo $(($x))".to_owned(),
+        "a='fi;'; b='if :;then : fi fi;'; for i in {1..10}; do a=$a$a; b=$b$b; done; eval \"$b:;$a\"".to_owned(),
+        "x=$(printf '%131072s' a); x=${x// /aaaa}; x=${x//a/$x}".to_owned(),
+        "x=abc; while true; do x+=$x; done".to_owned(),
+        "echo '. ./f' > f; . ./f".to_owned(),
+        "f='eval \"$f\"'; eval \"$f\"".to_owned(),
+        "echo {1..9..4294967296}".to_owned(),
+        "echo 'cat <<no ${ x' > a; echo '}' >> a; bash a".to_owned(),
+        "jq -n 'reduce range(20000) as $i (0; [.]) | length'".to_owned(),
+        "jq -n 'null | setpath([range(10000) | \"a\"]; 1) | length'".to_owned(),
+        format!("awk 'BEGIN {{print 1{}}}'", "+1".repeat(1900)),
+        format!("awk 'BEGIN {{print 1{}}}'", "+1".repeat(299)),
+        "awk 'BEGIN {while (1) x = x x \"a\"}'".to_owned(),
+        "yes | head -c 2200000 | xxd | wc -c".to_owned(),
+    ] {
+        check_end(Flavour::Linux, line);
+    }
+}
+
+#[test]
+fn hard_lines_of_cmd_end() {
+    for line in [
+        "(".repeat(3000),
+        "if 1==1 ".repeat(500),
+        format!("cmd /v:on /c \"set c={}& !c!!c!ver\"", "call ".repeat(790)),
+        "start ".repeat(600) + "ver",
+        "for /l %i in (1,0,2) do @ver".to_owned(),
+        "cmd /v:on /c \"set x=x& for /l %i in (1,1,40) do @set x=!x!!x!\"".to_owned(),
+    ] {
+        check_end(Flavour::Windows, line);
+    }
+}
+
+/// Checks that a shell takes another line behind one that is hard to carry out.
+fn check_end(flavour: Flavour, line: String) {
+    let mut lab = Lab::new(Start::sandbox(Preset::Activation, flavour, 1), None);
+    let [.., last] = [&line, "^C", "echo still here"].map(|line| enter(&mut lab, line, |_| {}));
+    let is_answer = |effect: &Effect| matches!(effect, Effect::Print(text) if text.plain().contains("still here"));
+    assert!(last.iter().any(is_answer), "{line:.60} leaves {last:?}");
+}
