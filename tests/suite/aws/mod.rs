@@ -6,6 +6,7 @@ mod command_line;
 mod constraints;
 mod ec2;
 mod initialize_checks;
+mod invoke;
 mod key_store;
 mod retention;
 mod service;

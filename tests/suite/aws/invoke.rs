@@ -1,0 +1,81 @@
+//! `service::invoke` on its own, used the way an SDK would use it, with no command line in between.
+
+use dojo_base::replay::Need;
+use hsm_dojo::{
+    host::{Preset, World},
+    service::{
+        self, ApiError, Call, Clusters, Service, Stop,
+        network::{REGION, SUBNETS},
+    },
+};
+use serde_json::{Value, json};
+
+use crate::support::{run_job, world_builder::WorldBuilder};
+
+const HOUR: u64 = 3_600_000_000;
+
+fn invoke(world: &mut World, operation: &str, request: &Value) -> Result<Value, ApiError> {
+    let mut call = Call {
+        account: world.cluster.account_mut().unwrap(),
+        clock: &mut world.clock,
+        real_time: None,
+        salt: &world.salt,
+        region: REGION,
+        has_role: true,
+        request: request.as_object().unwrap(),
+        job: &mut |job| Ok::<_, Need>(run_job(&job)),
+    };
+    service::invoke(Service::CloudHsm, operation, &mut call).map_err(|stop| match stop {
+        Stop::Ended(error) => error,
+        Stop::Waits(need) => panic!("the service is waiting for {need:?}"),
+    })
+}
+
+/// Returns an account with an active cluster and a newly created one, along with their IDs.
+fn two_clusters() -> (World, [String; 2]) {
+    let mut world = WorldBuilder::preset(Preset::ActiveCluster).world();
+    let active = world.cluster.id().to_owned();
+    let subnet = SUBNETS[0].id;
+    let request = json!({"HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": [subnet]});
+    let response = invoke(&mut world, "CreateCluster", &request).unwrap();
+    let created = response["Cluster"]["ClusterId"].as_str().unwrap().to_owned();
+    (world, [active, created])
+}
+
+#[test]
+fn a_call_first_completes_the_changes_that_are_due() {
+    let (mut world, [_, created]) = two_clusters();
+    let request = json!({"Filters": {"clusterIds": [created]}});
+    let state = |world: &mut World| invoke(world, "DescribeClusters", &request).unwrap()["Clusters"][0]["State"].take();
+    assert_eq!(state(&mut world), "CREATE_IN_PROGRESS");
+
+    world.clock = world.clock.plus_micros(HOUR);
+    assert_eq!(state(&mut world), "UNINITIALIZED");
+}
+
+#[test]
+fn an_unknown_operation_is_reported_as_not_simulated() {
+    let (mut world, _) = two_clusters();
+    let error = invoke(&mut world, "RebootCluster", &json!({})).unwrap_err();
+    assert!(error.is_not_simulated());
+    assert_eq!(error.message, "the cloudhsmv2 operation RebootCluster");
+}
+
+#[test]
+fn selecting_a_cluster_changes_no_cluster_and_survives_saving() {
+    let (mut world, ids) = two_clusters();
+    world.clock = world.clock.plus_micros(HOUR);
+    let described = invoke(&mut world, "DescribeClusters", &json!({})).unwrap();
+    for id in &ids {
+        world.cluster.select_id(id);
+        assert_eq!(world.cluster.id(), id);
+        assert_eq!(invoke(&mut world, "DescribeClusters", &json!({})).unwrap(), described);
+
+        let (selected, account) = world.cluster.to_saved();
+        assert_eq!(selected.id(), id);
+        assert_eq!(Clusters::from_saved(selected, account), world.cluster);
+    }
+
+    world.cluster.select_id("cluster-unknown");
+    assert_eq!(world.cluster.id(), ids[1]);
+}
