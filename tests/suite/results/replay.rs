@@ -69,9 +69,9 @@ fn random_results(attempts: u32, mut each: impl FnMut(&Learner, ResultFile)) {
 }
 
 #[test]
-fn a_thousand_random_attempts_are_replayed_to_the_same_end() {
+fn random_attempts_replay_to_the_same_state() {
     let certificates = Rc::new(Certificates::built_in());
-    random_results(effort::cases(1_000), |learner, result| {
+    random_results(effort::long_cases(200, 1_000), |learner, result| {
         let text = result.write();
         assert!(matches!(verdict(&text), Verdict::Follows(_)), "{}\n{text}", verdict(&text));
         // More than the claim is the same: the whole world.
@@ -127,9 +127,9 @@ fn place(path: &str) -> String {
 }
 
 #[test]
-fn a_thousand_edits_are_found_at_their_place() {
+fn verification_locates_each_random_edit() {
     let (mut random, mut found) = (TestRunner::deterministic(), 0);
-    random_results(effort::cases(250), |_, result| {
+    random_results(effort::long_cases(125, 250), |_, result| {
         let (tree, mut paths) = (saved::parse(&result.write()).unwrap(), Vec::new());
         leaves(&tree, "", &mut paths);
         paths.retain(|path| {
@@ -150,7 +150,7 @@ fn a_thousand_edits_are_found_at_their_place() {
             }
         }
     });
-    assert!(found >= effort::cases(1_000), "{found}");
+    assert!(found >= effort::long_cases(500, 1_000), "{found}");
 }
 
 /// A lesson with `Show me` in the first attempt, and a clean second one.
