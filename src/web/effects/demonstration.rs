@@ -69,6 +69,7 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
     let pace = Pace::chosen(handle.settings());
     let mut typed = 0;
     let mut rest = pace.rest;
+    let mut is_entered = false;
     // A key has no characters to type.
     let length = if &*line == END_OF_INPUT { 0 } else { line.chars().count() };
     Interval::new(pace.millis, move || {
@@ -79,7 +80,9 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
             }
         } else if rest > 0 {
             rest -= 1;
-        } else {
+        } else if !is_entered {
+            // The timer keeps running while the line waits for a chunk.
+            is_entered = true;
             remove_typed(terminal, &line);
             handle.act(Action::EnterDemonstrated(number));
         }

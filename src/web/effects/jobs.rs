@@ -72,6 +72,10 @@ struct Work {
 impl Work {
     /// Returns the job that comes next, with its terminal. The terminals take turns.
     fn next(&self) -> Option<(TerminalId, Rc<Job>)> {
+        // A result that's queued behind a chunk hasn't reached its program, which would ask for the same job again.
+        if self.handle.model().is_waiting_for_chunk() {
+            return None;
+        }
         let terminals = self.handle.model().terminals().iter();
         let waiting = terminals.filter_map(|terminal| Some((terminal.id, Rc::clone(terminal.job()?))));
         waiting.min_by_key(|(id, _)| (*id <= self.last, *id))

@@ -207,6 +207,7 @@ impl Model {
     fn handle(&mut self, TimedAction { micros, terminal: id, action }: TimedAction) {
         if action.is_learner_move() {
             self.stop_demonstration();
+            self.pending.discard_demonstration();
             self.paused.take_if(|_| !matches!(action, Action::Submit(_)));
         }
         match action {
@@ -225,6 +226,11 @@ impl Model {
             }
             Action::Dismiss(id) => self.notes.dismiss(id),
             Action::Dock(change) => self.dock.apply(change),
+            Action::ShowTerminal => {
+                self.shown = id;
+                // It is saved.
+                self.inputs += 1;
+            }
             Action::StopDemonstration => {}
             action => self.carry_out_when_loaded(TimedAction { micros, terminal: id, action }),
         }
@@ -256,11 +262,6 @@ impl Model {
                 self.inputs += 1;
             }
             Action::OpenTerminal => self.open_terminal(),
-            Action::ShowTerminal => {
-                self.shown = id;
-                // It is saved.
-                self.inputs += 1;
-            }
             Action::CloseTerminal => self.close_terminal(id),
             Action::Hint => self.hint(micros, id),
             Action::Check => self.check(micros, id),

@@ -115,6 +115,25 @@ fn a_line_waits_for_its_program_until_ctrl_c_discards_it() {
 }
 
 #[test]
+fn start_over_discards_a_line_that_is_waiting_for_its_program() {
+    let page = Page::open_impatient();
+    page.site().spoil(Some((REST, Fault::Hangs)));
+    page.visit("#/sandbox");
+    page.await_prompt(LINUX.instance);
+    page.run("pwd", LINUX.instance);
+    page.type_text("seq 4711 4713\n");
+    page.await_text("1 line queued");
+    page.click("Start over");
+    page.wait_for("an empty queue", || (!page.text().contains("line queued")).then_some(()));
+    page.focus_terminal();
+    page.type_text("echo $((6 * 7))nd\n");
+    page.await_text("42nd");
+    page.site().spoil(None);
+    page.await_parts();
+    assert!(!page.output().contains("4711"));
+}
+
+#[test]
 fn nothing_of_a_line_is_run_or_saved_until_all_of_its_programs_have_loaded() {
     let page = Page::open_impatient();
     page.site().spoil(Some((REST, Fault::Status(404))));
