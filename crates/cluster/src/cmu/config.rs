@@ -45,7 +45,13 @@ impl From<Entry> for Server {
 /// What is wrong where the text is not a configuration, names no server, or names one by something that is neither an
 /// address nor the name of a host.
 pub fn parse(text: &str) -> Result<Vec<Server>, String> {
-    let file: File = saved::read(text).map_err(|error| error.to_string())?;
+    let tree = saved::parse(text).map_err(|error| error.to_string())?;
+    // serde would accept an array of field values in place of an object.
+    let mut entries = tree["servers"].as_array().into_iter().flatten();
+    if tree.is_array() || entries.any(saved::Value::is_array) {
+        return Err("found an array where an object belongs".to_owned());
+    }
+    let file: File = saved::read_tree(&tree).map_err(|error| error.to_string())?;
     let enabled = file.servers.into_iter().filter(|entry| entry.enable.as_deref() != Some("no"));
     let servers: Vec<_> = enabled.map(Server::from).collect();
     if servers.is_empty() {
@@ -93,6 +99,13 @@ mod tests {
     fn text_that_is_not_a_configuration_gives_nothing() {
         for text in ["", "{}", "[]", "{\"servers\": []}", "{\"servers\": [{\"name\": 1}]}", "\u{0}"] {
             assert!(parse(text).is_err(), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn an_array_does_not_pass_for_an_object() {
+        for text in [r#"{"servers": [["a", "10.0.2.9"]]}"#, r#"[[{"name": "a", "hostname": "10.0.2.9"}]]"#] {
+            assert_eq!(parse(text).unwrap_err(), "found an array where an object belongs");
         }
     }
 
