@@ -146,6 +146,17 @@ fn keys_and_users_are_replicated_between_clones() {
 }
 
 #[test]
+fn a_failed_connection_selects_the_cluster_that_was_named() {
+    let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
+    let [first, second] = shell.clone_cluster();
+    let query = format!("--filters clusterIds={second} --output text --query 'Clusters[].SecurityGroup'");
+    shell.ok(&format!("group=$(aws cloudhsmv2 describe-clusters {query})"));
+    shell.ok("aws ec2 modify-instance-attribute --instance-id i-0c5d9e2a7b1f4836d --groups sg-1a7d3e58 $group");
+    assert_ne!(shell.answer(&format!("{CLI} user list --cluster-id {first}")).1, 0);
+    assert_eq!(shell.0.lab.world().cluster.id(), first);
+}
+
+#[test]
 fn a_cluster_of_another_line_takes_no_key() {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     let [first, second] = shell.clone_cluster();

@@ -71,6 +71,8 @@ impl CloudhsmCli {
             swap(&mut self.link, link);
             swap(&mut self.connections, connections);
             self.others.rotate_left(1);
+            // After a failed connection there are no servers left to identify the cluster by.
+            context.network.cluster.select_id(&self.link.id);
             context.network.select(&self.connections);
         }
     }
