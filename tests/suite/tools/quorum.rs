@@ -495,6 +495,23 @@ fn lessons_learn_why_a_login_is_refused() {
 }
 
 #[test]
+fn the_attempt_that_locks_a_user_out_still_reports_the_missing_factor() {
+    let mut world = with_factor().lab.world().clone();
+    let mut tool = Utility::start_cli(Client(7), &mut world);
+    let is_locked = |world: &World| {
+        let hsm = world.cluster.nodes()[0].hsm();
+        hsm.users().iter().any(|user| hsm.is_locked(user))
+    };
+    for _ in 0..20 {
+        if !is_locked(&world) {
+            tool.enter(&mut world, "login --username admin --role admin --password password1");
+        }
+    }
+    assert!(is_locked(&world));
+    assert_eq!(reasons(&tool).last(), Some(&"2fa-required"));
+}
+
+#[test]
 fn a_single_command_logs_in_once_also_where_it_writes_a_file() {
     let mut terminal = Terminal::sandbox(Preset::Quorum);
     terminal.play(&["^start-cli", "quit", "export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=officer1:password1"]);

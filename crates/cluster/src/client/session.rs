@@ -88,6 +88,8 @@ pub enum LoginError {
         error: HsmError,
         /// No HSM had locked the user out before this attempt.
         is_new: bool,
+        /// The password was right, but the second factor was missing.
+        lacks_factor: bool,
     },
 }
 
@@ -208,13 +210,13 @@ impl ClusterClient<'_> {
         // A client doesn't reveal whether the username or the password was wrong.
         let hidden = if error == HsmError::NoSuchUser { HsmError::LoginFailure } else { error };
         let needs_factor = |_: &Hsm, user: &User| user.has_two_factor() && user.has_password(password);
-        Err(if is_locked {
-            LoginError::LockedOut { error: hidden, is_new: !was_locked }
-        } else if error == HsmError::LoginFailure
+        let lacks_factor = error == HsmError::LoginFailure
             && factors.is_empty()
             && !was_locked
-            && self.user_passes(first, login, needs_factor)
-        {
+            && self.user_passes(first, login, needs_factor);
+        Err(if is_locked {
+            LoginError::LockedOut { error: hidden, is_new: !was_locked, lacks_factor }
+        } else if lacks_factor {
             LoginError::FactorMissing
         } else {
             LoginError::Rejected(hidden)

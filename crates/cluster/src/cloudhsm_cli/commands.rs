@@ -202,15 +202,16 @@ impl CloudhsmCli {
         let mut attempts = self.logins;
         let outcome = self.client(context).log_in(&login, &mut attempts);
         self.logins = attempts;
+        let factor_missing = || Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() };
         outcome.map_err(|error| match error {
             LoginError::AlreadyLoggedIn => Refusal::new("logged-in", inferred::CLI_LOGGED_IN),
             LoginError::Inconsistent => inconsistent_user(),
             LoginError::Rejected(error) => error.into(),
-            LoginError::FactorMissing => Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() },
-            LoginError::LockedOut { error, is_new } => {
+            LoginError::FactorMissing => factor_missing(),
+            LoginError::LockedOut { error, is_new, lacks_factor } => {
                 let (user_type, user) = (role.word().to_owned(), name.to_owned());
                 context.console.report(ToolEvent::LockedOut { user_type, user, new: is_new });
-                error.into()
+                if lacks_factor { factor_missing() } else { error.into() }
             }
         })
     }
