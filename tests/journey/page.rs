@@ -174,8 +174,8 @@ impl Page {
         self.await_parts();
     }
 
-    /// Waits until nothing is on its way: each part of the app has come, or has failed to. An answer of the shell does
-    /// not show that, and work is saved only by a later part.
+    /// Waits until nothing is on its way: each part of the app has come, or has failed to. Output from the shell
+    /// doesn't prove that.
     #[track_caller]
     pub fn await_parts(&self) {
         self.wait_for("all parts", || {

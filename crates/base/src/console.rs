@@ -54,7 +54,7 @@ pub enum Effect {
     },
     /// The program waits for a cryptographic job. Its answer is an input.
     RunJob(Job),
-    /// The code of the program is still on its way. It wants a tick when that has come.
+    /// The program hasn't been downloaded yet. Only the web app's trial copy of a lab gets this, and is then discarded.
     AwaitCode,
     /// The learner edits a text. The result is an input: the text that was saved, or a failure where the learner has
     /// left without saving.

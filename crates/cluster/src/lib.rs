@@ -3,7 +3,7 @@
 //! - [`hsm`]: one device, with its users, keys, sessions and audit log;
 //! - [`cloud`]: the cluster, with the addresses and faults of its devices;
 //! - [`service`]: the provider's account and API, which create clusters;
-//! - [`client`]: the connections of a tool;
+//! - [`client`]: sessions and key operations, for any tool or application;
 //! - [`cmu`], [`kmu`], [`cloudhsm_cli`] and [`aws_cli`]: the tools. They ask for files, so they run on an emulated
 //!   machine or on a real one.
 

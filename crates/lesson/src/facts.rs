@@ -1,7 +1,7 @@
 //! Facts: what a goal can ask about the present state, and the table of how authors write each.
 //!
 //! A new one is a variant of [`Fact`] and a row of [`FACTS`]. The compiler then asks for its sentence
-//! (`loader/missing.rs`) and for when it holds (`src/course/goal/mod.rs` of the app).
+//! (`loader/missing.rs`) and for when it holds (`crates/lab/src/course/goal/mod.rs`).
 
 use std::{net::Ipv4Addr, str::FromStr};
 

@@ -1,4 +1,4 @@
-//! The cluster pane: the picture of the cluster, and the tabs with users, audit log, files, commands and faults.
+//! The cluster pane: the cluster diagram, and the tabs for users, keys, audit log, files, commands and faults.
 //!
 //! A tab is a plain function that draws its panel. What the pane remembers is part of the page's state.
 

@@ -1,4 +1,4 @@
-//! The third person of the property tests of `model`: commands of CloudHSM CLI, and what it should answer.
+//! The third person of the property tests of `users`: commands of CloudHSM CLI, and what it should answer.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What an HSM is asked in the property tests of `model`, and its faults: which there are, and which one takes an
+//! What an HSM is asked in the property tests of `users`, and its faults: which there are, and which one takes an
 //! operation.
 
 use hsm_dojo::{

@@ -1,4 +1,4 @@
-//! What holds in every world of the property tests of `model`.
+//! What holds in every world of the property tests of `users`.
 
 use hsm_dojo::{cloud::ClusterState, host::World, hsm::UserType};
 

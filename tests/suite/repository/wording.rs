@@ -170,7 +170,7 @@ fn the_ledger_of_cloudhsm_cli_has_every_inferred_text_and_no_text_that_is_not_pr
         assert_eq!(is_inferred, *known == "`[INF]`", "{text}: {known}");
         assert!(is_inferred || code.contains(&format!("\"{text}")), "{text} is not printed");
     }
-    // `keys_reference` checks the ledger of the texts about keys.
+    // `keys::reference` checks the ledger of the texts about keys.
     let about_keys = source("docs/reference/cloudhsm-cli-keys.md");
     for (name, text) in inferred::ALL.iter().filter(|(name, _)| name.starts_with("CLI_")) {
         let is_listed = ledger.iter().any(|(other, _)| other == text) || about_keys.contains(&format!("| `{text}` |"));

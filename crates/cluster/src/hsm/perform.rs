@@ -64,8 +64,7 @@ impl Hsm {
         }
     }
 
-    // The next two are never refused, and write their own records. So the first parts of the page, which stage logins
-    // and end sessions, do without the code of all other operations.
+    // The next two operations can't be rejected, and they write their own audit records.
 
     /// Encrypts a session. It leaves one record, however often that is asked for.
     pub(super) fn encrypt(&mut self, at: LabTime, handle: SessionHandle) {
