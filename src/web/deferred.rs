@@ -12,8 +12,10 @@ use yew::prelude::*;
 
 use super::{
     addresses::{LabAddress, Route},
-    pages, platform,
+    lesson, pages, platform,
     settings::{self, SettingsDialog},
+    state::LabHandle,
+    storage::{self, BrowserStorage, OpenedLab},
     teaching,
 };
 use crate::{
@@ -29,7 +31,7 @@ pub enum Part {
     Shell(Flavour),
     /// CMU, CloudHSM CLI and their configuration tools.
     Tools,
-    /// All remaining programs, and the [`LearnerPages`].
+    /// All remaining programs, the [`LearnerPages`], and [`SavedLabs`].
     Rest,
     /// Everything above, and the [`InstructorPages`]. It loads only on demand.
     Teaching,
@@ -51,6 +53,16 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     connect_platform: platform::connect,
 };
 
+/// Everything that reads a saved lab. A saved lab can have any program running in it, so these need all of them.
+pub(super) struct SavedLabs {
+    pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
+    pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
+    pub task_form: fn(&LabHandle) -> Html,
+}
+
+static SAVED_LABS: SavedLabs =
+    SavedLabs { restore: OpenedLab::restore, complete_file: storage::complete_file, task_form: lesson::task_form };
+
 /// The pages for instructors, and the lesson loader that they share with the tasks page.
 pub(super) struct InstructorPages {
     pub page: fn(&str, Option<Rc<Certificates>>) -> Html,
@@ -64,6 +76,7 @@ thread_local! {
     static HAS_WINDOWS: Cell<bool> = const { Cell::new(false) };
     static HAS_TOOLS: Cell<bool> = const { Cell::new(false) };
     static LEARNER: Cell<Option<&'static LearnerPages>> = const { Cell::new(None) };
+    static SAVED: Cell<Option<&'static SavedLabs>> = const { Cell::new(None) };
     static INSTRUCTOR: Cell<Option<&'static InstructorPages>> = const { Cell::new(None) };
 }
 
@@ -80,6 +93,10 @@ pub fn has(part: Part) -> bool {
 
 pub(super) fn learner_pages() -> Option<&'static LearnerPages> {
     LEARNER.get()
+}
+
+pub(super) fn saved_labs() -> Option<&'static SavedLabs> {
+    SAVED.get()
 }
 
 pub(super) fn instructor_pages() -> Option<&'static InstructorPages> {
@@ -114,6 +131,7 @@ pub fn register_rest() {
     register_tools();
     registry::register(LATE_CODE);
     registry::register(OTHER_CODE);
+    SAVED.set(Some(&SAVED_LABS));
     LEARNER.set(Some(&LEARNER_PAGES));
 }
 

@@ -20,3 +20,4 @@ pub use hand_out::{HandOut, exam, link_field};
 pub use lesson_pane::lesson_pane;
 pub use notes::notes;
 pub use sandbox_pane::sandbox_pane;
+pub(super) use task_form::task_form;

@@ -3,13 +3,14 @@
 use dojo_cluster::{cmu, kmu};
 use yew::prelude::*;
 
-use super::{prose::prose, task_form::task_form, time_controls::time_controls};
+use super::{prose::prose, time_controls::time_controls};
 use crate::{
     course::{Block, Document},
     host::{Flavour, Preset},
     view,
     web::{
         addresses::LabAddress,
+        deferred,
         elements::{group, list, text_element, text_node},
         state::LabHandle,
     },
@@ -39,7 +40,7 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
             <p>{ first }</p>
             <p>{ for second }</p>
             { prose(handle, &starts) }
-            { task_form(handle) }
+            { deferred::saved_labs().map(|saved_labs| (saved_labs.task_form)(handle)) }
             { list("ul", "worlds", "Scenarios", worlds) }
             { time_controls(handle) }
         </section>

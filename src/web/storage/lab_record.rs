@@ -13,7 +13,11 @@ use super::{
 use crate::{
     lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_in_parts},
     view::Screen,
-    web::{addresses::LabAddress, state::ScreenHistory},
+    web::{
+        addresses::LabAddress,
+        deferred::{self, SavedLabs},
+        state::ScreenHistory,
+    },
 };
 
 /// Returns the head of a lab's record.
@@ -116,7 +120,8 @@ pub fn quarantine_stored_lab(name: &str, reason: QuarantineReason) -> Result<Opt
 fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<String, StorageError> {
     let screens_key = SCREENS.to_owned() + name;
     let screens = storage.read(&screens_key)?;
-    if let Some(file) = complete_file(storage, name, head, screens.as_deref()) {
+    let complete = |saved_labs: &SavedLabs| (saved_labs.complete_file)(storage, name, head, screens.as_deref());
+    if let Some(file) = deferred::saved_labs().and_then(complete) {
         return Ok(file);
     }
     let mut records = vec![(LAB.to_owned() + name, head.to_owned())];
@@ -127,7 +132,7 @@ fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<S
 }
 
 /// Returns the file of a stored lab from its name, its head and its screens.
-fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
+pub fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
     let lab = complete_lab(storage, name, head)?;
     match screens {
         Some(screens) => Some(lab_file(&lab, Some(&complete_screens(storage, name, screens)?))),

@@ -39,6 +39,7 @@ pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start
 pub use export::{READABLE, everything_file, lab_file, with_attempts};
 pub use import::{Contents, import, read_file};
 pub use keys::{LEARNER, PLATFORM, PROGRESS, lab_key, screens_key, undo_key};
+pub(super) use lab_record::complete_file;
 pub use lab_record::{clear_all, clear_lab, save_lab};
 pub(super) use open_lab::was_used;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};

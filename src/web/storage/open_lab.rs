@@ -20,12 +20,7 @@ use crate::{
     course::Lesson,
     lab::{ChunkReader, Lab, SavedLab, Start, TerminalId},
     view::Screen,
-    web::{
-        addresses::LabAddress,
-        browser,
-        deferred::{self, Part},
-        state::ScreenHistory,
-    },
+    web::{addresses::LabAddress, browser, deferred, state::ScreenHistory},
 };
 
 /// A lab as it was left, or a new one.
@@ -78,11 +73,11 @@ pub fn is_stored(address: LabAddress) -> bool {
 /// A lab that [`was_used`] must wait until all parts of the program have come. The browser must have the task of an
 /// address that names one.
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
-    if deferred::has(Part::Rest) {
-        return OpenedLab::restore(address, lesson);
+    if let Some(saved_labs) = deferred::saved_labs() {
+        return (saved_labs.restore)(address, lesson);
     }
     // Another tab may have just saved this lab. Reading it without its programs would report it as damaged.
-    OpenedLab::new(address, at_start(address, lesson))
+    OpenedLab::new(address, Lab::new(start(address), lesson))
 }
 
 fn start(address: LabAddress) -> Start {
