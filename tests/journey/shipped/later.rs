@@ -17,8 +17,8 @@ const MISSING: &str = "Couldn't load this part of HSM Dojo";
 
 /// Download limits in compressed KB. They only catch accidents, such as a large dependency in the first chunk: raise
 /// them when a feature or a simpler design needs more room.
-const FIRST_PROMPT_KB_MAX: f64 = 900.0;
-const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_300.0;
+const FIRST_PROMPT_KB_MAX: f64 = 950.0;
+const FIRST_TOOL_OUTPUT_KB_MAX: f64 = 1_350.0;
 
 #[test]
 fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {

@@ -28,9 +28,10 @@ use super::{
 };
 use crate::{course::Tally, handed::PROGRAM, host::World};
 
-/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per state.
+/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per state. `O` is
+/// the custom lesson or task, which a reader can skip.
 #[derive(Serialize, Deserialize)]
-struct Head<S, T> {
+struct Head<S, T, O = Rc<Own>> {
     program: String,
     format: u32,
     start: S,
@@ -45,21 +46,23 @@ struct Head<S, T> {
     /// The backups, for the states whose backups are bulky. Left out if there are no such states.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     accounts: Vec<Option<AccountChunks>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    own: Option<Rc<Own>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    own: Option<O>,
     /// The text of every chunk, in a bundle.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     chunks: Option<BTreeMap<ChunkKey, String>>,
 }
 
-impl<S, T> Head<S, T> {
+impl<S, T, O> Head<S, T, O> {
     /// Returns the chunks that the head refers to directly.
     fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         let logs = self.sealed.iter().flatten().flatten();
         let keys = self.keys.iter().flatten().flatten();
         logs.chain(keys).chain(self.accounts.iter().flatten().flat_map(AccountChunks::roots))
     }
+}
 
+impl<S, T> Head<S, T> {
     /// Serializes the head and lists its chunks. If it has none, the text comes from `one_text` instead.
     fn into_parts(self, writer: &ChunkWriter, one_text: impl FnOnce() -> String) -> SavedParts
     where
@@ -255,7 +258,7 @@ impl Lab {
         if !names_outside_chunks(&tree) {
             return self.load_undo_history(head);
         }
-        let mut head = read_head::<UndoHistory>(&tree)?;
+        let mut head = read_head::<UndoHistory, Rc<Own>>(&tree)?;
         let detached = head.take_detached();
         let states = head.state.snapshots_mut().map(|snapshot| Rc::make_mut(&mut snapshot.state));
         detached.attach(states.collect(), chunks)?;
@@ -265,7 +268,7 @@ impl Lab {
 
 /// Returns `true` for a head whose chunks are stored separately.
 pub fn is_in_parts(head: &str) -> bool {
-    saved::parse(head).is_ok_and(|tree| names_outside_chunks(&tree) && read_head::<IgnoredAny>(&tree).is_ok())
+    saved::parse(head).is_ok_and(|tree| names_outside_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok())
 }
 
 fn is_head(tree: &Value) -> bool {
@@ -282,7 +285,7 @@ fn names_outside_chunks(tree: &Value) -> bool {
     is_head(tree) && !is_bundle(tree)
 }
 
-fn read_head<T: DeserializeOwned>(tree: &Value) -> Result<Head<Start, T>, LoadError> {
+fn read_head<T: DeserializeOwned, O: DeserializeOwned>(tree: &Value) -> Result<Head<Start, T, O>, LoadError> {
     saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
 }
 
@@ -295,6 +298,6 @@ pub fn named_chunks(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Vec<Chun
     if !names_outside_chunks(&tree) {
         return Ok(Vec::new());
     }
-    let named = reachable(read_head::<IgnoredAny>(&tree)?.roots(), |key| chunks.references(key))?;
+    let named = reachable(read_head::<IgnoredAny, IgnoredAny>(&tree)?.roots(), |key| chunks.references(key))?;
     Ok(named.into_iter().collect())
 }
