@@ -43,7 +43,7 @@ fn two_clusters() -> (World, [String; 2]) {
 }
 
 #[test]
-fn a_call_first_completes_the_changes_that_are_due() {
+fn a_new_cluster_becomes_uninitialized_as_time_passes() {
     let (mut world, [_, created]) = two_clusters();
     let request = json!({"Filters": {"clusterIds": [created]}});
     let state = |world: &mut World| invoke(world, "DescribeClusters", &request).unwrap()["Clusters"][0]["State"].take();
