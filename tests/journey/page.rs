@@ -174,8 +174,7 @@ impl Page {
         self.await_parts();
     }
 
-    /// Waits until nothing is on its way: each part of the app has come, or has failed to. Output from the shell
-    /// doesn't prove that.
+    /// Waits until every chunk has either loaded or failed. The shell can respond before that happens.
     #[track_caller]
     pub fn await_parts(&self) {
         self.wait_for("all parts", || {

@@ -1,5 +1,5 @@
-//! The shells of Windows: each file of `tests/suite/shell/windows` is a whole screen of the client instance, as somebody sees
-//! it. What follows a prompt there is typed (`docs/reference/host.md` 14 and 16).
+//! Tests the Windows shells. Each file in `tests/suite/shell/windows` is a transcript from the client instance, and the
+//! text after each prompt is the input (`docs/reference/host.md` 14 and 16).
 
 use std::{fs, path::PathBuf};
 

@@ -22,7 +22,7 @@ use crate::support;
 
 pub const DATE: &str = "2026-12-26T10:00:00.000Z";
 
-/// Somebody at a page: time passes before each input, and jobs come back as inputs.
+/// A simulated learner in the web app. Time passes before each input, and job results arrive as inputs.
 pub struct Learner {
     pub lab: Lab,
     pub random: TestRunner,

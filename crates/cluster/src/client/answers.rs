@@ -5,10 +5,10 @@ use crate::hsm::{HsmError, Reply};
 /// The answers of the HSMs that were asked.
 pub type Answers = Vec<Result<Reply, HsmError>>;
 
-/// Returns the first refusal of an operation that must succeed everywhere.
+/// Checks that an operation succeeded on every HSM.
 ///
 /// # Errors
-/// That refusal, or [`HsmError::SessionLost`] if no HSM was asked.
+/// The first HSM error, or [`HsmError::SessionLost`] if no HSM was contacted.
 pub fn succeeded(answers: &Answers) -> Result<(), HsmError> {
     if answers.is_empty() {
         return Err(HsmError::SessionLost);
@@ -16,10 +16,10 @@ pub fn succeeded(answers: &Answers) -> Result<(), HsmError> {
     answers.iter().find_map(|answer| answer.as_ref().err()).map_or(Ok(()), |error| Err(*error))
 }
 
-/// Returns the outcome of an operation that some HSMs may have carried out before. They refuse it with `done`.
+/// Like [`succeeded`], but tolerates HSMs that return `done` because they've already applied the change.
 ///
 /// # Errors
-/// Any other refusal, or `done` if that was every HSM's response.
+/// The first error other than `done`, or `done` itself if every HSM returned it.
 pub fn finished(answers: &Answers, done: HsmError) -> Result<(), HsmError> {
     let news: Answers = answers.iter().filter(|answer| **answer != Err(done)).cloned().collect();
     if news.is_empty() && !answers.is_empty() { Err(done) } else { succeeded(&news) }

@@ -25,7 +25,7 @@ use crate::{
 /// Runs a cryptographic job.
 pub type RunJob = fn(&Job) -> JobOutput;
 
-/// Turns after which a program that does not end hears Ctrl-C; and after which it is left alone.
+/// A program that's still running gets Ctrl-C after this many turns, and is abandoned after [`TURNS_MAX`].
 const TURNS: usize = 20;
 const TURNS_MAX: usize = 1_000;
 

@@ -1,7 +1,7 @@
-//! Makes the changes to the world of a preset that a lesson or a drill asks for.
+//! Applies a lesson's or drill's scripted changes to a preset world.
 //!
-//! The simulator makes them, so they leave no audit events, apart from lines that somebody types and a user who is
-//! logged in elsewhere.
+//! Most changes are applied directly and leave no audit events. Scripted commands and logins from other clients are
+//! logged as usual.
 
 use std::fmt;
 
@@ -20,10 +20,10 @@ use crate::{
     host::{ClientFiles, MachineId, Session, World, account, keys},
 };
 
-/// Lab time between two lines that somebody types, in microseconds.
+/// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
 
-/// Turns after which a line that somebody types is interrupted. A lesson of one's own may have one that never ends.
+/// How many ticks a scripted command gets before it's interrupted. A custom lesson could contain an infinite loop.
 const TURNS_MAX: usize = 100;
 
 /// The name of the issuing certificate on today's pages (`docs/reference/cloudhsm-cli.md` 14).
