@@ -1,12 +1,13 @@
 //! The client side of a cluster, shared by all tools. Nothing here prints, because each tool has its own wording.
 //!
-//! There are two levels. [`Connections`] holds a session on each HSM and sends an operation to the ones it's told to.
-//! The Client SDK 3 tools, which report each HSM's response separately, mostly work at this level. [`ClusterClient`]
-//! builds on it to treat the cluster as one device, as Client SDK 5 does: it logs in, finds, creates and uses keys, and
-//! enforces the rules for key availability, weak hashes and quorums.
+//! [`Connections`] holds a session on each HSM and sends an operation to the ones it's told to. CMU, which addresses
+//! HSMs individually, works at this level. Two clients build on it to treat the cluster as one device. [`ClusterClient`]
+//! behaves like Client SDK 5: it logs in, finds, creates and uses keys, and enforces the rules for key availability, weak
+//! hashes and quorums. [`DaemonClient`] behaves like Client SDK 3 and its client daemon.
 
 mod answers;
 mod connections;
+mod daemon;
 mod error;
 mod key_management;
 mod key_use;
@@ -17,6 +18,7 @@ mod session;
 
 pub use answers::{Answers, finished, succeeded};
 pub use connections::{Connections, Encryption, OpenError};
+pub use daemon::{CreatedKeys, Daemon, DaemonClient, DaemonError, NodeResults};
 use dojo_base::clock::LabTime;
 pub use dojo_base::event::EventOrigin;
 pub use error::ClientError;

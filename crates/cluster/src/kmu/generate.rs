@@ -11,10 +11,8 @@ use super::{
     wording::{self, Failure},
 };
 use crate::{
-    client::{KeyOrder, key_event, number_keys},
-    hsm::{
-        Class, Flag, Hsm, HsmError, Key, KeyOperation, KeyQuorum, Lifetime, Operation, SessionHandle, Source, UserType,
-    },
+    client::{DaemonError, KeyOrder},
+    hsm::{Class, Flag, Hsm, HsmError, Key, KeyQuorum, Lifetime, SessionHandle, UserType},
 };
 
 const SECRET: &str = "GenerateSymmetricKey";
@@ -25,7 +23,7 @@ const M_MAX: u32 = 8;
 
 impl Kmu {
     pub(super) fn generate_secret(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
-        self.check_flags(SECRET, request)?;
+        self.check_flags(SECRET, request, context)?;
         let algorithm = match request.number("-t") {
             Some(31) => Algorithm::Aes,
             Some(21) => Algorithm::Des3,
@@ -33,14 +31,17 @@ impl Kmu {
             Some(18) => {
                 return Err(Failure { reason: HsmError::PolicyViolation.id(), text: wording::RC4.to_owned() }.into());
             }
-            _ => return Err(self.refused_everywhere(SECRET, HsmError::InvalidInput, context).into()),
+            _ => {
+                let error = self.client(context).rejected_everywhere(HsmError::InvalidInput);
+                return Err(Failure::of(SECRET, error).into());
+            }
         };
         let size = request.number("-s").unwrap_or_default() as usize;
         self.generate(SECRET, KeyOrder { algorithm, size, exponent: 0 }, request, replay, context)
     }
 
     pub(super) fn generate_rsa(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
-        self.check_flags(PAIR, request)?;
+        self.check_flags(PAIR, request, context)?;
         let exponent = request
             .number("-e")
             .ok_or_else(|| Failure::usage("Public exponant (-e) is missing or invalid input passed", request))?;
@@ -62,16 +63,15 @@ impl Kmu {
     }
 
     pub(super) fn generate_ec(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
-        self.check_flags(PAIR, request)?;
+        self.check_flags(PAIR, request, context)?;
         let curve = match request.number("-i") {
             Some(2) => Curve::P256,
             Some(14) => Curve::P384,
             Some(16) => Curve::K256,
             // The line of the node says nothing about that HSM.
             Some(1..=15) => {
-                return Err(
-                    Failure::of(PAIR, HsmError::PolicyViolation, Some(&[(0, Err(HsmError::SessionLost))])).into()
-                );
+                let error = DaemonError::Failed(HsmError::PolicyViolation, vec![(0, Err(HsmError::SessionLost))]);
+                return Err(Failure::of(PAIR, error).into());
             }
             _ => return Err(Failure::usage("Invalid EC Curve ID.", request).into()),
         };
@@ -85,7 +85,7 @@ impl Kmu {
     }
 
     /// Refuses what the utility sees by itself in the flags that all generators have.
-    fn check_flags(&self, function: &str, request: &Request) -> Result<(), Failure> {
+    fn check_flags(&mut self, function: &str, request: &Request, context: &mut Context) -> Result<(), Failure> {
         let is_wrong = |flag, most| request.has(flag) && request.number(flag).is_none_or(|number| number > most);
         if is_wrong("-m_value", M_MAX) || is_wrong("-min_srv", u32::MAX) || is_wrong("-timeout", u32::MAX) {
             return Err(Failure { reason: "usage", text: request.help() });
@@ -96,12 +96,7 @@ impl Kmu {
         if request.has("-sess") && request.has("-u") {
             return Err(Failure::usage("sharing session keys is not allowed", request));
         }
-        self.require_login(function)
-    }
-
-    fn refused_everywhere(&self, function: &str, error: HsmError, context: &Context) -> Failure {
-        let answers = self.connections.connected().into_iter().map(|index| (index, Err(error))).collect();
-        Failure::of(function, self.status(Err(error)).err().unwrap_or(error), Some(&self.nodes(&answers, context)))
+        self.client(context).require_login().map_err(|error| Failure::of(function, error))
     }
 
     fn generate(
@@ -112,52 +107,43 @@ impl Kmu {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Answer {
-        let cluster = &*context.network.cluster;
-        let mut servers = self.connections.makers(&self.connections.connected(), cluster);
-        servers.retain(|index| cluster.answers(&self.servers()[*index].hostname));
-        let maker = *servers.first().ok_or_else(|| Failure::without_daemon(function))?;
-        let checked =
-            self.device(maker, context).and_then(|(hsm, _)| order.check(hsm).and_then(|()| shares(request, hsm)));
-        let shared = checked.map_err(|error| self.refused_everywhere(function, error, context))?;
-        let seed = context.salt.chance(&format!(
-            "key {} {} {}",
-            cluster.id(),
-            cluster.next_key(),
-            context.network.clock.micros()
-        ));
-        let material = order
-            .make(seed, replay)?
-            .ok_or_else(|| self.refused_everywhere(function, HsmError::InvalidInput, context))?;
+        let cluster = &context.network.cluster;
+        let now = context.network.clock.micros();
+        let seed = context.salt.chance(&format!("key {} {} {now}", cluster.id(), cluster.next_key()));
+
+        let mut client = self.client(context);
+        let rejected = |error| Failure::of(function, client.rejected_everywhere(error));
+        let creator = client.key_creator().map_err(|error| Failure::of(function, error))?;
+        let (hsm, _) = client.device(creator).map_err(rejected)?;
+        order.check(hsm).map_err(rejected)?;
+        let shared = shares(request, hsm).map_err(rejected)?;
+        let material = order.make(seed, replay)?.ok_or_else(|| rejected(HsmError::InvalidInput))?;
+
         let classes: &[_] = if function == PAIR { &[Class::Public, Class::Private] } else { &[Class::Secret] };
         let mut keys: Vec<_> = classes.iter().map(|class| new_key(*class, &material, &shared, request)).collect();
-        number_keys(&mut keys, cluster);
-        let operation = KeyOperation::Create(&keys, Source::Generated);
-        // The event is reported only if the key reaches enough HSMs.
-        let origin = self.client(context).origin(maker);
-        let event = self.device(maker, context).ok().and_then(|(hsm, _)| key_event(operation, hsm, &origin));
-        if let Err(error) = self.connections.perform(maker, &Operation::Key(operation), &mut context.network) {
-            if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
-                context.console.notice(
-                    "As of January 1, 2024, clusters in FIPS mode can't generate Triple DES keys. Use AES (-t 31) \
-                     instead.",
-                );
+        let min_copies = request.number("-min_srv").unwrap_or(1) as usize;
+        let created = match client.create_keys(creator, &mut keys, min_copies) {
+            Ok(created) => created,
+            Err(error) => {
+                let failure = Failure::of(function, client.rejected_everywhere(error));
+                if error == HsmError::PolicyViolation && order.algorithm == Algorithm::Des3 {
+                    context.console.notice(
+                        "As of January 1, 2024, clusters in FIPS mode can't generate Triple DES keys. Use AES (-t 31) \
+                         instead.",
+                    );
+                }
+                return Err(failure.into());
             }
-            return Err(self.refused_everywhere(function, error, context).into());
+        };
+
+        let text = wording::generated(function, &keys, request.has("-attest"), &created.nodes);
+        if created.rolled_back {
+            Err(Failure { reason: "key-unavailable", text: text + &wording::rolled_back(min_copies) }.into())
+        } else if min_copies > created.targets {
+            Ok(text + &wording::too_few_servers(created.targets))
+        } else {
+            Ok(text)
         }
-        let mut answers = vec![(maker, Ok(()))];
-        if !request.has("-sess") {
-            answers = self.connections.spread_keys(keys.iter().map(|key| key.handle), maker, &mut context.network);
-        }
-        let text = wording::generated(function, &keys, request.has("-attest"), &self.nodes(&answers, context));
-        let (copies, all) = (answers.iter().filter(|(_, answer)| answer.is_ok()).count(), answers.len());
-        let wanted = request.number("-min_srv").unwrap_or(1) as usize;
-        if copies < wanted.min(all) {
-            keys.iter()
-                .for_each(|key| _ = self.perform_all(&Operation::Key(KeyOperation::Delete(key.handle)), context));
-            return Err(Failure { reason: "key-unavailable", text: text + &wording::rolled_back(wanted) }.into());
-        }
-        event.into_iter().for_each(|event| context.console.report(event));
-        Ok(if wanted > all { text + &wording::too_few_servers(all) } else { text })
     }
 }
 

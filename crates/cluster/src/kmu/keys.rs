@@ -12,8 +12,8 @@ use super::{
     wording::{self, Failure},
 };
 use crate::{
-    client::{Answered, succeeded},
-    hsm::{Change, Hsm, HsmError, Key, KeyOperation, Operation},
+    client::DaemonError,
+    hsm::{Hsm, HsmError, Key},
     inferred::{self, fill},
     key_text::{self, class_number, type_number},
 };
@@ -28,44 +28,7 @@ fn handle(request: &Request, flag: &str) -> Result<u32, Failure> {
     request.number(flag).ok_or_else(|| Failure { reason: "usage", text: request.help() })
 }
 
-/// Returns success if any HSM has it, or else the failure that says most.
-fn any(answers: &Answered) -> Result<usize, HsmError> {
-    let mut errors = answers.iter().filter_map(|(_, answer)| answer.err());
-    let telling = errors.clone().find(|error| ![HsmError::SessionLost, HsmError::BadObjectHandle].contains(error));
-    let error = telling.or(errors.find(|error| *error != HsmError::SessionLost)).unwrap_or(HsmError::SessionLost);
-    answers.iter().find(|(_, answer)| answer.is_ok()).map(|(index, _)| *index).ok_or(error)
-}
-
 impl Kmu {
-    /// Asks all HSMs, after the service has done what is due.
-    fn ask(&mut self, function: &str, command: &str, context: &mut Context) -> Result<Answered, Failure> {
-        self.require_login(function)?;
-        context.network.cluster.synchronize_keys(*context.network.clock);
-        self.read_all(function, command, context)
-    }
-
-    /// Returns whether each HSM has a key that the user may use.
-    fn look_up(&self, key: u32, context: &Context) -> Answered {
-        let on =
-            |index| self.device(index, context).and_then(|(hsm, session)| hsm.usable_key(session, key).map(|_| ()));
-        let answers: Answered = (0..self.connections.len()).map(|index| (index, self.status(on(index)))).collect();
-        // A session key is meant for one HSM.
-        match any(&answers).map(|index| (index, self.copy(index, key, context))) {
-            Ok((index, Ok((_, key)))) if !key.is_token() => vec![(index, Ok(()))],
-            _ => answers,
-        }
-    }
-
-    fn copy<'c>(&self, index: usize, key: u32, context: &'c Context) -> Result<(&'c Hsm, &'c Key), HsmError> {
-        self.device(index, context).and_then(|(hsm, session)| Ok((hsm, &**hsm.usable_key(session, key)?)))
-    }
-
-    /// Returns the first copy of a key, with its device.
-    fn first<'c>(&self, function: &str, key: u32, context: &'c Context) -> Result<(&'c Hsm, &'c Key), Failure> {
-        let found = any(&self.look_up(key, context)).and_then(|index| self.copy(index, key, context));
-        found.map_err(|error| Failure::of(function, error, None))
-    }
-
     pub(super) fn find_keys(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
         let users: Option<Vec<_>> = request.text("-u").split_terminator(',').map(decimal).collect();
         let is_wrong =
@@ -77,7 +40,8 @@ impl Kmu {
             true => Some(replay.read(request.text("-m"))?.ok_or_else(|| unopened("file-read", request.text("-m")))?),
             false => None,
         };
-        let answers = self.ask(FIND, "findKey", context)?;
+        let mut client = self.client(context);
+        let nodes = client.read_keys("findKey").map_err(|error| Failure::of(FIND, error))?;
         let is = |flag, number: u32| request.number(flag).is_none_or(|wanted| wanted == number);
         let has = |flag, value: &[u8]| !request.has(flag) || request.text(flag).as_bytes() == value;
         let check = request.text("-kcv").to_ascii_lowercase();
@@ -91,34 +55,30 @@ impl Kmu {
                 && modulus.is_none_or(|file| has_modulus(file, key))
                 && users.iter().all(|id| hsm.user_by_id(*id).is_some_and(|user| key.serves(user)))
         };
-        let mut found = self.connections.keys(context.network.cluster);
-        found.retain(|found| self.device(found.servers()[0], context).is_ok_and(|(hsm, _)| fits(hsm, found.key())));
-        let handles: Vec<_> = found.iter().map(|found| found.key().handle).collect();
+        let handles = client.key_handles(fits);
         if let Some(file) = modulus.filter(|_| handles.is_empty()) {
             context.console.explain(explain_modulus(request.text("-m"), file));
         }
         context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: false });
-        Ok(wording::found(&handles, &self.nodes(&answers, context)))
+        Ok(wording::found(&handles, &nodes))
     }
 
     pub(super) fn find_key(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         let key = handle(request, "-k")?;
-        self.ask(FIND, "findKey", context)?;
-        let answers = self.look_up(key, context);
-        let lacking =
-            answers.iter().find_map(|(_, answer)| answer.err().filter(|error| *error != HsmError::SessionLost));
-        let nodes = self.nodes(&answers, context);
-        match any(&answers).err().or(lacking) {
-            None => Ok(wording::done(FIND, &nodes)),
-            Some(error) => Err(Failure::of(FIND, error, Some(&nodes)).into()),
-        }
+        let failed = |error| Failure::of(FIND, error);
+        let mut client = self.client(context);
+        client.read_keys("findKey").map_err(failed)?;
+        let nodes = client.check_key_everywhere(key).map_err(failed)?;
+        Ok(wording::done(FIND, &nodes))
     }
 
     pub(super) fn key_info(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         const FUNCTION: &str = "GetKey";
         let key = handle(request, "-k")?;
-        self.ask(FUNCTION, "getKeyInfo", context)?;
-        let (hsm, key) = self.first(FUNCTION, key, context)?;
+        let failed = |error| Failure::of(FUNCTION, error);
+        let mut client = self.client(context);
+        client.read_keys("getKeyInfo").map_err(failed)?;
+        let (hsm, key) = client.key(key).map_err(failed)?;
         let is_unusable = key.quorum.usage as usize > key.shared.len() + 1;
         let warning = if is_unusable { "         This key is unusable as M > N. Better delete this.\n" } else { "" };
         Ok(format!("{}\n{}{warning}", wording::result(FUNCTION, Ok(())), key_text::users_of(key, hsm)))
@@ -127,14 +87,16 @@ impl Kmu {
     pub(super) fn get_attribute(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
         const FUNCTION: &str = "GetAttribute";
         let (key, asked, path) = (handle(request, "-o")?, [handle(request, "-a")?], request.text("-out"));
+        let failed = |error| Failure::of(FUNCTION, error);
+        let mut client = self.client(context);
         if replay.is_caught_up() {
-            self.ask(FUNCTION, "getAttribute", context)?;
+            client.read_keys("getAttribute").map_err(failed)?;
         }
         let are_all = asked == [key_text::ALL];
         let numbers = if are_all { &key_text::ORDER[..ATTRIBUTES] } else { &asked };
-        let values = key_text::values(self.first(FUNCTION, key, context)?.1, numbers);
+        let values = key_text::values(client.key(key).map_err(failed)?.1, numbers);
         if values.is_empty() {
-            return Err(Failure::of(FUNCTION, HsmError::BadAttribute, None).into());
+            return Err(failed(DaemonError::Rejected(HsmError::BadAttribute)).into());
         }
         if !replay.write(path, wording::attribute_file(&values).into_bytes())? {
             return Err(unopened("file-write", path).into());
@@ -145,8 +107,10 @@ impl Kmu {
     /// Makes a session key a token key.
     pub(super) fn set_attribute(&mut self, request: &Request, replay: &mut Replay, context: &mut Context) -> Answer {
         const FUNCTION: &str = "SetAttribute";
-        let (key, unfit) = (handle(request, "-o")?, || Failure::of(FUNCTION, HsmError::BadAttribute, None));
-        self.require_login(FUNCTION)?;
+        let key = handle(request, "-o")?;
+        let failed = |error| Failure::of(FUNCTION, error);
+        let unfit = || failed(DaemonError::Rejected(HsmError::BadAttribute));
+        self.client(context).require_login().map_err(failed)?;
         if handle(request, "-a")? != 1 {
             let failure = unfit();
             return Err(Failure { text: format!("{}{}", wording::NOT_MODIFIABLE, failure.text), ..failure }.into());
@@ -159,31 +123,22 @@ impl Kmu {
             Some(1) => {}
             Some(_) => return Err(unfit().into()),
         }
-        let refused = |error| Failure::of(FUNCTION, error, None);
-        let index = any(&self.look_up(key, context)).map_err(refused)?;
-        let operation = Operation::Key(KeyOperation::Change(key, &Change::Persist));
-        self.connections.perform(index, &operation, &mut context.network).map_err(refused)?;
-        let answers = self.connections.spread_keys([key], index, &mut context.network);
-        Ok(wording::done(FUNCTION, &self.nodes(&answers, context)))
+        let nodes = self.client(context).persist_key(key).map_err(failed)?;
+        Ok(wording::done(FUNCTION, &nodes))
     }
 
     pub(super) fn delete_key(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         const FUNCTION: &str = "DeleteKey";
         let key = handle(request, "-k")?;
-        self.ask(FUNCTION, "", context)?;
-        let mut answers = self.look_up(key, context);
-        // The utility looks for the key first, and says so.
-        if any(&answers) == Err(HsmError::BadObjectHandle) {
-            return Err(Failure::of(FIND, HsmError::BadObjectHandle, Some(&self.nodes(&answers, context))).into());
-        }
-        let operation = Operation::Key(KeyOperation::Delete(key));
-        for (index, answer) in answers.iter_mut().filter(|(_, answer)| answer.is_ok()) {
-            *answer = succeeded(&self.client(context).perform_on(&[*index], &operation));
-        }
-        match any(&answers) {
-            Ok(_) => Ok(wording::done(FUNCTION, &self.nodes(&answers, context))),
-            Err(error) => Err(Failure::of(FUNCTION, error, Some(&[])).into()),
-        }
+        let mut client = self.client(context);
+        client.read_keys("").map_err(|error| Failure::of(FUNCTION, error))?;
+        let nodes = client.delete_key(key).map_err(|error| match error {
+            // KMU prints the cluster status heading with nothing under it.
+            DaemonError::Rejected(error) => Failure::of(FUNCTION, DaemonError::Failed(error, Vec::new())),
+            // KMU looks the key up first, so a missing key is reported as a failed search.
+            _ => Failure::of(FIND, error),
+        })?;
+        Ok(wording::done(FUNCTION, &nodes))
     }
 }
 

@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 use table::{Parsed, Request};
 use wording::Failure;
 
+pub use crate::client::Daemon;
 use crate::{
     client::{Connections, Network, Server},
     cloud::Cluster,
@@ -48,17 +49,6 @@ pub struct Context<'a> {
     pub salt: &'a Salt,
     /// Where output and events go.
     pub console: &'a mut Console,
-}
-
-/// The state of the client daemon.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Daemon {
-    /// It does not run.
-    Stopped,
-    /// It runs, and the HSM of its configuration does not answer, or has another owner.
-    Lost,
-    /// It runs, and reaches that HSM.
-    Connected,
 }
 
 /// A running utility.

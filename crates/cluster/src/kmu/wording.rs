@@ -5,6 +5,7 @@ use dojo_base::replay::Stop;
 
 use super::table::Request;
 use crate::{
+    client::DaemonError,
     hsm::{Hsm, HsmError, Key},
     hsm_text::{error_text, user_type_word},
     inferred, key_text,
@@ -41,15 +42,28 @@ impl From<Failure> for Stop<Failure> {
 }
 
 impl Failure {
-    /// Returns the refusal of an HSM, with a cluster block or without.
-    pub fn of(function: &str, error: HsmError, nodes: Option<&[Node]>) -> Self {
-        Self { reason: error.id(), text: result(function, Err(error)) + &nodes.map(block).unwrap_or_default() }
+    /// Formats an error that the library call `function` returned.
+    pub fn of(function: &str, error: DaemonError) -> Self {
+        match error {
+            DaemonError::NotConnected => {
+                let code = inferred::KMU_NO_DAEMON_CODE;
+                let text =
+                    format!("\n        Cfm3{function} returned: {code:#x} : LIQUIDSECURITY: Invalid Operation\n");
+                Self { reason: "no-daemon", text }
+            }
+            DaemonError::Rejected(error) => Self { reason: error.id(), text: result(function, Err(error)) },
+            DaemonError::Failed(error, nodes) => {
+                Self { reason: error.id(), text: result(function, Err(error)) + &block(&nodes) }
+            }
+        }
     }
 
-    /// Returns the failure of a utility whose daemon has stopped, or has lost its last HSM.
-    pub fn without_daemon(function: &str) -> Self {
-        let (code, words) = (inferred::KMU_NO_DAEMON_CODE, "LIQUIDSECURITY: Invalid Operation");
-        Self { reason: "no-daemon", text: format!("\n        Cfm3{function} returned: {code:#x} : {words}\n") }
+    /// Like [`Failure::of`], but an HSM's rejection isn't indented.
+    pub fn of_login(function: &str, error: DaemonError) -> Self {
+        match error {
+            DaemonError::NotConnected => Self::of(function, error),
+            _ => Self::of(function, error).unindented(),
+        }
     }
 
     /// Returns an error of the line, with the help of its command.

@@ -1,0 +1,412 @@
+//! Client SDK 3, whose applications reach the cluster through the client daemon (`docs/reference/kmu.md` 2 and 6).
+//!
+//! Unlike Client SDK 5, the daemon picks up new HSMs while an application is running, has no key availability check,
+//! and reports each HSM's result separately. A key operation succeeds if it succeeds on any HSM.
+
+use dojo_base::console::Console;
+
+use super::{
+    Answered, ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, key_event, number_keys, succeeded,
+};
+use crate::{
+    hsm::{Change, Closing, Hsm, HsmError, Key, KeyOperation, Operation, SessionHandle, Source, UserType},
+    secret::Secret,
+};
+
+/// The state of the client daemon on the application's machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Daemon {
+    /// The daemon isn't running.
+    Stopped,
+    /// The daemon is running, but its configured HSM doesn't respond or has a different trust anchor.
+    Lost,
+    /// The daemon is running and can reach its configured HSM.
+    Connected,
+}
+
+/// Each HSM's node ID and result, in order of node ID.
+pub type NodeResults = Vec<(u32, Result<(), HsmError>)>;
+
+/// An error from a [`DaemonClient`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DaemonError {
+    /// The daemon has stopped, or has lost its last HSM.
+    NotConnected,
+    /// The request was rejected, and there are no per-HSM results.
+    Rejected(HsmError),
+    /// The operation failed. The results show what each HSM returned.
+    Failed(HsmError, NodeResults),
+}
+
+/// The outcome of [`DaemonClient::create_keys`].
+pub struct CreatedKeys {
+    /// Which HSMs received the keys.
+    pub nodes: NodeResults,
+    /// The number of HSMs that were meant to receive them.
+    pub targets: usize,
+    /// The keys reached too few HSMs and were deleted again.
+    pub rolled_back: bool,
+}
+
+/// What Client SDK 3 does for any application. It prints nothing, so each tool words the results itself.
+///
+/// This only borrows the application's state, so create one for each call.
+pub struct DaemonClient<'a> {
+    client: ClusterClient<'a>,
+    /// The daemon keeps these so that it can log in to HSMs that join the cluster later.
+    credentials: &'a mut Option<(String, Secret)>,
+}
+
+impl<'a> DaemonClient<'a> {
+    /// Creates a client for `program`. `single` is `true` if the program was started for a single command.
+    pub fn new(
+        connections: &'a mut Connections,
+        credentials: &'a mut Option<(String, Secret)>,
+        network: Network<'a>,
+        console: &'a mut Console,
+        program: &'static str,
+        single: bool,
+    ) -> Self {
+        let options = ClientOptions { skips_availability: true, takes_weak_hashes: true };
+        Self { client: ClusterClient { connections, network, options, program, single, console }, credentials }
+    }
+
+    /// Updates the sessions to match the daemon, which has one on every HSM that responds and none once it stops.
+    pub fn refresh(&mut self, daemon: Daemon) {
+        let ClusterClient { connections, network, .. } = &mut self.client;
+        if daemon == Daemon::Stopped {
+            *self.credentials = None;
+            connections.close(Closing::Lost, network);
+            return;
+        }
+
+        let server_at = |address: &String| {
+            let is_open = |server: &&Server| server.hostname == *address && server.is_connected(network.cluster);
+            let open = connections.servers().iter().find(is_open).cloned();
+            open.unwrap_or_else(|| Server::new(address.clone(), address.clone(), SDK_PORT, String::new()))
+        };
+        let mut nodes: Vec<_> = network.cluster.nodes().iter().collect();
+        nodes.sort_by_key(|node| node.hsm().node_id());
+        **connections = Connections::new(nodes.into_iter().map(|node| server_at(&node.eni_ip)).collect());
+
+        let connected = connections.connected();
+        if connected.is_empty() && daemon == Daemon::Lost {
+            return;
+        }
+        let trust_anchor = network.cluster.trust_anchor().to_owned();
+        for index in (0..connections.len()).filter(|index| !connected.contains(index)) {
+            if connections.open(index, SDK_PORT, network).is_ok()
+                && connections.encrypt(index, Some(trust_anchor.as_bytes()), network).is_ok()
+                && let Some((name, password)) = &self.credentials
+            {
+                // If this fails, the next command reports it in this HSM's result.
+                _ = connections.perform(index, &login(UserType::Cu, name, password), network);
+            }
+        }
+    }
+
+    /// Logs a crypto user in on every HSM.
+    ///
+    /// One HSM checks the password first. The HSMs take turns, based on `attempts`, which the application keeps between
+    /// logins. HSMs that don't have the user, or have locked the user out, are skipped if possible.
+    ///
+    /// # Errors
+    /// The first HSM rejects the login, or the user isn't a crypto user.
+    pub fn log_in(
+        &mut self,
+        user_type: UserType,
+        name: &str,
+        password: &Secret,
+        attempts: &mut usize,
+    ) -> Result<NodeResults, DaemonError> {
+        let can_log_in = |index: &usize| {
+            self.device(*index).is_ok_and(|(hsm, _)| hsm.user(user_type, name).is_some_and(|user| !hsm.is_locked(user)))
+        };
+        let mut candidates = self.responding(self.client.connections.connected());
+        if candidates.iter().any(can_log_in) {
+            candidates.retain(can_log_in);
+        }
+        if candidates.is_empty() {
+            return Err(DaemonError::NotConnected);
+        }
+        let first = candidates[*attempts % candidates.len()];
+        *attempts = attempts.wrapping_add(1);
+
+        let operation = login(user_type, name, password);
+        if user_type != UserType::Cu {
+            let (_, session) = self.device(first).map_err(DaemonError::Rejected)?;
+            let address = self.server(first).hostname.clone();
+            let Network { cluster, clock, .. } = &mut self.client.network;
+            cluster.change_device(&address, |hsm| hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied));
+            return Err(DaemonError::Rejected(HsmError::UserTypeDenied));
+        }
+
+        self.perform(first, &operation).map_err(DaemonError::Rejected)?;
+        let mut answers = vec![(first, Ok(()))];
+        for index in self.all_servers().into_iter().filter(|index| *index != first) {
+            // Don't leave the previous user logged in on an HSM that rejects this login.
+            if self.server(index).logged_in(self.client.network.cluster).is_some() {
+                _ = self.perform(index, &Operation::Logout);
+            }
+            answers.push((index, self.perform(index, &operation)));
+        }
+        *self.credentials = Some((name.to_owned(), password.clone()));
+        Ok(self.node_results(&answers))
+    }
+
+    /// Logs out on every HSM.
+    ///
+    /// # Errors
+    /// As [`DaemonClient::require_login`].
+    pub fn log_out(&mut self) -> Result<NodeResults, DaemonError> {
+        self.require_login()?;
+        let answers = self.perform_on_all(&Operation::Logout);
+        let nodes = self.node_results(&answers);
+        *self.credentials = None;
+        Ok(nodes)
+    }
+
+    /// Checks, without contacting an HSM, that a user is logged in.
+    ///
+    /// # Errors
+    /// There's no connection or no login.
+    pub fn require_login(&self) -> Result<(), DaemonError> {
+        if self.client.connections.connected().is_empty() {
+            Err(DaemonError::NotConnected)
+        } else if self.credentials.is_none() {
+            Err(DaemonError::Rejected(HsmError::NotLoggedIn))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Contacts every HSM for a read-only `command` that needs no login. Returns the responding HSM with the lowest
+    /// node ID, and its IP address.
+    ///
+    /// # Errors
+    /// An HSM rejected the command, or none responded.
+    pub fn read_first_hsm(&mut self, command: &str) -> Result<(&Hsm, &str), DaemonError> {
+        self.read(command)?;
+        let with_address = |index| Some((self.device(index).ok()?.0, self.server(index).hostname.as_str()));
+        self.client.connections.connected().into_iter().find_map(with_address).ok_or(DaemonError::NotConnected)
+    }
+
+    /// Contacts every HSM for a `command` that reads keys, after any key synchronization that's due.
+    ///
+    /// # Errors
+    /// No user is logged in, an HSM rejected the command, or none responded.
+    pub fn read_keys(&mut self, command: &str) -> Result<NodeResults, DaemonError> {
+        self.require_login()?;
+        let Network { cluster, clock, .. } = &mut self.client.network;
+        cluster.synchronize_keys(**clock);
+        let answers = self.read(command)?;
+        Ok(self.node_results(&answers))
+    }
+
+    /// Returns the handles of the user's keys that pass `filter`, in ascending order, without contacting an HSM.
+    pub fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
+        let mut keys = self.client.connections.keys(self.client.network.cluster);
+        keys.retain(|found| self.device(found.servers()[0]).is_ok_and(|(hsm, _)| filter(hsm, found.key())));
+        keys.iter().map(|found| found.key().handle).collect()
+    }
+
+    /// Returns the first copy of a key and the HSM that has it, without contacting an HSM.
+    ///
+    /// # Errors
+    /// No HSM has a copy that the user can use.
+    pub fn key(&self, handle: u32) -> Result<(&Hsm, &Key), DaemonError> {
+        let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
+        self.copy_on(index, handle).map_err(DaemonError::Rejected)
+    }
+
+    /// Checks that a key is on every HSM that responds, or on one HSM if it's a session key.
+    ///
+    /// # Errors
+    /// An HSM doesn't have a copy that the user can use.
+    pub fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
+        let answers = self.locate(handle);
+        let nodes = self.node_results(&answers);
+        match first_success(&answers).err().or_else(|| first_rejection(&answers)) {
+            Some(error) => Err(DaemonError::Failed(error, nodes)),
+            None => Ok(nodes),
+        }
+    }
+
+    /// Returns the index of the server that creates new keys.
+    ///
+    /// # Errors
+    /// No HSM responds.
+    pub fn key_creator(&self) -> Result<usize, DaemonError> {
+        let connections = &self.client.connections;
+        let candidates = connections.makers(&connections.connected(), self.client.network.cluster);
+        self.responding(candidates).first().copied().ok_or(DaemonError::NotConnected)
+    }
+
+    /// Returns the HSM behind a server, and the application's session on it.
+    ///
+    /// # Errors
+    /// [`HsmError::SessionLost`].
+    pub fn device(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
+        self.server(index).device(self.client.network.cluster)
+    }
+
+    /// Assigns handles to a new key or key pair, stores it on `creator`, and copies token keys to the other HSMs. If
+    /// the keys reach fewer than `min_copies` HSMs, and the cluster has more, they're deleted again.
+    ///
+    /// # Errors
+    /// The creating HSM rejects the keys.
+    pub fn create_keys(
+        &mut self,
+        creator: usize,
+        keys: &mut [Key],
+        min_copies: usize,
+    ) -> Result<CreatedKeys, HsmError> {
+        number_keys(keys, self.client.network.cluster);
+        let operation = KeyOperation::Create(keys, Source::Generated);
+        let origin = self.client.origin(creator);
+        let event = self.device(creator).ok().and_then(|(hsm, _)| key_event(operation, hsm, &origin));
+        self.perform(creator, &Operation::Key(operation))?;
+
+        let answers = if keys.iter().all(Key::is_token) {
+            self.client.connections.spread_keys(keys.iter().map(|key| key.handle), creator, &mut self.client.network)
+        } else {
+            vec![(creator, Ok(()))]
+        };
+        let nodes = self.node_results(&answers);
+        let copies = answers.iter().filter(|(_, answer)| answer.is_ok()).count();
+        let rolled_back = copies < min_copies.min(answers.len());
+        if rolled_back {
+            for key in keys {
+                self.perform_on_all(&Operation::Key(KeyOperation::Delete(key.handle)));
+            }
+        } else if let Some(event) = event {
+            self.client.console.report(event);
+        }
+        Ok(CreatedKeys { nodes, targets: answers.len(), rolled_back })
+    }
+
+    /// Turns a session key into a token key and copies it to the other HSMs.
+    ///
+    /// # Errors
+    /// The key doesn't exist, or its HSM rejects the change.
+    pub fn persist_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
+        let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
+        let operation = Operation::Key(KeyOperation::Change(handle, &Change::Persist));
+        self.perform(index, &operation).map_err(DaemonError::Rejected)?;
+        let answers = self.client.connections.spread_keys([handle], index, &mut self.client.network);
+        Ok(self.node_results(&answers))
+    }
+
+    /// Deletes every copy of a key that the user can use.
+    ///
+    /// # Errors
+    /// [`DaemonError::Failed`] if no HSM has the key, or [`DaemonError::Rejected`] if no HSM deletes it.
+    pub fn delete_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
+        let mut answers = self.locate(handle);
+        if first_success(&answers) == Err(HsmError::BadObjectHandle) {
+            return Err(DaemonError::Failed(HsmError::BadObjectHandle, self.node_results(&answers)));
+        }
+        let operation = Operation::Key(KeyOperation::Delete(handle));
+        for (index, answer) in answers.iter_mut().filter(|(_, answer)| answer.is_ok()) {
+            *answer = succeeded(&self.client.perform_on(&[*index], &operation));
+        }
+        first_success(&answers).map_err(DaemonError::Rejected)?;
+        Ok(self.node_results(&answers))
+    }
+
+    /// Returns the error for a request that every connected HSM rejects with `error`.
+    pub fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
+        let answers = self.client.connections.connected().into_iter().map(|index| (index, Err(error))).collect();
+        DaemonError::Failed(self.reported(error), self.node_results(&answers))
+    }
+
+    /// Contacts each HSM in turn for a read-only `command`.
+    fn read(&mut self, command: &str) -> Result<Answered, DaemonError> {
+        let ClusterClient { connections, network, .. } = &mut self.client;
+        let answers: Answered =
+            (0..connections.len()).map(|index| (index, connections.read(index, command, network).map(drop))).collect();
+        if connections.connected().is_empty() {
+            return Err(DaemonError::NotConnected);
+        }
+        match first_rejection(&answers) {
+            Some(error) => Err(DaemonError::Rejected(error)),
+            None => Ok(answers),
+        }
+    }
+
+    /// Checks each HSM for a key that the user can use. For a session key, only the HSM that has it is listed.
+    fn locate(&self, handle: u32) -> Answered {
+        let answer = |index| self.copy_on(index, handle).map(drop).map_err(|error| self.reported(error));
+        let answers: Answered = self.all_servers().into_iter().map(|index| (index, answer(index))).collect();
+        match first_success(&answers) {
+            Ok(index) if self.copy_on(index, handle).is_ok_and(|(_, key)| !key.is_token()) => vec![(index, Ok(()))],
+            _ => answers,
+        }
+    }
+
+    fn copy_on(&self, index: usize, handle: u32) -> Result<(&Hsm, &Key), HsmError> {
+        let (hsm, session) = self.device(index)?;
+        Ok((hsm, hsm.usable_key(session, handle)?))
+    }
+
+    fn perform(&mut self, index: usize, operation: &Operation) -> Result<(), HsmError> {
+        self.client.connections.perform(index, operation, &mut self.client.network).map(drop)
+    }
+
+    fn perform_on_all(&mut self, operation: &Operation) -> Answered {
+        let servers = self.all_servers();
+        let answers = self.client.connections.perform_on(&servers, operation, &mut self.client.network);
+        answers.into_iter().map(|answer| answer.map(drop)).enumerate().collect()
+    }
+
+    /// Converts server indexes to node IDs, skipping HSMs that no longer exist.
+    fn node_results(&self, answers: &Answered) -> NodeResults {
+        let node = |(index, answer): &(usize, Result<(), HsmError>)| {
+            let hsm = self.client.connections.hsm(*index, self.client.network.cluster)?;
+            Some((hsm.node_id(), answer.map_err(|error| self.reported(error))))
+        };
+        let mut nodes: NodeResults = answers.iter().filter_map(node).collect();
+        nodes.sort_by_key(|(id, _)| *id);
+        nodes
+    }
+
+    /// Returns the error that the daemon reports. On an HSM that rejected the login, every command fails the same way.
+    fn reported(&self, error: HsmError) -> HsmError {
+        if error == HsmError::NotLoggedIn && self.credentials.is_some() { HsmError::LoginFailure } else { error }
+    }
+
+    fn responding(&self, mut servers: Vec<usize>) -> Vec<usize> {
+        servers.retain(|index| self.client.network.cluster.answers(&self.server(*index).hostname));
+        servers
+    }
+
+    fn server(&self, index: usize) -> &Server {
+        &self.client.connections.servers()[index]
+    }
+
+    fn all_servers(&self) -> Vec<usize> {
+        (0..self.client.connections.len()).collect()
+    }
+}
+
+fn login<'a>(user_type: UserType, name: &'a str, password: &'a Secret) -> Operation<'a> {
+    Operation::Login { user_type, name, password, second_factor: None }
+}
+
+/// Returns the first server that succeeded, or else the most specific error.
+fn first_success(answers: &Answered) -> Result<usize, HsmError> {
+    if let Some((index, _)) = answers.iter().find(|(_, answer)| answer.is_ok()) {
+        return Ok(*index);
+    }
+    let specific = errors(answers).find(|error| !matches!(error, HsmError::SessionLost | HsmError::BadObjectHandle));
+    Err(specific.or_else(|| first_rejection(answers)).unwrap_or(HsmError::SessionLost))
+}
+
+/// Returns the first error from an HSM that's still reachable.
+fn first_rejection(answers: &Answered) -> Option<HsmError> {
+    errors(answers).find(|error| *error != HsmError::SessionLost)
+}
+
+fn errors(answers: &Answered) -> impl Iterator<Item = HsmError> {
+    answers.iter().filter_map(|(_, answer)| answer.err())
+}
