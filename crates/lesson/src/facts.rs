@@ -24,7 +24,8 @@ pub trait Scene {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// State of the cluster, in the words of the API.
+    /// The cluster is in this state, as the API spells it. It isn't an enum because the loader accepts any text here,
+    /// and saved lessons must keep opening.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     Road(Milestone),

@@ -2,6 +2,7 @@
 
 use dojo_base::replay::Need;
 use hsm_dojo::{
+    cloud::ClusterState,
     host::{Preset, World},
     service::{
         self, ApiError, Call, Clusters, Service, Stop,
@@ -51,6 +52,16 @@ fn a_new_cluster_becomes_uninitialized_as_time_passes() {
 
     world.clock = world.clock.plus_micros(HOUR);
     assert_eq!(state(&mut world), "UNINITIALIZED");
+}
+
+#[test]
+fn a_call_first_completes_the_changes_that_are_due() {
+    let (mut world, [_, created]) = two_clusters();
+    world.clock = world.clock.plus_micros(HOUR);
+    // This request fails validation, so no handler runs.
+    invoke(&mut world, "CreateHsm", &json!({})).unwrap_err();
+    world.cluster.select_id(&created);
+    assert_eq!(world.cluster.state(), ClusterState::Uninitialized);
 }
 
 #[test]

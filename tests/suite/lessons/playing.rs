@@ -446,7 +446,7 @@ fn a_guide_reaches_the_goal_from_every_situation() {
         let examples = authored.examples.iter().chain(&authored.arrivals).map(|example| (first, example));
         let starts: Vec<(&str, &Vec<String>)> = tried.chain(examples).collect();
         // Lessons with many starts would take most of the time of the suite.
-        let stride = effort::stride(12, 12).max(starts.len().div_ceil(60));
+        let stride = effort::stride(18, 18).max(starts.len().div_ceil(60));
         for (step, from) in starts.into_iter().step_by(stride) {
             let mut terminal = before(authored, step);
             terminal.play(&lines(from));

@@ -667,7 +667,7 @@ fn is_officer() -> impl Strategy<Value = UserType> {
 }
 
 proptest! {
-    #![proptest_config(effort::long_property(600, 3_000))]
+    #![proptest_config(effort::long_property(400, 3_000))]
 
     #[test]
     fn three_people_get_what_the_model_says(

@@ -2,8 +2,8 @@
 //!
 //! Every program is a value that implements [`Run`]: it is given an event and its context, changes its state, and
 //! says whether it continues. What it waits for next follows from its state, and so does everything else that a
-//! terminal asks it between two events ([`Interactive`]). The two are apart, because a page can show a program before
-//! the part that runs it has come.
+//! terminal asks it between two events ([`Interactive`]). The traits are separate so that a shell's prompt can be shown
+//! before the registry has the code that runs it.
 
 use std::ops::Range;
 

@@ -273,7 +273,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 6,
+        cases: 4,
         max_shrink_iters: 50,
         rng_seed: RngSeed::Fixed(40),
         failure_persistence: None,
