@@ -1,6 +1,10 @@
 //! Keeps the relocations in the release build of the web app, because `scripts/seal` needs them to split it.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, reason = "build script")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    reason = "build script"
+)]
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

@@ -4,9 +4,17 @@
 //! server. `make bench` builds the app, fetches the tools and runs this bench. It never fails, because times depend on
 //! the machine.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "bench")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "bench"
+)]
 
-#[allow(dead_code, reason = "a bench needs less of a browser than the journeys")]
+#[allow(
+    dead_code,
+    reason = "a bench needs less of a browser than the journeys"
+)]
 #[path = "../tests/journey/driver.rs"]
 mod driver;
 #[allow(dead_code, reason = "a bench needs one lesson")]
@@ -149,25 +157,38 @@ fn main() {
         let site = site::Site::start();
         let _lock = driver::lock_browser();
         let report = lighthouse::look_at(&format!("{}{route}", site.app()), &["performance"]);
-        report.scores.iter().for_each(|(name, score)| println!("Lighthouse, {name}, {route:24} {score:6.0}"));
+        report
+            .scores
+            .iter()
+            .for_each(|(name, score)| println!("Lighthouse, {name}, {route:24} {score:6.0}"));
     }
 }
 
 /// Measures first visits on the slow line, each with a new profile, up to the answer to the first command.
 fn first_answers() {
-    for (route, line) in [(LINUX.route, LINUX.way[0].0), (WINDOWS.route, WINDOWS.way[0].0), ("#/sandbox", LINUX.start)]
-    {
+    for (route, line) in [
+        (LINUX.route, LINUX.way[0].0),
+        (WINDOWS.route, WINDOWS.way[0].0),
+        ("#/sandbox", LINUX.start),
+    ] {
         let visit = |_| {
             let page = Page::open_impatient();
             page.throttle(SLOW_LINE.0, SLOW_LINE.1);
             page.run_first(&FIRST_ANSWER.replace("LINE", &json!(line).to_string()));
             page.visit(route);
-            page.wait_for("an answer", || page.ask::<Option<(f64, f64)>>("window.answered ?? null"))
+            page.wait_for("an answer", || {
+                page.ask::<Option<(f64, f64)>>("window.answered ?? null")
+            })
         };
         let (mut times, mut sizes): (Vec<_>, Vec<_>) = (0..3).map(visit).unzip();
         println!("first answer at {route}: {line}");
         println!("{:36} {:8.1} KB", "  files", median(&mut sizes));
-        against("  time on the slow line", median(&mut times), "ms", SLOW_ANSWER_MAX);
+        against(
+            "  time on the slow line",
+            median(&mut times),
+            "ms",
+            SLOW_ANSWER_MAX,
+        );
     }
 }
 
@@ -175,8 +196,7 @@ fn first_answers() {
 fn loading() {
     let page = Page::open("#/");
     // Every load must be a first load, not one from the cache of a service worker.
-    let unregister =
-        "navigator.serviceWorker.getRegistrations().then(all => Promise.all(all.map(one => one.unregister())))";
+    let unregister = "navigator.serviceWorker.getRegistrations().then(all => Promise.all(all.map(one => one.unregister())))";
     page.leave();
     page.execute(&format!("return {unregister}"), Vec::new());
     page.run_first("delete Navigator.prototype.serviceWorker");
@@ -210,12 +230,21 @@ fn visits() {
         let browser = Browser::open();
         let site = site::Site::start();
         site.serve(folder);
-        browser.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": watch }));
+        browser.cdp(
+            "Page.addScriptToEvaluateOnNewDocument",
+            json!({ "source": watch }),
+        );
         let address = format!("{}{route}", site.app());
         browser.with(async |session| session.goto(address).await);
         let ask = format!("return window.{at} ?? null");
-        let answer =
-            || browser.with(async |session| session.execute(&*ask, Vec::new()).await?.convert::<Option<f64>>());
+        let answer = || {
+            browser.with(async |session| {
+                session
+                    .execute(&*ask, Vec::new())
+                    .await?
+                    .convert::<Option<f64>>()
+            })
+        };
         loop {
             match answer() {
                 Some(time) => return time,
@@ -229,7 +258,9 @@ fn visits() {
         ours.push(visit(&site::built(), LINUX.route, WATCH, "promptAt"));
     }
     let (ours, theirs) = (median(&mut ours), median(&mut theirs));
-    println!("first visit, to a prompt: {ours:.0} ms; learnGitBranching, to a picture: {theirs:.0} ms");
+    println!(
+        "first visit, to a prompt: {ours:.0} ms; learnGitBranching, to a picture: {theirs:.0} ms"
+    );
     against("first visit, part of theirs", ours / theirs, "", VISIT_MAX);
 }
 
@@ -254,18 +285,39 @@ fn enter() {
 /// Measures repeated `listUsers` commands.
 fn answers(page: &Page, times: usize, budget: f64) {
     println!("listUsers below {} lines", page.output().lines().count());
-    let measured: Vec<Answer> = (0..times).flat_map(|_| enter_lines(page, &["listUsers"])).collect();
+    let measured: Vec<Answer> = (0..times)
+        .flat_map(|_| enter_lines(page, &["listUsers"]))
+        .collect();
     let column = |part: fn(&Answer) -> f64| measured.iter().map(part).collect::<Vec<_>>();
-    spread("  work on the key", &mut column(|answer| answer.key), budget);
-    spread("  work on the frame", &mut column(|answer| answer.frame), budget);
-    spread("  work, both", &mut column(|answer| answer.key + answer.frame), budget);
-    spread("  until painted", &mut column(|answer| answer.painted), budget);
+    spread(
+        "  work on the key",
+        &mut column(|answer| answer.key),
+        budget,
+    );
+    spread(
+        "  work on the frame",
+        &mut column(|answer| answer.frame),
+        budget,
+    );
+    spread(
+        "  work, both",
+        &mut column(|answer| answer.key + answer.frame),
+        budget,
+    );
+    spread(
+        "  until painted",
+        &mut column(|answer| answer.painted),
+        budget,
+    );
 }
 
 /// Measures `listUsers` on the largest cluster, in the app and in xterm.js.
 fn rows() {
     let page = Page::open("#/sandbox?preset=big");
-    page.wait_for("a page", || page.ask::<bool>("document.querySelector('main h1') !== null").then_some(()));
+    page.wait_for("a page", || {
+        page.ask::<bool>("document.querySelector('main h1') !== null")
+            .then_some(())
+    });
     if page.prompt().is_none() && page.text().contains("Page not found") {
         println!("28,672 rows: skipped, the sandbox has no preset `big`");
         return;
@@ -274,7 +326,9 @@ fn rows() {
     page.run(LINUX.start, CMU);
     answers(&page, LISTS, ROWS_MAX);
     let output = page.output();
-    let from = output.rfind("listUsers").expect("the command is in the output");
+    let from = output
+        .rfind("listUsers")
+        .expect("the command is in the output");
     let list = &output[from..];
     println!("the same {} lines in xterm.js", list.lines().count());
     let mut other: Vec<f64> = (0..LISTS).map(|_| xterm(&page, list)).collect();
@@ -293,7 +347,12 @@ fn long_session() {
     keeps(&page, &format!("after {} commands", COMPARED * ROUND.len()));
     let (before, after) = (work(&first), work(last));
     println!("  work for a command: {before:.1} ms at the start, {after:.1} ms at the end");
-    against("  the second beside the first", after / before, "times", GROWTH_MAX);
+    against(
+        "  the second beside the first",
+        after / before,
+        "times",
+        GROWTH_MAX,
+    );
     let mut frames: Vec<f64> = last.iter().flatten().map(|answer| answer.frame).collect();
     spread("  work on the frame at the end", &mut frames, ENTER_MAX);
 
@@ -317,7 +376,12 @@ fn session(page: &Page, rounds: usize) -> Vec<Vec<Answer>> {
 /// other programs of the machine only add to it.
 fn work(rounds: &[Vec<Answer>]) -> f64 {
     let both = |answer: &Answer| answer.key + answer.frame;
-    let fastest = |line: usize| rounds.iter().map(|round| both(&round[line])).fold(f64::INFINITY, f64::min);
+    let fastest = |line: usize| {
+        rounds
+            .iter()
+            .map(|round| both(&round[line]))
+            .fold(f64::INFINITY, f64::min)
+    };
     (0..ROUND.len()).map(fastest).sum::<f64>() / ROUND.len() as f64
 }
 
@@ -325,7 +389,12 @@ fn work(rounds: &[Vec<Answer>]) -> f64 {
 fn keeps(page: &Page, when: &str) {
     let nodes: u32 = page.ask("document.evaluate('count(//node())', document).numberValue");
     println!("{when}: {nodes} nodes");
-    against("  memory of the program", page.ask::<f64>("memory.buffer.byteLength / 1e6"), "MB", MEMORY_MAX);
+    against(
+        "  memory of the program",
+        page.ask::<f64>("memory.buffer.byteLength / 1e6"),
+        "MB",
+        MEMORY_MAX,
+    );
 }
 
 /// Milliseconds of work on the key event, of work on the next frame, and from the start of the first to the end of the
@@ -385,7 +454,8 @@ fn enter_lines(page: &Page, lines: &[&str]) -> Vec<Answer> {
 fn xterm(page: &Page, text: &str) -> f64 {
     page.leave();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules/@xterm/xterm");
-    let file = |name: &str| fs::read_to_string(folder.join(name)).expect("`make bench` fetches xterm.js");
+    let file =
+        |name: &str| fs::read_to_string(folder.join(name)).expect("`make bench` fetches xterm.js");
     page.execute(&file("lib/xterm.js"), Vec::new());
     let script = "
         const style = document.createElement('style');
@@ -414,5 +484,8 @@ fn spread(what: &str, times: &mut [f64], budget: f64) {
 
 /// Prints a result and its share of the budget.
 fn against(what: &str, figure: f64, unit: &str, budget: f64) {
-    println!("{what:36} {figure:8.1} {unit}  {:5.2} of the budget", figure / budget);
+    println!(
+        "{what:36} {figure:8.1} {unit}  {:5.2} of the budget",
+        figure / budget
+    );
 }

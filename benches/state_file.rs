@@ -3,7 +3,12 @@
 //!
 //! The target: 50 backups add at most 20% to a command that doesn't use them.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "bench")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "bench"
+)]
 
 use std::{
     env, fs,
@@ -25,7 +30,11 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_hsm-dojo");
 const KEY_COUNTS: [usize; 3] = [10, 1_000, 16_666];
 const BACKUPS: usize = 50;
 const RATIO_MAX: f64 = 1.2;
-const COMMANDS: [&str; 3] = ["aws cloudhsmv2 describe-clusters", "cli user list", "cli key list"];
+const COMMANDS: [&str; 3] = [
+    "aws cloudhsmv2 describe-clusters",
+    "cli user list",
+    "cli key list",
+];
 const RUNS: usize = 61;
 
 /// The first argument of the helper process that measures one run. The system only reports the peak memory of all of a
@@ -43,14 +52,23 @@ fn main() {
     if !args.iter().any(|arg| arg == "--bench") {
         return;
     }
-    println!("{:>6}  {:33} {:>20} {:>20}  ratio", "keys", "command", "no backups", format!("{BACKUPS} backups"));
+    println!(
+        "{:>6}  {:33} {:>20} {:>20}  ratio",
+        "keys",
+        "command",
+        "no backups",
+        format!("{BACKUPS} backups")
+    );
     for keys in KEY_COUNTS {
         let directory = tempfile::tempdir().unwrap();
         let states = [0, BACKUPS].map(|backups| create_state(directory.path(), keys, backups));
         for line in COMMANDS {
             // Alternating between the two files spreads any background load evenly.
-            let runs: Vec<_> = (0..RUNS).map(|_| states.each_ref().map(|state| measure(state, line))).collect();
-            let [without, with] = [0, 1].map(|index| Cost::median(runs.iter().map(|run| run[index])));
+            let runs: Vec<_> = (0..RUNS)
+                .map(|_| states.each_ref().map(|state| measure(state, line)))
+                .collect();
+            let [without, with] =
+                [0, 1].map(|index| Cost::median(runs.iter().map(|run| run[index])));
             let ratio = with.millis / without.millis;
             let verdict = if ratio <= RATIO_MAX { "" } else { "  MISSED" };
             println!("{keys:>6}  {line:33} {without} {with}  {ratio:5.2}{verdict}");
@@ -71,7 +89,10 @@ impl Cost {
             values.sort_by(f64::total_cmp);
             values[values.len() / 2]
         };
-        Self { millis: median(|cost| cost.millis), megabytes: median(|cost| cost.megabytes) }
+        Self {
+            millis: median(|cost| cost.millis),
+            megabytes: median(|cost| cost.megabytes),
+        }
     }
 }
 
@@ -82,8 +103,17 @@ impl std::fmt::Display for Cost {
 }
 
 fn measure(state: &Path, line: &str) -> Cost {
-    let output = Command::new(env::current_exe().unwrap()).arg(MEASURE).arg(state).arg(line).output().unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let output = Command::new(env::current_exe().unwrap())
+        .arg(MEASURE)
+        .arg(state)
+        .arg(line)
+        .output()
+        .unwrap();
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     let (millis, megabytes) = serde_json::from_slice(&output.stdout).unwrap();
     Cost { millis, megabytes }
 }
@@ -92,8 +122,13 @@ fn measure_one_run(state: &Path, line: &str) {
     let start = Instant::now();
     run(state, line, "");
     let millis = start.elapsed().as_secs_f64() * 1e3;
-    let bytes_per_unit = if cfg!(target_os = "macos") { 1.0 } else { 1024.0 };
-    let megabytes = getrusage(UsageWho::RUSAGE_CHILDREN).unwrap().max_rss() as f64 * bytes_per_unit / 1e6;
+    let bytes_per_unit = if cfg!(target_os = "macos") {
+        1.0
+    } else {
+        1024.0
+    };
+    let megabytes =
+        getrusage(UsageWho::RUSAGE_CHILDREN).unwrap().max_rss() as f64 * bytes_per_unit / 1e6;
     println!("{}", json!([millis, megabytes]));
 }
 
@@ -103,12 +138,21 @@ fn run(state: &Path, line: &str, input: &str) -> String {
         .args(line.split_whitespace())
         .env_clear()
         .env("HSM_DOJO_STATE", state)
-        .envs([("HSM_DOJO_SEED", "1"), ("CLOUDHSM_ROLE", "crypto-user"), ("CLOUDHSM_PIN", "alice:password1")])
+        .envs([
+            ("HSM_DOJO_SEED", "1"),
+            ("CLOUDHSM_ROLE", "crypto-user"),
+            ("CLOUDHSM_PIN", "alice:password1"),
+        ])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
+    child
+        .stdin
+        .take()
+        .unwrap()
+        .write_all(input.as_bytes())
+        .unwrap();
     let output = child.wait_with_output().unwrap();
     let printed = String::from_utf8(output.stdout).unwrap();
     assert!(output.status.success(), "{line}: {printed}");
@@ -123,27 +167,59 @@ fn create_state(directory: &Path, keys: usize, backups: usize) -> PathBuf {
     // Copying one key is much quicker than generating thousands.
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     let is_template = |key: &&Rc<Key>| key.class == Class::Secret && key.is_owned_by("alice");
-    let template = sample.cluster.nodes()[0].hsm().keys().iter().find(is_template).unwrap();
+    let template = sample.cluster.nodes()[0]
+        .hsm()
+        .keys()
+        .iter()
+        .find(is_template)
+        .unwrap();
     for (number, handle) in (world.cluster.next_key()..).take(keys).enumerate() {
-        let key = Rc::new(Key { handle, label: format!("key-{number}"), shared: Vec::new(), ..Key::clone(template) });
+        let key = Rc::new(Key {
+            handle,
+            label: format!("key-{number}"),
+            shared: Vec::new(),
+            ..Key::clone(template)
+        });
         for hsm in world.cluster.devices_mut() {
             assert!(hsm.put_key(&key));
         }
     }
-    fs::write(&state, json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string())
-        .unwrap();
+    fs::write(
+        &state,
+        json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string(),
+    )
+    .unwrap();
 
     let cluster = format!("--cluster-id {}", world.cluster.id());
     for round in 0..backups / 2 {
         let key = format!("--filter attr.label=key-{}", round * 64 % keys);
-        run(&state, &format!("cli key set-attribute {key} --name id --value 0x{round:02x}"), "");
+        run(
+            &state,
+            &format!("cli key set-attribute {key} --name id --value 0x{round:02x}"),
+            "",
+        );
         let create = format!("aws cloudhsmv2 create-hsm {cluster} --availability-zone us-west-2a");
-        let hsm = run(&state, &format!("{create} --query Hsm.HsmId --output text"), "");
+        let hsm = run(
+            &state,
+            &format!("{create} --query Hsm.HsmId --output text"),
+            "",
+        );
         run(&state, "", "sleep 900\n");
-        run(&state, &format!("aws cloudhsmv2 delete-hsm {cluster} --hsm-id {hsm}"), "");
+        run(
+            &state,
+            &format!("aws cloudhsmv2 delete-hsm {cluster} --hsm-id {hsm}"),
+            "",
+        );
         run(&state, "", "sleep 900\n");
     }
-    assert_eq!(run(&state, "aws cloudhsmv2 describe-backups --query length(Backups)", ""), format!("{backups}\n"));
+    assert_eq!(
+        run(
+            &state,
+            "aws cloudhsmv2 describe-backups --query length(Backups)",
+            ""
+        ),
+        format!("{backups}\n")
+    );
 
     // Both files get audit logs long enough to be saved by appending, as in any state file that has seen some use.
     for _ in 0..30 {

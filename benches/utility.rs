@@ -3,7 +3,12 @@
 //! The budgets: at least 100,000 commands per second with one HSM, and a cost per printed row that does not grow with
 //! the number of rows.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "bench")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "bench"
+)]
 
 use std::{hint::black_box, time::Instant};
 
@@ -27,7 +32,12 @@ fn utility_in(world: World) -> Lab {
     lab.set_world(world);
     let path = Flavour::Linux.cmu_config().to_owned();
     let files = lab.world().instance.files.clone();
-    let read = |path: &str| files.read(&files.style().path(path), "root").map(<[u8]>::to_vec).map_err(|_| FileFailure);
+    let read = |path: &str| {
+        files
+            .read(&files.style().path(path), "root")
+            .map(<[u8]>::to_vec)
+            .map_err(|_| FileFailure)
+    };
     let mut effects = lab.open_cmu(FIRST_TERMINAL, Client(1), &[path]);
     loop {
         let input = match effects.last() {
@@ -35,11 +45,16 @@ fn utility_in(world: World) -> Lab {
             Some(Effect::ReadFile(path)) => Input::File(read(path)),
             _ => break,
         };
-        let due = lab.session(FIRST_TERMINAL).and_then(|session| session.due(lab.world()));
+        let due = lab
+            .session(FIRST_TERMINAL)
+            .and_then(|session| session.due(lab.world()));
         let at = due.unwrap_or(lab.world().clock);
         effects = lab.apply(at, FIRST_TERMINAL, input);
     }
-    assert!(lab.prompt(FIRST_TERMINAL).is_some(), "the utility is at its prompt");
+    assert!(
+        lab.prompt(FIRST_TERMINAL).is_some(),
+        "the utility is at its prompt"
+    );
     enter(&mut lab, &["loginHSM CO admin co12345"]);
     lab
 }
@@ -55,9 +70,18 @@ fn commands(criterion: &mut Criterion) {
         (Preset::ThreeHsms, "listUsers"),
     ] {
         let mut lab = utility(preset);
-        group.bench_function(format!("{}/{}", preset.id(), line.split(' ').next().unwrap_or(line)), |bencher| {
-            bencher.iter(|| black_box(lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line(line.to_owned()))));
-        });
+        group.bench_function(
+            format!("{}/{}", preset.id(), line.split(' ').next().unwrap_or(line)),
+            |bencher| {
+                bencher.iter(|| {
+                    black_box(lab.apply(
+                        LabTime::default(),
+                        FIRST_TERMINAL,
+                        Input::Line(line.to_owned()),
+                    ))
+                });
+            },
+        );
     }
     group.finish();
 }
@@ -70,8 +94,20 @@ fn changes(criterion: &mut Criterion) {
     let copies = ["server 0", "syncUser 3 1", "server 1", "deleteUser CU bob"];
     let mut group = criterion.benchmark_group("changes");
     for (name, preset, before, lines, commands) in [
-        ("single/createUser and deleteUser", Preset::Single, &[][..], &users[..], 2),
-        ("three-hsms/createUser and deleteUser", Preset::ThreeHsms, &[], &users, 2),
+        (
+            "single/createUser and deleteUser",
+            Preset::Single,
+            &[][..],
+            &users[..],
+            2,
+        ),
+        (
+            "three-hsms/createUser and deleteUser",
+            Preset::ThreeHsms,
+            &[],
+            &users,
+            2,
+        ),
         (
             "three-hsms/syncUser and deleteUser",
             Preset::ThreeHsms,
@@ -97,7 +133,11 @@ fn changes(criterion: &mut Criterion) {
 /// Enters lines one after the other.
 fn enter(lab: &mut Lab, lines: &[&str]) {
     for line in lines {
-        black_box(lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line((*line).to_owned())));
+        black_box(lab.apply(
+            LabTime::default(),
+            FIRST_TERMINAL,
+            Input::Line((*line).to_owned()),
+        ));
     }
 }
 
@@ -107,7 +147,9 @@ fn growth(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("listUsers");
     let mut nanos_per_row = Vec::new();
     for count in [1, 7, 28] {
-        let addresses: Vec<String> = (1..=count).map(|number| format!("10.0.0.{number}")).collect();
+        let addresses: Vec<String> = (1..=count)
+            .map(|number| format!("10.0.0.{number}"))
+            .collect();
         let mut lab = utility_in(Preset::Big.world_at(Flavour::Linux, 1, &addresses));
         let rows = count * USERS;
         group.throughput(Throughput::Elements(rows));
@@ -131,7 +173,13 @@ fn growth(criterion: &mut Criterion) {
 
 /// Measures the activation of a cluster, from the start of the utility to its end.
 fn activation(criterion: &mut Criterion) {
-    let lines = ["loginHSM PRECO admin password", "changePswd PRECO admin NewPassword1", "y", "listUsers", "quit"];
+    let lines = [
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin NewPassword1",
+        "y",
+        "listUsers",
+        "quit",
+    ];
     criterion.bench_function("activation", |bencher| {
         bencher.iter(|| {
             let mut lab = utility(Preset::Activation);
@@ -146,15 +194,20 @@ fn saving(criterion: &mut Criterion) {
     let lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
     println!("save of the activation lab: {} bytes", lab.save().len());
     let mut group = criterion.benchmark_group("save");
-    group.bench_function("activation", |bencher| bencher.iter(|| black_box(lab.save())));
+    group.bench_function("activation", |bencher| {
+        bencher.iter(|| black_box(lab.save()))
+    });
     let mut fastest = Vec::new();
     for commands in [20, 2_000] {
         let mut lab = utility(Preset::Single);
-        (0..commands / 2).for_each(|_| enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]));
+        (0..commands / 2)
+            .for_each(|_| enter(&mut lab, &["logoutHSM", "loginHSM CO admin co12345"]));
         let mut chunk_writer = ChunkWriter::default();
         let mut save = || black_box(lab.save_parts(&mut chunk_writer)).head.len();
         println!("save after {commands} commands: {} bytes", save());
-        group.bench_function(format!("after {commands} commands"), |bencher| bencher.iter(&mut save));
+        group.bench_function(format!("after {commands} commands"), |bencher| {
+            bencher.iter(&mut save)
+        });
         let nanos = (0..200).map(|_| {
             let start = Instant::now();
             save();
@@ -165,12 +218,18 @@ fn saving(criterion: &mut Criterion) {
     group.finish();
     let ratio = fastest[1] / fastest[0];
     let kept = if ratio <= 1.5 { "kept" } else { "MISSED" };
-    println!("save after 2,000 commands, beside one after 20: {ratio:.2} times; at most 1.5 times: {kept}");
+    println!(
+        "save after 2,000 commands, beside one after 20: {ratio:.2} times; at most 1.5 times: {kept}"
+    );
 }
 
 /// Enters a line, and skips the waits of its command.
 fn run(lab: &mut Lab, line: &str) {
-    let mut effects = lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line(line.to_owned()));
+    let mut effects = lab.apply(
+        LabTime::default(),
+        FIRST_TERMINAL,
+        Input::Line(line.to_owned()),
+    );
     while let Some(Effect::WakeAt(at)) = effects.last() {
         effects = lab.apply(*at, FIRST_TERMINAL, Input::Tick);
     }
@@ -181,10 +240,16 @@ fn run(lab: &mut Lab, line: &str) {
 fn with_keys(count: usize) -> Lab {
     let mut lab = Lab::new(Start::sandbox(Preset::Keys, Flavour::Linux, 1), None);
     run(&mut lab, "/opt/cloudhsm/bin/cloudhsm-cli interactive");
-    run(&mut lab, "login --username alice --role crypto-user --password password1");
+    run(
+        &mut lab,
+        "login --username alice --role crypto-user --password password1",
+    );
     let held = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().keys().len();
     for number in held(&lab)..count {
-        run(&mut lab, &format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}"));
+        run(
+            &mut lab,
+            &format!("key generate-symmetric aes --key-length-bytes 32 --label key-{number}"),
+        );
     }
     assert_eq!(held(&lab), count);
     lab
@@ -202,10 +267,17 @@ fn keys(criterion: &mut Criterion) {
     ] {
         group.bench_function(name, |bencher| bencher.iter(|| run(&mut lab, line)));
     }
-    group.bench_function("picture", |bencher| bencher.iter(|| view::picture(&lab, true)));
-    group.bench_function("tab", |bencher| bencher.iter(|| view::keys(lab.world(), "key-30", 50).1));
+    group.bench_function("picture", |bencher| {
+        bencher.iter(|| view::picture(&lab, true))
+    });
+    group.bench_function("tab", |bencher| {
+        bencher.iter(|| view::keys(lab.world(), "key-30", 50).1)
+    });
     for mut lab in [with_keys(330), lab] {
-        let (count, mut chunk_writer) = (lab.world().cluster.nodes()[0].hsm().keys().len(), ChunkWriter::default());
+        let (count, mut chunk_writer) = (
+            lab.world().cluster.nodes()[0].hsm().keys().len(),
+            ChunkWriter::default(),
+        );
         let mut value = false;
         group.bench_function(format!("change one of {count} and save"), |bencher| {
             bencher.iter(|| {

@@ -37,7 +37,8 @@
 
 pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
 pub use dojo_cluster::{
-    assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret, service,
+    assets, aws_cli, client, cloud, cloudhsm_cli, cmu, hsm, hsm_text, inferred, kmu, secret,
+    service,
 };
 pub use dojo_lab::{authoring, course, handed, host, lab, platform, results, view};
 pub use dojo_machine::files;

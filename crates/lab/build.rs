@@ -5,7 +5,12 @@
 //! copies them into the folder `lessons` in the target directory, and `scripts/seal` copies them from there into the
 //! app.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "build script")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "build script"
+)]
 
 use std::{
     env,
@@ -106,7 +111,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         let text = serde_json::to_string(&lesson)?;
         let digest: [u8; 32] = Sha256::digest(&text).into();
         // No cache between host and browser gives one version of the app the lesson of another.
-        let name = format!("{id}-{:02x}{:02x}{:02x}{:02x}.json", digest[0], digest[1], digest[2], digest[3]);
+        let name = format!(
+            "{id}-{:02x}{:02x}{:02x}{:02x}.json",
+            digest[0], digest[1], digest[2], digest[3]
+        );
         let file = texts.join(&name);
         fs::write(&file, text)?;
         writeln!(list, "({name:?}, include_str!({file:?})),")?;
@@ -122,7 +130,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("catalogue.rs"), format!("&[{catalogue}]\n"))?;
     fs::write(out.join("texts.rs"), format!("&[{list}]\n"))?;
     if env::var_os("CARGO_CFG_IN_PARTS").is_some() {
-        lay_out(&texts, out.ancestors().nth(3).ok_or("cargo's folders are not what they were")?)?;
+        lay_out(
+            &texts,
+            out.ancestors()
+                .nth(3)
+                .ok_or("cargo's folders are not what they were")?,
+        )?;
     }
     Ok(())
 }
@@ -139,7 +152,10 @@ fn source_digest() -> io::Result<String> {
         bytes.retain(|byte| *byte != b'\r');
         digest.update(bytes);
     }
-    Ok(digest.finalize()[..4].iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(digest.finalize()[..4]
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect())
 }
 
 /// Lists the files in [`SOURCES`], in a fixed order and without the temporary files that editors leave behind.
@@ -148,7 +164,11 @@ pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     let mut queue = SOURCES.map(|path| root.join(path)).to_vec();
     while let Some(path) = queue.pop() {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if name.starts_with(['.', '#']) || ["~", ".bak", ".orig", ".rej"].iter().any(|end| name.ends_with(end)) {
+        if name.starts_with(['.', '#'])
+            || ["~", ".bak", ".orig", ".rej"]
+                .iter()
+                .any(|end| name.ends_with(end))
+        {
             continue;
         }
         if path.is_dir() {
@@ -165,15 +185,36 @@ pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
 
 /// Loads a lesson. Its Linux and Windows versions share a file, which is named after the ID without the host.
 fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {
-    let file = format!("static/courses/{}.toml", id.trim_end_matches("-linux").trim_end_matches("-windows"));
-    let versions = loader::load_all(&file, &fs::read_to_string(&file)?, (SHARED, &fs::read_to_string(SHARED)?))?;
-    let lesson = versions.into_iter().map(|version| version.lesson).find(|lesson| lesson.id == id);
+    let file = format!(
+        "static/courses/{}.toml",
+        id.trim_end_matches("-linux").trim_end_matches("-windows")
+    );
+    let versions = loader::load_all(
+        &file,
+        &fs::read_to_string(&file)?,
+        (SHARED, &fs::read_to_string(SHARED)?),
+    )?;
+    let lesson = versions
+        .into_iter()
+        .map(|version| version.lesson)
+        .find(|lesson| lesson.id == id);
     Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
 }
 
 /// Returns what the catalogue says of a lesson, as Rust.
 fn entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
-    let Lesson { id, title, summary, minutes, host, world, client, steps, next, .. } = lesson;
+    let Lesson {
+        id,
+        title,
+        summary,
+        minutes,
+        host,
+        world,
+        client,
+        steps,
+        next,
+        ..
+    } = lesson;
     let steps = steps.len();
     format!(
         "Entry {{ id: {id:?}, title: {title:?}, summary: {summary:?}, minutes: {minutes}, host: {host:?}, world: {world:?}, client: {client:?}, \

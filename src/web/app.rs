@@ -56,7 +56,9 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     };
     storage::use_unload_question();
     // A new lab is stored after its first command, and stays open.
-    let needs_all = use_memo((route.clone(), *opened), |(route, _)| loading::needs_all(route));
+    let needs_all = use_memo((route.clone(), *opened), |(route, _)| {
+        loading::needs_all(route)
+    });
     let lesson = network::use_lesson(&route);
     let needs_all = *needs_all || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
     let missing = loading::next_part(&route, needs_all);
@@ -66,7 +68,13 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
     let in_lesson = use_state_eq(|| false);
     let title = route.title();
-    let dialog = SettingsDialog { settings: *settings, choose: &choose, said: &said, in_lab, reopen: &reopen };
+    let dialog = SettingsDialog {
+        settings: *settings,
+        choose: &choose,
+        said: &said,
+        in_lab,
+        reopen: &reopen,
+    };
     html! {
         <div class={classes!("frame", in_lab.then_some("at-work"))}>
             <button type="button" class="skip-link" onclick={skip}>{ "Skip to main content" }</button>

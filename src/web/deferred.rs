@@ -60,8 +60,11 @@ pub(super) struct SavedLabs {
     pub task_form: fn(&LabHandle) -> Html,
 }
 
-static SAVED_LABS: SavedLabs =
-    SavedLabs { restore: OpenedLab::restore, complete_file: storage::complete_file, task_form: lesson::task_form };
+static SAVED_LABS: SavedLabs = SavedLabs {
+    restore: OpenedLab::restore,
+    complete_file: storage::complete_file,
+    task_form: lesson::task_form,
+};
 
 /// The pages for instructors, and the lesson loader that they share with the tasks page.
 pub(super) struct InstructorPages {
@@ -69,7 +72,10 @@ pub(super) struct InstructorPages {
     pub load_lesson: fn(&str, &str) -> Result<Rc<Own>, String>,
 }
 
-static INSTRUCTOR_PAGES: InstructorPages = InstructorPages { page: teaching::page, load_lesson: teaching::load_lesson };
+static INSTRUCTOR_PAGES: InstructorPages = InstructorPages {
+    page: teaching::page,
+    load_lesson: teaching::load_lesson,
+};
 
 thread_local! {
     static HAS_LINUX: Cell<bool> = const { Cell::new(false) };

@@ -43,9 +43,19 @@ pub fn text_element(tag: &'static str, class: &str, text: &str) -> Html {
 /// Returns a table from the heads of its columns and the cells of each row.
 pub fn table(heads: &[&str], rows: Vec<Vec<Html>>) -> Html {
     let head = |head: &&str| html! { <th scope="col"><span>{ safe_text(head) }</span></th> };
-    let rows = rows.into_iter().map(|cells| group("tr", "", cells)).collect();
+    let rows = rows
+        .into_iter()
+        .map(|cells| group("tr", "", cells))
+        .collect();
     let heads = heads.iter().map(head).collect();
-    group("table", "", vec![group("thead", "", vec![group("tr", "", heads)]), group("tbody", "", rows)])
+    group(
+        "table",
+        "",
+        vec![
+            group("thead", "", vec![group("tr", "", heads)]),
+            group("tbody", "", rows),
+        ],
+    )
 }
 
 /// Returns a button.
@@ -77,8 +87,7 @@ pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Htm
 /// Returns a choice with its accessible name, from values, labels, and which one is selected. The selected option is
 /// marked itself: a value on the `select` would be lost when its options change.
 pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callback<Event>) -> Html {
-    let option =
-        |(value, label, selected): (String, String, bool)| html! { <option {value} {selected}>{ label }</option> };
+    let option = |(value, label, selected): (String, String, bool)| html! { <option {value} {selected}>{ label }</option> };
     html! { <select aria-label={name.to_owned()} {onchange}>{ for options.into_iter().map(option) }</select> }
 }
 
@@ -106,25 +115,54 @@ pub fn status(text: &str) -> Html {
 pub fn field(label: &str, first: &str, on_change: Callback<String>) -> Html {
     let oninput = move |event: InputEvent| on_change.emit(browser::event_value(&event));
     let input = html! { <input type="text" ~defaultValue={first} autocomplete="off" spellcheck="false" {oninput} /> };
-    group("label", "field", vec![text_element("span", "", label), input])
+    group(
+        "label",
+        "field",
+        vec![text_element("span", "", label), input],
+    )
 }
 
 /// Returns a button that chooses files with these endings.
-pub fn file_button(label: &str, accept: &'static str, multiple: bool, on_files: Callback<Vec<web_sys::File>>) -> Html {
+pub fn file_button(
+    label: &str,
+    accept: &'static str,
+    multiple: bool,
+    on_files: Callback<Vec<web_sys::File>>,
+) -> Html {
     let onchange = move |event: Event| on_files.emit(browser::chosen_files(&event));
-    let input = html! { <input type="file" class="visually-hidden" {accept} {multiple} {onchange} /> };
+    let input =
+        html! { <input type="file" class="visually-hidden" {accept} {multiple} {onchange} /> };
     group("label", "button", vec![input, text_node(label)])
 }
 
 /// Returns a list of texts.
 pub fn points(items: impl IntoIterator<Item = String>) -> Html {
-    group("ul", "points", items.into_iter().map(|item| text_element("li", "", &item)).collect())
+    group(
+        "ul",
+        "points",
+        items
+            .into_iter()
+            .map(|item| text_element("li", "", &item))
+            .collect(),
+    )
 }
 
 /// Returns names with their values. Empty values are left out.
 pub fn facts(facts: &[(&str, String)]) -> Html {
     let fact = |(name, value): &(&str, String)| {
-        group("div", "", vec![text_element("dt", "", name), text_element("dd", "", value)])
+        group(
+            "div",
+            "",
+            vec![text_element("dt", "", name), text_element("dd", "", value)],
+        )
     };
-    group("dl", "result", facts.iter().filter(|(_, value)| !value.is_empty()).map(fact).collect())
+    group(
+        "dl",
+        "result",
+        facts
+            .iter()
+            .filter(|(_, value)| !value.is_empty())
+            .map(fact)
+            .collect(),
+    )
 }

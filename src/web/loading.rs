@@ -62,7 +62,11 @@ pub fn needs_all(route: &Route) -> bool {
 
 /// Returns the part that a page needs next; `None` when all are there.
 pub fn next_part(route: &Route, needs_all: bool) -> Option<Part> {
-    let flavour = if let Route::Lab(address) = route { address.start(0).flavour } else { Flavour::default() };
+    let flavour = if let Route::Lab(address) = route {
+        address.start(0).flavour
+    } else {
+        Flavour::default()
+    };
     let order: &[Part] = match route {
         Route::Instructors(_) => &[Part::Teaching],
         _ if needs_all => &[Part::Rest],
@@ -76,13 +80,20 @@ pub fn next_part(route: &Route, needs_all: bool) -> Option<Part> {
 pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
     // Each change of it draws the page again, which then asks for the next part.
     let last = use_state(|| None);
-    let status = last.filter(|(of, _)| Some(*of) == part).map_or(Status::Coming, |(_, status)| status);
+    let status = last
+        .filter(|(of, _)| Some(*of) == part)
+        .map_or(Status::Coming, |(_, status)| status);
     let try_now = Callback::from(move |()| {
-        let (Some(part), last) = (part, last.setter()) else { return };
+        let (Some(part), last) = (part, last.setter()) else {
+            return;
+        };
         if status == Status::Failed {
             last.set(Some((part, Status::Retrying)));
         }
-        fetch(part, Box::new(move || last.set((!deferred::has(part)).then_some((part, Status::Failed)))));
+        fetch(
+            part,
+            Box::new(move || last.set((!deferred::has(part)).then_some((part, Status::Failed)))),
+        );
     });
     let by_itself = try_now.clone();
     use_effect_with((part, status, at_once), move |_| {
@@ -92,7 +103,9 @@ pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
             Status::Failed => Some(DELAY_AGAIN),
             Status::Retrying => None,
         };
-        let timer = part.and(delay).map(|delay| Timeout::new(delay, move || by_itself.emit(())));
+        let timer = part
+            .and(delay)
+            .map(|delay| Timeout::new(delay, move || by_itself.emit(())));
         move || drop(timer)
     });
     part.map(|_| placeholder(status, &try_now))

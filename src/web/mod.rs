@@ -56,6 +56,10 @@ fn draw() {
     if let Some(root) = browser::element("app") {
         browser::follow_keyboard();
         let mut app = yew::Renderer::<app::App>::with_root(root).render();
-        network::fetch_later(move |certificates| app.update(app::AppProps { certificates: Some(certificates) }));
+        network::fetch_later(move |certificates| {
+            app.update(app::AppProps {
+                certificates: Some(certificates),
+            })
+        });
     }
 }

@@ -31,9 +31,19 @@ pub fn install() {
 
 /// Returns one line about what went wrong and where. The console has the rest.
 fn summary(info: &PanicHookInfo) -> String {
-    let what = info.payload_as_str().and_then(|text| text.lines().next()).unwrap_or("no message");
-    let file = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or_default().to_owned();
-    let location = info.location().map(|location| format!(" ({}, line {})", file(location.file()), location.line()));
+    let what = info
+        .payload_as_str()
+        .and_then(|text| text.lines().next())
+        .unwrap_or("no message");
+    let file = |path: &str| {
+        path.rsplit(['/', '\\'])
+            .next()
+            .unwrap_or_default()
+            .to_owned()
+    };
+    let location = info
+        .location()
+        .map(|location| format!(" ({}, line {})", file(location.file()), location.line()));
     format!("{what}{}", location.unwrap_or_default())
 }
 
@@ -72,13 +82,16 @@ fn offer_download(document: &Document, page: &Element) -> Option<()> {
     let save = link(document, page, "Download saved work", &url)?;
     // The file has to be there for as long as the page is open.
     std::mem::forget(url);
-    save.set_attribute("download", "hsm-dojo-everything.json").ok()
+    save.set_attribute("download", "hsm-dojo-everything.json")
+        .ok()
 }
 
 /// Offers to put the lab of this address into quarantine and to start over.
 fn offer_quarantine(document: &Document, page: &Element) -> Option<()> {
     let hash = browser::hash();
-    let Route::Lab(_) = Route::parse(&hash) else { return Some(()) };
+    let Route::Lab(_) = Route::parse(&hash) else {
+        return Some(());
+    };
     tab_storage()?.set_item(OFFERED, &hash).ok()?;
     child(
         document,
@@ -87,7 +100,13 @@ fn offer_quarantine(document: &Document, page: &Element) -> Option<()> {
         "If this lab crashes every time you open it, reset it. A recovery copy of the lab will be kept in this \
          browser.",
     )?;
-    link(document, page, "Save a copy and reset this lab", &format!("{QUARANTINE}{hash}")).map(drop)
+    link(
+        document,
+        page,
+        "Save a copy and reset this lab",
+        &format!("{QUARANTINE}{hash}"),
+    )
+    .map(drop)
 }
 
 /// Quarantines a lab where the address asks for that and the page has offered it, once.
@@ -105,8 +124,16 @@ pub fn quarantine_if_asked() -> Option<()> {
         _ = storage::clear_lab(address, QuarantineReason::Failure);
     }
     // The next reload must not ask again.
-    let address = format!("{}{}", window.location().pathname().ok()?, if hash.is_empty() { HOME } else { &hash });
-    window.history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&address)).ok()
+    let address = format!(
+        "{}{}",
+        window.location().pathname().ok()?,
+        if hash.is_empty() { HOME } else { &hash }
+    );
+    window
+        .history()
+        .ok()?
+        .replace_state_with_url(&JsValue::NULL, "", Some(&address))
+        .ok()
 }
 
 /// Takes the address that the page has offered. The offer is for one start only.

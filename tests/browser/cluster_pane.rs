@@ -8,8 +8,8 @@ use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{
-    Blob, DataTransfer, Event, EventInit, File, HtmlElement, HtmlInputElement, HtmlTextAreaElement, KeyboardEvent,
-    KeyboardEventInit,
+    Blob, DataTransfer, Event, EventInit, File, HtmlElement, HtmlInputElement, HtmlTextAreaElement,
+    KeyboardEvent, KeyboardEventInit,
 };
 
 use crate::test_page::{CLI, CMU, Override, TestPage, fire, until, until_drawn, write};
@@ -36,13 +36,18 @@ fn key(page: &TestPage, selector: &str, key: &str) {
 /// Presses a button of a panel. Other parts of the page may have buttons with the same name.
 async fn press(page: &TestPage, id: &str, text: &str) {
     let buttons = page.get(&panel(id)).query_selector_all("button").unwrap();
-    let mut buttons = (0..buttons.length()).filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok());
-    buttons.find(|button| button.text_content().as_deref() == Some(text)).unwrap().click();
+    let mut buttons = (0..buttons.length())
+        .filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok());
+    buttons
+        .find(|button| button.text_content().as_deref() == Some(text))
+        .unwrap()
+        .click();
     until_drawn().await;
 }
 
 fn records(page: &TestPage) -> u32 {
-    page.get("[aria-label='Audit records']").child_element_count()
+    page.get("[aria-label='Audit records']")
+        .child_element_count()
 }
 
 fn selected(page: &TestPage) -> String {
@@ -63,18 +68,34 @@ async fn one_tab_is_in_the_tab_order_and_arrow_keys_reach_the_others() {
     ] {
         key(&page, "[role='tab'][aria-selected='true']", pressed);
         until_drawn().await;
-        assert_eq!((selected(&page), order()), (shown.to_owned(), shown.to_owned()), "{pressed}");
-        let focused = web_sys::window().unwrap().document().unwrap().active_element().unwrap();
+        assert_eq!(
+            (selected(&page), order()),
+            (shown.to_owned(), shown.to_owned()),
+            "{pressed}"
+        );
+        let focused = web_sys::window()
+            .unwrap()
+            .document()
+            .unwrap()
+            .active_element()
+            .unwrap();
         assert_eq!(focused.text_content().as_deref(), Some(shown));
         let panel = page.get("[role='tabpanel']:not([hidden])");
         assert_eq!(panel.get_attribute("aria-labelledby"), Some(focused.id()));
         assert_eq!(focused.get_attribute("aria-controls"), Some(panel.id()));
     }
-    let wide = || page.get("[aria-label='Cluster']").class_list().contains("wide");
+    let wide = || {
+        page.get("[aria-label='Cluster']")
+            .class_list()
+            .contains("wide")
+    };
     assert!(!wide());
     page.press("Files").await;
     assert!(wide(), "what needs more room has it");
-    page.get("[aria-label='Expand cluster panel']").dyn_into::<HtmlElement>().unwrap().click();
+    page.get("[aria-label='Expand cluster panel']")
+        .dyn_into::<HtmlElement>()
+        .unwrap()
+        .click();
     until_drawn().await;
     assert!(!wide());
 }
@@ -88,13 +109,20 @@ async fn the_picture_moves_once_for_each_event_and_describes_itself() {
     assert!(page.text(".picture").contains("login failed"));
     let before = page.get(".picture .pulse");
     page.press("Audit log").await;
-    assert!(before.is_connected(), "looking elsewhere plays nothing again");
+    assert!(
+        before.is_connected(),
+        "looking elsewhere plays nothing again"
+    );
     page.submit("loginHSM PRECO admin password").await;
     assert!(!before.is_connected() && page.find(".picture .good .flash").is_some());
-    assert!(page.find(".picture .gate.unbuilt").is_some() && page.find(".picture .keyhole.open").is_some());
+    assert!(
+        page.find(".picture .gate.unbuilt").is_some()
+            && page.find(".picture .keyhole.open").is_some()
+    );
     assert!(page.find(".picture .activated").is_none());
     assert_eq!(page.text(".picture .good title"), "login");
-    page.submit_all(&["changePswd PRECO admin new-one-1", "y"]).await;
+    page.submit_all(&["changePswd PRECO admin new-one-1", "y"])
+        .await;
     let activated = page.get(".picture .activated");
     page.press("Users").await;
     assert!(activated.is_connected(), "the cluster becomes ACTIVE once");
@@ -102,27 +130,38 @@ async fn the_picture_moves_once_for_each_event_and_describes_itself() {
     assert!(page.text(".picture").contains("PRECO is now CO"));
     let picture = page.get(".picture");
     assert_eq!(picture.get_attribute("role").as_deref(), Some("img"));
+    assert!(picture.get_attribute("aria-label").unwrap().contains(
+        "The cluster has 1 HSM. HSMs with an open session: 1. HSMs with a user logged in: 1."
+    ));
     assert!(
-        picture
-            .get_attribute("aria-label")
-            .unwrap()
-            .contains("The cluster has 1 HSM. HSMs with an open session: 1. HSMs with a user logged in: 1.")
+        page.find("[style]").is_none(),
+        "the security policy forbids styles in elements"
     );
-    assert!(page.find("[style]").is_none(), "the security policy forbids styles in elements");
 }
 
 #[wasm_bindgen_test]
 async fn users_of_several_hsms_are_side_by_side_and_can_be_searched() {
     let page = TestPage::fresh("#/sandbox?preset=three-hsms").await;
     let heads = page.text("#panel-users thead");
-    assert!(["10.0.2.9", "10.0.3.11", "10.0.1.12"].iter().all(|address| heads.contains(address)), "{heads}");
+    assert!(
+        ["10.0.2.9", "10.0.3.11", "10.0.1.12"]
+            .iter()
+            .all(|address| heads.contains(address)),
+        "{heads}"
+    );
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
-    assert_eq!(page.text("#panel-users tbody").matches("logged in").count(), 3);
+    assert_eq!(
+        page.text("#panel-users tbody").matches("logged in").count(),
+        3
+    );
     page.close().await;
     let page = TestPage::fresh("#/sandbox?preset=big").await;
     let rows = || page.get("#panel-users tbody").child_element_count();
     let few = rows();
-    assert!(few < 200 && page.text("#panel-users .count").contains("of 1024 users"), "{few}");
+    assert!(
+        few < 200 && page.text("#panel-users .count").contains("of 1024 users"),
+        "{few}"
+    );
     page.press("Show more").await;
     assert_eq!(rows(), 2 * few);
     write(&page, "[aria-label='Search users']", "ADMIN");
@@ -138,13 +177,32 @@ async fn the_table_of_several_hsms_can_be_turned_and_stays_so() {
         let texts = |index| rows.get(index).map(|row| row.text_content().unwrap());
         (0..rows.length()).filter_map(texts).collect::<Vec<_>>()
     };
-    assert_eq!(table(&page), ["NameType10.0.2.910.0.3.1110.0.1.12", "adminCOadmin111", "app_userAUinternal222"]);
+    assert_eq!(
+        table(&page),
+        [
+            "NameType10.0.2.910.0.3.1110.0.1.12",
+            "adminCOadmin111",
+            "app_userAUinternal222"
+        ]
+    );
     page.press("One row per HSM").await;
-    let turned = ["Nameadminapp_user", "TypeCOadminAUinternal", "10.0.2.912", "10.0.3.1112", "10.0.1.1212"];
+    let turned = [
+        "Nameadminapp_user",
+        "TypeCOadminAUinternal",
+        "10.0.2.912",
+        "10.0.3.1112",
+        "10.0.1.1212",
+    ];
     assert_eq!(table(&page), turned);
     let page = page.reload().await;
     assert_eq!(table(&page), turned);
-    assert_eq!(page.button("One row per HSM").unwrap().get_attribute("aria-pressed").as_deref(), Some("true"));
+    assert_eq!(
+        page.button("One row per HSM")
+            .unwrap()
+            .get_attribute("aria-pressed")
+            .as_deref(),
+        Some("true")
+    );
     page.press("One row per HSM").await;
     assert_eq!(table(&page).len(), 3);
 }
@@ -154,11 +212,19 @@ async fn the_audit_log_can_be_filtered_followed_and_copied() {
     let page = TestPage::fresh(SANDBOX).await;
     page.press("Audit log").await;
     assert_eq!(records(&page), 4);
-    page.submit_all(&[CMU, "loginHSM PRECO admin wrong", "loginHSM PRECO admin password"]).await;
+    page.submit_all(&[
+        CMU,
+        "loginHSM PRECO admin wrong",
+        "loginHSM PRECO admin password",
+    ])
+    .await;
     assert_eq!(records(&page), 7);
     page.press("Failures only").await;
     assert_eq!(records(&page), 1);
-    assert!(page.text("[aria-label='Audit records']").contains("RET_USER_LOGIN_FAILURE"));
+    assert!(
+        page.text("[aria-label='Audit records']")
+            .contains("RET_USER_LOGIN_FAILURE")
+    );
     page.press("Failures only").await;
     write(&page, "[aria-label='Search the audit log']", "cn_login");
     until_drawn().await;
@@ -172,20 +238,35 @@ async fn the_audit_log_can_be_filtered_followed_and_copied() {
     let keep = Function::new_with_args("text", "window.copied = text; return Promise.resolve()");
     Reflect::set(&copied, &"writeText".into(), &keep).unwrap();
     let navigator: JsValue = web_sys::window().unwrap().navigator().into();
-    let define =
-        Function::new_with_args("on, value", "Object.defineProperty(on, 'clipboard', { value, configurable: true })");
+    let define = Function::new_with_args(
+        "on, value",
+        "Object.defineProperty(on, 'clipboard', { value, configurable: true })",
+    );
     define.call2(&JsValue::NULL, &navigator, &copied).unwrap();
     press(&page, "audit", "Copy").await;
-    until("the confirmation", || page.text("[aria-label='Cluster panel messages']") == "Copied 2 records.").await;
-    let text = Reflect::get(&web_sys::window().unwrap(), &"copied".into()).unwrap().as_string().unwrap();
-    assert_eq!(text.matches("Sequence No").count(), 2);
-    define.call2(&JsValue::NULL, &navigator, &JsValue::UNDEFINED).unwrap();
-    press(&page, "audit", "Copy").await;
-    until("the refusal", || {
-        page.text("[aria-label='Cluster panel messages']").contains("blocked access to the clipboard")
+    until("the confirmation", || {
+        page.text("[aria-label='Cluster panel messages']") == "Copied 2 records."
     })
     .await;
-    Reflect::delete_property(navigator.unchecked_ref::<js_sys::Object>(), &"clipboard".into()).unwrap();
+    let text = Reflect::get(&web_sys::window().unwrap(), &"copied".into())
+        .unwrap()
+        .as_string()
+        .unwrap();
+    assert_eq!(text.matches("Sequence No").count(), 2);
+    define
+        .call2(&JsValue::NULL, &navigator, &JsValue::UNDEFINED)
+        .unwrap();
+    press(&page, "audit", "Copy").await;
+    until("the refusal", || {
+        page.text("[aria-label='Cluster panel messages']")
+            .contains("blocked access to the clipboard")
+    })
+    .await;
+    Reflect::delete_property(
+        navigator.unchecked_ref::<js_sys::Object>(),
+        &"clipboard".into(),
+    )
+    .unwrap();
 }
 
 #[wasm_bindgen_test]
@@ -202,7 +283,10 @@ async fn the_log_of_one_hsm_can_be_chosen() {
     page.press("Users").await;
     page.press("Audit log").await;
     assert_eq!((chosen(), records(&page)), ("1".to_owned(), 4));
-    assert!(page.text("[aria-label='Audit records']").contains("10.0.3.11"));
+    assert!(
+        page.text("[aria-label='Audit records']")
+            .contains("10.0.3.11")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -210,11 +294,18 @@ async fn the_end_of_the_log_stays_in_view_until_follow_is_off() {
     let page = TestPage::fresh(SANDBOX).await;
     let prototype = Reflect::get(&page.get("main"), &"__proto__".into()).unwrap();
     let _counts = Override::of(&prototype, "scrollIntoView", |_| {
-        Function::new_with_args("", "window.followed = (window.followed || 0) + (this.id === 'audit-end')").into()
+        Function::new_with_args(
+            "",
+            "window.followed = (window.followed || 0) + (this.id === 'audit-end')",
+        )
+        .into()
     });
     let followed = || {
         let window = web_sys::window().unwrap();
-        Reflect::get(&window, &"followed".into()).unwrap().as_f64().unwrap_or_default()
+        Reflect::get(&window, &"followed".into())
+            .unwrap()
+            .as_f64()
+            .unwrap_or_default()
     };
     page.press("Audit log").await;
     let first = followed();
@@ -233,22 +324,45 @@ async fn an_edited_file_is_what_cat_prints_until_undo() {
     write(&page, "[aria-label='Search files']", "mgmt_util.cfg");
     until_drawn().await;
     page.press("cloudhsm_mgmt_util.cfg").await;
-    assert!(page.text("#panel-files pre").contains("\"hostname\": \"10.0.1.12\""));
+    assert!(
+        page.text("#panel-files pre")
+            .contains("\"hostname\": \"10.0.1.12\"")
+    );
     page.press("Edit").await;
-    let editor = || page.get("#file-text").dyn_into::<HtmlTextAreaElement>().unwrap();
+    let editor = || {
+        page.get("#file-text")
+            .dyn_into::<HtmlTextAreaElement>()
+            .unwrap()
+    };
     editor().set_value(BROKEN);
     page.press("Users").await;
     page.submit("pwd").await;
     page.press("Files").await;
-    assert_eq!(editor().value(), BROKEN, "a draft stays while one looks elsewhere");
+    assert_eq!(
+        editor().value(),
+        BROKEN,
+        "a draft stays while one looks elsewhere"
+    );
     page.press("Save").await;
     assert_eq!(page.text("#panel-files pre"), BROKEN);
     assert!(page.notes().contains("Saved"), "{}", page.notes());
     page.submit(&format!("cat {CONFIG}")).await;
     assert!(page.output().contains(BROKEN.trim_end()));
-    assert!(page.button("Undo").unwrap().get_attribute("title").unwrap().contains("cat"));
+    assert!(
+        page.button("Undo")
+            .unwrap()
+            .get_attribute("title")
+            .unwrap()
+            .contains("cat")
+    );
     page.press("Undo").await;
-    assert!(page.button("Undo").unwrap().get_attribute("title").unwrap().contains(&format!("Edit {CONFIG}")));
+    assert!(
+        page.button("Undo")
+            .unwrap()
+            .get_attribute("title")
+            .unwrap()
+            .contains(&format!("Edit {CONFIG}"))
+    );
     page.press("Undo").await;
     assert!(page.text("#panel-files pre").contains("10.0.1.12"));
     page.press("Delete").await;
@@ -262,7 +376,10 @@ async fn programs_cannot_be_edited() {
     let page = TestPage::fresh(SANDBOX).await;
     page.press("Files").await;
     page.press("cloudhsm_mgmt_util").await;
-    assert!(page.text(&panel("files")).contains("This file is a program"));
+    assert!(
+        page.text(&panel("files"))
+            .contains("This file is a program")
+    );
     assert!(page.button("Edit").is_none() && page.button("Delete").is_none());
     page.press("All files").await;
     assert!(page.button("customerCA.crt").is_some());
@@ -274,22 +391,38 @@ async fn machine_files_are_there_at_once_and_device_certificates_after_the_fetch
     const ASSETS: &str = include_str!("../../static/assets.pem");
     let mut page = TestPage::fresh(SANDBOX).await;
     page.submit(&format!("cat {CERTIFICATE}")).await;
-    assert!(page.output().contains(assets::installed(assets::CUSTOMER_CA).unwrap().trim_end()));
+    assert!(
+        page.output()
+            .contains(assets::installed(assets::CUSTOMER_CA).unwrap().trim_end())
+    );
     page.press("Files").await;
     page.press("customerCA.crt").await;
-    assert!(page.text("#panel-files pre").contains("BEGIN CERTIFICATE") && page.button("Edit").is_some());
-    page.submit_all(&[CMU, "server 0", "getCert root.crt 1"]).await;
+    assert!(
+        page.text("#panel-files pre").contains("BEGIN CERTIFICATE")
+            && page.button("Edit").is_some()
+    );
+    page.submit_all(&[CMU, "server 0", "getCert root.crt 1"])
+        .await;
     assert!(page.notes().contains("still loading") && !page.output().contains("getCert Success"));
-    assert!(Certificates::new(ASSETS.replacen('A', "B", 1)).is_err() && assets::installed("root").is_none());
+    assert!(
+        Certificates::new(ASSETS.replacen('A', "B", 1)).is_err()
+            && assets::installed("root").is_none()
+    );
     let certificates = Certificates::new(ASSETS.to_owned()).unwrap();
-    assert!(certificates.text("root").unwrap().starts_with("-----BEGIN CERTIFICATE-----"));
+    assert!(
+        certificates
+            .text("root")
+            .unwrap()
+            .starts_with("-----BEGIN CERTIFICATE-----")
+    );
     page.give_certificates(certificates).await;
     page.submit("getCert root.crt 1").await;
     assert!(page.output().contains("getCert Success"));
     // A lab that is opened later gets them, too.
     browser::go("#/sandbox?preset=single");
     until("another lab", || !page.output().contains("getCert")).await;
-    page.submit_all(&[CMU, "server 0", "getCert root.crt 1"]).await;
+    page.submit_all(&[CMU, "server 0", "getCert root.crt 1"])
+        .await;
     assert!(page.output().contains("getCert Success"));
 }
 
@@ -298,11 +431,17 @@ async fn upload(page: &TestPage, name: &str, bytes: &[u8]) {
     let parts = Array::of1(&js_sys::Uint8Array::from(bytes));
     let blob: JsValue = Blob::new_with_u8_array_sequence(&parts).unwrap().into();
     let make = Function::new_with_args("blob, name", "return new File([blob], name)");
-    let file: File = make.call2(&JsValue::NULL, &blob, &name.into()).unwrap().unchecked_into();
+    let file: File = make
+        .call2(&JsValue::NULL, &blob, &name.into())
+        .unwrap()
+        .unchecked_into();
     let data = DataTransfer::new().unwrap();
     let add = Function::new_with_args("data, file", "data.items.add(file)");
     add.call2(&JsValue::NULL, &data, &file).unwrap();
-    let input: HtmlInputElement = page.get("[aria-label='Upload a text file']").dyn_into().unwrap();
+    let input: HtmlInputElement = page
+        .get("[aria-label='Upload a text file']")
+        .dyn_into()
+        .unwrap();
     input.set_files(data.files().as_ref());
     fire(&input, "change");
     until_drawn().await;
@@ -326,9 +465,16 @@ async fn text_files_are_uploaded_and_other_files_are_refused_with_a_message() {
     page.press("Files").await;
     upload(&page, "big.txt", &[b'x'; 70_000]).await;
     let said = || page.text("[aria-label='Cluster panel messages']");
-    assert!(said().contains("big.txt is too large") && said().contains("65536"), "{}", said());
+    assert!(
+        said().contains("big.txt is too large") && said().contains("65536"),
+        "{}",
+        said()
+    );
     upload(&page, "key.der", &[0x30, 0x82, 0xff, 0]).await;
-    until("the refusal", || said().contains("Couldn't upload key.der. You can only upload text files")).await;
+    until("the refusal", || {
+        said().contains("Couldn't upload key.der. You can only upload text files")
+    })
+    .await;
     assert!(page.button("Undo").unwrap().has_attribute("disabled"));
     upload(&page, "notes.txt", b"practice\n").await;
     until("the file", || page.button("notes.txt").is_some()).await;
@@ -341,13 +487,22 @@ async fn a_command_can_be_searched_and_put_into_the_terminal() {
     let page = TestPage::fresh(SANDBOX).await;
     page.submit(CMU).await;
     page.press("Commands").await;
-    assert_eq!(page.get(&panel("commands")).query_selector_all(".command").unwrap().length(), 29);
+    assert_eq!(
+        page.get(&panel("commands"))
+            .query_selector_all(".command")
+            .unwrap()
+            .length(),
+        29
+    );
     write(&page, "[aria-label='Search commands']", "LOGOUT");
     until_drawn().await;
     assert_eq!(page.text("#panel-commands h3"), "logoutHSM");
     press(&page, "commands", "Insert").await;
     assert_eq!(page.input().value(), "logoutHSM ");
-    assert!(!page.output().contains("logoutHSM"), "nothing is entered for the learner");
+    assert!(
+        !page.output().contains("logoutHSM"),
+        "nothing is entered for the learner"
+    );
 }
 
 #[wasm_bindgen_test]
@@ -358,7 +513,10 @@ async fn the_commands_are_those_of_the_tool_in_the_terminal_until_another_is_cho
     let pressed = || page.text("#panel-commands [aria-pressed='true']");
     assert_eq!(
         (first(), pressed()),
-        ("cluster activate [--password <PASSWORD>]".to_owned(), "CloudHSM CLI".to_owned())
+        (
+            "cluster activate [--password <PASSWORD>]".to_owned(),
+            "CloudHSM CLI".to_owned()
+        )
     );
     page.submit(CMU).await;
     assert!(first().starts_with("help") && pressed() == "CMU");
@@ -368,11 +526,18 @@ async fn the_commands_are_those_of_the_tool_in_the_terminal_until_another_is_cho
     press(&page, "commands", "CMU").await;
     assert_eq!(pressed(), "CMU");
     page.submit("quit").await;
-    assert_eq!(pressed(), "CloudHSM CLI", "with another program in the terminal, the choice no longer counts");
+    assert_eq!(
+        pressed(),
+        "CloudHSM CLI",
+        "with another program in the terminal, the choice no longer counts"
+    );
     page.close().await;
     let lesson = TestPage::fresh("#/lesson/users").await;
     lesson.press("Commands").await;
-    assert!(lesson.find("#panel-commands [aria-pressed]").is_none(), "only CMU is installed");
+    assert!(
+        lesson.find("#panel-commands [aria-pressed]").is_none(),
+        "only CMU is installed"
+    );
     assert!(lesson.text("#panel-commands h3").starts_with("help"));
 }
 
@@ -381,16 +546,30 @@ async fn the_type_of_a_user_has_the_word_of_each_tool() {
     let page = TestPage::fresh(SANDBOX).await;
     let types = || page.text("#panel-users tbody .user-type");
     assert_eq!(types(), "PRECOunactivated-admin");
-    page.submit_all(&[CLI, "cluster activate", "new-one-1", "new-one-1"]).await;
+    page.submit_all(&[CLI, "cluster activate", "new-one-1", "new-one-1"])
+        .await;
     assert_eq!(types(), "COadmin");
-    assert!(page.text(".picture").contains("CloudHSM CLI") && page.find(".picture .activated").is_some());
+    assert!(
+        page.text(".picture").contains("CloudHSM CLI")
+            && page.find(".picture .activated").is_some()
+    );
     page.close().await;
     let page = TestPage::fresh("#/lesson/activate-linux").await;
-    assert_eq!(page.text("#panel-users tbody .user-type"), "PRECO", "only CMU is installed");
+    assert_eq!(
+        page.text("#panel-users tbody .user-type"),
+        "PRECO",
+        "only CMU is installed"
+    );
 }
 
 fn focused() -> String {
-    web_sys::window().unwrap().document().unwrap().active_element().unwrap().id()
+    web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .active_element()
+        .unwrap()
+        .id()
 }
 
 fn editor(page: &TestPage) -> HtmlTextAreaElement {
@@ -414,17 +593,26 @@ async fn a_draft_that_the_lab_refuses_stays_in_the_editor() {
     editor(&page).set_value(&large);
     page.press("Save").await;
     assert!(page.notes().contains("Couldn't save"), "{}", page.notes());
-    assert_eq!((editor(&page).value(), focused()), (large, "file-text".to_owned()));
+    assert_eq!(
+        (editor(&page).value(), focused()),
+        (large, "file-text".to_owned())
+    );
     editor(&page).set_value(BROKEN);
     page.press("Save").await;
-    assert_eq!((page.text("#panel-files pre"), focused()), (BROKEN.to_owned(), "file-edit".to_owned()));
+    assert_eq!(
+        (page.text("#panel-files pre"), focused()),
+        (BROKEN.to_owned(), "file-edit".to_owned())
+    );
 }
 
 #[wasm_bindgen_test]
 async fn the_buttons_of_a_file_keep_their_elements() {
     let page = TestPage::fresh(SANDBOX).await;
     edit(&page, "cloudhsm_mgmt_util.cfg").await;
-    let (all, cancel) = (page.button("All files").unwrap(), page.button("Cancel").unwrap());
+    let (all, cancel) = (
+        page.button("All files").unwrap(),
+        page.button("Cancel").unwrap(),
+    );
     page.press("Cancel").await;
     assert!(all.is_connected() && all.text_content().as_deref() == Some("All files"));
     assert!(!cancel.is_connected(), "a second press removes nothing");
@@ -471,21 +659,37 @@ async fn press_in_editor(page: &TestPage, key: &str, control: bool) -> bool {
 async fn the_editor_of_a_program_has_the_focus_until_it_ends() {
     let page = TestPage::fresh(SANDBOX).await;
     open_in(&page, "vi notes").await;
-    assert!(page.notes().contains("is open in the Files tab"), "{}", page.notes());
+    assert!(
+        page.notes().contains("is open in the Files tab"),
+        "{}",
+        page.notes()
+    );
     editor(&page).set_value("one");
     page.press("Users").await;
     page.press("Files").await;
-    assert_eq!(editor(&page).value(), "one", "a draft stays while one looks elsewhere");
+    assert_eq!(
+        editor(&page).value(),
+        "one",
+        "a draft stays while one looks elsewhere"
+    );
     page.press("Save").await;
     until("the prompt", || focused() == "terminal-1-input").await;
     assert_eq!(page.notes(), "");
     page.submit("cat notes").await;
-    assert!(page.output().ends_with("cat notes\none\n"), "{}", page.output());
+    assert!(
+        page.output().ends_with("cat notes\none\n"),
+        "{}",
+        page.output()
+    );
     open_in(&page, "vi /etc/passwd").await;
     editor(&page).set_value("mine");
     page.press("Save").await;
     assert!(page.notes().contains("E212"), "{}", page.notes());
-    assert_eq!(editor(&page).value(), "mine", "what cannot be saved is still there");
+    assert_eq!(
+        editor(&page).value(),
+        "mine",
+        "what cannot be saved is still there"
+    );
 }
 
 #[wasm_bindgen_test]
@@ -519,11 +723,19 @@ async fn the_keys_of_vi_and_nano_end_their_editors() {
     ] {
         open_in(&page, &format!("{program} notes")).await;
         editor(&page).set_value(text);
-        assert!(!press_in_editor(&page, key, key != "Enter").await, "{program} {text:?} {key}");
+        assert!(
+            !press_in_editor(&page, key, key != "Enter").await,
+            "{program} {text:?} {key}"
+        );
         until("the prompt", || focused() == "terminal-1-input").await;
         page.submit("clear").await;
         page.submit("cat notes; rm -f notes").await;
-        assert_eq!(page.output().ends_with("notes\na\n"), is_saved, "{program} {text:?} {key}: {}", page.output());
+        assert_eq!(
+            page.output().ends_with("notes\na\n"),
+            is_saved,
+            "{program} {text:?} {key}: {}",
+            page.output()
+        );
     }
     open_in(&page, "vi notes").await;
     for text in ["a:x", ":wq a", "a\n:q"] {
@@ -532,7 +744,10 @@ async fn the_keys_of_vi_and_nano_end_their_editors() {
         assert_eq!(focused(), "file-text", "{text:?} does not end it");
     }
     press_in_editor(&page, "x", true).await;
-    assert!(page.text("[aria-label='Cluster panel messages']").contains("unsaved changes"));
+    assert!(
+        page.text("[aria-label='Cluster panel messages']")
+            .contains("unsaved changes")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -548,7 +763,11 @@ async fn the_text_in_the_editor_of_a_program_is_there_after_a_reload() {
     assert!(page.everything().contains("You have unsaved changes"));
     page.press("Save").await;
     page.submit("cat notes").await;
-    assert!(page.output().ends_with("\nCaptain Nemo\n"), "{}", page.output());
+    assert!(
+        page.output().ends_with("\nCaptain Nemo\n"),
+        "{}",
+        page.output()
+    );
 }
 
 #[wasm_bindgen_test]

@@ -21,7 +21,10 @@ const CONNECT: &str = "Connect to the client instance";
 async fn neither_a_new_start_nor_an_older_file_removes_an_attempt() {
     let page = TestPage::fresh(LESSON).await;
     page.press(CONNECT).await;
-    let (lab, everything) = (download(&page, "Export this lab").await, download(&page, "Export everything").await);
+    let (lab, everything) = (
+        download(&page, "Export this lab").await,
+        download(&page, "Export everything").await,
+    );
     page.press("Hint").await;
     page.press("Start over").await;
     let page = page.reload().await;
@@ -33,10 +36,21 @@ async fn neither_a_new_start_nor_an_older_file_removes_an_attempt() {
     page.submit("pwd").await;
     let (result, _) = hand_in(&page, ID, "Ann").await;
     let said = |entry: &hsm_dojo::results::Entry| {
-        (entry.claim.hints, entry.claim.commands, entry.inputs[0].input == Done::Gap)
+        (
+            entry.claim.hints,
+            entry.claim.commands,
+            entry.inputs[0].input == Done::Gap,
+        )
     };
-    assert_eq!(result.attempts.iter().map(said).collect::<Vec<_>>(), [(1, 0, false), (0, 1, false), (0, 2, false)]);
-    assert!(page.text("main").contains("Attempt 2: 1 of 5 steps"), "{}", page.text("main"));
+    assert_eq!(
+        result.attempts.iter().map(said).collect::<Vec<_>>(),
+        [(1, 0, false), (0, 1, false), (0, 2, false)]
+    );
+    assert!(
+        page.text("main").contains("Attempt 2: 1 of 5 steps"),
+        "{}",
+        page.text("main")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -50,7 +64,14 @@ async fn the_file_of_a_lab_takes_its_attempt_to_another_browser() {
     in_lab(&page).await;
     page.submit("ls").await;
     let (result, _) = hand_in(&page, ID, "Ann").await;
-    assert_eq!((result.attempts.len(), result.attempts[0].claim.commands, result.attempts[0].inputs.len()), (1, 2, 2));
+    assert_eq!(
+        (
+            result.attempts.len(),
+            result.attempts[0].claim.commands,
+            result.attempts[0].inputs.len()
+        ),
+        (1, 2, 2)
+    );
 }
 
 #[wasm_bindgen_test]
@@ -78,7 +99,8 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
     in_lab(&page).await;
     let page = page.reload().await;
     page.press(CONNECT).await;
-    page.submit_all(&[CMU, "loginHSM PRECO admin Wrong-one1"]).await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin Wrong-one1"])
+        .await;
     for help in ["Show me", "Hint", "Undo", "Start over"] {
         assert!(page.button(help).is_none(), "{help}");
     }
@@ -87,10 +109,21 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
             && page.find(".missing").is_none()
             && page.text("[role=timer]").ends_with(" left")
     );
-    assert!(import_text(&download(&page, "Export this lab").await).unwrap_err().contains("can't replace an exam"));
-    for helping in [LESSON, "#/result/activate-linux", "#/lesson/activate-linux?exam=31"] {
+    assert!(
+        import_text(&download(&page, "Export this lab").await)
+            .unwrap_err()
+            .contains("can't replace an exam")
+    );
+    for helping in [
+        LESSON,
+        "#/result/activate-linux",
+        "#/lesson/activate-linux?exam=31",
+    ] {
         browser::go(helping);
-        until("the examination again", || browser::hash() == EXAM && page.button("Submit").is_some()).await;
+        until("the examination again", || {
+            browser::hash() == EXAM && page.button("Submit").is_some()
+        })
+        .await;
         in_lab(&page).await;
     }
     page.press("Submit").await;
@@ -98,12 +131,32 @@ async fn an_examination_has_a_clock_and_no_help_and_is_taken_once() {
     browser::go("#/lesson/activate-linux?exam=31");
     sees(&page, "Only the first exam attempt counts").await;
     browser::go(EXAM);
-    until("the result again", || browser::hash() == "#/result/activate-linux").await;
+    until("the result again", || {
+        browser::hash() == "#/result/activate-linux"
+    })
+    .await;
     let (result, text) = hand_in(&page, ID, "Ann").await;
-    let exams: Vec<_> = result.attempts.iter().map(|entry| (entry.start.exam, entry.claim.mistake_count())).collect();
-    assert_eq!((exams, result.counting()), (vec![(None, 0), (Some(30), 1)], Some(1)));
-    assert!(!text.contains("Wrong-one1") && stored().iter().all(|(_, text)| !text.contains("Wrong-one1")));
-    assert!(record("hsm-dojo.1.lab.activate-linux").unwrap().contains("mine"), "the practice is as it was");
+    let exams: Vec<_> = result
+        .attempts
+        .iter()
+        .map(|entry| (entry.start.exam, entry.claim.mistake_count()))
+        .collect();
+    assert_eq!(
+        (exams, result.counting()),
+        (vec![(None, 0), (Some(30), 1)], Some(1))
+    );
+    assert!(
+        !text.contains("Wrong-one1")
+            && stored()
+                .iter()
+                .all(|(_, text)| !text.contains("Wrong-one1"))
+    );
+    assert!(
+        record("hsm-dojo.1.lab.activate-linux")
+            .unwrap()
+            .contains("mine"),
+        "the practice is as it was"
+    );
 }
 
 #[wasm_bindgen_test]
@@ -111,9 +164,15 @@ async fn an_examination_ends_with_its_time_also_if_nothing_was_typed() {
     let page = TestPage::fresh(EXAM).await;
     page.press("Start exam").await;
     in_lab(&page).await;
-    other_tab_writes(SITTING, r#"{"format":1,"value":{"began":1000,"is_over":false}}"#);
+    other_tab_writes(
+        SITTING,
+        r#"{"format":1,"value":{"began":1000,"is_over":false}}"#,
+    );
     sees(&page, "Exam result").await;
-    assert!(page.text(".verdict") == "0 of 5 steps" && record(SITTING).unwrap().contains(r#""is_over":true"#));
+    assert!(
+        page.text(".verdict") == "0 of 5 steps"
+            && record(SITTING).unwrap().contains(r#""is_over":true"#)
+    );
 }
 
 #[wasm_bindgen_test]
@@ -125,7 +184,10 @@ async fn an_examination_can_be_handed_in_where_nothing_is_stored() {
     page.submit("pwd").await;
     page.press("Submit").await;
     sees(&page, "Exam result").await;
-    assert_eq!(hand_in(&page, ID, "Ann").await.0.attempts[0].claim.commands, 1);
+    assert_eq!(
+        hand_in(&page, ID, "Ann").await.0.attempts[0].claim.commands,
+        1
+    );
 }
 
 #[wasm_bindgen_test]
@@ -137,6 +199,10 @@ async fn a_wrong_examination_is_no_exercise_with_help() {
         "#/lesson/users?exam=3o",
         "#/sandbox?exam=5",
     ] {
-        assert_eq!(TestPage::fresh(address).await.text("h1"), "Page not found", "{address}");
+        assert_eq!(
+            TestPage::fresh(address).await.text("h1"),
+            "Page not found",
+            "{address}"
+        );
     }
 }

@@ -7,7 +7,9 @@ use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Blob, DataTransfer, Event, File, HtmlInputElement};
 
-use crate::test_page::{CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn};
+use crate::test_page::{
+    CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn,
+};
 
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const LESSON: &str = "#/lesson/activate-linux";
@@ -17,18 +19,43 @@ const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
 /// The file that the page offers after a button is pressed: its name and its text.
 async fn offered(page: &TestPage, button: &str) -> (String, String) {
     let kept = js_sys::Object::new();
-    let keep_blob = Function::new_with_args("kept, real", "return blob => (kept.blob = blob, real.call(URL, blob))");
-    let keep_name = Function::new_with_args("kept", "return function () { kept.name = this.download }");
+    let keep_blob = Function::new_with_args(
+        "kept, real",
+        "return blob => (kept.blob = blob, real.call(URL, blob))",
+    );
+    let keep_name =
+        Function::new_with_args("kept", "return function () { kept.name = this.download }");
     let url = Reflect::get(&js_sys::global(), &"URL".into()).unwrap();
-    let link = web_sys::window().unwrap().document().unwrap().create_element("a").unwrap();
+    let link = web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .create_element("a")
+        .unwrap();
     let prototype = Reflect::get_prototype_of(&link).unwrap();
-    let blobs = Override::of(&url, "createObjectURL", |real| keep_blob.call2(&JsValue::NULL, &kept, real).unwrap());
-    let clicks = Override::of(&prototype, "click", |_| keep_name.call1(&JsValue::NULL, &kept).unwrap());
+    let blobs = Override::of(&url, "createObjectURL", |real| {
+        keep_blob.call2(&JsValue::NULL, &kept, real).unwrap()
+    });
+    let clicks = Override::of(&prototype, "click", |_| {
+        keep_name.call1(&JsValue::NULL, &kept).unwrap()
+    });
     page.press(button).await;
     drop((blobs, clicks));
-    let blob: Blob = Reflect::get(&kept, &"blob".into()).unwrap().unchecked_into();
-    let text = JsFuture::from(blob.text()).await.unwrap().as_string().unwrap();
-    (Reflect::get(&kept, &"name".into()).unwrap().as_string().unwrap(), text)
+    let blob: Blob = Reflect::get(&kept, &"blob".into())
+        .unwrap()
+        .unchecked_into();
+    let text = JsFuture::from(blob.text())
+        .await
+        .unwrap()
+        .as_string()
+        .unwrap();
+    (
+        Reflect::get(&kept, &"name".into())
+            .unwrap()
+            .as_string()
+            .unwrap(),
+        text,
+    )
 }
 
 /// Chooses a file, as a learner does in the browser's own dialog.
@@ -39,7 +66,9 @@ async fn choose(page: &TestPage, text: &str) {
     let input: HtmlInputElement = page.get("input[type='file']").unchecked_into();
     input.set_files(data.files().as_ref());
     let before = said(page);
-    input.dispatch_event(&Event::new("change").unwrap()).unwrap();
+    input
+        .dispatch_event(&Event::new("change").unwrap())
+        .unwrap();
     until("an answer", || said(page) != before).await;
     until_drawn().await;
 }
@@ -52,11 +81,15 @@ fn said(page: &TestPage) -> String {
 async fn a_lab_can_be_exported_and_imported() {
     let page = TestPage::fresh(LESSON).await;
     page.press("Connect to the client instance").await;
-    page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin password"])
+        .await;
     let (prompt, output) = (page.prompt(), page.output());
     let (name, file) = offered(&page, "Export this lab").await;
     assert_eq!(name, "hsm-dojo-activate-linux.json");
-    assert!(file.contains("\"program\":\"hsm-dojo\",\"format\":1"), "{file}");
+    assert!(
+        file.contains("\"program\":\"hsm-dojo\",\"format\":1"),
+        "{file}"
+    );
     assert!(!file.contains("admin password"), "{file}");
     page.press("Start over").await;
     page.submit("pwd").await;
@@ -64,14 +97,24 @@ async fn a_lab_can_be_exported_and_imported() {
     choose(&page, &file).await;
     assert!(said(&page).contains("File imported"), "{}", said(&page));
     assert_eq!(page.prompt(), prompt);
-    assert_eq!(page.output(), output.replace("admin password", "admin ********"));
+    assert_eq!(
+        page.output(),
+        output.replace("admin password", "admin ********")
+    );
     let quarantined = record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.replaced").unwrap();
-    assert!(quarantined.starts_with(replaced.strip_suffix('}').unwrap()), "{quarantined}");
+    assert!(
+        quarantined.starts_with(replaced.strip_suffix('}').unwrap()),
+        "{quarantined}"
+    );
     let page = page.reload().await;
     assert_eq!(page.prompt(), prompt);
     // A quarantined lab is such a file, too.
     choose(&page, &quarantined).await;
-    assert!(page.output().ends_with("pwd\n/home/learner\n"), "{}", page.output());
+    assert!(
+        page.output().ends_with("pwd\n/home/learner\n"),
+        "{}",
+        page.output()
+    );
 }
 
 /// A lab that was saved to a file in another browser.
@@ -93,7 +136,11 @@ async fn a_lab_from_a_file_is_seen_and_saved_where_the_open_one_was_not_saved() 
     let page = TestPage::open(SANDBOX).await;
     page.submit("cd /opt").await;
     choose(&page, &file).await;
-    assert!(said(&page).contains("storage for this site is full"), "{}", said(&page));
+    assert!(
+        said(&page).contains("storage for this site is full"),
+        "{}",
+        said(&page)
+    );
     assert_eq!(stored(), [(LAB.to_owned(), "damaged".to_owned())]);
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 opt]$ ");
     drop(full);
@@ -102,10 +149,17 @@ async fn a_lab_from_a_file_is_seen_and_saved_where_the_open_one_was_not_saved() 
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
     let aside = |number: u32| record(&format!("hsm-dojo.aside.{LAB}.{number}.replaced")).unwrap();
     assert_eq!(aside(1), "damaged");
-    assert!(aside(2).contains("cd /opt"), "what was not saved is quarantined too");
+    assert!(
+        aside(2).contains("cd /opt"),
+        "what was not saved is quarantined too"
+    );
     let imported = record(LAB);
     page.submit("ls").await;
-    assert!(record(LAB) != imported && !page.notes().contains("another tab"), "{}", page.notes());
+    assert!(
+        record(LAB) != imported && !page.notes().contains("another tab"),
+        "{}",
+        page.notes()
+    );
     page.close().await;
 }
 
@@ -125,13 +179,22 @@ async fn a_lab_that_was_erased_goes_on_from_its_file() {
     page.submit("cd /").await;
     storage().clear().unwrap();
     page.submit("pwd").await;
-    assert!(page.notes().contains("export this lab from Settings and then import"), "{}", page.notes());
+    assert!(
+        page.notes()
+            .contains("export this lab from Settings and then import"),
+        "{}",
+        page.notes()
+    );
     let (_, file) = offered(&page, "Export this lab").await;
     choose(&page, &file).await;
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
     let imported = record(LAB).unwrap();
     page.submit("ls").await;
-    assert!(record(LAB).unwrap() != imported && !page.notes().contains("another tab"), "{}", page.notes());
+    assert!(
+        record(LAB).unwrap() != imported && !page.notes().contains("another tab"),
+        "{}",
+        page.notes()
+    );
     page.close().await;
 }
 
@@ -143,9 +206,15 @@ async fn the_file_of_another_lab_opens_that_lab() {
     page.close().await;
     let page = TestPage::fresh("#/").await;
     choose(&page, &file).await;
-    until("the sandbox", || page.find("[aria-label='Terminal input']").is_some()).await;
+    until("the sandbox", || {
+        page.find("[aria-label='Terminal input']").is_some()
+    })
+    .await;
     assert_eq!(page.prompt(), CMU_PROMPT);
-    assert_eq!(web_sys::window().unwrap().location().hash().unwrap(), "#/sandbox?preset=three-hsms&host=linux");
+    assert_eq!(
+        web_sys::window().unwrap().location().hash().unwrap(),
+        "#/sandbox?preset=three-hsms&host=linux"
+    );
 }
 
 #[wasm_bindgen_test]
@@ -158,8 +227,14 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
         assert!(good.contains(from), "{from}");
         good.replacen(from, to, 1)
     };
-    let deep = format!("{{\"program\":{}{}}}", "[".repeat(100_000), "]".repeat(100_000));
-    let keys: Vec<_> = (0..=10_000).map(|number| format!("hsm-dojo.aside.{number}")).collect();
+    let deep = format!(
+        "{{\"program\":{}{}}}",
+        "[".repeat(100_000),
+        "]".repeat(100_000)
+    );
+    let keys: Vec<_> = (0..=10_000)
+        .map(|number| format!("hsm-dojo.aside.{number}"))
+        .collect();
     let many: Vec<_> = keys.iter().map(|key| (key.as_str(), "")).collect();
     for (text, words) in [
         (deep, "nested deeper"),
@@ -168,24 +243,58 @@ async fn a_file_that_cannot_be_opened_is_refused_and_changes_nothing() {
         (String::new(), "at line 1 column 0"),
         ("\u{fffd}PNG\u{0}".to_owned(), "isn't valid JSON"),
         ("[1, 2]".to_owned(), "isn't an HSM Dojo file"),
-        ("{\"program\":\"other\"}".to_owned(), "isn't an HSM Dojo file"),
-        (changed("\"format\":1", "\"format\":2"), "only part of a lab"),
+        (
+            "{\"program\":\"other\"}".to_owned(),
+            "isn't an HSM Dojo file",
+        ),
+        (
+            changed("\"format\":1", "\"format\":2"),
+            "only part of a lab",
+        ),
         (changed("\"format\":1", "\"format\":4"), "a newer version"),
-        ("{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(), "a newer version"),
-        (changed("\"format\":1", "\"format\":99999999999"), "a newer version"),
-        (changed("\"lesson\":null", "\"lesson\":\"activate-moon\""), "activate-moon"),
-        (changed("\"lesson\":null", "\"lesson\":\"activate-linux\""), "corrupted"),
+        (
+            "{\"program\":\"hsm-dojo\",\"format\":2,\"records\":{}}".to_owned(),
+            "a newer version",
+        ),
+        (
+            changed("\"format\":1", "\"format\":99999999999"),
+            "a newer version",
+        ),
+        (
+            changed("\"lesson\":null", "\"lesson\":\"activate-moon\""),
+            "activate-moon",
+        ),
+        (
+            changed("\"lesson\":null", "\"lesson\":\"activate-linux\""),
+            "corrupted",
+        ),
         (changed("\"users\":[", "\"users\":[7,"), "corrupted"),
-        (changed("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"), "a newer version"),
-        (changed("\"screens\":{", "\"screens\":[],\"was\":{"), "corrupted"),
-        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{\"hsm-dojo.1.x\":7}}".to_owned(), "isn't a string"),
-        ("{\"program\":\"hsm-dojo\",\"format\":1,\"records\":7}".to_owned(), "isn't a string"),
+        (
+            changed("\"screens\":{\"format\":1", "\"screens\":{\"format\":9"),
+            "a newer version",
+        ),
+        (
+            changed("\"screens\":{", "\"screens\":[],\"was\":{"),
+            "corrupted",
+        ),
+        (
+            "{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{\"hsm-dojo.1.x\":7}}".to_owned(),
+            "isn't a string",
+        ),
+        (
+            "{\"program\":\"hsm-dojo\",\"format\":1,\"records\":7}".to_owned(),
+            "isn't a string",
+        ),
         (everything(&many), "more than 10000 records"),
         (" ".repeat(12_000_001), "larger than the 12 MB limit"),
     ] {
         choose(&page, &text).await;
         assert!(said(&page).contains(words), "{words}: {}", said(&page));
-        assert!(said(&page).starts_with("Couldn't import chosen.json"), "{}", said(&page));
+        assert!(
+            said(&page).starts_with("Couldn't import chosen.json"),
+            "{}",
+            said(&page)
+        );
         assert_eq!(stored(), before, "{words}");
         page.press("Dismiss").await;
     }
@@ -200,9 +309,17 @@ async fn without_room_for_quarantine_an_import_changes_nothing() {
     page.submit("cd /").await;
     page.close().await;
     let before = stored();
-    for full in ["key.includes('aside')", "key.includes('.1.lab.') && !key.includes('aside')", "true"] {
+    for full in [
+        "key.includes('aside')",
+        "key.includes('.1.lab.') && !key.includes('aside')",
+        "true",
+    ] {
         let full = full_for(full);
-        assert!(settings::import_text(&file).unwrap_err().contains("storage for this site is full"));
+        assert!(
+            settings::import_text(&file)
+                .unwrap_err()
+                .contains("storage for this site is full")
+        );
         drop(full);
         assert_eq!(stored(), before);
     }
@@ -212,7 +329,9 @@ async fn without_room_for_quarantine_an_import_changes_nothing() {
 #[wasm_bindgen_test]
 async fn everything_can_be_exported_and_imported_as_one_file() {
     storage().clear().unwrap();
-    storage().set_item("hsm-dojo.aside.something.1", "of old").unwrap();
+    storage()
+        .set_item("hsm-dojo.aside.something.1", "of old")
+        .unwrap();
     storage().set_item("of-another-app", "not ours").unwrap();
     let page = TestPage::open(LESSON).await;
     page.press("Connect to the client instance").await;
@@ -232,7 +351,10 @@ async fn everything_can_be_exported_and_imported_as_one_file() {
     assert!(said(&page).contains("Import complete"), "{}", said(&page));
     assert_eq!(page.prompt(), "[ec2-user@ip-10-0-0-10 /]$ ");
     page.close().await;
-    assert!(record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).is_some(), "the lab of this browser is quarantined");
+    assert!(
+        record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).is_some(),
+        "the lab of this browser is quarantined"
+    );
     let mut now = stored();
     now.retain(|(key, _)| !key.ends_with(".replaced"));
     now.sort();
@@ -247,16 +369,29 @@ async fn progress_in_a_file_is_added_to_the_record() {
     page.close().await;
     let file = |progress: &str| {
         let text = serde_json::to_string(progress).unwrap();
-        format!("{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{\"{}\":{text}}}}}", storage::PROGRESS)
+        format!(
+            "{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{\"{}\":{text}}}}}",
+            storage::PROGRESS
+        )
     };
-    let more =
-        record(storage::PROGRESS).unwrap().replace("connect", "quit").replace("activate-linux", "activate-windows");
+    let more = record(storage::PROGRESS)
+        .unwrap()
+        .replace("connect", "quit")
+        .replace("activate-linux", "activate-windows");
     settings::import_text(&file(&more)).unwrap();
     let book = record(storage::PROGRESS).unwrap();
-    assert!(["connect", "quit", "activate-linux", "activate-windows"].iter().all(|word| book.contains(word)), "{book}");
+    assert!(
+        ["connect", "quit", "activate-linux", "activate-windows"]
+            .iter()
+            .all(|word| book.contains(word)),
+        "{book}"
+    );
     settings::import_text(&file("damaged")).unwrap();
     assert_eq!(record(storage::PROGRESS), Some(book));
-    assert_eq!(record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS)).as_deref(), Some("damaged"));
+    assert_eq!(
+        record(&format!("hsm-dojo.aside.{}.1", storage::PROGRESS)).as_deref(),
+        Some("damaged")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -266,10 +401,19 @@ async fn quarantined_texts_are_listed_and_can_be_downloaded_or_deleted() {
     let page = TestPage::open(SANDBOX).await;
     page.press("Settings").await;
     let list = page.text("[aria-label='Recovery copies']");
-    assert!(list.contains("lab.sandbox.activation.linux.1: couldn't be opened, 1 KB"), "{list}");
+    assert!(
+        list.contains("lab.sandbox.activation.linux.1: couldn't be opened, 1 KB"),
+        "{list}"
+    );
     let title = "lab.sandbox.activation.linux.1";
     let (name, text) = offered(&page, &format!("Download {title}")).await;
-    assert_eq!((name, text), (format!("hsm-dojo.aside.{LAB}.1.json"), "unreadable".to_owned()));
+    assert_eq!(
+        (name, text),
+        (
+            format!("hsm-dojo.aside.{LAB}.1.json"),
+            "unreadable".to_owned()
+        )
+    );
     let window = web_sys::window().unwrap();
     for (answer, left) in [("return false", 1), ("return true", 0)] {
         let asked = Override::of(&window, "confirm", |_| Function::new_no_args(answer).into());
@@ -277,7 +421,10 @@ async fn quarantined_texts_are_listed_and_can_be_downloaded_or_deleted() {
         drop(asked);
         assert_eq!(stored().len(), left, "{answer}");
     }
-    assert!(page.find("[aria-label='Recovery copies']").is_none(), "the list is gone with its last item");
+    assert!(
+        page.find("[aria-label='Recovery copies']").is_none(),
+        "the list is gone with its last item"
+    );
 }
 
 #[wasm_bindgen_test]
@@ -293,7 +440,9 @@ async fn the_list_of_kept_copies_reads_none_of_them() {
             return real.call(this, key);
         }",
     );
-    let refusing = Override::of(&prototype, "getItem", |real| refuse.call1(&JsValue::NULL, real).unwrap());
+    let refusing = Override::of(&prototype, "getItem", |real| {
+        refuse.call1(&JsValue::NULL, real).unwrap()
+    });
     let page = TestPage::open(SANDBOX).await;
     page.press("Settings").await;
     let list = page.text("[aria-label='Recovery copies']");
@@ -305,8 +454,14 @@ async fn the_list_of_kept_copies_reads_none_of_them() {
 /// A file of everything with these records.
 fn everything(records: &[(&str, &str)]) -> String {
     let quoted = |text: &str| serde_json::to_string(text).unwrap();
-    let records: Vec<_> = records.iter().map(|(key, text)| format!("{}:{}", quoted(key), quoted(text))).collect();
-    format!("{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{{}}}}}", records.join(","))
+    let records: Vec<_> = records
+        .iter()
+        .map(|(key, text)| format!("{}:{}", quoted(key), quoted(text)))
+        .collect();
+    format!(
+        "{{\"program\":\"hsm-dojo\",\"format\":1,\"records\":{{{}}}}}",
+        records.join(",")
+    )
 }
 
 /// Work in two labs, as the records of a browser.
@@ -325,7 +480,10 @@ async fn two_labs(line: &str) -> Vec<(String, String)> {
 #[wasm_bindgen_test]
 async fn without_room_a_file_of_everything_changes_nothing() {
     let theirs = two_labs("cd /").await;
-    let records: Vec<_> = theirs.iter().map(|(key, text)| (key.as_str(), text.as_str())).collect();
+    let records: Vec<_> = theirs
+        .iter()
+        .map(|(key, text)| (key.as_str(), text.as_str()))
+        .collect();
     let file = everything(&[&records[..], &[("hsm-dojo.1.settings", "theme=dark")]].concat());
     let before = two_labs("pwd").await;
     let kept: usize = before.iter().map(|(_, text)| text.len()).sum();
@@ -338,14 +496,25 @@ async fn without_room_a_file_of_everything_changes_nothing() {
         "key === 'hsm-dojo.1.lab.activate-linux'".to_owned(),
     ] {
         let refusing = full_for(&full);
-        assert!(settings::import_text(&file).unwrap_err().contains("Nothing was lost"), "{full}");
+        assert!(
+            settings::import_text(&file)
+                .unwrap_err()
+                .contains("Nothing was lost"),
+            "{full}"
+        );
         drop(refusing);
         let mut now = stored();
         now.sort();
         assert!(now == before, "{full}");
     }
     settings::import_text(&file).unwrap();
-    assert_eq!(record(LAB).as_deref(), records.iter().find(|(key, _)| *key == LAB).map(|(_, text)| *text));
+    assert_eq!(
+        record(LAB).as_deref(),
+        records
+            .iter()
+            .find(|(key, _)| *key == LAB)
+            .map(|(_, text)| *text)
+    );
 }
 
 #[wasm_bindgen_test]
@@ -358,7 +527,10 @@ async fn screens_and_undo_are_replaced_together_with_their_lab() {
     settings::import_text(&everything(&[(SCREEN, &screen), (LAB, &lab)])).unwrap();
     assert!((record(LAB), record(SCREEN), record(UNDO)) == (Some(lab.clone()), Some(screen), None));
     let replaced = record(&format!("hsm-dojo.aside.{LAB}.1.replaced")).unwrap();
-    assert!(replaced.contains("pwd"), "its screen is quarantined with it: {replaced}");
+    assert!(
+        replaced.contains("pwd"),
+        "its screen is quarantined with it: {replaced}"
+    );
     two_labs("pwd").await;
     settings::import_text(&everything(&[(LAB, &lab)])).unwrap();
     assert!((record(LAB), record(SCREEN), record(UNDO)) == (Some(lab), None, None));
@@ -369,12 +541,18 @@ async fn an_unreadable_lab_in_a_file_replaces_no_lab() {
     let before = two_labs("pwd").await;
     let other = record("hsm-dojo.1.lab.activate-linux").unwrap();
     for damaged in ["{", "{}", &other] {
-        settings::import_text(&everything(&[(SCREEN, "of it"), (LAB, damaged), ("hsm-dojo.1.settings", "theme=dark")]))
-            .unwrap();
+        settings::import_text(&everything(&[
+            (SCREEN, "of it"),
+            (LAB, damaged),
+            ("hsm-dojo.1.settings", "theme=dark"),
+        ]))
+        .unwrap();
         let stays = |(key, text): &(String, String)| record(key).as_deref() == Some(text);
         assert!(before.iter().all(stays), "{damaged}");
-        let quarantined =
-            stored().into_iter().find(|(key, _)| key.starts_with(&format!("hsm-dojo.aside.{LAB}."))).unwrap();
+        let quarantined = stored()
+            .into_iter()
+            .find(|(key, _)| key.starts_with(&format!("hsm-dojo.aside.{LAB}.")))
+            .unwrap();
         assert_eq!(quarantined.1, damaged);
         assert_eq!(record("hsm-dojo.1.settings").as_deref(), Some("theme=dark"));
         storage().remove_item(&quarantined.0).unwrap();
@@ -387,11 +565,16 @@ async fn progress_that_cannot_be_quarantined_is_not_overwritten_by_a_file() {
     page.press("Connect to the client instance").await;
     page.close().await;
     let file = everything(&[(storage::PROGRESS, &record(storage::PROGRESS).unwrap())]);
-    storage().set_item(storage::PROGRESS, "of a later version").unwrap();
+    storage()
+        .set_item(storage::PROGRESS, "of a later version")
+        .unwrap();
     let full = full_for("key.includes('aside')");
     settings::import_text(&file).unwrap_err();
     drop(full);
-    assert_eq!(record(storage::PROGRESS).as_deref(), Some("of a later version"));
+    assert_eq!(
+        record(storage::PROGRESS).as_deref(),
+        Some("of a later version")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -399,19 +582,33 @@ async fn imported_progress_and_settings_are_shown_at_once() {
     let page = TestPage::fresh(LESSON).await;
     page.press("Connect to the client instance").await;
     page.close().await;
-    let file =
-        everything(&[(storage::PROGRESS, &record(storage::PROGRESS).unwrap()), ("hsm-dojo.1.settings", "theme=dark")]);
+    let file = everything(&[
+        (storage::PROGRESS, &record(storage::PROGRESS).unwrap()),
+        ("hsm-dojo.1.settings", "theme=dark"),
+    ]);
     let page = TestPage::fresh("#/").await;
-    assert!(!page.text(".lesson-card:has([href='#/lesson/activate-linux'])").contains("1 of "));
+    assert!(
+        !page
+            .text(".lesson-card:has([href='#/lesson/activate-linux'])")
+            .contains("1 of ")
+    );
     choose(&page, &file).await;
     assert!(
-        page.text(".lesson-card:has([href='#/lesson/activate-linux'])").contains("1 of "),
+        page.text(".lesson-card:has([href='#/lesson/activate-linux'])")
+            .contains("1 of "),
         "{}",
         page.text(".lesson-card:has([href='#/lesson/activate-linux'])")
     );
-    let root = web_sys::window().unwrap().document().unwrap().document_element().unwrap();
+    let root = web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .document_element()
+        .unwrap();
     assert_eq!(root.get_attribute("data-theme").as_deref(), Some("dark"));
-    page.get("input[name='text'][value='150']").unchecked_into::<HtmlInputElement>().click();
+    page.get("input[name='text'][value='150']")
+        .unchecked_into::<HtmlInputElement>()
+        .click();
     until_drawn().await;
     let chosen = r#"{"format":1,"chosen":[["theme","dark"],["text","150"]]}"#;
     assert_eq!(record("hsm-dojo.1.settings").as_deref(), Some(chosen));

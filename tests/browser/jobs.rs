@@ -41,11 +41,12 @@ impl Workers {
         let window = JsValue::from(web_sys::window().unwrap());
         let (list, timers) = (Array::new(), Array::new());
         let make = |body: &str, of: &Array, real: &JsValue| {
-            Function::new_with_args("list, real", body).call2(&JsValue::NULL, of, real).unwrap()
+            Function::new_with_args("list, real", body)
+                .call2(&JsValue::NULL, of, real)
+                .unwrap()
         };
         let set = "return (act, delay) => delay < 1000 ? real.call(window, act, delay) : (list.push(act), act)";
-        let clear =
-            "return timer => list.includes(timer) ? list.splice(list.indexOf(timer), 1) : real.call(window, timer)";
+        let clear = "return timer => list.includes(timer) ? list.splice(list.indexOf(timer), 1) : real.call(window, timer)";
         let overrides = [
             Override::of(&window, "Worker", |real| make(WORKER, &list, real)),
             Override::of(&window, "setTimeout", |real| make(set, &timers, real)),
@@ -53,9 +54,16 @@ impl Workers {
         ];
         let document = web_sys::window().unwrap().document().unwrap();
         let script = document.create_element("script").unwrap();
-        script.set_attribute("data-worker", "the-worker.js").unwrap();
+        script
+            .set_attribute("data-worker", "the-worker.js")
+            .unwrap();
         document.head().unwrap().append_child(&script).unwrap();
-        Self { list, timers, script, _overrides: overrides }
+        Self {
+            list,
+            timers,
+            script,
+            _overrides: overrides,
+        }
     }
 
     fn last(&self) -> JsValue {
@@ -108,7 +116,12 @@ impl Workers {
     fn pass_time(&self) {
         let timers = self.timers.slice(0, self.timers.length());
         self.timers.set_length(0);
-        timers.iter().for_each(|act| _ = act.unchecked_into::<Function>().call0(&JsValue::NULL).unwrap());
+        timers.iter().for_each(|act| {
+            _ = act
+                .unchecked_into::<Function>()
+                .call0(&JsValue::NULL)
+                .unwrap()
+        });
     }
 }
 
@@ -120,7 +133,10 @@ impl Drop for Workers {
 
 /// Has a key of so many bits made, and does not wait for it.
 fn make_key(page: &TestPage, bits: u32) {
-    enter(&page.input(), &format!("openssl genrsa -out new.key {bits}"));
+    enter(
+        &page.input(),
+        &format!("openssl genrsa -out new.key {bits}"),
+    );
 }
 
 fn bits(job: &Job) -> u32 {
@@ -139,7 +155,9 @@ async fn one_worker_makes_keys_for_two_terminals_by_turns() {
     make_key(&page, 1_024);
     workers.started(1).await;
     assert_eq!(workers.last_has("address"), "the-worker.js");
-    page.get("[aria-label='Open another terminal']").unchecked_into::<HtmlElement>().click();
+    page.get("[aria-label='Open another terminal']")
+        .unchecked_into::<HtmlElement>()
+        .click();
     until_drawn().await;
     let second: HtmlInputElement = page.get("[aria-label='Terminal 2 input']").unchecked_into();
     enter(&second, "openssl genrsa 2048");
@@ -154,7 +172,11 @@ async fn one_worker_makes_keys_for_two_terminals_by_turns() {
     assert_eq!(turns, [1_024, 2_048, 1_024, 2_048]);
     workers.work(&page).await;
     page.submit("head -1 new.key").await;
-    assert!(page.output().contains("-----BEGIN RSA PRIVATE KEY-----"), "{}", page.output());
+    assert!(
+        page.output().contains("-----BEGIN RSA PRIVATE KEY-----"),
+        "{}",
+        page.output()
+    );
     assert_eq!(workers.list.length(), 1);
     page.close().await;
     assert!(!workers.is_running());
@@ -216,7 +238,11 @@ async fn a_worker_that_fails_is_started_again_and_the_command_continues() {
         fail(&workers);
         until("a note", || page.notes().contains(STUCK)).await;
         assert!(!workers.is_running(), "{before}");
-        assert_eq!(workers.list.length(), before, "the next one follows after a time");
+        assert_eq!(
+            workers.list.length(),
+            before,
+            "the next one follows after a time"
+        );
         workers.pass_time();
     }
     workers.started(6).await;
@@ -246,7 +272,11 @@ async fn ctrl_c_ends_a_command_that_waits_in_vain_and_the_next_one_does_not_wait
 
 #[wasm_bindgen_test]
 fn an_answer_does_not_stop_a_demonstration() {
-    let job = Job::Verify { key: Default::default(), digest: Default::default(), signature: Default::default() };
+    let job = Job::Verify {
+        key: Default::default(),
+        digest: Default::default(),
+        signature: Default::default(),
+    };
     assert!(!Action::Input(Input::Job(job, JobOutput::Made(Default::default()))).is_learner_move());
     assert!(!Action::JobsFailed.is_learner_move());
 }

@@ -14,13 +14,21 @@ async fn typed_characters_go_to_the_terminal_from_any_focus() {
         let init = web_sys::KeyboardEventInit::new();
         init.set_key(key);
         init.set_bubbles(true);
-        let event = web_sys::KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap();
+        let event =
+            web_sys::KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap();
         button.dispatch_event(&event).unwrap();
-        web_sys::window().unwrap().document().unwrap().active_element()
+        web_sys::window()
+            .unwrap()
+            .document()
+            .unwrap()
+            .active_element()
     };
     assert!(press("p").is_some_and(|active| active.is_same_node(Some(&page.input()))));
     for key in [" ", "Enter", "Tab", "Escape"] {
-        assert!(press(key).is_some_and(|active| active.is_same_node(Some(&button))), "{key:?} is the button's own");
+        assert!(
+            press(key).is_some_and(|active| active.is_same_node(Some(&button))),
+            "{key:?} is the button's own"
+        );
     }
     page.close().await;
 }
@@ -28,13 +36,27 @@ async fn typed_characters_go_to_the_terminal_from_any_focus() {
 #[wasm_bindgen_test]
 async fn up_and_down_recall_lines_but_never_answers() {
     let page = TestPage::fresh("#/sandbox").await;
-    page.submit_all(&["pwd", CMU, "loginHSM PRECO admin password", "changePswd PRECO admin first-try", "n"]).await;
+    page.submit_all(&[
+        "pwd",
+        CMU,
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin first-try",
+        "n",
+    ])
+    .await;
     page.write("dra");
-    let [login, change] = ["loginHSM PRECO admin password", "changePswd PRECO admin first-try"];
+    let [login, change] = [
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin first-try",
+    ];
     for expected in [change, login, login] {
         assert!(!page.key("ArrowUp"));
         until_drawn().await;
-        assert_eq!(page.input().value(), expected, "the utility does not know the lines of the shell");
+        assert_eq!(
+            page.input().value(),
+            expected,
+            "the utility does not know the lines of the shell"
+        );
     }
     for expected in [change, "dra", "dra"] {
         page.key("ArrowDown");
@@ -45,7 +67,11 @@ async fn up_and_down_recall_lines_but_never_answers() {
     for expected in [CMU, "pwd", "pwd"] {
         page.key("ArrowUp");
         until_drawn().await;
-        assert_eq!(page.input().value(), expected, "nor does the shell know those of the utility");
+        assert_eq!(
+            page.input().value(),
+            expected,
+            "nor does the shell know those of the utility"
+        );
     }
 }
 
@@ -56,13 +82,19 @@ async fn tab_completes_a_line_and_otherwise_moves_the_focus() {
     page.write("ls /opt/cl");
     assert!(!page.key("Tab"));
     assert_eq!(page.input().value(), "ls /opt/cloudhsm/");
-    assert!(page.key_with("Tab", |init| init.set_shift_key(true)), "Shift-Tab always moves on");
+    assert!(
+        page.key_with("Tab", |init| init.set_shift_key(true)),
+        "Shift-Tab always moves on"
+    );
     page.submit(CMU).await;
     page.write("log");
     assert!(!page.key("Tab"));
     until_drawn().await;
     assert_eq!(page.input().value(), "log");
-    assert!(page.text("[aria-label='Completions']").contains("loginHSM   logoutHSM"));
+    assert!(
+        page.text("[aria-label='Completions']")
+            .contains("loginHSM   logoutHSM")
+    );
     page.write("logi");
     until_drawn().await;
     assert_eq!(page.text("[aria-label='Completions']"), "");
@@ -77,17 +109,30 @@ async fn control_c_and_control_d_work_at_every_prompt() {
     let page = TestPage::fresh("#/sandbox").await;
     page.write("half a line");
     assert!(!page.control("d"));
-    assert_eq!(page.input().value(), "half a line", "on a line with something on it, Ctrl-D means nothing");
+    assert_eq!(
+        page.input().value(),
+        "half a line",
+        "on a line with something on it, Ctrl-D means nothing"
+    );
     assert!(!page.control("c"));
     until_drawn().await;
     assert_eq!(page.input().value(), "");
     assert!(page.output().ends_with("^C\n"));
     let shell = page.prompt();
-    page.submit_all(&[CMU, "loginHSM PRECO admin password", "changePswd PRECO admin -hpswd"]).await;
+    page.submit_all(&[
+        CMU,
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin -hpswd",
+    ])
+    .await;
     assert_eq!(page.input().type_(), "password");
     page.control("c");
     until_drawn().await;
-    assert!(page.is_ready() && page.prompt() != CMU_PROMPT, "Ctrl-C ends the utility: {}", page.output());
+    assert!(
+        page.is_ready() && page.prompt() != CMU_PROMPT,
+        "Ctrl-C ends the utility: {}",
+        page.output()
+    );
     assert_eq!(page.prompt(), shell);
     page.submit(CMU).await;
     page.control("d");
@@ -122,7 +167,14 @@ async fn control_l_clears_only_the_screen() {
     let prompt = page.prompt();
     page.control("l");
     until_drawn().await;
-    assert_eq!((page.output().as_str(), page.prompt(), page.input().value().as_str()), ("", prompt, "ls"));
+    assert_eq!(
+        (
+            page.output().as_str(),
+            page.prompt(),
+            page.input().value().as_str()
+        ),
+        ("", prompt, "ls")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -131,7 +183,10 @@ async fn keys_of_an_input_method_are_not_handled() {
     page.write("pwd");
     assert!(page.key_with("Enter", |init| init.set_is_composing(true)));
     until_drawn().await;
-    assert_eq!((page.output().as_str(), page.input().value().as_str()), ("", "pwd"));
+    assert_eq!(
+        (page.output().as_str(), page.input().value().as_str()),
+        ("", "pwd")
+    );
 }
 
 #[wasm_bindgen_test]
@@ -139,14 +194,24 @@ async fn f6_goes_to_the_next_pane_if_only_one_is_shown() {
     let document = web_sys::window().unwrap().document().unwrap();
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     let narrow = document.create_element("style").unwrap();
-    let hidden = ["lesson", "terminal", "cluster"].map(|pane| format!("main:not(.show-{pane}) .pane-{pane}"));
+    let hidden = ["lesson", "terminal", "cluster"]
+        .map(|pane| format!("main:not(.show-{pane}) .pane-{pane}"));
     narrow.set_text_content(Some(&format!("{} {{ display: none }}", hidden.join(", "))));
     page.get("main").append_child(&narrow).unwrap();
     browser::focus("pane-lesson");
-    for pane in ["pane-terminal", "pane-cluster", "pane-lesson", "pane-terminal"] {
+    for pane in [
+        "pane-terminal",
+        "pane-cluster",
+        "pane-lesson",
+        "pane-terminal",
+    ] {
         page.key("F6");
         until_drawn().await;
         let focused = document.active_element().unwrap();
-        assert!(page.get(&format!("#{pane}")).contains(Some(&focused)), "{pane}: {}", focused.outer_html());
+        assert!(
+            page.get(&format!("#{pane}")).contains(Some(&focused)),
+            "{pane}: {}",
+            focused.outer_html()
+        );
     }
 }

@@ -12,10 +12,15 @@ async fn the_tab_follows_the_commands_and_shows_a_label_as_text() {
     let page = TestPage::fresh("#/sandbox?preset=keys").await;
     page.press("Keys").await;
     let shown = page.text("#panel-keys");
-    assert!(shown.contains("payments") && shown.contains("signing requires 2 approvals"), "{shown}");
+    assert!(
+        shown.contains("payments") && shown.contains("signing requires 2 approvals"),
+        "{shown}"
+    );
     let label = "key set-attribute --filter attr.label=card-data --name label --value <b>cards</b>";
     page.submit_all(&[CLI, LOGIN, label]).await;
-    assert!(page.text("#panel-keys").contains("<b>cards</b>") && page.find("#panel-keys b").is_none());
+    assert!(
+        page.text("#panel-keys").contains("<b>cards</b>") && page.find("#panel-keys b").is_none()
+    );
     assert!(page.text(".picture").contains("10 keys"));
     page.press("Undo").await;
     assert!(page.text("#panel-keys").contains("card-data"));
@@ -25,5 +30,8 @@ async fn the_tab_follows_the_commands_and_shows_a_label_as_text() {
 async fn a_cluster_without_keys_says_who_makes_them() {
     let page = TestPage::fresh("#/sandbox?preset=active-cluster").await;
     page.press("Keys").await;
-    assert!(page.text("#panel-keys").contains("Log in as a crypto user to generate one."));
+    assert!(
+        page.text("#panel-keys")
+            .contains("Log in as a crypto user to generate one.")
+    );
 }

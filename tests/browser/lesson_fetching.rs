@@ -37,12 +37,17 @@ async fn asked() {
 }
 
 fn go(address: &str) {
-    web_sys::window().unwrap().location().set_hash(address).unwrap();
+    web_sys::window()
+        .unwrap()
+        .location()
+        .set_hash(address)
+        .unwrap();
 }
 
 async fn alert(page: &TestPage, words: &str) {
     until(words, || {
-        page.find("main [role='alert']").is_some_and(|alert| alert.text_content().unwrap().contains(words))
+        page.find("main [role='alert']")
+            .is_some_and(|alert| alert.text_content().unwrap().contains(words))
     })
     .await;
 }
@@ -68,25 +73,55 @@ async fn a_failed_fetch_of_a_lesson_shows_the_reason_and_can_be_tried_again() {
     asked().await;
     assert_eq!(page.text("main [role='status']"), "Loading lesson…");
     assert!(page.find("h1").is_none() && page.find("[aria-label='Terminal']").is_none());
-    assert!(page.button("Export this lab").is_none(), "there is no lab to save yet");
+    assert!(
+        page.button("Export this lab").is_none(),
+        "there is no lab to save yet"
+    );
     drop(never);
 
     let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
-    alert(&page, "Couldn't load \"Activate a cluster from Windows\". Either you're offline").await;
+    alert(
+        &page,
+        "Couldn't load \"Activate a cluster from Windows\". Either you're offline",
+    )
+    .await;
     assert_eq!(page.root_headings(), 1);
     let again = page.button("Try again").unwrap();
     again.focus().unwrap();
     page.press("Try again").await;
     alert(&page, "Either you're offline").await;
-    let active = web_sys::window().unwrap().document().unwrap().active_element().unwrap();
-    assert!(active.is_same_node(Some(&again)), "the button is still there, and has the focus");
+    let active = web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .active_element()
+        .unwrap();
+    assert!(
+        active.is_same_node(Some(&again)),
+        "the button is still there, and has the focus"
+    );
     drop(gone);
 
     for (answer, status) in [
-        ("Promise.resolve(new Response('gone', { status: 404 }))", "(HTTP 404)"),
-        ("Promise.resolve(new Response('<!doctype html>'))", "(HTTP 200)"),
-        (&format!("Promise.resolve(new Response({:?}))", &lesson_text(ID)[..9_000]), "(HTTP 200)"),
-        ("Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => /linux/.test(name))]))", "(HTTP 200)"),
+        (
+            "Promise.resolve(new Response('gone', { status: 404 }))",
+            "(HTTP 404)",
+        ),
+        (
+            "Promise.resolve(new Response('<!doctype html>'))",
+            "(HTTP 200)",
+        ),
+        (
+            &format!(
+                "Promise.resolve(new Response({:?}))",
+                &lesson_text(ID)[..9_000]
+            ),
+            "(HTTP 200)",
+        ),
+        (
+            "Promise.resolve(new Response(lessons[Object.keys(lessons).find(name => /linux/.test(name))]))",
+            "(HTTP 200)",
+        ),
     ] {
         let strange = come_back(&page, answer).await;
         alert(&page, status).await;
@@ -103,13 +138,22 @@ async fn a_failed_fetch_of_a_lesson_shows_the_reason_and_can_be_tried_again() {
     let gone = come_back(&page, "Promise.reject(new TypeError('Failed to fetch'))").await;
     alert(&page, "Either you're offline").await;
     drop(gone);
-    let late = host("new Promise(resolve => { window.arrive = () => resolve(new Response(lessons[file])); })");
+    let late = host(
+        "new Promise(resolve => { window.arrive = () => resolve(new Response(lessons[file])); })",
+    );
     page.press("Try again").await;
     alert(&page, "Retrying…").await;
     js_sys::eval("arrive()").unwrap();
-    until("the terminal", || page.find("[aria-label='Terminal']").is_some()).await;
+    until("the terminal", || {
+        page.find("[aria-label='Terminal']").is_some()
+    })
+    .await;
     drop(late);
-    assert!(page.prompt().starts_with(r"C:\Program Files"), "the lab stands as it was left: {}", page.prompt());
+    assert!(
+        page.prompt().starts_with(r"C:\Program Files"),
+        "the lab stands as it was left: {}",
+        page.prompt()
+    );
     assert_eq!(page.step("connect"), "done");
     page.close().await;
 }

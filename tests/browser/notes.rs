@@ -28,7 +28,15 @@ fn the_oldest_note_that_does_not_stay_is_removed_first() {
     for text in ["one", "two", "three", "four"] {
         notes.notify(text);
     }
-    assert_eq!(kinds(&notes), [NoteKind::OtherTab, notice("two"), notice("three"), notice("four")]);
+    assert_eq!(
+        kinds(&notes),
+        [
+            NoteKind::OtherTab,
+            notice("two"),
+            notice("three"),
+            notice("four")
+        ]
+    );
 }
 
 #[wasm_bindgen_test]

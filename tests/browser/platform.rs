@@ -6,7 +6,9 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::Event;
 
-use crate::test_page::{CMU, Override, TestPage, full_for, record, storage, stored, until, until_drawn};
+use crate::test_page::{
+    CMU, Override, TestPage, full_for, record, storage, stored, until, until_drawn,
+};
 
 /// A platform that keeps what it is told. `fails` names the functions that fail.
 const PLATFORM: &str = "
@@ -41,17 +43,25 @@ impl Launched {
     async fn new(learner: &str, data: JsValue, fails: &str) -> Self {
         let window = JsValue::from(web_sys::window().unwrap());
         Reflect::set(&data, &"cmi.core.student_id".into(), &learner.into()).unwrap();
-        let api = Function::new_with_args("data", PLATFORM).call1(&JsValue::NULL, &data).unwrap();
+        let api = Function::new_with_args("data", PLATFORM)
+            .call1(&JsValue::NULL, &data)
+            .unwrap();
         Reflect::set(&api, &"fails".into(), &fails.into()).unwrap();
         let override_ = Override::of(&window, "API", |_| api.clone());
         let history = web_sys::window().unwrap().history().unwrap();
-        history.replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux")).unwrap();
+        history
+            .replace_state_with_url(&JsValue::NULL, "", Some("?lesson=activate-linux"))
+            .unwrap();
         browser::mark_root("platform", "scorm-1.2");
         deferred::register_deferred();
         platform::connect_first(|_, then| then(), || {});
         assert_eq!(browser::hash(), LESSON);
         let page = TestPage::open(LESSON).await;
-        Self { api, page, _api: override_ }
+        Self {
+            api,
+            page,
+            _api: override_,
+        }
     }
 
     fn data(&self) -> JsValue {
@@ -59,21 +69,31 @@ impl Launched {
     }
 
     fn told(&self, name: &str) -> String {
-        Reflect::get(&self.data(), &name.into()).unwrap().as_string().unwrap_or_default()
+        Reflect::get(&self.data(), &name.into())
+            .unwrap()
+            .as_string()
+            .unwrap_or_default()
     }
 
     fn calls(&self) -> String {
-        js_sys::Array::from(&Reflect::get(&self.api, &"calls".into()).unwrap()).join("\n").into()
+        js_sys::Array::from(&Reflect::get(&self.api, &"calls".into()).unwrap())
+            .join("\n")
+            .into()
     }
 
     /// Leaves the page as a browser does. Returns the data of the platform.
     async fn leave(self) -> JsValue {
-        web_sys::window().unwrap().dispatch_event(&Event::new("pagehide").unwrap()).unwrap();
+        web_sys::window()
+            .unwrap()
+            .dispatch_event(&Event::new("pagehide").unwrap())
+            .unwrap();
         let data = self.data();
         self.page.close().await;
         let history = web_sys::window().unwrap().history().unwrap();
         let path = web_sys::window().unwrap().location().pathname().unwrap();
-        history.replace_state_with_url(&JsValue::NULL, "", Some(&path)).unwrap();
+        history
+            .replace_state_with_url(&JsValue::NULL, "", Some(&path))
+            .unwrap();
         data
     }
 }
@@ -92,8 +112,15 @@ async fn a_platform_is_told_each_step_and_the_end_of_the_session() {
     let launched = Launched::new("ann", fresh().await, "").await;
     assert_eq!(launched.told("cmi.core.lesson_status"), "incomplete");
     launched.page.press("Connect to the client instance").await;
-    until("the next step", || launched.told("cmi.core.lesson_location") == "start-cmu").await;
-    assert!(launched.calls().ends_with("Commit "), "{}", launched.calls());
+    until("the next step", || {
+        launched.told("cmi.core.lesson_location") == "start-cmu"
+    })
+    .await;
+    assert!(
+        launched.calls().ends_with("Commit "),
+        "{}",
+        launched.calls()
+    );
     let (api, _) = (launched.api.clone(), launched.leave().await);
     let calls = js_sys::Array::from(&Reflect::get(&api, &"calls".into()).unwrap());
     assert_eq!(calls.pop(), "Finish ");
@@ -102,21 +129,43 @@ async fn a_platform_is_told_each_step_and_the_end_of_the_session() {
 #[wasm_bindgen_test]
 async fn who_fails_is_told_how_to_pass_and_a_review_says_how_to_get_a_new_attempt() {
     let data = fresh().await;
-    Reflect::set(&data, &"cmi.student_data.mastery_score".into(), &"90".into()).unwrap();
+    Reflect::set(
+        &data,
+        &"cmi.student_data.mastery_score".into(),
+        &"90".into(),
+    )
+    .unwrap();
     let launched = Launched::new("ann", data, "").await;
     launched.page.press("Connect to the client instance").await;
     launched
         .page
-        .submit_all(&[CMU, "loginHSM PRECO admin password", "changePswd PRECO admin Kiyomizu7", "y", "listUsers"])
+        .submit_all(&[
+            CMU,
+            "loginHSM PRECO admin password",
+            "changePswd PRECO admin Kiyomizu7",
+            "y",
+            "listUsers",
+        ])
         .await;
     launched.page.press("Show me").await;
-    until("a failure", || launched.told("cmi.core.lesson_status") == "failed").await;
-    until("the advice", || launched.page.notes().contains("choose \"Try again\" and complete those steps")).await;
+    until("a failure", || {
+        launched.told("cmi.core.lesson_status") == "failed"
+    })
+    .await;
+    until("the advice", || {
+        launched
+            .page
+            .notes()
+            .contains("choose \"Try again\" and complete those steps")
+    })
+    .await;
     assert_eq!(launched.told("cmi.core.exit"), "");
     let data = launched.leave().await;
     Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"review".into()).unwrap();
     let launched = Launched::new("ann", data, "").await;
-    assert!(launched.page.notes().contains("start a new attempt") && !launched.calls().contains("Set"));
+    assert!(
+        launched.page.notes().contains("start a new attempt") && !launched.calls().contains("Set")
+    );
     launched.leave().await;
 }
 
@@ -129,7 +178,11 @@ async fn the_lesson_continues_in_another_browser() {
     fresh().await;
     let launched = Launched::new("ann", data, "").await;
     launched.page.submit("ls").await;
-    assert!(launched.page.output().contains("mine.txt"), "{}", launched.page.output());
+    assert!(
+        launched.page.output().contains("mine.txt"),
+        "{}",
+        launched.page.output()
+    );
     assert_eq!(launched.page.step("connect"), "done");
     launched.leave().await;
 }
@@ -155,10 +208,17 @@ async fn another_learner_gets_nothing_of_the_work_before() {
     launched.leave().await;
     let launched = Launched::new("bob", js_sys::Object::new().into(), "").await;
     assert_eq!(launched.page.step("connect"), "current");
-    assert!(stored().iter().all(|(key, text)| key.starts_with("hsm-dojo.aside.") || !text.contains("mine.txt")));
+    assert!(
+        stored()
+            .iter()
+            .all(|(key, text)| key.starts_with("hsm-dojo.aside.") || !text.contains("mine.txt"))
+    );
     let kept = record("hsm-dojo.aside.hsm-dojo.1.lab.activate-linux.1.platform").unwrap();
     assert!(kept.contains("mine.txt"));
-    assert!(!stored().iter().any(|(_, text)| text.contains("ann")), "no id of a learner is stored");
+    assert!(
+        !stored().iter().any(|(_, text)| text.contains("ann")),
+        "no id of a learner is stored"
+    );
     launched.leave().await;
 }
 
@@ -169,8 +229,19 @@ async fn another_learner_is_known_even_if_the_platform_says_nothing_else() {
     launched.leave().await;
     let launched = Launched::new("bob", js_sys::Object::new().into(), "cmi.suspend_data").await;
     assert_eq!(launched.page.step("connect"), "current");
-    assert!(launched.page.notes().contains("The learning platform isn't responding"), "{}", launched.page.notes());
-    assert!(launched.calls().ends_with("Finish "), "{}", launched.calls());
+    assert!(
+        launched
+            .page
+            .notes()
+            .contains("The learning platform isn't responding"),
+        "{}",
+        launched.page.notes()
+    );
+    assert!(
+        launched.calls().ends_with("Finish "),
+        "{}",
+        launched.calls()
+    );
     launched.leave().await;
 }
 
@@ -179,12 +250,19 @@ async fn a_launch_to_look_around_changes_no_record() {
     let launched = Launched::new("ann", fresh().await, "").await;
     launched.page.press("Connect to the client instance").await;
     launched.leave().await;
-    let (before, data) = (record("hsm-dojo.1.platform.activate-linux"), js_sys::Object::new().into());
+    let (before, data) = (
+        record("hsm-dojo.1.platform.activate-linux"),
+        js_sys::Object::new().into(),
+    );
     Reflect::set(&data, &"cmi.core.lesson_mode".into(), &"browse".into()).unwrap();
     let launched = Launched::new("ann", data, "").await;
     assert_eq!(launched.page.step("connect"), "done", "the lab stays");
     launched.page.submit("pwd").await;
-    assert!(launched.page.notes().contains("in browse or review mode"), "{}", launched.page.notes());
+    assert!(
+        launched.page.notes().contains("in browse or review mode"),
+        "{}",
+        launched.page.notes()
+    );
     assert!(!launched.calls().contains("Set "), "{}", launched.calls());
     launched.leave().await;
     assert_eq!(record("hsm-dojo.1.platform.activate-linux"), before);
@@ -197,18 +275,25 @@ async fn a_record_that_cannot_be_read_is_not_replaced() {
     let launched = Launched::new("ann", data, "").await;
     launched.page.press("Connect to the client instance").await;
     assert!(
-        launched.page.notes().contains("from the learning platform: the data is corrupted"),
+        launched
+            .page
+            .notes()
+            .contains("from the learning platform: the data is corrupted"),
         "{}",
         launched.page.notes()
     );
     let data = launched.leave().await;
-    assert_eq!(Reflect::get(&data, &"cmi.suspend_data".into()).unwrap(), "of another app");
+    assert_eq!(
+        Reflect::get(&data, &"cmi.suspend_data".into()).unwrap(),
+        "of another app"
+    );
 }
 
 #[wasm_bindgen_test]
 async fn what_a_failing_platform_does_not_take_is_told_later() {
     // One note is always there: the platform gets the lab.
-    let is_warned = |launched: &Launched| launched.page.notes().matches("learning platform").count() > 1;
+    let is_warned =
+        |launched: &Launched| launched.page.notes().matches("learning platform").count() > 1;
     for failure in ["throw", "Get", "Set", "Commit"] {
         let launched = Launched::new("ann", fresh().await, failure).await;
         launched.page.press("Connect to the client instance").await;
@@ -216,8 +301,16 @@ async fn what_a_failing_platform_does_not_take_is_told_later() {
         assert!(is_warned(&launched), "{failure}: {}", launched.page.notes());
         launched.leave().await;
         let launched = Launched::new("ann", js_sys::Object::new().into(), "").await;
-        assert_eq!(launched.told("cmi.core.lesson_location"), "start-cmu", "{failure}");
-        assert!(!is_warned(&launched), "{failure}: {}", launched.page.notes());
+        assert_eq!(
+            launched.told("cmi.core.lesson_location"),
+            "start-cmu",
+            "{failure}"
+        );
+        assert!(
+            !is_warned(&launched),
+            "{failure}: {}",
+            launched.page.notes()
+        );
         launched.leave().await;
     }
 }
@@ -228,7 +321,10 @@ async fn the_warning_goes_when_the_platform_takes_everything_again() {
     launched.page.press("Connect to the client instance").await;
     until("a warning", || launched.page.notes().contains(NOT_TAKEN)).await;
     Reflect::set(&launched.api, &"fails".into(), &"".into()).unwrap();
-    launched.page.submit("/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg").await;
+    launched
+        .page
+        .submit("/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg")
+        .await;
     assert_eq!(launched.told("cmi.core.lesson_location"), "list-users");
     launched.page.submit("help").await;
     until("no warning", || !launched.page.notes().contains(NOT_TAKEN)).await;
@@ -240,9 +336,16 @@ async fn another_lesson_says_that_it_does_not_count() {
     let launched = Launched::new("ann", fresh().await, "").await;
     browser::go("#/lesson/users");
     // The notes are gone while the other lesson is fetched.
-    let notes =
-        || launched.page.find("[aria-label='Coach tips and notifications']").and_then(|notes| notes.text_content());
-    until("a warning", || notes().is_some_and(|notes| notes.contains("isn't tracking this lesson"))).await;
+    let notes = || {
+        launched
+            .page
+            .find("[aria-label='Coach tips and notifications']")
+            .and_then(|notes| notes.text_content())
+    };
+    until("a warning", || {
+        notes().is_some_and(|notes| notes.contains("isn't tracking this lesson"))
+    })
+    .await;
     launched.leave().await;
 }
 
@@ -250,9 +353,17 @@ async fn another_lesson_says_that_it_does_not_count() {
 async fn a_page_without_a_platform_looks_for_none() {
     let window = JsValue::from(web_sys::window().unwrap());
     let trap = Override::of(&window, "API", |_| JsValue::from_str("not an object"));
-    let root = web_sys::window().unwrap().document().unwrap().document_element().unwrap();
+    let root = web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .document_element()
+        .unwrap();
     root.remove_attribute("data-platform").unwrap();
-    platform::connect_first(|_, _| panic!("nothing is fetched"), || browser::mark_root("drawn", "yes"));
+    platform::connect_first(
+        |_, _| panic!("nothing is fetched"),
+        || browser::mark_root("drawn", "yes"),
+    );
     assert_eq!(browser::root_mark("drawn").as_deref(), Some("yes"));
     drop(trap);
 }

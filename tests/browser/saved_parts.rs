@@ -15,7 +15,9 @@ use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::test_page::{CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn};
+use crate::test_page::{
+    CMU, CMU_PROMPT, Override, TestPage, full_for, record, storage, stored, until, until_drawn,
+};
 
 const LAB: &str = "hsm-dojo.1.lab.sandbox.activation.linux";
 const UNDO: &str = "hsm-dojo.1.trail.sandbox.activation.linux";
@@ -23,7 +25,9 @@ const LOG: &str = "hsm-dojo.1.log.";
 const OUTPUT: &str = "hsm-dojo.1.output.";
 
 fn address() -> LabAddress {
-    let Route::Lab(address) = Route::parse(SANDBOX) else { panic!("the sandbox has a lab") };
+    let Route::Lab(address) = Route::parse(SANDBOX) else {
+        panic!("the sandbox has a lab")
+    };
     address
 }
 
@@ -43,7 +47,10 @@ impl Work {
             chunk_writer: ChunkWriter::default(),
             commands: 0,
         };
-        work.lab.resume(FIRST_TERMINAL).iter().for_each(|effect| work.screen.apply(effect));
+        work.lab
+            .resume(FIRST_TERMINAL)
+            .iter()
+            .for_each(|effect| work.screen.apply(effect));
         work.apply(Input::Line(CMU.to_owned()));
         while work.lab.prompt(FIRST_TERMINAL).is_none() {
             work.apply(Input::Tick);
@@ -53,14 +60,21 @@ impl Work {
 
     fn apply(&mut self, input: Input) {
         let at = self.lab.world().clock.plus_micros(1_000_000);
-        self.lab.apply(at, FIRST_TERMINAL, input).iter().for_each(|effect| self.screen.apply(effect));
+        self.lab
+            .apply(at, FIRST_TERMINAL, input)
+            .iter()
+            .for_each(|effect| self.screen.apply(effect));
     }
 
     /// Enters commands until this many were entered. Each leaves a record in the audit log.
     fn work_until(&mut self, commands: usize) {
         while self.commands < commands {
             self.commands += 1;
-            let line = if self.commands % 2 == 1 { "loginHSM PRECO admin password" } else { "logoutHSM" };
+            let line = if self.commands % 2 == 1 {
+                "loginHSM PRECO admin password"
+            } else {
+                "logoutHSM"
+            };
             self.apply(Input::Line(line.to_owned()));
         }
     }
@@ -68,8 +82,13 @@ impl Work {
     fn save(&mut self) {
         storage::save_lab(address(), &self.lab, &mut self.chunk_writer).unwrap();
         let storage = BrowserStorage::open().unwrap();
-        storage::save_screens(&storage, address(), &[(FIRST_TERMINAL, self.screen.clone())], ScreenHistory::default())
-            .unwrap();
+        storage::save_screens(
+            &storage,
+            address(),
+            &[(FIRST_TERMINAL, self.screen.clone())],
+            ScreenHistory::default(),
+        )
+        .unwrap();
         storage::save_undo(&storage, address(), &self.lab, &mut self.chunk_writer).unwrap();
     }
 }
@@ -85,12 +104,19 @@ fn counting(method: &str, counter: &str, amount: &str) -> Override {
         }}"
     );
     let prototype = Reflect::get_prototype_of(&storage()).unwrap();
-    Override::of(&prototype, method, |real| Function::new_with_args("real", &body).call1(&JsValue::NULL, real).unwrap())
+    Override::of(&prototype, method, |real| {
+        Function::new_with_args("real", &body)
+            .call1(&JsValue::NULL, real)
+            .unwrap()
+    })
 }
 
 fn counted(counter: &str) -> usize {
     let window = JsValue::from(web_sys::window().unwrap());
-    Reflect::get(&window, &counter.into()).unwrap().as_f64().unwrap() as usize
+    Reflect::get(&window, &counter.into())
+        .unwrap()
+        .as_f64()
+        .unwrap() as usize
 }
 
 #[wasm_bindgen_test]
@@ -114,7 +140,11 @@ async fn a_save_writes_no_more_after_2000_commands_than_after_10() {
     let (few, many) = (written[0], written[1]);
     // Times and numbers have more digits by then.
     assert!(many < few + few / 10, "{few} bytes, then {many}");
-    assert!(work.lab.save().len() > 250_000, "the whole lab is large: {}", work.lab.save().len());
+    assert!(
+        work.lab.save().len() > 250_000,
+        "the whole lab is large: {}",
+        work.lab.save().len()
+    );
     storage().clear().unwrap();
 }
 
@@ -129,7 +159,13 @@ async fn a_lab_in_parts_opens_and_loses_nothing() {
     assert!(stored().iter().any(|(key, _)| key.starts_with(OUTPUT)));
     let whole = work.lab.save();
     let page = TestPage::open(SANDBOX).await;
-    assert_eq!((page.prompt().as_str(), page.notes().contains("Couldn't open")), (CMU_PROMPT, false));
+    assert_eq!(
+        (
+            page.prompt().as_str(),
+            page.notes().contains("Couldn't open")
+        ),
+        (CMU_PROMPT, false)
+    );
     assert_eq!(
         page.output().matches("loginHSM PRECO admin").count(),
         126,
@@ -156,10 +192,23 @@ async fn a_lab_in_one_text_opens_and_is_written_in_parts() {
     until("the parts", || record(UNDO).is_some()).await;
     assert!(record(LAB).unwrap().contains("\"format\":2"));
     let sealed = work.lab.world().cluster.nodes()[0].hsm().audit_log().len() / CHUNK_EVENTS;
-    assert_eq!(stored().iter().filter(|(key, _)| key.starts_with(LOG)).count(), sealed);
+    assert_eq!(
+        stored()
+            .iter()
+            .filter(|(key, _)| key.starts_with(LOG))
+            .count(),
+        sealed
+    );
     page.close().await;
     let opened = storage::open_lab(address(), None);
-    let log = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().audit_log().iter().cloned().collect::<Vec<_>>();
+    let log = |lab: &Lab| {
+        lab.world().cluster.nodes()[0]
+            .hsm()
+            .audit_log()
+            .iter()
+            .cloned()
+            .collect::<Vec<_>>()
+    };
     assert!(log(&opened.lab).starts_with(&log(&work.lab)));
 }
 
@@ -170,16 +219,30 @@ async fn parts_that_no_record_names_are_removed() {
     let mut work = Work::start();
     work.work_until(251);
     work.save();
-    let stale = [format!("{LOG}{}.00", address().name()), format!("{OUTPUT}{}.00", address().name())];
-    stale.iter().for_each(|key| storage().set_item(key, "stale").unwrap());
+    let stale = [
+        format!("{LOG}{}.00", address().name()),
+        format!("{OUTPUT}{}.00", address().name()),
+    ];
+    stale
+        .iter()
+        .for_each(|key| storage().set_item(key, "stale").unwrap());
     let other = format!("{LOG}users.00");
     storage().set_item(&other, "of another lab").unwrap();
     let page = TestPage::open(SANDBOX).await;
     page.submit("listUsers").await;
-    until("the end of the save", || stale.iter().all(|key| record(key).is_none())).await;
+    until("the end of the save", || {
+        stale.iter().all(|key| record(key).is_none())
+    })
+    .await;
     assert!(record(&other).is_some());
     let page = page.reload().await;
-    assert_eq!((page.prompt().as_str(), page.notes().contains("Couldn't open")), (CMU_PROMPT, false));
+    assert_eq!(
+        (
+            page.prompt().as_str(),
+            page.notes().contains("Couldn't open")
+        ),
+        (CMU_PROMPT, false)
+    );
     page.close().await;
 }
 
@@ -190,12 +253,19 @@ async fn a_lab_with_a_missing_part_is_quarantined_with_the_others() {
     let mut work = Work::start();
     work.work_until(251);
     work.save();
-    let (head, parts) = (record(LAB).unwrap(), stored().into_iter().filter(|(key, _)| key.starts_with(LOG)));
+    let (head, parts) = (
+        record(LAB).unwrap(),
+        stored().into_iter().filter(|(key, _)| key.starts_with(LOG)),
+    );
     let mut parts: Vec<_> = parts.collect();
     let (missing, _) = parts.pop().unwrap();
     storage().remove_item(&missing).unwrap();
     let page = TestPage::open(SANDBOX).await;
-    assert!(page.notes().contains(&format!("hsm-dojo.aside.{LAB}.1")), "{}", page.notes());
+    assert!(
+        page.notes().contains(&format!("hsm-dojo.aside.{LAB}.1")),
+        "{}",
+        page.notes()
+    );
     let quarantined = record(&format!("hsm-dojo.aside.{LAB}.1")).unwrap();
     let file: serde_json::Value = serde_json::from_str(&quarantined).unwrap();
     assert_eq!(file["records"][LAB].as_str(), Some(head.as_str()));
@@ -233,7 +303,10 @@ async fn a_file_of_everything_restores_parts() {
     let opened = storage::open_lab(address(), None);
     assert!(opened.lab.save() == work.lab.save());
     assert!(opened.warnings.is_empty() && opened.lab.undo_labels().count() == 12);
-    assert_eq!(opened.screens[0].1.blocks().count(), work.screen.blocks().count());
+    assert_eq!(
+        opened.screens[0].1.blocks().count(),
+        work.screen.blocks().count()
+    );
     storage().clear().unwrap();
 }
 
@@ -245,16 +318,27 @@ async fn an_import_leaves_no_parts_of_the_earlier_lab_and_none_if_it_fails() {
     let short = storage::lab_file(&work.lab.save(), None);
     work.work_until(251);
     work.save();
-    let parts = || stored().iter().filter(|(key, _)| key.starts_with(LOG) || key.starts_with(OUTPUT)).count();
+    let parts = || {
+        stored()
+            .iter()
+            .filter(|(key, _)| key.starts_with(LOG) || key.starts_with(OUTPUT))
+            .count()
+    };
     let all = parts();
     let everything = storage::everything_file(Vec::new());
     storage::import(&storage::read_file(&short).unwrap()).unwrap();
     assert_eq!(parts(), 0);
     let mut before = stored();
     before.sort();
-    for refused in [format!("key === '{LAB}'"), "key.includes('.log.') && this.length > 3".to_owned()] {
+    for refused in [
+        format!("key === '{LAB}'"),
+        "key.includes('.log.') && this.length > 3".to_owned(),
+    ] {
         let full = full_for(&refused);
-        assert!(storage::import(&storage::read_file(&everything).unwrap()).is_err(), "{refused}");
+        assert!(
+            storage::import(&storage::read_file(&everything).unwrap()).is_err(),
+            "{refused}"
+        );
         drop(full);
         let mut now = stored();
         now.sort();
@@ -296,11 +380,22 @@ async fn a_full_storage_is_reported_again_after_saving_has_recovered() {
     for _ in 0..2 {
         let full = full_for("key.includes('.lab.')");
         page.submit("pwd").await;
-        assert!(page.notes().contains("Your work isn't being saved"), "{}", page.notes());
-        page.get("[aria-label='Dismiss message']").dyn_into::<web_sys::HtmlElement>().unwrap().click();
+        assert!(
+            page.notes().contains("Your work isn't being saved"),
+            "{}",
+            page.notes()
+        );
+        page.get("[aria-label='Dismiss message']")
+            .dyn_into::<web_sys::HtmlElement>()
+            .unwrap()
+            .click();
         drop(full);
         page.submit("pwd").await;
-        assert!(!page.notes().contains("Your work isn't being saved"), "{}", page.notes());
+        assert!(
+            !page.notes().contains("Your work isn't being saved"),
+            "{}",
+            page.notes()
+        );
     }
     page.close().await;
 }
@@ -309,8 +404,13 @@ async fn a_full_storage_is_reported_again_after_saving_has_recovered() {
 async fn backups_share_their_keys_in_storage_and_survive_export_and_import() {
     until_drawn().await;
     storage().clear().unwrap();
-    let Route::Lab(address) = Route::parse("#/sandbox?preset=active-cluster&host=linux") else { panic!("not a lab") };
-    let mut work = Work { lab: Lab::new(address.start(1), None), ..Work::start() };
+    let Route::Lab(address) = Route::parse("#/sandbox?preset=active-cluster&host=linux") else {
+        panic!("not a lab")
+    };
+    let mut work = Work {
+        lab: Lab::new(address.start(1), None),
+        ..Work::start()
+    };
     let mut world = work.lab.world().clone();
     let sample = Preset::Keys.world(Flavour::Linux, 1);
     for hsm in world.cluster.devices_mut() {
@@ -319,14 +419,21 @@ async fn backups_share_their_keys_in_storage_and_survive_export_and_import() {
     let cluster = world.cluster.id().to_owned();
     work.lab.set_world(world);
     for _ in 0..4 {
-        let create = format!("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
+        let create = format!(
+            "aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a"
+        );
         work.apply(Input::Line(create));
         while work.lab.prompt(FIRST_TERMINAL).is_none() {
             work.apply(Input::Tick);
         }
     }
     assert_eq!(work.lab.world().account().unwrap().backups.len(), 5);
-    let copies_of_a_key = || stored().iter().map(|(_, text)| text.matches("\"handle\":6,").count()).sum::<usize>();
+    let copies_of_a_key = || {
+        stored()
+            .iter()
+            .map(|(_, text)| text.matches("\"handle\":6,").count())
+            .sum::<usize>()
+    };
 
     storage::save_lab(address, &work.lab, &mut work.chunk_writer).unwrap();
     assert_eq!(copies_of_a_key(), 1);
@@ -351,7 +458,11 @@ async fn a_save_lists_the_keys_once_for_the_lab_and_once_for_the_rest() {
     page.submit("listUsers").await;
     until("the late records", || record(UNDO) != before).await;
     // A save may add a few parts.
-    assert!(counted("keysRead") <= 2 * (keys + 4), "{} for {keys} keys", counted("keysRead"));
+    assert!(
+        counted("keysRead") <= 2 * (keys + 4),
+        "{} for {keys} keys",
+        counted("keysRead")
+    );
     drop(count);
     page.close().await;
 }

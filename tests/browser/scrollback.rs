@@ -21,11 +21,20 @@ use crate::test_page::{CMU, TestPage, until, until_drawn};
 async fn paste(page: &TestPage, lines: &str) {
     page.paste(lines);
     until_drawn().await;
-    until("an end", || page.is_ready() && page.text("[aria-label='Queued lines']").is_empty()).await;
+    until("an end", || {
+        page.is_ready() && page.text("[aria-label='Queued lines']").is_empty()
+    })
+    .await;
 }
 
 fn elements() -> u32 {
-    web_sys::window().unwrap().document().unwrap().query_selector_all("[role='log'] *").unwrap().length()
+    web_sys::window()
+        .unwrap()
+        .document()
+        .unwrap()
+        .query_selector_all("[role='log'] *")
+        .unwrap()
+        .length()
 }
 
 #[wasm_bindgen_test]
@@ -34,11 +43,18 @@ async fn a_command_far_up_is_text_and_not_elements() {
     paste(&page, &"pwd\n".repeat(500)).await;
     let (early, before) = (page.output(), elements());
     paste(&page, &"pwd\n".repeat(1_000)).await;
-    assert!(elements() < before + 500, "1,000 more commands made {} elements of {before}", elements());
+    assert!(
+        elements() < before + 500,
+        "1,000 more commands made {} elements of {before}",
+        elements()
+    );
     let output = page.output();
     assert!(output.starts_with(&early), "nothing is lost");
     assert_eq!(output.lines().count(), 3_000);
-    let silent = page.get("[role='log'] .piece").closest("[aria-live='off']").unwrap();
+    let silent = page
+        .get("[role='log'] .piece")
+        .closest("[aria-live='off']")
+        .unwrap();
     assert!(silent.is_some(), "it was read out before");
 }
 
@@ -71,13 +87,25 @@ struct Work(Rc<Model>);
 impl Work {
     fn start(route: &str) -> Self {
         deferred::register_deferred();
-        let Route::Lab(address) = Route::parse(route) else { panic!("{route} has a lab") };
+        let Route::Lab(address) = Route::parse(route) else {
+            panic!("{route} has a lab")
+        };
         let lab = Lab::new(address.start(1), None);
-        Self(Rc::new(Model::open(lab, Vec::new(), &ScreenHistory::default(), Vec::new(), 0)))
+        Self(Rc::new(Model::open(
+            lab,
+            Vec::new(),
+            &ScreenHistory::default(),
+            Vec::new(),
+            0,
+        )))
     }
 
     fn act(&mut self, action: Action) {
-        let timed = TimedAction { micros: 0, terminal: FIRST_TERMINAL, action };
+        let timed = TimedAction {
+            micros: 0,
+            terminal: FIRST_TERMINAL,
+            action,
+        };
         self.0 = self.0.clone().reduce(timed);
     }
 
@@ -104,7 +132,10 @@ fn no_snapshot_keeps_what_a_screen_has_dropped() {
     work.run("listUsers");
     let first = work.last();
     work.run("listUsers");
-    assert!(first.upgrade().is_some(), "two lists are there until the next command");
+    assert!(
+        first.upgrade().is_some(),
+        "two lists are there until the next command"
+    );
     work.run("listUsers");
     assert!(first.upgrade().is_none());
     work.act(Action::UndoRedo(-3));
@@ -118,7 +149,10 @@ fn no_snapshot_keeps_what_a_screen_has_dropped() {
 
 #[wasm_bindgen_test]
 fn clearing_frees_long_output() {
-    for clear in [Action::ClearScreen, Action::Submit(vec!["clear".to_owned()])] {
+    for clear in [
+        Action::ClearScreen,
+        Action::Submit(vec!["clear".to_owned()]),
+    ] {
         let mut work = Work::start("#/sandbox?preset=big");
         work.run(CMU);
         work.run("listUsers");
@@ -127,6 +161,9 @@ fn clearing_frees_long_output() {
         work.act(clear);
         assert!(list.upgrade().is_none() && work.screen().is_empty());
         work.act(Action::UndoRedo(-1));
-        assert!(work.screen().is_cut(), "an undo brings back what is not too long, and says so");
+        assert!(
+            work.screen().is_cut(),
+            "an undo brings back what is not too long, and says so"
+        );
     }
 }

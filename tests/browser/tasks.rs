@@ -16,7 +16,8 @@ const SOLUTION: [&str; 2] = ["createUser CU bob password1", "y"];
 /// A sandbox with a task that is ready to be given out.
 async fn made() -> TestPage {
     let page = TestPage::fresh(SANDBOX).await;
-    page.submit_all(&["echo riddle", CMU, "loginHSM CO admin co12345"]).await;
+    page.submit_all(&["echo riddle", CMU, "loginHSM CO admin co12345"])
+        .await;
     page.press("Create task").await;
     fill(&page, "Title", TITLE).await;
     fill(&page, "Instructions", "Create `bob`.").await;
@@ -41,18 +42,34 @@ async fn a_task_opens_beside_the_learners_work_and_hides_how_it_was_prepared() {
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;
     choose(&page, &[("cut.json", &file[..500])]);
-    sees(&page, "Couldn't open cut.json: the file is truncated or corrupted").await;
+    sees(
+        &page,
+        "Couldn't open cut.json: the file is truncated or corrupted",
+    )
+    .await;
     choose(&page, &[("task.json", &file)]);
     in_lab(&page).await;
-    assert_eq!((page.text("h1"), page.output(), page.find("main b")), (TITLE.to_owned(), String::new(), None));
-    assert!(page.button("Faults").is_none() && page.button("Show me").is_none() && !file.contains("riddle"));
+    assert_eq!(
+        (page.text("h1"), page.output(), page.find("main b")),
+        (TITLE.to_owned(), String::new(), None)
+    );
+    assert!(
+        page.button("Faults").is_none()
+            && page.button("Show me").is_none()
+            && !file.contains("riddle")
+    );
     page.submit_all(&[CMU, "loginHSM CO admin co12345"]).await;
     let page = page.reload().await;
     page.submit_all(&SOLUTION).await;
     page.press("I'm done").await;
     let id = browser::hash().replace("#/lesson/", "");
     let lab = download(&page, "Export this lab").await;
-    assert!(hand_in(&page, &id, "Ann").await.0.attempts[0].claim.complete && record(LAB) == own);
+    assert!(
+        hand_in(&page, &id, "Ann").await.0.attempts[0]
+            .claim
+            .complete
+            && record(LAB) == own
+    );
     page.close().await;
     // A browser that has never had the task.
     let page = TestPage::fresh(&format!("#/lesson/{id}")).await;
@@ -108,6 +125,13 @@ async fn a_fact_is_chosen_from_the_list_and_a_task_can_be_removed() {
     browser::go("#/tasks");
     sees(&page, "Your tasks").await;
     page.press("Remove").await;
-    let left: Vec<_> = stored().into_iter().map(|(key, _)| key).filter(|key| key.contains("own-")).collect();
-    assert!(left.len() == 1 && left[0].starts_with("hsm-dojo.1.attempt."), "{left:?}");
+    let left: Vec<_> = stored()
+        .into_iter()
+        .map(|(key, _)| key)
+        .filter(|key| key.contains("own-"))
+        .collect();
+    assert!(
+        left.len() == 1 && left[0].starts_with("hsm-dojo.1.attempt."),
+        "{left:?}"
+    );
 }

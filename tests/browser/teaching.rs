@@ -25,27 +25,50 @@ async fn result_of(name: &str, lines: &[&str]) -> String {
 
 #[wasm_bindgen_test]
 async fn a_class_is_checked_and_shown_and_nothing_is_stored() {
-    let (ann, bob) = (result_of("<img src=x>", &["ls", "frobnicate"]).await, result_of("=Bob", &["frobnicate"]).await);
-    let edited = result_of("Cem", &["ls"]).await.replace("\"commands\": 2", "\"commands\": 1");
+    let (ann, bob) = (
+        result_of("<img src=x>", &["ls", "frobnicate"]).await,
+        result_of("=Bob", &["frobnicate"]).await,
+    );
+    let edited = result_of("Cem", &["ls"])
+        .await
+        .replace("\"commands\": 2", "\"commands\": 1");
     let mut page = TestPage::fresh("#/instructors/results").await;
-    choose(&page, &[("a.json", &ann), ("b.json", &bob), ("c.json", &edited), ("d.json", "{}")]);
+    choose(
+        &page,
+        &[
+            ("a.json", &ann),
+            ("b.json", &bob),
+            ("c.json", &edited),
+            ("d.json", "{}"),
+        ],
+    );
     sees(&page, "Verifying 4 files").await;
-    page.give_certificates(Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap()).await;
+    page.give_certificates(
+        Certificates::new(include_str!("../../static/assets.pem").to_owned()).unwrap(),
+    )
+    .await;
     sees(&page, "2 of 4 files verified.").await;
     let warnings = page.text(".note.warning");
     assert!(
-        warnings.contains("Couldn't open d.json") && warnings.contains("first change: attempt 1, commands"),
+        warnings.contains("Couldn't open d.json")
+            && warnings.contains("first change: attempt 1, commands"),
         "{warnings}"
     );
     assert!(
-        page.text("section li").starts_with("Run \"help\" to list CMU's commands.2 of 3"),
+        page.text("section li")
+            .starts_with("Run \"help\" to list CMU's commands.2 of 3"),
         "{}",
         page.text("section")
     );
     assert!(page.text(".class-table").contains("<img src=x>") && page.find("main img").is_none());
     page.press("Details").await;
     sees(&page, "frobnicate").await;
-    assert!(download(&page, "Export CSV").await.contains("\"'=Bob\",\"users\"") && stored().is_empty());
+    assert!(
+        download(&page, "Export CSV")
+            .await
+            .contains("\"'=Bob\",\"users\"")
+            && stored().is_empty()
+    );
 }
 
 #[wasm_bindgen_test]
@@ -60,7 +83,8 @@ async fn the_answer_key_and_the_link_to_an_examination_follow_their_fields() {
     sees(&page, "Give an exam").await;
     fill(&page, "Time limit", "45").await;
     assert!(
-        browser::field_value(&page.get("[aria-label=Link]")).ends_with("#/lesson/activate-cloudhsm-cli-linux?exam=45")
+        browser::field_value(&page.get("[aria-label=Link]"))
+            .ends_with("#/lesson/activate-cloudhsm-cli-linux?exam=45")
     );
 }
 
@@ -69,7 +93,9 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     let file = Object::new();
     let save = |text: &str| _ = Reflect::set(&file, &"text".into(), &text.into());
     let picker = "return async () => [{ name: 'x.toml', getFile: async () => new File([a.text], 'x.toml') }]";
-    let _picker = Override::of(&js_sys::global(), "showOpenFilePicker", |_| script(picker, &[&file]));
+    let _picker = Override::of(&js_sys::global(), "showOpenFilePicker", |_| {
+        script(picker, &[&file])
+    });
     save(&TEMPLATE.replace("minutes = 5", "minutes = \"five\""));
     let page = TestPage::fresh("#/instructors/lesson").await;
     assert_eq!(download(&page, "Download template").await, TEMPLATE);
@@ -84,17 +110,26 @@ async fn a_lesson_file_is_followed_and_its_author_stays_at_the_same_step() {
     page.press(CONNECT).await;
     page.submit("echo mine").await;
     save("format = 1");
-    until("the error", || page.notes().contains("You're still using the previous version.")).await;
+    until("the error", || {
+        page.notes()
+            .contains("You're still using the previous version.")
+    })
+    .await;
     save(&TEMPLATE.replace("Log in as the crypto officer", "Show who you are"));
     until("the new title", || {
-        page.find("#current-step-title").and_then(|title| title.text_content()).as_deref() == Some("Show who you are")
+        page.find("#current-step-title")
+            .and_then(|title| title.text_content())
+            .as_deref()
+            == Some("Show who you are")
     })
     .await;
     assert!(page.output().contains("mine"));
     assert_eq!(
         stored()
             .iter()
-            .filter(|(key, _)| key.starts_with("hsm-dojo.1.lab.") || key.starts_with("hsm-dojo.1.own."))
+            .filter(
+                |(key, _)| key.starts_with("hsm-dojo.1.lab.") || key.starts_with("hsm-dojo.1.own.")
+            )
             .count(),
         2
     );

@@ -14,8 +14,8 @@ use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    ClipboardEvent, ClipboardEventInit, DataTransfer, Element, Event, EventInit, HtmlElement, HtmlInputElement,
-    KeyboardEvent, KeyboardEventInit, Storage, StorageEvent, StorageEventInit,
+    ClipboardEvent, ClipboardEventInit, DataTransfer, Element, Event, EventInit, HtmlElement,
+    HtmlInputElement, KeyboardEvent, KeyboardEventInit, Storage, StorageEvent, StorageEventInit,
 };
 use yew::AppHandle;
 
@@ -23,7 +23,8 @@ use yew::AppHandle;
 const FRAMES_MAX: u32 = 600;
 
 /// The command that starts the utility on a Linux instance.
-pub const CMU: &str = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
+pub const CMU: &str =
+    "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
 
 /// The command that starts CloudHSM CLI there.
 pub const CLI: &str = "/opt/cloudhsm/bin/cloudhsm-cli interactive";
@@ -40,7 +41,8 @@ pub fn storage() -> Storage {
 pub fn stored() -> Vec<(String, String)> {
     let storage = storage();
     let keys = (0..storage.length().unwrap()).filter_map(|index| storage.key(index).unwrap());
-    keys.map(|key| (key.clone(), storage.get_item(&key).unwrap().unwrap())).collect()
+    keys.map(|key| (key.clone(), storage.get_item(&key).unwrap().unwrap()))
+        .collect()
 }
 
 /// The text under a key.
@@ -55,13 +57,22 @@ pub fn enter(input: &HtmlInputElement, line: &str) {
     init.set_key("Enter");
     init.set_bubbles(true);
     init.set_cancelable(true);
-    input.dispatch_event(&KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap()).unwrap();
+    input
+        .dispatch_event(
+            &KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap(),
+        )
+        .unwrap();
 }
 
 /// Writes into a field as a learner would.
 pub fn write(page: &TestPage, selector: &str, text: &str) {
     let field = page.get(selector);
-    Reflect::set(&field, &JsValue::from_str("value"), &JsValue::from_str(text)).unwrap();
+    Reflect::set(
+        &field,
+        &JsValue::from_str("value"),
+        &JsValue::from_str(text),
+    )
+    .unwrap();
     fire(&field, "input");
 }
 
@@ -69,13 +80,18 @@ pub fn write(page: &TestPage, selector: &str, text: &str) {
 pub fn fire(element: &Element, event: &str) {
     let init = EventInit::new();
     init.set_bubbles(true);
-    element.dispatch_event(&Event::new_with_event_init_dict(event, &init).unwrap()).unwrap();
+    element
+        .dispatch_event(&Event::new_with_event_init_dict(event, &init).unwrap())
+        .unwrap();
 }
 
 /// Waits for the next frame.
 async fn frame() {
     let mut ask = |resolve: Function, _: Function| {
-        web_sys::window().unwrap().request_animation_frame(&resolve).unwrap();
+        web_sys::window()
+            .unwrap()
+            .request_animation_frame(&resolve)
+            .unwrap();
     };
     JsFuture::from(Promise::new(&mut ask)).await.unwrap();
 }
@@ -110,7 +126,9 @@ pub fn lesson_text(id: &str) -> &'static str {
 /// A host whose answer is a JavaScript expression with the variable `file`. It is replaced until the result is dropped.
 pub fn host(answer: &str) -> Override {
     let answers = Function::new_with_args("file", &format!("return {answer};"));
-    Override::of(&web_sys::window().unwrap().into(), "fetch", |_| answers.into())
+    Override::of(&web_sys::window().unwrap().into(), "fetch", |_| {
+        answers.into()
+    })
 }
 
 /// Installs a host that has all lessons, unless there is a host already.
@@ -133,8 +151,11 @@ fn slow_down() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
         let date = Reflect::get(&js_sys::global(), &"Date".into()).unwrap();
-        let clock = Function::new_with_args("now", "let asked = 0; return () => now() + 20 * ++asked;");
-        std::mem::forget(Override::of(&date, "now", |now| clock.call1(&JsValue::NULL, now).unwrap()));
+        let clock =
+            Function::new_with_args("now", "let asked = 0; return () => now() + 20 * ++asked;");
+        std::mem::forget(Override::of(&date, "now", |now| {
+            clock.call1(&JsValue::NULL, now).unwrap()
+        }));
     });
 }
 
@@ -186,7 +207,11 @@ impl TestPage {
         document.body().unwrap().append_child(&root).unwrap();
         hsm_dojo::web::deferred::register_deferred();
         let app = yew::Renderer::<App>::with_root(root.clone()).render();
-        let page = Self { app: Some(app), root, styles };
+        let page = Self {
+            app: Some(app),
+            root,
+            styles,
+        };
         until_drawn().await;
         page
     }
@@ -206,7 +231,9 @@ impl TestPage {
 
     /// Gives the app the certificates of devices, as if they had been fetched.
     pub async fn give_certificates(&mut self, certificates: Certificates) {
-        self.app.as_mut().unwrap().update(AppProps { certificates: Some(certificates.into()) });
+        self.app.as_mut().unwrap().update(AppProps {
+            certificates: Some(certificates.into()),
+        });
         until_drawn().await;
     }
 
@@ -217,12 +244,16 @@ impl TestPage {
 
     /// The first element that a selector matches.
     pub fn get(&self, selector: &str) -> Element {
-        self.find(selector).unwrap_or_else(|| panic!("nothing is {selector}"))
+        self.find(selector)
+            .unwrap_or_else(|| panic!("nothing is {selector}"))
     }
 
     /// The number of `h1` headings, without the one that replaces a hidden pane.
     pub fn root_headings(&self) -> u32 {
-        self.root.query_selector_all("h1:not(.heading-elsewhere)").unwrap().length()
+        self.root
+            .query_selector_all("h1:not(.heading-elsewhere)")
+            .unwrap()
+            .length()
     }
 
     /// The text of an element.
@@ -233,24 +264,33 @@ impl TestPage {
     /// The button with this text.
     pub fn button(&self, text: &str) -> Option<HtmlElement> {
         let buttons = self.root.query_selector_all("button").unwrap();
-        let mut buttons = (0..buttons.length()).filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok());
+        let mut buttons = (0..buttons.length())
+            .filter_map(|index| buttons.get(index)?.dyn_into::<HtmlElement>().ok());
         buttons.find(|button| button.text_content().as_deref() == Some(text))
     }
 
     /// Presses the button with this text.
     pub async fn press(&self, text: &str) {
-        self.button(text).unwrap_or_else(|| panic!("no button {text}")).click();
+        self.button(text)
+            .unwrap_or_else(|| panic!("no button {text}"))
+            .click();
         until_drawn().await;
     }
 
     /// The terminal's input.
     pub fn input(&self) -> HtmlInputElement {
-        self.get("[aria-label='Terminal input']").dyn_into().unwrap()
+        self.get("[aria-label='Terminal input']")
+            .dyn_into()
+            .unwrap()
     }
 
     /// The text in front of the input.
     pub fn prompt(&self) -> String {
-        self.input().previous_sibling().unwrap().text_content().unwrap()
+        self.input()
+            .previous_sibling()
+            .unwrap()
+            .text_content()
+            .unwrap()
     }
 
     /// What the terminal has printed.
@@ -319,12 +359,17 @@ impl TestPage {
 
     /// Returns true if the terminal waits for a line.
     pub fn is_ready(&self) -> bool {
-        self.get("[aria-label='Terminal']").get_attribute("data-busy").as_deref() == Some("false")
+        self.get("[aria-label='Terminal']")
+            .get_attribute("data-busy")
+            .as_deref()
+            == Some("false")
     }
 
     /// The state of a step.
     pub fn step(&self, id: &str) -> String {
-        self.get(&format!("[aria-label='Steps'] [data-step='{id}']")).get_attribute("data-state").unwrap()
+        self.get(&format!("[aria-label='Steps'] [data-step='{id}']"))
+            .get_attribute("data-state")
+            .unwrap()
     }
 
     /// The text of the notes.
@@ -356,7 +401,11 @@ impl Override {
         let name = JsValue::from_str(name);
         let before = Reflect::get(object, &name).unwrap();
         Reflect::set(object, &name, &value(&before)).unwrap();
-        Self { object: object.clone(), name, before }
+        Self {
+            object: object.clone(),
+            name,
+            before,
+        }
     }
 }
 
@@ -385,5 +434,7 @@ pub fn full_for(condition: &str) -> Override {
     );
     let picky = Function::new_with_args("real", &body);
     let prototype = Reflect::get_prototype_of(&storage()).unwrap();
-    Override::of(&prototype, "setItem", |real| picky.call1(&JsValue::NULL, real).unwrap())
+    Override::of(&prototype, "setItem", |real| {
+        picky.call1(&JsValue::NULL, real).unwrap()
+    })
 }

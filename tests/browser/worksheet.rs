@@ -18,11 +18,16 @@ fn field(page: &TestPage, id: &str) -> HtmlInputElement {
 async fn the_step_the_result_and_the_first_page_link_to_the_worksheet() {
     let page = TestPage::fresh("#/lesson/activate-linux").await;
     page.press("Connect to the client instance").await;
-    page.submit_all(&[CMU, "loginHSM PRECO admin password"]).await;
+    page.submit_all(&[CMU, "loginHSM PRECO admin password"])
+        .await;
     let link = page.get(".current-step a").get_attribute("href").unwrap();
     assert_eq!(link, "#/worksheet", "the invented cluster is not filled in");
-    page.submit_all(&["changePswd PRECO admin new-one-1", "y", "quit"]).await;
-    assert!(page.find(&format!("[aria-label='Lesson result'] a[href='{link}']")).is_some());
+    page.submit_all(&["changePswd PRECO admin new-one-1", "y", "quit"])
+        .await;
+    assert!(
+        page.find(&format!("[aria-label='Lesson result'] a[href='{link}']"))
+            .is_some()
+    );
     page.close().await;
     let home = TestPage::open("#/").await;
     assert!(home.find("a[href='#/worksheet']").is_some());
@@ -38,8 +43,12 @@ async fn the_texts_of_the_worksheet_are_not_stored() {
     until_drawn().await;
     assert_eq!(stored(), before);
     assert!(page.find("main form[autocomplete='off'] input").is_some());
-    let kept = "main input[name], main input[type='password'], main input:not([autocomplete='off'])";
-    assert!(page.find(kept).is_none(), "no field that a browser would fill in or keep");
+    let kept =
+        "main input[name], main input[type='password'], main input:not([autocomplete='off'])";
+    assert!(
+        page.find(kept).is_none(),
+        "no field that a browser would fill in or keep"
+    );
     let page = page.reload().await;
     assert_eq!(field(&page, "sheet-holder").value(), "");
     assert_eq!(stored(), before);
@@ -56,9 +65,23 @@ async fn the_file_has_every_field_and_no_password() {
     });
     page.press("Download as text").await;
     drop(caught);
-    let blob: Blob = Reflect::get(&global, &JsValue::from_str("caught")).unwrap().unchecked_into();
-    let text = JsFuture::from(blob.text()).await.unwrap().as_string().unwrap();
-    assert!(text.contains("Cluster:\n    cluster-abc2defghij\n"), "{text}");
+    let blob: Blob = Reflect::get(&global, &JsValue::from_str("caught"))
+        .unwrap()
+        .unchecked_into();
+    let text = JsFuture::from(blob.text())
+        .await
+        .unwrap()
+        .as_string()
+        .unwrap();
+    assert!(
+        text.contains("Cluster:\n    cluster-abc2defghij\n"),
+        "{text}"
+    );
     assert!(text.contains("Password custodian:\n    Ada\n"), "{text}");
-    assert!(text.ends_with("Password (write by hand):\n    ________________________________________\n\n"), "{text}");
+    assert!(
+        text.ends_with(
+            "Password (write by hand):\n    ________________________________________\n\n"
+        ),
+        "{text}"
+    );
 }

@@ -6,18 +6,27 @@ use crate::{lesson::LINUX, page::Page};
 fn the_picture_grows_and_a_wait_can_be_skipped() {
     let page = Page::open("#/");
     // With short waits a change could end by itself before the test has seen it.
-    page.put_record("hsm-dojo.1.settings", r#"{"format":1,"chosen":[["waiting","real"]]}"#);
+    page.put_record(
+        "hsm-dojo.1.settings",
+        r#"{"format":1,"chosen":[["waiting","real"]]}"#,
+    );
     page.reload();
     page.goto("#/sandbox?preset=empty-account");
     page.await_prompt(LINUX.instance);
     page.await_text("No cluster yet");
     let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
-    page.run(&format!("id=$({create} --query Cluster.ClusterId --output text)"), LINUX.instance);
+    page.run(
+        &format!("id=$({create} --query Cluster.ClusterId --output text)"),
+        LINUX.instance,
+    );
     page.await_cluster("CREATE_IN_PROGRESS");
     page.click("Skip the wait");
     page.await_cluster("UNINITIALIZED");
     page.await_text("Security group: closed to client traffic");
-    page.run("aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a", LINUX.instance);
+    page.run(
+        "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2a",
+        LINUX.instance,
+    );
     page.await_text("HSM: creating");
     page.reload();
     page.click("Skip the wait");

@@ -3,7 +3,9 @@
 use crate::{
     lesson::{CMU, CONNECT, HIDDEN, LINUX, Lesson, PASSWORD, WINDOWS},
     page::Page,
-    transcript::{END, START, appears_in_order, assert_same_lines, page as lines_of_the_page, transcript},
+    transcript::{
+        END, START, appears_in_order, assert_same_lines, page as lines_of_the_page, transcript,
+    },
     walk_through::{self, Typewriter},
 };
 
@@ -28,16 +30,23 @@ fn an_optional_step_can_be_skipped_and_stays_so() {
     let page = arrive(&LINUX);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    assert!(!page.has_button("Skip"), "what is not optional cannot be skipped");
+    assert!(
+        !page.has_button("Skip"),
+        "what is not optional cannot be skipped"
+    );
     page.run(LINUX.start, CMU);
     page.click("Skip");
     let skipped = ("list-users".to_owned(), "skipped".to_owned());
-    page.wait_for("the next step", || (page.current_steps() == ["log-in"]).then_some(()));
+    page.wait_for("the next step", || {
+        (page.current_steps() == ["log-in"]).then_some(())
+    });
     page.reload();
     page.await_prompt(CMU);
     assert!(page.steps().contains(&skipped), "{:?}", page.steps());
     page.run("listUsers", CMU);
-    page.wait_for("a step that is done after all", || (!page.steps().contains(&skipped)).then_some(()));
+    page.wait_for("a step that is done after all", || {
+        (!page.steps().contains(&skipped)).then_some(())
+    });
     page.assert_quiet();
 }
 
@@ -60,7 +69,14 @@ pub fn arrive(lesson: &Lesson) -> Page {
     page.await_prompt(lesson.laptop);
     page.await_cluster("INITIALIZED");
     assert_eq!(page.current_steps(), ["connect"]);
-    assert!(page.steps().iter().skip(1).all(|(_, state)| state == "todo"), "{:?}", page.steps());
+    assert!(
+        page.steps()
+            .iter()
+            .skip(1)
+            .all(|(_, state)| state == "todo"),
+        "{:?}",
+        page.steps()
+    );
     page
 }
 
@@ -77,7 +93,10 @@ pub fn prove(page: &Page, lesson: &Lesson, pause: AtPrompt) {
     for (line, prompt) in lesson.proof() {
         page.run(&line, prompt);
         pause(page);
-        assert_eq!(page.entry().r#type, if prompt == HIDDEN { "password" } else { "text" });
+        assert_eq!(
+            page.entry().r#type,
+            if prompt == HIDDEN { "password" } else { "text" }
+        );
     }
 }
 
@@ -86,7 +105,10 @@ pub fn reload_in_place(page: &Page) {
     let prompt = page.prompt().expect("a prompt to come back to");
     let kind = page.entry().r#type;
     let steps = page.steps();
-    let masked = page.output().replace(PASSWORD, MASK).replace("PRECO admin password", &format!("PRECO admin {MASK}"));
+    let masked = page
+        .output()
+        .replace(PASSWORD, MASK)
+        .replace("PRECO admin password", &format!("PRECO admin {MASK}"));
     page.reload();
     page.await_prompt(&prompt);
     assert_eq!(page.entry().r#type, kind, "at {prompt:?}");
@@ -96,25 +118,39 @@ pub fn reload_in_place(page: &Page) {
 
 /// Checks the output to the character, and that it has the lines of the activation page in order.
 pub fn assert_transcript(page: &Page, lesson: &Lesson, new: &str, old: &str) {
-    let Lesson { instance, start, gap, .. } = lesson;
+    let Lesson {
+        instance,
+        start,
+        gap,
+        ..
+    } = lesson;
     let transcript = transcript(new).replace("PRECO admin password", &format!("PRECO admin {old}"));
     let proof = format!(
         "aws-cloudhsm>loginHSM CO admin -hpswd\n{HIDDEN}\n\n\
          loginHSM success on server 0(server1)\naws-cloudhsm>quit\n{END}"
     );
-    let expected =
-        format!("{instance}{start}\n{START}\n{transcript}\n{gap}{instance}{start}\n{START}\n{proof}{}", gap.trim_end());
+    let expected = format!(
+        "{instance}{start}\n{START}\n{transcript}\n{gap}{instance}{start}\n{START}\n{proof}{}",
+        gap.trim_end()
+    );
     let output = page.output();
-    let from = output.find(&format!("{instance}{start}")).expect("the command that starts the utility");
+    let from = output
+        .find(&format!("{instance}{start}"))
+        .expect("the command that starts the utility");
     let utility = output[from..].trim_end_matches('\n');
     assert_same_lines(utility, &expected);
-    let of_the_page = lines_of_the_page(new).replace("PRECO admin password", &format!("PRECO admin {old}"));
+    let of_the_page =
+        lines_of_the_page(new).replace("PRECO admin password", &format!("PRECO admin {old}"));
     assert_eq!(appears_in_order(&of_the_page, &output), Ok(()));
 }
 
 /// Checks that the lesson is complete, that the console has no complaint, and that no password was kept.
 pub fn assert_finished(page: &Page) {
-    let open: Vec<_> = page.steps().into_iter().filter(|(_, state)| state != "done").collect();
+    let open: Vec<_> = page
+        .steps()
+        .into_iter()
+        .filter(|(_, state)| state != "done")
+        .collect();
     assert_eq!(open, [], "every step is done");
     page.await_cluster("ACTIVE");
     assert_keeps_no_secret(page);
@@ -126,7 +162,10 @@ pub fn assert_keeps_no_secret(page: &Page) {
     let open = page.storage();
     page.leave();
     let left = page.storage();
-    assert!(left.contains("changePswd PRECO admin"), "the scrollback is kept: {left}");
+    assert!(
+        left.contains("changePswd PRECO admin"),
+        "the scrollback is kept: {left}"
+    );
     for secret in [PASSWORD, "admin password"] {
         assert!(!open.contains(secret), "{secret:?} is kept: {open}");
         assert!(!left.contains(secret), "{secret:?} is kept: {left}");
@@ -153,10 +192,16 @@ impl Typewriter for Page {
 fn the_walk_throughs_do_in_the_browser_what_is_written() {
     let mut page = Page::open("#/sandbox?preset=empty-account-2023");
     page.run("sudo yum remove -y cloudhsm-client", LINUX.instance);
-    assert_eq!(walk_through::play(&walk_through::section(15), &mut page), walk_through::COMPARED_ON_LINUX);
+    assert_eq!(
+        walk_through::play(&walk_through::section(15), &mut page),
+        walk_through::COMPARED_ON_LINUX
+    );
     page.goto("#/sandbox?preset=activation&host=windows");
     page.run(r"cd C:\Users\Administrator", r"C:\Users\Administrator>");
-    page.run(r"move C:\ProgramData\Amazon\CloudHSM\customerCA.crt Downloads", r"C:\Users\Administrator>");
+    page.run(
+        r"move C:\ProgramData\Amazon\CloudHSM\customerCA.crt Downloads",
+        r"C:\Users\Administrator>",
+    );
     assert_eq!(walk_through::play(&walk_through::section(16), &mut page), 3);
     page.await_prompt(CMU);
     page.assert_quiet();

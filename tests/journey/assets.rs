@@ -13,7 +13,11 @@ const SAVE: &str = "getCert manufacturer.crt 1";
 
 /// Waits until the host has sent the file.
 pub fn await_assets(page: &Page) {
-    let given = || page.hits().iter().any(|hit| hit.path.contains("assets.pem") && hit.status == 200);
+    let given = || {
+        page.hits()
+            .iter()
+            .any(|hit| hit.path.contains("assets.pem") && hit.status == 200)
+    };
     page.wait_for("the certificates", || given().then_some(()));
 }
 
@@ -39,7 +43,10 @@ fn without_certificates_a_notice_is_shown_and_the_page_tries_again() {
     page.goto(SANDBOX);
     page.await_prompt(LINUX.instance);
     page.run("cat /opt/cloudhsm/etc/customerCA.crt", LINUX.instance);
-    assert!(page.output().contains("-----END CERTIFICATE-----"), "a file of the machine is there at once");
+    assert!(
+        page.output().contains("-----END CERTIFICATE-----"),
+        "a file of the machine is there at once"
+    );
     enter_server_mode(&page);
     page.run(SAVE, SERVER);
     page.await_text("HSM Dojo is still loading its certificates");
@@ -48,7 +55,10 @@ fn without_certificates_a_notice_is_shown_and_the_page_tries_again() {
     page.site().lose(None);
     let given = |path: &str| path.contains("assets.pem");
     page.wait_for("the certificates", || {
-        page.hits()[before..].iter().any(|hit| given(&hit.path) && hit.status == 200).then_some(())
+        page.hits()[before..]
+            .iter()
+            .any(|hit| given(&hit.path) && hit.status == 200)
+            .then_some(())
     });
     await_certificate(&page);
 }

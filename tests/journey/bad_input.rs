@@ -14,15 +14,28 @@ use crate::{
 #[test]
 fn an_unknown_address_shows_a_page_with_a_link_home() {
     let page = Page::open("#/");
-    for route in ["#/nowhere", "#/lesson/no-such-lesson", "#/sandbox?preset=no-such-preset", "#/%E0%A4%A"] {
+    for route in [
+        "#/nowhere",
+        "#/lesson/no-such-lesson",
+        "#/sandbox?preset=no-such-preset",
+        "#/%E0%A4%A",
+    ] {
         page.goto(route);
         page.await_text(route.trim_start_matches("#/"));
-        let links = page.wait_for("links", || Some(page.links()).filter(|links| !links.is_empty()));
+        let links = page.wait_for("links", || {
+            Some(page.links()).filter(|links| !links.is_empty())
+        });
         assert!(links.contains(&"#/".to_owned()), "{links:?} at {route}");
-        page.execute("document.querySelector('main a[href=\"#/\"]').click()", Vec::new());
+        page.execute(
+            "document.querySelector('main a[href=\"#/\"]').click()",
+            Vec::new(),
+        );
         page.wait_for("the lessons", || {
             let links = page.links();
-            [LINUX.route, WINDOWS.route].iter().all(|lesson| links.iter().any(|link| link == lesson)).then_some(())
+            [LINUX.route, WINDOWS.route]
+                .iter()
+                .all(|lesson| links.iter().any(|link| link == lesson))
+                .then_some(())
         });
     }
     page.assert_quiet();
@@ -42,7 +55,10 @@ fn records_of_other_kinds_are_quarantined_and_the_app_starts_empty() {
 fn records_of_a_later_version_are_quarantined_and_the_app_starts_empty() {
     assert_quarantined(|text| {
         let mut record: serde_json::Value = serde_json::from_str(text).expect("a record in JSON");
-        assert!(record["format"].is_u64(), "a record says its format: {text}");
+        assert!(
+            record["format"].is_u64(),
+            "a record says its format: {text}"
+        );
         record["format"] = 999.into();
         record["of-the-future"] = "something".into();
         record.to_string()
@@ -57,9 +73,17 @@ fn assert_quarantined(spoil: impl Fn(&str) -> String) {
     page.await_prompt(LINUX.instance);
     page.leave();
     let records = page.records();
-    assert!(records.len() >= 2, "progress and lab are kept apart: {records:?}");
-    let spoilt: BTreeMap<_, _> = records.iter().map(|(key, text)| (key, spoil(text))).collect();
-    spoilt.iter().for_each(|(key, text)| page.put_record(key, text));
+    assert!(
+        records.len() >= 2,
+        "progress and lab are kept apart: {records:?}"
+    );
+    let spoilt: BTreeMap<_, _> = records
+        .iter()
+        .map(|(key, text)| (key, spoil(text)))
+        .collect();
+    spoilt
+        .iter()
+        .for_each(|(key, text)| page.put_record(key, text));
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop);
     page.await_text("An unmodified copy");
@@ -71,7 +95,9 @@ fn assert_quarantined(spoil: impl Fn(&str) -> String) {
     for (key, text) in &spoilt {
         // No other attempt needs the place of an attempt, so it stays where it is.
         let stays = key.starts_with("hsm-dojo.1.attempt.");
-        let kept = now.iter().any(|(name, kept)| (name == *key) == stays && kept == text);
+        let kept = now
+            .iter()
+            .any(|(name, kept)| (name == *key) == stays && kept == text);
         assert!(kept, "the old text of {key} is gone: {now:#?}");
     }
     page.goto(LINUX.route);
@@ -105,12 +131,20 @@ fn control_d_is_answered_at_every_prompt() {
     let page = started();
     page.type_text("half a line");
     page.press_with(Key::Control, "d");
-    assert_eq!(page.entry().value, "half a line", "end of input is at the start of a line only");
+    assert_eq!(
+        page.entry().value,
+        "half a line",
+        "end of input is at the start of a line only"
+    );
     page.press_with(Key::Control, "u");
     end_input(&page, LINUX.laptop);
     page.run(LINUX.way[0].0, HOST_KEY);
     end_input(&page, LINUX.laptop);
-    page.wait_for("the refusal", || page.output().ends_with("Host key verification failed.").then_some(()));
+    page.wait_for("the refusal", || {
+        page.output()
+            .ends_with("Host key verification failed.")
+            .then_some(())
+    });
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
     page.run(LINUX.start, CMU);
@@ -122,7 +156,11 @@ fn control_d_is_answered_at_every_prompt() {
     end_input(&page, LINUX.instance);
     assert!(page.output().ends_with(END), "{}", page.output());
     end_input(&page, LINUX.laptop);
-    assert!(page.output().ends_with("Connection to 10.0.0.10 closed."), "{}", page.output());
+    assert!(
+        page.output().ends_with("Connection to 10.0.0.10 closed."),
+        "{}",
+        page.output()
+    );
     page.await_cluster("INITIALIZED");
     page.assert_quiet();
 }
@@ -136,9 +174,13 @@ fn a_line_of_a_hundred_thousand_characters_is_rejected_with_a_notice() {
     page.await_text("100000 characters");
     page.await_prompt(LINUX.laptop);
     page.paste(&line);
-    page.wait_for("the pasted line", || (page.entry().value.len() == line.len()).then_some(()));
+    page.wait_for("the pasted line", || {
+        (page.entry().value.len() == line.len()).then_some(())
+    });
     page.press(Key::Enter);
-    page.wait_for("the empty entry", || page.entry().value.is_empty().then_some(()));
+    page.wait_for("the empty entry", || {
+        page.entry().value.is_empty().then_some(())
+    });
     page.await_prompt(LINUX.laptop);
     assert!(!page.output().contains("xxx"), "{}", page.output());
     page.run("pwd", LINUX.laptop);
@@ -159,7 +201,9 @@ fn control_characters_are_shown_and_have_no_effect() {
         page.set_entry(line);
         page.press(Key::Enter);
         let echo = format!("{}{shown}", LINUX.laptop);
-        page.wait_for(&format!("{shown:?}"), || page.output().lines().any(|line| line == echo).then_some(()));
+        page.wait_for(&format!("{shown:?}"), || {
+            page.output().lines().any(|line| line == echo).then_some(())
+        });
         page.await_prompt(LINUX.laptop);
     }
     // Half of a surrogate pair, as a script can make it. It is not a character, and must not make the app fail.
@@ -168,7 +212,12 @@ fn control_characters_are_shown_and_have_no_effect() {
         vec![],
     );
     page.press(Key::Enter);
-    page.wait_for("an answer", || page.output().lines().any(|line| line.contains("$ x\u{fffd}y")).then_some(()));
+    page.wait_for("an answer", || {
+        page.output()
+            .lines()
+            .any(|line| line.contains("$ x\u{fffd}y"))
+            .then_some(())
+    });
     page.run("pwd", LINUX.laptop);
     page.assert_quiet();
 }
@@ -178,14 +227,19 @@ fn a_paste_of_several_lines_runs_each_complete_line() {
     let page = started();
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    page.paste(&format!("pwd\r\n{}\nlistUsers\nloginHSM PRECO admin -hpswd\npassword\nquit\necho re", LINUX.start));
+    page.paste(&format!(
+        "pwd\r\n{}\nlistUsers\nloginHSM PRECO admin -hpswd\npassword\nquit\necho re",
+        LINUX.start
+    ));
     page.await_prompt(LINUX.instance);
     page.await_entry("echo re");
     let from = format!("{}pwd", LINUX.instance);
     let output = page.output();
     let typed: Vec<_> = output[output.find(&from).expect("the first line")..]
         .lines()
-        .filter(|line| line.starts_with(CMU) || line.starts_with(LINUX.instance) || line.starts_with(HIDDEN))
+        .filter(|line| {
+            line.starts_with(CMU) || line.starts_with(LINUX.instance) || line.starts_with(HIDDEN)
+        })
         .collect();
     let start = format!("{}{}", LINUX.instance, LINUX.start);
     assert_eq!(
@@ -199,7 +253,10 @@ fn a_paste_of_several_lines_runs_each_complete_line() {
             "aws-cloudhsm>quit"
         ]
     );
-    assert!(output.contains("loginHSM success on server 0(server1)"), "{output}");
+    assert!(
+        output.contains("loginHSM success on server 0(server1)"),
+        "{output}"
+    );
     page.assert_quiet();
 }
 
@@ -216,14 +273,22 @@ fn after_a_lockout_of_the_officer_undo_and_reset_are_offered() {
     }
     page.await_button(BACK);
     page.run("loginHSM PRECO admin password", CMU);
-    assert!(page.output().ends_with("loginHSM failed on server 0(server1)"), "the right one is refused too");
+    assert!(
+        page.output()
+            .ends_with("loginHSM failed on server 0(server1)"),
+        "the right one is refused too"
+    );
 
     // One note is about the right password that was refused, one about the wrong password that locked the user.
     page.click(BACK);
     page.click("Undo");
     page.await_prompt(CMU);
     page.run("loginHSM PRECO admin password", CMU);
-    page.wait_for("a login", || page.output().ends_with("loginHSM success on server 0(server1)").then_some(()));
+    page.wait_for("a login", || {
+        page.output()
+            .ends_with("loginHSM success on server 0(server1)")
+            .then_some(())
+    });
 
     // Whoever is still logged in can go on, so the end comes with the logout.
     (1..=6).for_each(|attempt| page.run(&format!("loginHSM PRECO admin wrong{attempt}"), CMU));
@@ -265,6 +330,8 @@ fn end_input(page: &Page, prompt: &str) {
     let before = page.output();
     page.focus_terminal();
     page.press_with(Key::Control, "d");
-    page.wait_for("an answer to Ctrl-D", || (page.output() != before).then_some(()));
+    page.wait_for("an answer to Ctrl-D", || {
+        (page.output() != before).then_some(())
+    });
     page.await_prompt(prompt);
 }

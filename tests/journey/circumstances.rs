@@ -71,7 +71,9 @@ fn goes_on_without(storage: &str, advice: &str) {
 #[test]
 fn the_browser_is_asked_once_to_keep_the_storage_when_there_is_something_in_it() {
     let page = Page::open("#/");
-    page.run_first("window.asked = 0; StorageManager.prototype.persist = () => Promise.reject(asked += 1)");
+    page.run_first(
+        "window.asked = 0; StorageManager.prototype.persist = () => Promise.reject(asked += 1)",
+    );
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop);
     assert_eq!(page.ask::<u32>("asked"), 0);

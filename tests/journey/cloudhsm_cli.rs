@@ -11,12 +11,20 @@ const CONFIRM: &str = "Confirm password:";
 
 #[test]
 fn activate_with_cloudhsm_cli_on_linux() {
-    activate("linux", LINUX.instance, "/opt/cloudhsm/bin/cloudhsm-cli interactive");
+    activate(
+        "linux",
+        LINUX.instance,
+        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+    );
 }
 
 #[test]
 fn activate_with_cloudhsm_cli_on_windows() {
-    activate("windows", WINDOWS.instance, r"bin\cloudhsm-cli.exe interactive");
+    activate(
+        "windows",
+        WINDOWS.instance,
+        r"bin\cloudhsm-cli.exe interactive",
+    );
 }
 
 /// Activates the cluster, logs in with the new password, and quits.
@@ -35,17 +43,30 @@ fn activate(host: &str, instance: &str, start: &str) {
     ] {
         page.run(line, prompt);
         reload_in_place(&page, prompt);
-        assert_eq!(page.entry().r#type, if [ENTER, CONFIRM].contains(&prompt) { "password" } else { "text" });
+        assert_eq!(
+            page.entry().r#type,
+            if [ENTER, CONFIRM].contains(&prompt) {
+                "password"
+            } else {
+                "text"
+            }
+        );
     }
     page.await_cluster("ACTIVE");
     let output = page.output();
-    for answer in ["\"data\": \"Cluster activation successful\"", "\"username\": \"admin\",\n    \"role\": \"admin\""] {
+    for answer in [
+        "\"data\": \"Cluster activation successful\"",
+        "\"username\": \"admin\",\n    \"role\": \"admin\"",
+    ] {
         assert!(output.contains(answer), "{output}");
     }
     let open = page.storage();
     page.leave();
     for kept in [open, page.storage()] {
-        assert!(kept.contains("cluster activate"), "the scrollback is kept: {kept}");
+        assert!(
+            kept.contains("cluster activate"),
+            "the scrollback is kept: {kept}"
+        );
         assert!(!kept.contains(PASSWORD), "a password is kept: {kept}");
     }
     page.assert_quiet();

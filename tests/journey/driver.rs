@@ -45,14 +45,22 @@ pub fn lock_browser() -> RwLockWriteGuard<'static, ()> {
 
 /// Keeps the files of a program in this folder, and hides from it what differs between machines and users.
 pub fn isolate(command: &mut Command, folder: &Path) {
-    for variable in ["TMPDIR", "XDG_CACHE_HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME"] {
+    for variable in [
+        "TMPDIR",
+        "XDG_CACHE_HOME",
+        "XDG_CONFIG_HOME",
+        "XDG_DATA_HOME",
+    ] {
         command.env(variable, folder);
     }
     // The right to draw on a real screen is in the real home folder.
     if !is_headed() {
         command.env("HOME", folder);
     }
-    command.env("LC_ALL", "C.UTF-8").env_remove("LANGUAGE").env("TZ", "UTC");
+    command
+        .env("LC_ALL", "C.UTF-8")
+        .env_remove("LANGUAGE")
+        .env("TZ", "UTC");
 }
 
 /// Waits until nobody has the machine alone. Browsers on a real screen share its focus and its clipboard, so they come
@@ -83,7 +91,9 @@ impl Kind {
             Err(_) | Ok("" | "chromium") => Self::Chromium,
             Ok("firefox") => Self::Firefox,
             Ok("webkit") => Self::Webkit,
-            Ok(other) => panic!("HSM_DOJO_BROWSER is chromium, firefox or webkit, and not {other:?}"),
+            Ok(other) => {
+                panic!("HSM_DOJO_BROWSER is chromium, firefox or webkit, and not {other:?}")
+            }
         }
     }
 
@@ -105,11 +115,17 @@ impl Kind {
         let mut set = |key: &str, value: Value| capabilities.set(key, value).expect("a capability");
         match self {
             Self::Chromium => {
-                set("goog:chromeOptions", shown_or_not(all["goog:chromeOptions"].clone(), "--headless=new"));
+                set(
+                    "goog:chromeOptions",
+                    shown_or_not(all["goog:chromeOptions"].clone(), "--headless=new"),
+                );
                 set("goog:loggingPrefs", json!({ "browser": "ALL" }));
             }
             Self::Firefox => {
-                set("moz:firefoxOptions", shown_or_not(all["moz:firefoxOptions"].clone(), "-headless"));
+                set(
+                    "moz:firefoxOptions",
+                    shown_or_not(all["moz:firefoxOptions"].clone(), "-headless"),
+                );
             }
             // This driver finds the browser and starts it without a profile.
             Self::Webkit => {}
@@ -126,7 +142,10 @@ fn is_headed() -> bool {
 /// Removes the flag that hides the browser, if it should be visible.
 fn shown_or_not(mut options: Value, hiding: &str) -> Value {
     if is_headed() {
-        options["args"].as_array_mut().expect("the flags of the browser").retain(|argument| argument != hiding);
+        options["args"]
+            .as_array_mut()
+            .expect("the flags of the browser")
+            .retain(|argument| argument != hiding);
     }
     options
 }
@@ -162,15 +181,31 @@ impl Browser {
     fn open_with(strategy: &str, lock: Box<dyn Any>) -> Self {
         let kind = Kind::chosen();
         let driver = Driver::start(kind);
-        let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let runtime = Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .expect("a runtime");
         let address = format!("http://{}", driver.address);
         let mut capabilities = kind.capabilities();
-        capabilities.set("pageLoadStrategy", strategy).expect("a capability");
-        let session = runtime.block_on(WebDriver::new(address, capabilities)).expect("a browser session");
-        let browser = Self { session: Some(session), runtime, kind, _driver: driver, _lock: lock };
+        capabilities
+            .set("pageLoadStrategy", strategy)
+            .expect("a capability");
+        let session = runtime
+            .block_on(WebDriver::new(address, capabilities))
+            .expect("a browser session");
+        let browser = Self {
+            session: Some(session),
+            runtime,
+            kind,
+            _driver: driver,
+            _lock: lock,
+        };
         browser.with(async |session| session.set_window_rect(0, 0, WINDOW.0, WINDOW.1).await);
         if kind == Kind::Chromium {
-            browser.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": WATCH_POLICY }));
+            browser.cdp(
+                "Page.addScriptToEvaluateOnNewDocument",
+                json!({ "source": WATCH_POLICY }),
+            );
         }
         browser
     }
@@ -182,20 +217,33 @@ impl Browser {
 
     /// Does something with the WebDriver session, and waits for it.
     #[track_caller]
-    pub fn with<T>(&self, act: impl AsyncFnOnce(&WebDriver) -> thirtyfour::error::WebDriverResult<T>) -> T {
-        let session = self.session.as_ref().expect("the session ends with the browser");
-        self.runtime.block_on(act(session)).expect("the browser does as it is told")
+    pub fn with<T>(
+        &self,
+        act: impl AsyncFnOnce(&WebDriver) -> thirtyfour::error::WebDriverResult<T>,
+    ) -> T {
+        let session = self
+            .session
+            .as_ref()
+            .expect("the session ends with the browser");
+        self.runtime
+            .block_on(act(session))
+            .expect("the browser does as it is told")
     }
 
     /// Waits between two tries of a condition.
     pub fn pause(&self) {
-        self.runtime.block_on(async { tokio::time::sleep(PAUSE).await });
+        self.runtime
+            .block_on(async { tokio::time::sleep(PAUSE).await });
     }
 
     /// Sends a command of the Chrome DevTools Protocol.
     #[track_caller]
     pub fn cdp(&self, method: &str, params: Value) -> Value {
-        assert_eq!(self.kind, Kind::Chromium, "only Chromium understands {method}");
+        assert_eq!(
+            self.kind,
+            Kind::Chromium,
+            "only Chromium understands {method}"
+        );
         self.with(async |session| session.cdp().send_raw(method, params).await)
     }
 }
@@ -228,21 +276,31 @@ impl Driver {
         let at = |port: &str| format!("127.0.0.1:{port}").parse().ok();
         let (process, address) = match kind {
             Kind::Chromium => Process::start(command.arg("--port=0"), |line| {
-                at(line.split_once("successfully on port ")?.1.trim_end_matches('.'))
+                at(line
+                    .split_once("successfully on port ")?
+                    .1
+                    .trim_end_matches('.'))
             }),
-            Kind::Firefox => {
-                Process::start(command.arg("--port=0"), |line| at(line.split_once("Listening on 127.0.0.1:")?.1))
-            }
+            Kind::Firefox => Process::start(command.arg("--port=0"), |line| {
+                at(line.split_once("Listening on 127.0.0.1:")?.1)
+            }),
             Kind::Webkit => {
                 if !is_headed() {
                     let (process, display) = open_screen();
-                    command.env("DISPLAY", format!(":{display}")).env_remove("WAYLAND_DISPLAY");
+                    command
+                        .env("DISPLAY", format!(":{display}"))
+                        .env_remove("WAYLAND_DISPLAY");
                     screen = Some(process);
                 }
                 start_at_a_free_port(&mut command)
             }
         };
-        Self { _process: process, address, _screen: screen, _folder: folder }
+        Self {
+            _process: process,
+            address,
+            _screen: screen,
+            _folder: folder,
+        }
     }
 }
 
@@ -250,7 +308,15 @@ impl Driver {
 fn open_screen() -> (Process, u32) {
     let (width, height) = WINDOW;
     let mut command = Command::new("Xvfb");
-    command.args(["-displayfd", "1", "-nolisten", "tcp", "-screen", "0", &format!("{width}x{height}x24")]);
+    command.args([
+        "-displayfd",
+        "1",
+        "-nolisten",
+        "tcp",
+        "-screen",
+        "0",
+        &format!("{width}x{height}x24"),
+    ]);
     Process::start(&mut command, |line| line.parse().ok())
 }
 
@@ -259,7 +325,9 @@ fn open_screen() -> (Process, u32) {
 fn start_at_a_free_port(command: &mut Command) -> (Process, SocketAddr) {
     let free = TcpListener::bind("127.0.0.2:0").and_then(|listener| listener.local_addr());
     let address = free.expect("a free port");
-    command.arg(format!("--host={}", address.ip())).arg(format!("--port={}", address.port()));
+    command
+        .arg(format!("--host={}", address.ip()))
+        .arg(format!("--port={}", address.port()));
     let process = Process::spawn(command.stdout(Stdio::null()));
     for _ in 0..TRIES {
         if TcpStream::connect(address).is_ok() {
@@ -267,7 +335,10 @@ fn start_at_a_free_port(command: &mut Command) -> (Process, SocketAddr) {
         }
         thread::sleep(PAUSE);
     }
-    panic!("{} does not listen at {address}", command.get_program().display());
+    panic!(
+        "{} does not listen at {address}",
+        command.get_program().display()
+    );
 }
 
 /// A process; it is killed by its id when it is dropped.
@@ -276,7 +347,12 @@ struct Process(Child);
 impl Process {
     fn spawn(command: &mut Command) -> Self {
         let child = command.stdin(Stdio::null()).stderr(Stdio::null()).spawn();
-        Self(child.unwrap_or_else(|error| panic!("{} does not start: {error}", command.get_program().display())))
+        Self(child.unwrap_or_else(|error| {
+            panic!(
+                "{} does not start: {error}",
+                command.get_program().display()
+            )
+        }))
     }
 
     /// Starts a process and reads its output until `wanted` returns a value. Chromium's driver takes a free port of
@@ -285,14 +361,21 @@ impl Process {
         for _ in 0..STARTS {
             let mut process = Self::spawn(command.stdout(Stdio::piped()));
             let mut output = BufReader::new(process.0.stdout.take().expect("its output is piped"));
-            let found = output.by_ref().lines().map_while(Result::ok).find_map(&mut wanted);
+            let found = output
+                .by_ref()
+                .lines()
+                .map_while(Result::ok)
+                .find_map(&mut wanted);
             // The output is read to its end, because a process that cannot write would end or block.
             thread::spawn(move || io::copy(&mut output, &mut io::sink()));
             if let Some(found) = found {
                 return (process, found);
             }
         }
-        panic!("{} does not say where it is", command.get_program().display())
+        panic!(
+            "{} does not say where it is",
+            command.get_program().display()
+        )
     }
 }
 

@@ -11,13 +11,22 @@ use crate::{
 fn the_names_that_outside_tools_rely_on_reach_assistive_technology() {
     let page = at_the_start();
     let tree = page.accessible();
-    for (role, name) in
-        [("textbox", "Terminal input"), ("log", "Terminal output"), ("list", "Steps"), ("button", CONNECT)]
-    {
-        assert!(tree.iter().any(|node| node.0 == role && node.1 == name), "{role} {name:?} in {tree:#?}");
+    for (role, name) in [
+        ("textbox", "Terminal input"),
+        ("log", "Terminal output"),
+        ("list", "Steps"),
+        ("button", CONNECT),
+    ] {
+        assert!(
+            tree.iter().any(|node| node.0 == role && node.1 == name),
+            "{role} {name:?} in {tree:#?}"
+        );
     }
     for name in ["Terminal", "Cluster state"] {
-        assert!(tree.iter().any(|node| node.1 == name), "{name:?} in {tree:#?}");
+        assert!(
+            tree.iter().any(|node| node.1 == name),
+            "{name:?} in {tree:#?}"
+        );
     }
     page.assert_quiet();
 }
@@ -30,7 +39,10 @@ fn a_learner_without_a_mouse_gets_to_the_instance_and_back_to_the_terminal() {
     page.await_prompt(LINUX.instance);
     page.tab_to("Terminal input");
     page.run_by_keys("pwd", LINUX.instance);
-    assert!(page.entry().focused, "the keyboard stays at the prompt after Enter");
+    assert!(
+        page.entry().focused,
+        "the keyboard stays at the prompt after Enter"
+    );
     page.assert_quiet();
 }
 
@@ -45,7 +57,9 @@ fn tab_leaves_a_line_with_nothing_to_complete() {
             } else {
                 page.press(Key::Tab)
             }
-            page.wait_for("the focus elsewhere", || (!page.entry().focused).then_some(()));
+            page.wait_for("the focus elsewhere", || {
+                (!page.entry().focused).then_some(())
+            });
             assert_eq!(page.entry().value, line, "the line is as it was");
             page.focus_terminal();
             page.press_with(Key::Control, "u");
@@ -74,8 +88,9 @@ fn up_and_down_go_through_commands_and_back_to_the_draft() {
         page.await_entry(line);
     }
     page.press(Key::Enter);
-    let listed =
-        page.wait_for("the files once more", || Some(page.output()).filter(|all| all.matches("$ ls\n").count() == 2));
+    let listed = page.wait_for("the files once more", || {
+        Some(page.output()).filter(|all| all.matches("$ ls\n").count() == 2)
+    });
     assert!(!listed.contains("dra"), "{listed}");
     page.assert_quiet();
 }
@@ -87,7 +102,11 @@ fn hidden_entries_are_never_recalled() {
     page.type_text("not-the-password");
     page.press(Key::Up);
     page.press(Key::Down);
-    assert_eq!(page.entry().value, "not-the-password", "the history does not show through a hidden prompt");
+    assert_eq!(
+        page.entry().value,
+        "not-the-password",
+        "the history does not show through a hidden prompt"
+    );
     page.press(Key::Enter);
     page.await_prompt(CMU);
     for line in ["loginHSM PRECO admin -hpswd"; 2] {
@@ -131,14 +150,24 @@ fn with_a_selection_control_c_copies_exactly_what_the_terminal_shows() {
         Vec::new(),
     );
     page.press_with(Key::Control, "c");
-    assert_eq!(page.prompt().as_deref(), Some(CMU), "nothing was interrupted");
+    assert_eq!(
+        page.prompt().as_deref(),
+        Some(CMU),
+        "nothing was interrupted"
+    );
     let copied: String = page.ask("getSelection().toString()");
-    assert_eq!(copied.trim_end_matches('\n'), page.output(), "what is selected is what is shown");
+    assert_eq!(
+        copied.trim_end_matches('\n'),
+        page.output(),
+        "what is selected is what is shown"
+    );
     page.execute("getSelection().removeAllRanges()", Vec::new());
     page.focus_terminal();
     let first = page.output().lines().next().unwrap_or_default().to_owned();
     page.press_with(Key::Control, "v");
-    page.wait_for("what was copied", || page.output().matches(&first).nth(1).map(drop));
+    page.wait_for("what was copied", || {
+        page.output().matches(&first).nth(1).map(drop)
+    });
     page.assert_quiet();
 }
 
@@ -156,9 +185,14 @@ fn drawn_text_has_the_same_lines_as_the_document() {
     let drawn: String = page.ask(&format!("{log}.innerText"));
     let output = page.output();
     assert_eq!(drawn.trim_end_matches('\n'), output.trim_end_matches('\n'));
-    let rows: f64 =
-        page.ask(&format!("{log}.getBoundingClientRect().height / parseFloat(getComputedStyle({log}).lineHeight)"));
-    assert_eq!(rows.round() as usize, output.split('\n').count(), "every line has its row, empty ones too");
+    let rows: f64 = page.ask(&format!(
+        "{log}.getBoundingClientRect().height / parseFloat(getComputedStyle({log}).lineHeight)"
+    ));
+    assert_eq!(
+        rows.round() as usize,
+        output.split('\n').count(),
+        "every line has its row, empty ones too"
+    );
     page.assert_quiet();
 }
 

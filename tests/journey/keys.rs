@@ -11,14 +11,20 @@ fn a_key_that_is_made_in_the_page_signs_after_a_reload() {
     let run = |line: &str| page.run(line, LINUX.instance);
     run("export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1; echo pay > order");
     let pair = "rsa --modulus-size-bits 2048 --public-exponent 65537 --public-label pub --private-label signer";
-    run(&format!("{CLI} key generate-asymmetric-pair {pair} --private-attributes sign=true > made"));
+    run(&format!(
+        "{CLI} key generate-asymmetric-pair {pair} --private-attributes sign=true > made"
+    ));
     page.click("Keys");
     page.await_text("RSA 2048, private");
     page.reload();
     page.await_prompt(LINUX.instance);
-    run(&format!("{CLI} key generate-file --encoding pem --path pub.pem --filter attr.label=pub"));
+    run(&format!(
+        "{CLI} key generate-file --encoding pem --path pub.pem --filter attr.label=pub"
+    ));
     let sign = "crypto sign rsa-pkcs --key-filter attr.label=signer --hash-function sha256 --data-path order";
-    run(&format!("{CLI} {sign} | jq -r .data.signature | base64 -d > sig"));
+    run(&format!(
+        "{CLI} {sign} | jq -r .data.signature | base64 -d > sig"
+    ));
     run("openssl dgst -sha256 -verify pub.pem -signature sig order");
     assert!(page.output().contains("\nVerified OK"), "{}", page.output());
     page.assert_quiet();

@@ -64,7 +64,10 @@ pub const LINUX: Lesson = Lesson {
     route: "#/lesson/activate-linux",
     title: "Activate a cluster from Linux",
     laptop: "learner@laptop:~$ ",
-    way: &[("ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", HOST_KEY), ("yes", "[ec2-user@ip-10-0-0-10 ~]$ ")],
+    way: &[
+        ("ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", HOST_KEY),
+        ("yes", "[ec2-user@ip-10-0-0-10 ~]$ "),
+    ],
     instance: "[ec2-user@ip-10-0-0-10 ~]$ ",
     start: "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
     gap: "",

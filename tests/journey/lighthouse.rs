@@ -35,7 +35,12 @@ pub fn look_at(address: &str, categories: &[&str]) -> Report {
     Report {
         scores: categories
             .iter()
-            .map(|name| ((*name).to_owned(), score(&report["categories"][name]) * 100.0))
+            .map(|name| {
+                (
+                    (*name).to_owned(),
+                    score(&report["categories"][name]) * 100.0,
+                )
+            })
             .collect(),
         complaints: complaints(&report),
     }
@@ -43,9 +48,16 @@ pub fn look_at(address: &str, categories: &[&str]) -> Report {
 
 /// The flags with which the other tests start the browser.
 fn flags() -> String {
-    let all: Value = serde_json::from_str(include_str!("../../webdriver.json")).expect("webdriver.json holds JSON");
-    let flags = all["goog:chromeOptions"]["args"].as_array().expect("the flags of the browser");
-    flags.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" ")
+    let all: Value = serde_json::from_str(include_str!("../../webdriver.json"))
+        .expect("webdriver.json holds JSON");
+    let flags = all["goog:chromeOptions"]["args"]
+        .as_array()
+        .expect("the flags of the browser");
+    flags
+        .iter()
+        .filter_map(Value::as_str)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn score(part: &Value) -> f64 {
@@ -54,8 +66,17 @@ fn score(part: &Value) -> f64 {
 
 fn complaints(report: &Value) -> Vec<String> {
     let audits = report["audits"].as_object().expect("a list of audits");
-    let failed = audits.values().filter(|audit| audit["score"].as_f64().is_some_and(|score| score < 1.0));
+    let failed = audits
+        .values()
+        .filter(|audit| audit["score"].as_f64().is_some_and(|score| score < 1.0));
     failed
-        .map(|audit| format!("{} ({:.2}) {}", audit["id"], score(audit), audit["displayValue"].as_str().unwrap_or("")))
+        .map(|audit| {
+            format!(
+                "{} ({:.2}) {}",
+                audit["id"],
+                score(audit),
+                audit["displayValue"].as_str().unwrap_or("")
+            )
+        })
         .collect()
 }

@@ -20,7 +20,12 @@
 //! `every_browser.rs` and `one_file.rs` run in each of them, and the others need Chromium. `BROWSERS=N` says how many
 //! run at once. No test waits for a fixed time: every wait is a condition that is checked until the page stands still.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests"
+)]
 #![cfg(not(target_arch = "wasm32"))]
 
 mod account;

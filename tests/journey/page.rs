@@ -88,12 +88,14 @@ impl Page {
 
     /// Continues in the first frame of the page.
     pub fn enter_frame(&self) {
-        self.browser.with(async |session| session.enter_frame(0).await);
+        self.browser
+            .with(async |session| session.enter_frame(0).await);
     }
 
     /// Continues in the page itself.
     pub fn leave_frame(&self) {
-        self.browser.with(async |session| session.enter_default_frame().await);
+        self.browser
+            .with(async |session| session.enter_default_frame().await);
     }
 
     /// Opens a browser with an empty profile, at no page yet.
@@ -102,7 +104,11 @@ impl Page {
     }
 
     fn of(browser: Browser) -> Self {
-        Self { browser, site: Site::start(), complaints: RefCell::default() }
+        Self {
+            browser,
+            site: Site::start(),
+            complaints: RefCell::default(),
+        }
     }
 
     /// Opens a browser in which [`Page::visit`] works, at a page without the app.
@@ -115,16 +121,23 @@ impl Page {
     /// Goes to a route of which some files may never come, and waits for none of them.
     pub fn visit(&self, route: &str) {
         self.leave();
-        self.wait_for("the page without the app", || self.ask::<bool>("document.title === 'Empty'").then_some(()));
+        self.wait_for("the page without the app", || {
+            self.ask::<bool>("document.title === 'Empty'").then_some(())
+        });
         let address = format!("{}{route}", self.site.app());
-        self.browser.with(async |session| session.goto(address).await);
-        self.wait_for("another page", || self.ask::<bool>("document.title !== 'Empty'").then_some(()));
+        self.browser
+            .with(async |session| session.goto(address).await);
+        self.wait_for("another page", || {
+            self.ask::<bool>("document.title !== 'Empty'").then_some(())
+        });
     }
 
     /// Removes what the browser has stored of the app itself, as for a first visit. Saved work stays.
     pub fn forget_app(&self) {
         self.leave();
-        self.wait_for("the page without the app", || self.ask::<bool>("document.title === 'Empty'").then_some(()));
+        self.wait_for("the page without the app", || {
+            self.ask::<bool>("document.title === 'Empty'").then_some(())
+        });
         let _: bool = self.ask(
             "Promise.all([
                 navigator.serviceWorker.getRegistrations().then(all => Promise.all(all.map(one => one.unregister()))),
@@ -145,8 +158,19 @@ impl Page {
             frame.style.cssText = 'position: fixed; top: 0; left: 0';
             document.body.append(frame);
         })";
-        let arguments = vec![json!(format!("{}{route}", page.site.app())), json!(width), json!(height)];
-        page.browser.with(async |session| session.execute(frame, arguments).await?.element()?.enter_frame().await);
+        let arguments = vec![
+            json!(format!("{}{route}", page.site.app())),
+            json!(width),
+            json!(height),
+        ];
+        page.browser.with(async |session| {
+            session
+                .execute(frame, arguments)
+                .await?
+                .element()?
+                .enter_frame()
+                .await
+        });
         page.arrive();
         page
     }
@@ -156,7 +180,8 @@ impl Page {
         // Goes to the empty page first, because going from route to route does not load the app again.
         self.leave();
         let address = format!("{}{route}", self.site.app());
-        self.browser.with(async |session| session.goto(address).await);
+        self.browser
+            .with(async |session| session.goto(address).await);
         self.arrive();
     }
 
@@ -164,7 +189,8 @@ impl Page {
     pub fn open_file(file: &Path, route: &str) -> Self {
         let page = Self::start();
         let address = Url::from_file_path(file).expect("a whole path");
-        page.browser.with(async |session| session.goto(format!("{address}{route}")).await);
+        page.browser
+            .with(async |session| session.goto(format!("{address}{route}")).await);
         page.arrive();
         page
     }
@@ -178,7 +204,8 @@ impl Page {
     #[track_caller]
     pub fn await_parts(&self) {
         self.wait_for("all parts", || {
-            self.ask::<bool>("!document.querySelector('.loading:not([role=alert])')").then_some(())
+            self.ask::<bool>("!document.querySelector('.loading:not([role=alert])')")
+                .then_some(())
         });
     }
 
@@ -191,22 +218,33 @@ impl Page {
 
     /// Gives the window the size of a phone, and loads the page again.
     pub fn shrink(&self, width: u32) {
-        let measures = json!({ "width": width, "height": 740, "deviceScaleFactor": 2, "mobile": true });
-        self.browser.cdp("Emulation.setDeviceMetricsOverride", measures);
+        let measures =
+            json!({ "width": width, "height": 740, "deviceScaleFactor": 2, "mobile": true });
+        self.browser
+            .cdp("Emulation.setDeviceMetricsOverride", measures);
         self.reload();
     }
 
     /// Gives the window another size, without loading the page again.
     pub fn resize(&self, width: u32, height: u32) {
-        let measures = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
-        self.browser.cdp("Emulation.setDeviceMetricsOverride", measures);
+        let measures =
+            json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
+        self.browser
+            .cdp("Emulation.setDeviceMetricsOverride", measures);
     }
 
     /// Drags the element with this name to the side, with a mouse.
     pub fn drag(&self, name: &str, by: f64) {
         let middle = "(({ x, y, width, height }) => [x + width / 2, y + height / 2])";
-        let (x, y): (f64, f64) = self.ask(&format!("{middle}(named({}).getBoundingClientRect())", json!(name)));
-        for (kind, x) in [("mousePressed", x), ("mouseMoved", x + by), ("mouseReleased", x + by)] {
+        let (x, y): (f64, f64) = self.ask(&format!(
+            "{middle}(named({}).getBoundingClientRect())",
+            json!(name)
+        ));
+        for (kind, x) in [
+            ("mousePressed", x),
+            ("mouseMoved", x + by),
+            ("mouseReleased", x + by),
+        ] {
             let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "buttons": 1, "clickCount": 1 });
             self.browser.cdp("Input.dispatchMouseEvent", event);
         }
@@ -214,18 +252,26 @@ impl Page {
 
     /// Shows no scroll bars, as on a phone or a Mac.
     pub fn hide_scroll_bars(&self) {
-        self.browser.cdp("Emulation.setScrollbarsHidden", json!({ "hidden": true }));
+        self.browser
+            .cdp("Emulation.setScrollbarsHidden", json!({ "hidden": true }));
     }
 
     /// Returns a picture of the page, as PNG.
     pub fn screenshot(&self) -> Vec<u8> {
-        self.browser.with(async |session| session.screenshot_as_png().await)
+        self.browser
+            .with(async |session| session.screenshot_as_png().await)
     }
 
     /// Emulates these media features, without loading the page again.
     pub fn emulate(&self, features: &[(&str, &str)]) {
-        let features: Vec<_> = features.iter().map(|(name, value)| json!({ "name": name, "value": value })).collect();
-        self.browser.cdp("Emulation.setEmulatedMedia", json!({ "features": features }));
+        let features: Vec<_> = features
+            .iter()
+            .map(|(name, value)| json!({ "name": name, "value": value }))
+            .collect();
+        self.browser.cdp(
+            "Emulation.setEmulatedMedia",
+            json!({ "features": features }),
+        );
     }
 
     /// Leaves the app, and removes what it has stored.
@@ -236,14 +282,16 @@ impl Page {
 
     /// Runs a script on every page that is opened from now on, before the page's own.
     pub fn run_first(&self, script: &str) {
-        self.browser.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
+        self.browser.cdp(
+            "Page.addScriptToEvaluateOnNewDocument",
+            json!({ "source": script }),
+        );
     }
 
     /// Slows the network down to so many bits a second, with a delay of each request in milliseconds.
     #[allow(dead_code, reason = "only the bench measures times")]
     pub fn throttle(&self, bits: f64, delay: u32) {
-        let line =
-            json!({ "offline": false, "latency": delay, "downloadThroughput": bits / 8.0, "uploadThroughput": -1 });
+        let line = json!({ "offline": false, "latency": delay, "downloadThroughput": bits / 8.0, "uploadThroughput": -1 });
         self.browser.cdp("Network.enable", json!({}));
         self.browser.cdp("Network.emulateNetworkConditions", line);
     }
@@ -258,19 +306,24 @@ impl Page {
         });
         self.goto(route);
         act(self);
-        self.browser.with(async |session| session.switch_to_window(first).await);
+        self.browser
+            .with(async |session| session.switch_to_window(first).await);
     }
 
     /// Does something in the second tab, which is open already, and comes back to the first.
     pub fn in_other_tab(&self, act: impl FnOnce(&Self)) {
         let first = self.browser.with(async |session| {
             let (first, all) = (session.window().await?, session.windows().await?);
-            let other = all.into_iter().find(|window| *window != first).expect("a second tab");
+            let other = all
+                .into_iter()
+                .find(|window| *window != first)
+                .expect("a second tab");
             session.switch_to_window(other).await?;
             Ok(first)
         });
         act(self);
-        self.browser.with(async |session| session.switch_to_window(first).await);
+        self.browser
+            .with(async |session| session.switch_to_window(first).await);
     }
 
     /// Lets the browser save files in a folder without a question.
@@ -284,15 +337,22 @@ impl Page {
     pub fn choose_file(&self, path: &Path) {
         let path = path.to_str().expect("a plain path").to_owned();
         // It comes a moment after the page.
-        let is_there = || self.ask::<bool>("document.querySelector('input[type=file]') !== null").then_some(());
+        let is_there = || {
+            self.ask::<bool>("document.querySelector('input[type=file]') !== null")
+                .then_some(())
+        };
         self.wait_for("the file input", is_there);
-        self.element("document.querySelector('input[type=file]')", async |input| input.send_keys(path).await);
+        self.element(
+            "document.querySelector('input[type=file]')",
+            async |input| input.send_keys(path).await,
+        );
     }
 
     /// Leaves the app for a page of the same origin on which it does not run.
     pub fn leave(&self) {
         let address = self.site.empty_page();
-        self.browser.with(async |session| session.goto(address).await);
+        self.browser
+            .with(async |session| session.goto(address).await);
     }
 
     /// Loads the page again.
@@ -306,7 +366,9 @@ impl Page {
     pub fn wait_for<T>(&self, what: &str, ask: impl FnMut() -> Option<T>) -> T {
         self.try_for(ask).unwrap_or_else(|| {
             let (text, complaints) = (self.text(), self.complaints());
-            panic!("waited in vain: {what}\nThe page says:\n{text}\nThe console says: {complaints:#?}")
+            panic!(
+                "waited in vain: {what}\nThe page says:\n{text}\nThe console says: {complaints:#?}"
+            )
         })
     }
 
@@ -354,7 +416,10 @@ impl Page {
     /// Waits until the scrollback is exactly this.
     #[track_caller]
     pub fn await_output(&self, expected: &str) {
-        if self.try_for(|| (self.output() == expected).then_some(())).is_none() {
+        if self
+            .try_for(|| (self.output() == expected).then_some(()))
+            .is_none()
+        {
             crate::transcript::assert_same_lines(&self.output(), expected);
         }
     }
@@ -370,7 +435,9 @@ impl Page {
     pub fn type_line(&self, line: &str) {
         let before = self.output();
         self.submit(line);
-        self.wait_for(&format!("an echo of {line:?}"), || (self.output() != before).then_some(()));
+        self.wait_for(&format!("an echo of {line:?}"), || {
+            (self.output() != before).then_some(())
+        });
     }
 
     /// The same with a tap on the prompt and an on-screen keyboard.
@@ -378,9 +445,13 @@ impl Page {
     pub fn enter_line(&self, line: &str) {
         let before = self.output();
         self.tap_prompt();
-        self.wait_for("the focus at the prompt", || self.entry().focused.then_some(()));
+        self.wait_for("the focus at the prompt", || {
+            self.entry().focused.then_some(())
+        });
         self.submit_at_focus(line);
-        self.wait_for(&format!("an echo of {line:?}"), || (self.output() != before).then_some(()));
+        self.wait_for(&format!("an echo of {line:?}"), || {
+            (self.output() != before).then_some(())
+        });
     }
 
     /// Enters a line at once, and presses Enter. A browser needs as long for a few keys as for the whole line.
@@ -416,8 +487,11 @@ impl Page {
         let before = self.output();
         enter();
         self.wait_for(&format!("the prompt {prompt:?} after {line:?}"), || {
-            let (output, now): (String, Option<String>) = self.ask("[page.output() ?? '', page.prompt()]");
-            (output.strip_suffix('\n').unwrap_or(&output) != before && now.as_deref() == Some(prompt)).then_some(())
+            let (output, now): (String, Option<String>) =
+                self.ask("[page.output() ?? '', page.prompt()]");
+            (output.strip_suffix('\n').unwrap_or(&output) != before
+                && now.as_deref() == Some(prompt))
+            .then_some(())
         });
     }
 
@@ -426,13 +500,15 @@ impl Page {
     pub fn type_text(&self, text: impl Into<TypingData>) {
         let text = text.into();
         self.focus_terminal();
-        self.browser.with(async |session| session.action_chain().send_keys(text).perform().await);
+        self.browser
+            .with(async |session| session.action_chain().send_keys(text).perform().await);
     }
 
     /// Presses a key on the element with the focus.
     #[track_caller]
     pub fn press(&self, key: Key) {
-        self.browser.with(async |session| session.action_chain().send_keys(key + "").perform().await);
+        self.browser
+            .with(async |session| session.action_chain().send_keys(key + "").perform().await);
     }
 
     /// Presses a key while another one is held.
@@ -440,7 +516,13 @@ impl Page {
     pub fn press_with(&self, held: Key, key: impl Into<TypingData>) {
         let keys = key.into().to_string();
         self.browser.with(async |session| {
-            session.action_chain().key_down(held.clone()).send_keys(keys).key_up(held).perform().await
+            session
+                .action_chain()
+                .key_down(held.clone())
+                .send_keys(keys)
+                .key_up(held)
+                .perform()
+                .await
         });
     }
 
@@ -449,7 +531,8 @@ impl Page {
     #[track_caller]
     pub fn tab_to(&self, name: &str) {
         self.wait_for(&format!("{name:?}"), || {
-            self.ask::<bool>(&format!("!!page.found({})", json!(name))).then_some(())
+            self.ask::<bool>(&format!("!!page.found({})", json!(name)))
+                .then_some(())
         });
         let back: bool = self.ask(&format!("page.isAfter({})", json!(name)));
         let mut passed = Vec::new();
@@ -497,13 +580,17 @@ impl Page {
             ],
         });
         let actions = Actions::from(json!([finger]));
-        self.browser.with(async |session| session.cmd(Command::PerformActions(actions)).await);
+        self.browser
+            .with(async |session| session.cmd(Command::PerformActions(actions)).await);
     }
 
     /// Enters text as an on-screen keyboard does: into the element with the focus, at once, without key events.
     #[track_caller]
     fn enter_text(&self, text: &str) {
-        let taken = self.execute("return document.execCommand('insertText', false, arguments[0])", vec![json!(text)]);
+        let taken = self.execute(
+            "return document.execCommand('insertText', false, arguments[0])",
+            vec![json!(text)],
+        );
         assert_eq!(taken, json!(true), "something takes {text:?}");
     }
 
@@ -539,7 +626,11 @@ impl Page {
     /// Clicks a button in the same note as another button.
     #[track_caller]
     pub fn click_beside(&self, other: &str, name: &str) {
-        self.click_on(&format!("page.buttonBeside({}, {})", json!(other), json!(name)));
+        self.click_on(&format!(
+            "page.buttonBeside({}, {})",
+            json!(other),
+            json!(name)
+        ));
     }
 
     /// Waits for an element to appear and clicks it.
@@ -558,10 +649,17 @@ impl Page {
                 }
                 Ok(Some(found.element()?.click().await))
             });
-            let Err(error) = clicked? else { return Some(()) };
+            let Err(error) = clicked? else {
+                return Some(());
+            };
             blocked_clicks += 1;
-            assert!(is_early(&error) && blocked_clicks < BLOCKED_CLICKS_MAX, "can't click {expression}: {error}");
-            self.ask::<bool>(&format!("({expression}?.scrollIntoView({{ block: 'center' }}), true)"));
+            assert!(
+                is_early(&error) && blocked_clicks < BLOCKED_CLICKS_MAX,
+                "can't click {expression}: {error}"
+            );
+            self.ask::<bool>(&format!(
+                "({expression}?.scrollIntoView({{ block: 'center' }}), true)"
+            ));
             None
         });
     }
@@ -589,13 +687,17 @@ impl Page {
     /// Waits until the terminal's input has this text.
     #[track_caller]
     pub fn await_entry(&self, text: &str) {
-        self.wait_for(&format!("{text:?} in the input"), || (self.entry().value == text).then_some(()));
+        self.wait_for(&format!("{text:?} in the input"), || {
+            (self.entry().value == text).then_some(())
+        });
     }
 
     /// Waits for a button or link with this accessible name.
     #[track_caller]
     pub fn await_button(&self, name: &str) {
-        self.wait_for(&format!("the button {name:?}"), || self.has_button(name).then_some(()));
+        self.wait_for(&format!("the button {name:?}"), || {
+            self.has_button(name).then_some(())
+        });
     }
 
     /// Returns true if there is such a visible button or link.
@@ -631,7 +733,9 @@ impl Page {
     /// Waits until the visible text of the page contains this.
     #[track_caller]
     pub fn await_text(&self, text: &str) {
-        self.wait_for(&format!("the words {text:?}"), || self.text().contains(text).then_some(()));
+        self.wait_for(&format!("the words {text:?}"), || {
+            self.text().contains(text).then_some(())
+        });
     }
 
     /// Everything that the browser stores, in one string, except the app's own files.
@@ -640,7 +744,10 @@ impl Page {
         for cache in kept["caches"].as_array_mut().expect("a list of caches") {
             let files = cache[1].as_array_mut().expect("a list of files");
             files.retain(|file| {
-                let (address, text) = (file[0].as_str().expect("an address"), file[1].as_str().expect("its text"));
+                let (address, text) = (
+                    file[0].as_str().expect("an address"),
+                    file[1].as_str().expect("its text"),
+                );
                 self.site.text_at(address).as_deref() != Some(text)
             });
         }
@@ -654,23 +761,37 @@ impl Page {
 
     /// Puts a record into the local storage.
     pub fn put_record(&self, key: &str, text: &str) {
-        self.execute("localStorage.setItem(arguments[0], arguments[1])", vec![json!(key), json!(text)]);
+        self.execute(
+            "localStorage.setItem(arguments[0], arguments[1])",
+            vec![json!(key), json!(text)],
+        );
     }
 
     /// Roles and names in the accessibility tree.
     pub fn accessible(&self) -> Vec<(String, String)> {
-        self.tree().iter().map(|node| (word(&node["role"]), word(&node["name"]))).collect()
+        self.tree()
+            .iter()
+            .map(|node| (word(&node["role"]), word(&node["name"])))
+            .collect()
     }
 
     /// Roles and names within a node of the accessibility tree, in order.
     #[track_caller]
     pub fn accessible_within(&self, role: &str, name: &str) -> Vec<(String, String)> {
         let tree = self.tree();
-        let around = tree.iter().find(|node| word(&node["role"]) == role && word(&node["name"]) == name);
+        let around = tree
+            .iter()
+            .find(|node| word(&node["role"]) == role && word(&node["name"]) == name);
         let within = |node: &Value| -> Vec<&Value> {
             // Inline boxes repeat the text of their parent.
-            let ids = node["childIds"].as_array().filter(|_| word(&node["role"]) != TEXT);
-            ids.into_iter().flatten().filter_map(|id| tree.iter().find(|node| node["nodeId"] == *id)).rev().collect()
+            let ids = node["childIds"]
+                .as_array()
+                .filter(|_| word(&node["role"]) != TEXT);
+            ids.into_iter()
+                .flatten()
+                .filter_map(|id| tree.iter().find(|node| node["nodeId"] == *id))
+                .rev()
+                .collect()
         };
         let mut open = within(around.unwrap_or_else(|| panic!("no {role} {name:?}")));
         let mut found = Vec::new();
@@ -700,8 +821,14 @@ impl Page {
     pub fn complaints(&self) -> Vec<String> {
         let news: Vec<String> = match self.browser.kind() {
             Kind::Chromium => {
-                let entries = self.browser.with(async |session| session.browser_log().await);
-                entries.into_iter().filter(|entry| entry.level == "SEVERE").map(|entry| entry.message).collect()
+                let entries = self
+                    .browser
+                    .with(async |session| session.browser_log().await);
+                entries
+                    .into_iter()
+                    .filter(|entry| entry.level == "SEVERE")
+                    .map(|entry| entry.message)
+                    .collect()
             }
             Kind::Firefox | Kind::Webkit => self.ask("window.complaints?.splice(0) ?? []"),
         };
@@ -712,26 +839,44 @@ impl Page {
     /// Checks that no file was missing and that the console has no complaint.
     #[track_caller]
     pub fn assert_quiet(&self) {
-        assert_eq!(self.complaints(), Vec::<String>::new(), "the console is not empty");
-        let missing: Vec<_> = self.hits().into_iter().filter(|hit| hit.status != 200).collect();
+        assert_eq!(
+            self.complaints(),
+            Vec::<String>::new(),
+            "the console is not empty"
+        );
+        let missing: Vec<_> = self
+            .hits()
+            .into_iter()
+            .filter(|hit| hit.status != 200)
+            .collect();
         assert_eq!(missing, [], "files are missing");
     }
 
     /// Returns the value of an expression that uses `page.js`.
     #[track_caller]
     pub fn ask<T: DeserializeOwned>(&self, expression: &str) -> T {
-        let value = self.execute(&format!("{}\nreturn {expression};", include_str!("page.js")), Vec::new());
+        let value = self.execute(
+            &format!("{}\nreturn {expression};", include_str!("page.js")),
+            Vec::new(),
+        );
         serde_json::from_value(value).expect("the page answers in the form that was asked for")
     }
 
     /// Runs a script on the page as the browser's own tools do. The policy of the page does not apply to it.
     #[track_caller]
     pub fn execute(&self, script: &str, arguments: Vec<Value>) -> Value {
-        self.browser.with(async |session| session.execute(script, arguments).await).json().clone()
+        self.browser
+            .with(async |session| session.execute(script, arguments).await)
+            .json()
+            .clone()
     }
 
     #[track_caller]
-    pub fn element(&self, expression: &str, act: impl AsyncFnOnce(&WebElement) -> WebDriverResult<()>) {
+    pub fn element(
+        &self,
+        expression: &str,
+        act: impl AsyncFnOnce(&WebElement) -> WebDriverResult<()>,
+    ) {
         let script = format!("{}\nreturn {expression};", include_str!("page.js"));
         self.browser.with(async |session| {
             let element = session.execute(script, Vec::new()).await?.element()?;
@@ -742,8 +887,13 @@ impl Page {
 
 /// Returns true if the browser has not clicked, because the element was covered, hidden or replaced at that moment.
 fn is_early(error: &WebDriverError) -> bool {
-    use WebDriverErrorInner::{ElementClickIntercepted, ElementNotInteractable, StaleElementReference};
-    matches!(**error, ElementClickIntercepted(_) | ElementNotInteractable(_) | StaleElementReference(_))
+    use WebDriverErrorInner::{
+        ElementClickIntercepted, ElementNotInteractable, StaleElementReference,
+    };
+    matches!(
+        **error,
+        ElementClickIntercepted(_) | ElementNotInteractable(_) | StaleElementReference(_)
+    )
 }
 
 /// The text in a value of the accessibility tree.

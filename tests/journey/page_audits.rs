@@ -21,58 +21,230 @@ struct Scene {
 
 /// Every page with its states.
 const SCENES: &[Scene] = &[
-    Scene { name: "lessons", route: "#/", way: |page| page.await_text("Lessons") },
-    Scene { name: "a lesson at its start", route: LINUX.route, way: |page| page.await_prompt(LINUX.laptop) },
-    Scene { name: "the other lesson", route: WINDOWS.route, way: |page| page.await_prompt(WINDOWS.laptop) },
-    Scene { name: "a hint", route: LINUX.route, way: |page| page.click("Hint") },
-    Scene { name: "a running utility", route: LINUX.route, way: |page| _ = list_users(page) },
-    Scene { name: "a coach's note", route: LINUX.route, way: make_a_mistake },
-    Scene { name: "a dead end", route: LINUX.route, way: lock_out },
-    Scene { name: "a hidden prompt", route: LINUX.route, way: hide_what_is_typed },
-    Scene { name: "a prompt that asks", route: LINUX.route, way: ask_to_confirm },
-    Scene { name: "a finished lesson", route: WINDOWS.route, way: finish },
-    Scene { name: "lessons with one completed", route: WINDOWS.route, way: finish_and_leave },
-    Scene { name: "the sandbox", route: "#/sandbox", way: |page| page.await_prompt(LINUX.instance) },
+    Scene {
+        name: "lessons",
+        route: "#/",
+        way: |page| page.await_text("Lessons"),
+    },
+    Scene {
+        name: "a lesson at its start",
+        route: LINUX.route,
+        way: |page| page.await_prompt(LINUX.laptop),
+    },
+    Scene {
+        name: "the other lesson",
+        route: WINDOWS.route,
+        way: |page| page.await_prompt(WINDOWS.laptop),
+    },
+    Scene {
+        name: "a hint",
+        route: LINUX.route,
+        way: |page| page.click("Hint"),
+    },
+    Scene {
+        name: "a running utility",
+        route: LINUX.route,
+        way: |page| _ = list_users(page),
+    },
+    Scene {
+        name: "a coach's note",
+        route: LINUX.route,
+        way: make_a_mistake,
+    },
+    Scene {
+        name: "a dead end",
+        route: LINUX.route,
+        way: lock_out,
+    },
+    Scene {
+        name: "a hidden prompt",
+        route: LINUX.route,
+        way: hide_what_is_typed,
+    },
+    Scene {
+        name: "a prompt that asks",
+        route: LINUX.route,
+        way: ask_to_confirm,
+    },
+    Scene {
+        name: "a finished lesson",
+        route: WINDOWS.route,
+        way: finish,
+    },
+    Scene {
+        name: "lessons with one completed",
+        route: WINDOWS.route,
+        way: finish_and_leave,
+    },
+    Scene {
+        name: "the sandbox",
+        route: "#/sandbox",
+        way: |page| page.await_prompt(LINUX.instance),
+    },
     Scene {
         name: "a sandbox of many",
         route: "#/sandbox?preset=three-hsms",
         way: |page| page.await_prompt(LINUX.instance),
     },
-    Scene { name: "registered keys", route: "#/lesson/quorum-in-use", way: |page| page.await_prompt(LINUX.laptop) },
-    Scene { name: "an account", route: "#/lesson/repair-closed-port", way: |page| page.await_text("Security group") },
-    Scene { name: "the keys", route: "#/sandbox?preset=keys", way: |page| page.click("Keys") },
-    Scene { name: "the audit log", route: "#/sandbox?preset=single", way: |page| page.click("Audit log") },
-    Scene { name: "the files", route: "#/sandbox?preset=single", way: |page| page.click("Files") },
-    Scene { name: "the commands", route: "#/sandbox?preset=single", way: |page| page.click("Commands") },
-    Scene { name: "the faults", route: "#/sandbox?preset=three-hsms", way: |page| page.click("Faults") },
-    Scene { name: "a search in a second terminal", route: "#/sandbox", way: search_in_second },
-    Scene { name: "the worksheet", route: "#/worksheet", way: |page| page.await_text("Password worksheet") },
-    Scene { name: "the rules of an examination", route: EXAM, way: |page| page.await_text("You have 30 minutes") },
-    Scene { name: "an examination", route: EXAM, way: |page| _ = begin(page) },
-    Scene { name: "a result", route: EXAM, way: hand_in },
-    Scene { name: "a task that is made", route: "#/sandbox?preset=single", way: |page| page.click("Create task") },
-    Scene { name: "the tasks", route: "#/tasks", way: |page| page.await_text("Your tasks") },
-    Scene { name: "for instructors", route: "#/instructors", way: |page| page.await_text("Copy link") },
-    Scene { name: "the answer key", route: "#/instructors/answers", way: |page| page.await_text("Drill 8") },
-    Scene { name: "the settings", route: "#/", way: |page| page.click("Settings") },
-    Scene { name: "an unknown address", route: "#/nowhere", way: |page| page.await_text("nowhere") },
-    Scene { name: "a failure of the app", route: LINUX.route, way: break_the_app },
+    Scene {
+        name: "registered keys",
+        route: "#/lesson/quorum-in-use",
+        way: |page| page.await_prompt(LINUX.laptop),
+    },
+    Scene {
+        name: "an account",
+        route: "#/lesson/repair-closed-port",
+        way: |page| page.await_text("Security group"),
+    },
+    Scene {
+        name: "the keys",
+        route: "#/sandbox?preset=keys",
+        way: |page| page.click("Keys"),
+    },
+    Scene {
+        name: "the audit log",
+        route: "#/sandbox?preset=single",
+        way: |page| page.click("Audit log"),
+    },
+    Scene {
+        name: "the files",
+        route: "#/sandbox?preset=single",
+        way: |page| page.click("Files"),
+    },
+    Scene {
+        name: "the commands",
+        route: "#/sandbox?preset=single",
+        way: |page| page.click("Commands"),
+    },
+    Scene {
+        name: "the faults",
+        route: "#/sandbox?preset=three-hsms",
+        way: |page| page.click("Faults"),
+    },
+    Scene {
+        name: "a search in a second terminal",
+        route: "#/sandbox",
+        way: search_in_second,
+    },
+    Scene {
+        name: "the worksheet",
+        route: "#/worksheet",
+        way: |page| page.await_text("Password worksheet"),
+    },
+    Scene {
+        name: "the rules of an examination",
+        route: EXAM,
+        way: |page| page.await_text("You have 30 minutes"),
+    },
+    Scene {
+        name: "an examination",
+        route: EXAM,
+        way: |page| _ = begin(page),
+    },
+    Scene {
+        name: "a result",
+        route: EXAM,
+        way: hand_in,
+    },
+    Scene {
+        name: "a task that is made",
+        route: "#/sandbox?preset=single",
+        way: |page| page.click("Create task"),
+    },
+    Scene {
+        name: "the tasks",
+        route: "#/tasks",
+        way: |page| page.await_text("Your tasks"),
+    },
+    Scene {
+        name: "for instructors",
+        route: "#/instructors",
+        way: |page| page.await_text("Copy link"),
+    },
+    Scene {
+        name: "the answer key",
+        route: "#/instructors/answers",
+        way: |page| page.await_text("Drill 8"),
+    },
+    Scene {
+        name: "the settings",
+        route: "#/",
+        way: |page| page.click("Settings"),
+    },
+    Scene {
+        name: "an unknown address",
+        route: "#/nowhere",
+        way: |page| page.await_text("nowhere"),
+    },
+    Scene {
+        name: "a failure of the app",
+        route: LINUX.route,
+        way: break_the_app,
+    },
 ];
 
 /// A look of the page: its name, the chosen theme, and the media features.
-type Theme = (&'static str, &'static str, &'static [(&'static str, &'static str)]);
+type Theme = (
+    &'static str,
+    &'static str,
+    &'static [(&'static str, &'static str)],
+);
 
 const THEMES: &[Theme] = &[
     ("light", "system", &[("prefers-color-scheme", "light")]),
     ("dark", "system", &[("prefers-color-scheme", "dark")]),
-    ("light, more contrast", "system", &[("prefers-color-scheme", "light"), ("prefers-contrast", "more")]),
-    ("dark, more contrast", "system", &[("prefers-color-scheme", "dark"), ("prefers-contrast", "more")]),
-    ("light, colours of the system", "system", &[("prefers-color-scheme", "light"), ("forced-colors", "active")]),
-    ("dark, colours of the system", "system", &[("prefers-color-scheme", "dark"), ("forced-colors", "active")]),
-    ("light on a dark system", "light", &[("prefers-color-scheme", "dark")]),
-    ("dark on a light system", "dark", &[("prefers-color-scheme", "light")]),
-    ("high contrast on a light system", "contrast", &[("prefers-color-scheme", "light")]),
-    ("high contrast on a dark system", "contrast", &[("prefers-color-scheme", "dark")]),
+    (
+        "light, more contrast",
+        "system",
+        &[
+            ("prefers-color-scheme", "light"),
+            ("prefers-contrast", "more"),
+        ],
+    ),
+    (
+        "dark, more contrast",
+        "system",
+        &[
+            ("prefers-color-scheme", "dark"),
+            ("prefers-contrast", "more"),
+        ],
+    ),
+    (
+        "light, colours of the system",
+        "system",
+        &[
+            ("prefers-color-scheme", "light"),
+            ("forced-colors", "active"),
+        ],
+    ),
+    (
+        "dark, colours of the system",
+        "system",
+        &[
+            ("prefers-color-scheme", "dark"),
+            ("forced-colors", "active"),
+        ],
+    ),
+    (
+        "light on a dark system",
+        "light",
+        &[("prefers-color-scheme", "dark")],
+    ),
+    (
+        "dark on a light system",
+        "dark",
+        &[("prefers-color-scheme", "light")],
+    ),
+    (
+        "high contrast on a light system",
+        "contrast",
+        &[("prefers-color-scheme", "light")],
+    ),
+    (
+        "high contrast on a dark system",
+        "contrast",
+        &[("prefers-color-scheme", "dark")],
+    ),
 ];
 
 /// Panes that have the whole window on a phone.
@@ -147,12 +319,25 @@ fn axe_in_every_theme(page: &Page, scene: &str) -> BTreeMap<String, Vec<&'static
     let mut findings = BTreeMap::<String, Vec<_>>::new();
     for (index, (theme, chosen, features)) in THEMES.iter().enumerate() {
         page.emulate(features);
-        page.execute(&format!("document.documentElement.dataset.theme = '{chosen}'"), Vec::new());
-        let rules = if index == 0 { Value::Null } else { json!(RULES_OF_COLOUR) };
-        let found = page.execute(&format!("return (async rules => {{ {RUN_AXE} }})(arguments[0])"), vec![rules]);
+        page.execute(
+            &format!("document.documentElement.dataset.theme = '{chosen}'"),
+            Vec::new(),
+        );
+        let rules = if index == 0 {
+            Value::Null
+        } else {
+            json!(RULES_OF_COLOUR)
+        };
+        let found = page.execute(
+            &format!("return (async rules => {{ {RUN_AXE} }})(arguments[0])"),
+            vec![rules],
+        );
         let found: Vec<String> = serde_json::from_value(found).expect("findings in words");
         for finding in found {
-            findings.entry(format!("{scene}: {finding}")).or_default().push(*theme);
+            findings
+                .entry(format!("{scene}: {finding}"))
+                .or_default()
+                .push(*theme);
         }
     }
     findings
@@ -228,13 +413,19 @@ fn finish_and_leave(page: &Page) {
 fn break_the_app(page: &Page) {
     page.await_prompt(LINUX.laptop);
     page.type_text("pwd");
-    page.execute("Node.prototype.insertBefore = () => { throw new Error('broken by a test') }", Vec::new());
+    page.execute(
+        "Node.prototype.insertBefore = () => { throw new Error('broken by a test') }",
+        Vec::new(),
+    );
     page.press(thirtyfour::Key::Enter);
     page.await_text("HSM Dojo stopped working");
 }
 
 /// Returns a file of an npm package.
 fn tool(path: &str) -> String {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(".tools/node_modules").join(path);
-    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}; `make audit` fetches it", path.display()))
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+        .join(".tools/node_modules")
+        .join(path);
+    fs::read_to_string(&path)
+        .unwrap_or_else(|error| panic!("{}: {error}; `make audit` fetches it", path.display()))
 }

@@ -14,7 +14,9 @@ fn open_utility(page: &Page) {
 fn utility(page: &Page, line: &str, expected: &str) {
     page.click("Terminal 2");
     let length: usize = page.ask("named('Terminal 2 output').textContent.length");
-    page.element("named('Terminal 2 input')", async |input| input.focus().await);
+    page.element("named('Terminal 2 input')", async |input| {
+        input.focus().await
+    });
     page.submit_at_focus(line);
     let has_printed = format!(
         "(named('Terminal 2').textContent.slice({length}).includes({expected:?}) && named('Terminal 2 input').checkVisibility())"
@@ -32,9 +34,12 @@ fn shell(page: &Page, lines: &[&str]) {
 /// `officer2`, who is logged in, asks for a token, has it signed by two officers, and creates a user with it.
 fn approve_in_cmu(page: &Page) {
     utility(page, "getToken 3 officer2 t", "User:officer2");
-    let sign = |officer| format!("openssl dgst -sha256 -sign officer{officer}.key -out t.sig{officer} t");
+    let sign =
+        |officer| format!("openssl dgst -sha256 -sign officer{officer}.key -out t.sig{officer} t");
     let approver = |officer| {
-        format!("Approver Type = 2;\\nApprover Name = officer{officer};\\nApproval File = t.sig{officer};\\n")
+        format!(
+            "Approver Type = 2;\\nApprover Name = officer{officer};\\nApproval File = t.sig{officer};\\n"
+        )
     };
     let approval = format!(
         "printf 'Multi Token File Path = t;\\nToken File Path = ;\\nNumber of Approvals = 2;\\n{}{}' > approval.txt",
@@ -42,7 +47,11 @@ fn approve_in_cmu(page: &Page) {
         approver(2)
     );
     shell(page, &[&sign(1), &sign(2), &approval]);
-    utility(page, "approveToken approval.txt", "approveToken success on server 1(10.0.1.4)");
+    utility(
+        page,
+        "approveToken approval.txt",
+        "approveToken success on server 1(10.0.1.4)",
+    );
     utility(page, "createUser CU user2 password", "(y/n)?");
     utility(page, "y", "createUser success on server 1(10.0.1.4)");
 }
@@ -61,9 +70,21 @@ pub fn quorum_round(page: &Page) {
         let public = format!("openssl rsa -in {officer}.key -pubout -out {officer}.pub");
         let sign = format!("openssl dgst -sha256 -sign {officer}.key -out reg.sig reg");
         shell(page, &[&key, &public, "echo token > reg", &sign]);
-        utility(page, &format!("loginHSM CO {officer} password{}", &officer[7..]), "success on server 1(10.0.1.4)");
-        utility(page, &format!("registerQuorumPubKey CO {officer} reg reg.sig {officer}.pub"), "(y/n)?");
-        utility(page, "y", "registerQuorumPubKey success on server 1(10.0.1.4)");
+        utility(
+            page,
+            &format!("loginHSM CO {officer} password{}", &officer[7..]),
+            "success on server 1(10.0.1.4)",
+        );
+        utility(
+            page,
+            &format!("registerQuorumPubKey CO {officer} reg reg.sig {officer}.pub"),
+            "(y/n)?",
+        );
+        utility(
+            page,
+            "y",
+            "registerQuorumPubKey success on server 1(10.0.1.4)",
+        );
     }
     utility(page, "setMValue 3 2", "(y/n)?");
     utility(page, "y", "setMValue success on server 1(10.0.1.4)");
@@ -86,22 +107,52 @@ fn two_admins_approve_a_user_in_either_tool() {
     let page = Page::open("#/sandbox?preset=quorum");
     page.await_prompt(LINUX.instance);
     page.click("Open another terminal");
-    utility(&page, "/opt/cloudhsm/bin/cloudhsm-cli interactive", "aws-cloudhsm >");
+    utility(
+        &page,
+        "/opt/cloudhsm/bin/cloudhsm-cli interactive",
+        "aws-cloudhsm >",
+    );
     shell(&page, &[SIGN]);
-    let log_in = |officer: &str| format!("login --username officer{officer} --role admin --password password{officer}");
+    let log_in = |officer: &str| {
+        format!("login --username officer{officer} --role admin --password password{officer}")
+    };
     for officer in ["1", "2"] {
         utility(&page, &log_in(officer), "\"error_code\": 0");
-        utility(&page, "quorum token-sign generate --service registration --token r", "\"error_code\": 0");
+        utility(
+            &page,
+            "quorum token-sign generate --service registration --token r",
+            "\"error_code\": 0",
+        );
         let key = format!("openssl genrsa -out officer{officer}.key 2048");
-        let public = format!("openssl rsa -in officer{officer}.key -pubout -out officer{officer}.pub");
-        shell(&page, &[&key, &public, &format!("bash sign.sh officer{officer}.key r")]);
+        let public =
+            format!("openssl rsa -in officer{officer}.key -pubout -out officer{officer}.pub");
+        shell(
+            &page,
+            &[
+                &key,
+                &public,
+                &format!("bash sign.sh officer{officer}.key r"),
+            ],
+        );
         let register = "user change-quorum token-sign register --public-key";
-        utility(&page, &format!("{register} officer{officer}.pub --signed-token r"), "\"error_code\": 0");
+        utility(
+            &page,
+            &format!("{register} officer{officer}.pub --signed-token r"),
+            "\"error_code\": 0",
+        );
         utility(&page, "logout", "\"error_code\": 0");
     }
     utility(&page, &log_in("1"), "\"error_code\": 0");
-    utility(&page, "quorum token-sign set-quorum-value --service user --value 2", "\"error_code\": 0");
-    utility(&page, "quorum token-sign generate --service user --token t", "\"error_code\": 0");
+    utility(
+        &page,
+        "quorum token-sign set-quorum-value --service user --value 2",
+        "\"error_code\": 0",
+    );
+    utility(
+        &page,
+        "quorum token-sign generate --service user --token t",
+        "\"error_code\": 0",
+    );
     let sign = "for i in 1 2; do jq -r .token t | base64 -d | openssl pkeyutl -sign -inkey officer$i.key \
                 -pkeyopt digest:sha256 | base64 -w0 > sig$i; done";
     let approve = "jq --arg a $(cat sig1) --arg b $(cat sig2) '.signatures = [{username: \"officer1\", signature: $a}, \
@@ -109,10 +160,18 @@ fn two_admins_approve_a_user_in_either_tool() {
     shell(&page, &[sign, approve]);
     let create = "user create --username user1 --role crypto-user --password password1";
     utility(&page, create, "\"error_code\": 1");
-    utility(&page, &format!("{create} --approval approved"), "\"error_code\": 0");
+    utility(
+        &page,
+        &format!("{create} --approval approved"),
+        "\"error_code\": 0",
+    );
     utility(&page, "quit", LINUX.instance);
     utility(&page, LINUX.start, "aws-cloudhsm>");
-    utility(&page, "loginHSM CO officer2 password2", "success on server 1(10.0.1.4)");
+    utility(
+        &page,
+        "loginHSM CO officer2 password2",
+        "success on server 1(10.0.1.4)",
+    );
     utility(&page, "getMValue 3", "on server 1 : [2]");
     approve_in_cmu(&page);
     page.assert_quiet();
@@ -132,11 +191,21 @@ fn an_officer_logs_in_with_a_key() {
         "jq --arg s \"$(cat signature)\" --arg k \"$(cat kim.pub)\" '.Data[0].Signature = $s | .PublicKey = $k' authdata > new",
         "mv new authdata",
     ];
-    shell(&page, &["openssl genrsa -out kim.key 2048", "openssl rsa -in kim.key -pubout -out kim.pub"]);
+    shell(
+        &page,
+        &[
+            "openssl genrsa -out kim.key 2048",
+            "openssl rsa -in kim.key -pubout -out kim.pub",
+        ],
+    );
     shell(&page, &sign);
     utility(&page, "", "createUser success on server 0");
     utility(&page, "logoutHSM", "logoutHSM success");
-    utility(&page, "loginHSM CO kim password1 -2fa authdata", "Enter filename:");
+    utility(
+        &page,
+        "loginHSM CO kim password1 -2fa authdata",
+        "Enter filename:",
+    );
     shell(&page, &sign);
     utility(&page, "", "loginHSM success on server 0");
     page.assert_quiet();
@@ -147,18 +216,24 @@ fn show_me_waits_for_a_passphrase_of_the_learner_and_goes_on() {
     let (page, own) = (Page::open("#/lesson/quorum-first-time"), "my-own-one");
     page.click("Connect to the client instance");
     page.await_prompt(LINUX.instance);
-    page.paste(&format!("openssl genrsa -aes256 -out officer1.key 2048\n{own}\n{own}\n"));
+    page.paste(&format!(
+        "openssl genrsa -aes256 -out officer1.key 2048\n{own}\n{own}\n"
+    ));
     for step in ["public-key", "sign"] {
         page.wait_for(step, || (page.current_steps() == [step]).then_some(()));
         page.click("Show me");
         page.await_text("Your turn");
-        page.wait_for("the focus at the prompt", || page.entry().focused.then_some(()));
+        page.wait_for("the focus at the prompt", || {
+            page.entry().focused.then_some(())
+        });
         // After too short a passphrase `openssl` asks again.
         page.type_line("x");
         page.await_text("Your turn");
         page.submit_at_focus(own);
     }
-    page.wait_for("a checked signature", || (page.current_steps() == ["log-in"]).then_some(()));
+    page.wait_for("a checked signature", || {
+        (page.current_steps() == ["log-in"]).then_some(())
+    });
     page.assert_quiet();
 }
 
@@ -172,8 +247,14 @@ fn show_me_names_the_way_on_in_another_terminal() {
     utility(&page, "createUser CO kim password1", "(y/n)?");
     utility(&page, "y", "createUser success");
     page.click("Client instance");
-    let lines = [[LINUX.start, "loginHSM CO kim password1"].as_slice(), &["loginHSM CO admin wrong-1"; 6]].concat();
-    lines.into_iter().for_each(|line| page.run(line, "aws-cloudhsm>"));
+    let lines = [
+        [LINUX.start, "loginHSM CO kim password1"].as_slice(),
+        &["loginHSM CO admin wrong-1"; 6],
+    ]
+    .concat();
+    lines
+        .into_iter()
+        .for_each(|line| page.run(line, "aws-cloudhsm>"));
     page.click("Show me");
     page.await_text("Log out in the other terminal first.");
     assert!(!page.text().contains("can't unlock anyone from here"));

@@ -19,21 +19,44 @@ fn play_with_reloads(id: &str, stride: usize) {
     page.run_first(SEED_1);
     page.goto(&format!("#/lesson/{id}"));
     let (mut shown, mut open) = (FIRST_TERMINAL, FIRST_TERMINAL);
-    for (number, Typing { terminal, before, line, after }) in (1..).zip(lines) {
-        let name = if terminal == FIRST_TERMINAL { "Terminal".to_owned() } else { format!("Terminal {terminal}") };
+    for (
+        number,
+        Typing {
+            terminal,
+            before,
+            line,
+            after,
+        },
+    ) in (1..).zip(lines)
+    {
+        let name = if terminal == FIRST_TERMINAL {
+            "Terminal".to_owned()
+        } else {
+            format!("Terminal {terminal}")
+        };
         if terminal > open {
             page.click("Open another terminal");
         } else if terminal != shown {
-            page.click(if terminal == FIRST_TERMINAL { "Client instance" } else { &name });
+            page.click(if terminal == FIRST_TERMINAL {
+                "Client instance"
+            } else {
+                &name
+            });
         }
         (shown, open) = (terminal, open.max(terminal));
         let output_at = |prompt: &str| -> Option<String> {
-            page.ask(&format!("page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"))
+            page.ask(&format!(
+                "page.prompt({name:?})?.endsWith({prompt:?}) ? page.output({name:?}) : null"
+            ))
         };
-        let output = page.wait_for(&format!("{before:?} before {line:?}"), || output_at(&before));
+        let output = page.wait_for(&format!("{before:?} before {line:?}"), || {
+            output_at(&before)
+        });
         page.ask::<()>(&format!("named('{name} input').focus()"));
         page.submit_at_focus(&line);
-        page.wait_for(&format!("{after:?} after {line:?}"), || output_at(&after).filter(|now| *now != output));
+        page.wait_for(&format!("{after:?} after {line:?}"), || {
+            output_at(&after).filter(|now| *now != output)
+        });
         if number % stride == 0 {
             page.reload();
         }
@@ -80,7 +103,10 @@ fn verify_identity() {
 
 #[test]
 fn the_road_from_windows() {
-    for id in ["create-and-initialize-windows", "install-and-configure-windows"] {
+    for id in [
+        "create-and-initialize-windows",
+        "install-and-configure-windows",
+    ] {
         play_with_reloads(id, effort::stride(8, 8));
     }
 }

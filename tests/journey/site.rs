@@ -115,7 +115,11 @@ impl Site {
     /// Serves the folder that `HSM_DOJO_DIST` names, at a free port.
     pub fn start() -> Self {
         let dist = built();
-        assert!(dist.join("index.html").is_file(), "no built app in {}; `make build` makes it", dist.display());
+        assert!(
+            dist.join("index.html").is_file(),
+            "no built app in {}; `make build` makes it",
+            dist.display()
+        );
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("an address with a port");
         let folder = Arc::new(Folder {
@@ -128,7 +132,11 @@ impl Site {
             let folder = Arc::clone(&folder);
             move || accept(&listener, &folder)
         });
-        Self { address, folder, thread: Some(thread) }
+        Self {
+            address,
+            folder,
+            thread: Some(thread),
+        }
     }
 
     /// Address of the app, with an empty route.
@@ -143,7 +151,13 @@ impl Site {
 
     /// Serves another folder from now on.
     pub fn serve(&self, dist: &Path) {
-        dist.clone_into(&mut self.folder.dist.lock().expect("no thread of the host has panicked"));
+        dist.clone_into(
+            &mut self
+                .folder
+                .dist
+                .lock()
+                .expect("no thread of the host has panicked"),
+        );
     }
 
     /// Closes the connection for files whose names contain this text. With `""`, no request gets an answer.
@@ -154,7 +168,11 @@ impl Site {
     /// Answers wrongly for files whose names contain the text.
     pub fn spoil(&self, fault: Option<(&str, Fault)>) {
         let fault = fault.map(|(part, fault)| (part.to_owned(), fault));
-        *self.folder.fault.lock().expect("no thread of the host has panicked") = fault;
+        *self
+            .folder
+            .fault
+            .lock()
+            .expect("no thread of the host has panicked") = fault;
     }
 
     /// Returns the text of the file at an address of the app.
@@ -166,7 +184,11 @@ impl Site {
 
     /// The requests so far.
     pub fn hits(&self) -> Vec<Hit> {
-        self.folder.hits.lock().expect("no thread of the host has panicked").clone()
+        self.folder
+            .hits
+            .lock()
+            .expect("no thread of the host has panicked")
+            .clone()
     }
 }
 
@@ -208,7 +230,9 @@ fn converse(mut stream: &TcpStream, folder: &Folder) -> io::Result<()> {
         let mut request = String::new();
         // A request without a body ends in an empty line; the app has no other requests.
         while requests.read_line(&mut request)? > 2 {}
-        let Some(path) = request.split(' ').nth(1) else { return Ok(()) };
+        let Some(path) = request.split(' ').nth(1) else {
+            return Ok(());
+        };
         if folder.hangs(path) {
             folder.note(path, 0);
             while folder.hangs(path) && !folder.closed.load(Ordering::Acquire) {
@@ -233,10 +257,22 @@ struct Answer {
 impl Folder {
     /// Returns what is wrong with this path.
     fn fault(&self, path: &str) -> Option<Fault> {
-        let name = path.strip_prefix(BASE).and_then(|below| below.split('?').next())?;
-        let name = if name.is_empty() { "./index.html" } else { name };
-        let fault = self.fault.lock().expect("no thread of the host has panicked");
-        fault.as_ref().filter(|(part, _)| name.contains(part.as_str())).map(|(_, fault)| *fault)
+        let name = path
+            .strip_prefix(BASE)
+            .and_then(|below| below.split('?').next())?;
+        let name = if name.is_empty() {
+            "./index.html"
+        } else {
+            name
+        };
+        let fault = self
+            .fault
+            .lock()
+            .expect("no thread of the host has panicked");
+        fault
+            .as_ref()
+            .filter(|(part, _)| name.contains(part.as_str()))
+            .map(|(_, fault)| *fault)
     }
 
     fn hangs(&self, path: &str) -> bool {
@@ -244,54 +280,95 @@ impl Folder {
     }
 
     fn note(&self, path: &str, status: u16) {
-        let hit = Hit { path: path.to_owned(), status };
-        self.hits.lock().expect("no thread of the host has panicked").push(hit);
+        let hit = Hit {
+            path: path.to_owned(),
+            status,
+        };
+        self.hits
+            .lock()
+            .expect("no thread of the host has panicked")
+            .push(hit);
     }
 
     fn answer(&self, path: &str) -> Answer {
         let fault = self.fault(path);
-        if fault == Some(Fault::Dropped) || fault == Some(Fault::DroppedButWorker) && !path.ends_with("/sw.js") {
+        if fault == Some(Fault::Dropped)
+            || fault == Some(Fault::DroppedButWorker) && !path.ends_with("/sw.js")
+        {
             self.note(path, 0);
-            return Answer { bytes: Vec::new(), ends: true };
+            return Answer {
+                bytes: Vec::new(),
+                ends: true,
+            };
         }
         let found = self.find(path);
         let mut status = if found.is_some() { 200 } else { 404 };
-        let (mut headers, mut body) =
-            found.unwrap_or((vec!["Content-Type: text/plain".to_owned()], b"not here".to_vec()));
-        let portal = || (vec!["Content-Type: text/html".to_owned()], PORTAL.as_bytes().to_vec());
+        let (mut headers, mut body) = found.unwrap_or((
+            vec!["Content-Type: text/plain".to_owned()],
+            b"not here".to_vec(),
+        ));
+        let portal = || {
+            (
+                vec!["Content-Type: text/html".to_owned()],
+                PORTAL.as_bytes().to_vec(),
+            )
+        };
         match fault {
             Some(Fault::Status(other)) => {
                 status = other;
-                (headers, body) =
-                    (vec!["Content-Type: text/html".to_owned()], b"<h1>The host has a problem</h1>".to_vec());
+                (headers, body) = (
+                    vec!["Content-Type: text/html".to_owned()],
+                    b"<h1>The host has a problem</h1>".to_vec(),
+                );
             }
             Some(Fault::Portal) => (headers, body) = portal(),
-            Some(Fault::RedirectToPortal) => (status, headers) = (302, vec![format!("Location: {BASE}{PORTAL_PAGE}")]),
-            Some(Fault::RedirectToOtherName) => (status, headers) = (302, vec![format!("Location: {BASE}{HOME_PAGE}")]),
+            Some(Fault::RedirectToPortal) => {
+                (status, headers) = (302, vec![format!("Location: {BASE}{PORTAL_PAGE}")])
+            }
+            Some(Fault::RedirectToOtherName) => {
+                (status, headers) = (302, vec![format!("Location: {BASE}{HOME_PAGE}")])
+            }
             Some(Fault::Flipped) => {
-                let mut plain = self.file(path).and_then(|file| fs::read(file).ok()).unwrap_or_default();
+                let mut plain = self
+                    .file(path)
+                    .and_then(|file| fs::read(file).ok())
+                    .unwrap_or_default();
                 let middle = plain.len() / 2;
                 plain[middle] ^= 1;
                 (headers, body) = (vec![headers.swap_remove(0)], plain);
             }
-            Some(Fault::WrongType) => headers[0] = "Content-Type: application/octet-stream".to_owned(),
+            Some(Fault::WrongType) => {
+                headers[0] = "Content-Type: application/octet-stream".to_owned()
+            }
             Some(Fault::Empty) => (headers, body) = (vec![headers.swap_remove(0)], Vec::new()),
-            Some(Fault::Text(text)) => (headers, body) = (vec![headers.swap_remove(0)], text.as_bytes().to_vec()),
+            Some(Fault::Text(text)) => {
+                (headers, body) = (vec![headers.swap_remove(0)], text.as_bytes().to_vec())
+            }
             Some(Fault::VariesByAll) => headers.push("Vary: *".to_owned()),
             Some(Fault::Cut | Fault::Hangs | Fault::Dropped | Fault::DroppedButWorker) | None => {}
         }
         self.note(path, status);
-        let head = format!("HTTP/1.1 {status} -\r\n{}\r\nContent-Length: {}\r\n\r\n", headers.join("\r\n"), body.len());
+        let head = format!(
+            "HTTP/1.1 {status} -\r\n{}\r\nContent-Length: {}\r\n\r\n",
+            headers.join("\r\n"),
+            body.len()
+        );
         let ends = fault == Some(Fault::Cut);
         body.truncate(if ends { body.len() / 2 } else { body.len() });
-        Answer { bytes: [head.into_bytes(), body].concat(), ends }
+        Answer {
+            bytes: [head.into_bytes(), body].concat(),
+            ends,
+        }
     }
 
     /// Returns the headers and the body for a path.
     fn find(&self, path: &str) -> Option<(Vec<String>, Vec<u8>)> {
         let name = path.strip_prefix(BASE)?.split('?').next()?;
         if name == PORTAL_PAGE {
-            return Some((vec!["Content-Type: text/html".to_owned()], PORTAL.as_bytes().to_vec()));
+            return Some((
+                vec!["Content-Type: text/html".to_owned()],
+                PORTAL.as_bytes().to_vec(),
+            ));
         }
         if name == EMPTY_PAGE {
             // It has an empty icon, so that the browser does not ask for one at the root.
@@ -301,7 +378,11 @@ impl Folder {
         let file = self.file(path)?;
         let content = fs::read(&file).ok()?;
         let mut headers = vec![format!("Content-Type: {}", kind(&file))];
-        if name.is_empty() && !content.windows(POLICY_NAME.len()).any(|part| part == POLICY_NAME.as_bytes()) {
+        if name.is_empty()
+            && !content
+                .windows(POLICY_NAME.len())
+                .any(|part| part == POLICY_NAME.as_bytes())
+        {
             headers.push(format!("{POLICY_NAME}: {POLICY}"));
         }
         if content.len() > PACKED_MAX {
@@ -314,9 +395,20 @@ impl Folder {
     /// Returns the file for a path, which must stay inside the folder.
     fn file(&self, path: &str) -> Option<PathBuf> {
         let below = path.strip_prefix(BASE)?.split('?').next()?;
-        let name = Path::new(if below.is_empty() || below == HOME_PAGE { "index.html" } else { below });
-        let inside = name.components().all(|part| matches!(part, Component::Normal(_)));
-        inside.then(|| self.dist.lock().expect("no thread of the host has panicked").join(name))
+        let name = Path::new(if below.is_empty() || below == HOME_PAGE {
+            "index.html"
+        } else {
+            below
+        });
+        let inside = name
+            .components()
+            .all(|part| matches!(part, Component::Normal(_)));
+        inside.then(|| {
+            self.dist
+                .lock()
+                .expect("no thread of the host has panicked")
+                .join(name)
+        })
     }
 }
 
@@ -329,7 +421,14 @@ const POLICY_NAME: &str = "Content-Security-Policy";
 /// Compresses a file with this content.
 fn pack(path: &Path, content: Vec<u8>) -> Vec<u8> {
     let mut packed = PACKED.lock().expect("no thread of the host has panicked");
-    let compress = || Command::new("gzip").arg("-9cn").arg(path).output().expect("gzip compresses").stdout;
+    let compress = || {
+        Command::new("gzip")
+            .arg("-9cn")
+            .arg(path)
+            .output()
+            .expect("gzip compresses")
+            .stdout
+    };
     packed.entry(content).or_insert_with(compress).clone()
 }
 

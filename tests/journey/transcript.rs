@@ -75,13 +75,19 @@ pub fn appears_in_order(page: &str, screen: &str) -> Result<(), String> {
             Some(next) => return Err(format!("{line:?} stands where {next:?} should")),
         }
     }
-    wanted.next().map_or(Ok(()), |line| Err(format!("{line:?} is missing")))
+    wanted
+        .next()
+        .map_or(Ok(()), |line| Err(format!("{line:?} is missing")))
 }
 
 /// Compares line by line, so that a difference is found in a long text.
 #[track_caller]
 pub fn assert_same_lines(actual: &str, expected: &str) {
-    let number = actual.lines().zip(expected.lines()).take_while(|(left, right)| left == right).count();
+    let number = actual
+        .lines()
+        .zip(expected.lines())
+        .take_while(|(left, right)| left == right)
+        .count();
     let (left, right) = (actual.lines().nth(number), expected.lines().nth(number));
     assert!(
         actual == expected,
@@ -96,13 +102,19 @@ fn the_matcher_knows_what_the_page_leaves_out() {
     let screen = format!("$ start\n{START}\n{}\n$ ", transcript("Kiyomizu7"));
     assert_eq!(appears_in_order(&page, &screen), Ok(()));
     for (from, to) in [
-        ("Users on server 0(server1):", "Users on server 0(server1): "),
+        (
+            "Users on server 0(server1):",
+            "Users on server 0(server1): ",
+        ),
         (RESULT, "changePswd success on server 1(server1)"),
         ("Number of users found:2\n\n", "Number of users found:2\n"),
         ("aws-cloudhsm>quit", ""),
         ("CO              admin", "CO             admin"),
         ("Kiyomizu7", "kiyomizu7"),
     ] {
-        assert!(appears_in_order(&page, &screen.replace(from, to)).is_err(), "{from:?}");
+        assert!(
+            appears_in_order(&page, &screen.replace(from, to)).is_err(),
+            "{from:?}"
+        );
     }
 }

@@ -3,7 +3,12 @@
 //! Without an argument it shows what differs, and fails if a difference has no reason. With `--renew` it also writes
 //! the answers and versions of this machine into the record. A case with a reason keeps what it has.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests"
+)]
 
 use std::{
     env, fs,
@@ -26,9 +31,23 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let wrong: usize = record::files().iter().map(|file| compare(file, renew)).sum();
-    println!("{wrong} {}", if renew { "could not be renewed" } else { "differ without a reason, or are missing" });
-    if wrong == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let wrong: usize = record::files()
+        .iter()
+        .map(|file| compare(file, renew))
+        .sum();
+    println!(
+        "{wrong} {}",
+        if renew {
+            "could not be renewed"
+        } else {
+            "differ without a reason, or are missing"
+        }
+    );
+    if wrong == 0 {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
 }
 
 /// Compares a file, and renews it if asked to. Returns how many of its cases are wrong afterwards; a missing program
@@ -67,7 +86,12 @@ fn is_there(Program { name, version }: &mut Program, renew: bool) -> bool {
         "openssl" => "version",
         _ => "--version",
     };
-    let here = answer(&format!("{name} {option}")).output.lines().next().unwrap_or_default().to_owned();
+    let here = answer(&format!("{name} {option}"))
+        .output
+        .lines()
+        .next()
+        .unwrap_or_default()
+        .to_owned();
     if *version != here {
         println!("  {name} of the record:     {version}\n  {name} of this machine:  {here}");
     }
@@ -80,13 +104,22 @@ fn is_there(Program { name, version }: &mut Program, renew: bool) -> bool {
 /// Shows a case that this machine answers in another way. A difference is right if it has a reason, or is renewed.
 fn is_right(case: &mut Case, renew: bool) -> bool {
     let here = answer(&case.line);
-    let is_same = case.answer.as_ref().is_some_and(|answer| record::plain(answer) == record::plain(&here));
+    let is_same = case
+        .answer
+        .as_ref()
+        .is_some_and(|answer| record::plain(answer) == record::plain(&here));
     match (&case.reason, &case.answer) {
         _ if is_same => {}
         (Some(reason), Some(_)) => println!("  differs ({reason}): {}", case.line),
         (_, answer) => {
-            let recorded = answer.as_ref().map_or_else(|| "nothing yet\n".to_owned(), shown);
-            println!("  {}\n    the record has {recorded}    this machine has {}", case.line, shown(&here));
+            let recorded = answer
+                .as_ref()
+                .map_or_else(|| "nothing yet\n".to_owned(), shown);
+            println!(
+                "  {}\n    the record has {recorded}    this machine has {}",
+                case.line,
+                shown(&here)
+            );
         }
     }
     let is_renewed = renew && case.reason.is_none();
@@ -97,7 +130,10 @@ fn is_right(case: &mut Case, renew: bool) -> bool {
 }
 
 fn shown(Answer { output, status }: &Answer) -> String {
-    let lines: String = output.lines().map(|line| format!("      {line}\n")).collect();
+    let lines: String = output
+        .lines()
+        .map(|line| format!("      {line}\n"))
+        .collect();
     format!("status {status} and\n{lines}")
 }
 
@@ -115,14 +151,22 @@ fn answer(line: &str) -> Answer {
         .args(["--norc", "--noprofile", "-c", script])
         .current_dir(folder.path())
         .env_clear()
-        .envs([("PATH", "/usr/bin:/bin"), ("LC_ALL", "C.UTF-8"), ("TZ", "UTC")])
+        .envs([
+            ("PATH", "/usr/bin:/bin"),
+            ("LC_ALL", "C.UTF-8"),
+            ("TZ", "UTC"),
+        ])
         .env("HOME", folder.path())
         .env("LINE", line)
         .stdin(Stdio::null())
         .output()
         .expect("bash is missing");
     let output = String::from_utf8_lossy(&output.stdout);
-    let (output, status) =
-        output.rsplit_once("status ").unwrap_or_else(|| panic!("{line} has ended the shell: {output}"));
-    Answer { output: output.to_owned(), status: status.trim_end().to_owned() }
+    let (output, status) = output
+        .rsplit_once("status ")
+        .unwrap_or_else(|| panic!("{line} has ended the shell: {output}"));
+    Answer {
+        output: output.to_owned(),
+        status: status.trim_end().to_owned(),
+    }
 }

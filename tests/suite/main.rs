@@ -1,6 +1,11 @@
 //! The native suite: one test binary, with a directory for each subject.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "tests")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "tests"
+)]
 
 // The entry points of the fuzzer, which are run here with other input.
 #[path = "../../fuzz/entries.rs"]

@@ -40,18 +40,23 @@ impl TryFrom<SavedBytes<'_>> for Bytes {
     fn try_from(saved: SavedBytes<'_>) -> Result<Self, Self::Error> {
         match saved {
             SavedBytes::Text(text) => Ok(Self(text.into_owned().into_bytes())),
-            SavedBytes::Hex(digits) => from_hex(&digits).map(Self).ok_or("invalid hexadecimal data"),
+            SavedBytes::Hex(digits) => from_hex(&digits)
+                .map(Self)
+                .ok_or("invalid hexadecimal data"),
         }
     }
 }
 
 /// Returns bytes in hexadecimal digits.
 pub fn to_hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::with_capacity(bytes.len() * 2), |mut digits, byte| {
-        // Writing to a string does not fail.
-        let _ = write!(digits, "{byte:02x}");
-        digits
-    })
+    bytes.iter().fold(
+        String::with_capacity(bytes.len() * 2),
+        |mut digits, byte| {
+            // Writing to a string does not fail.
+            let _ = write!(digits, "{byte:02x}");
+            digits
+        },
+    )
 }
 
 /// Reads hexadecimal digits; `None` where there are others, or half a byte.

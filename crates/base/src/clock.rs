@@ -38,7 +38,11 @@ impl Era {
 impl LabTime {
     /// Returns the moment of a Unix time in seconds. An earlier time gives the first moment.
     pub const fn from_unix_seconds(seconds: u64) -> Self {
-        Self(seconds.saturating_sub(LAB_BEGINS_UNIX_SECONDS).saturating_mul(1_000_000))
+        Self(
+            seconds
+                .saturating_sub(LAB_BEGINS_UNIX_SECONDS)
+                .saturating_mul(1_000_000),
+        )
     }
 
     /// Returns the moment `micros` microseconds after the lab began.
@@ -91,8 +95,11 @@ pub fn strftime(date: OffsetDateTime, format: &str) -> Option<String> {
 
 /// Formats a Unix time as a UTC date, such as `2026-09-14`. Unlike [`LabTime`], it may be before any lab begins.
 pub fn unix_date(seconds: u64) -> String {
-    let time = i64::try_from(seconds).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
-    time.map_or(time::Date::MAX, OffsetDateTime::date).to_string()
+    let time = i64::try_from(seconds)
+        .ok()
+        .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
+    time.map_or(time::Date::MAX, OffsetDateTime::date)
+        .to_string()
 }
 
 #[cfg(test)]
@@ -101,9 +108,18 @@ mod tests {
 
     #[test]
     fn a_lab_begins_on_the_documented_second() {
-        assert_eq!(LabTime::default().format("%a %b %e %T %Y"), "Fri May 12 14:02:11 2023");
-        assert_eq!(Era::Y2026.beginning().format("%F %T"), "2026-09-14 14:02:11");
-        assert_eq!(LabTime::from_unix_seconds(1_798_156_800).format("%F %T"), "2026-12-25 00:00:00");
+        assert_eq!(
+            LabTime::default().format("%a %b %e %T %Y"),
+            "Fri May 12 14:02:11 2023"
+        );
+        assert_eq!(
+            Era::Y2026.beginning().format("%F %T"),
+            "2026-09-14 14:02:11"
+        );
+        assert_eq!(
+            LabTime::from_unix_seconds(1_798_156_800).format("%F %T"),
+            "2026-12-25 00:00:00"
+        );
     }
 
     #[test]

@@ -104,22 +104,34 @@ pub enum PromptKind {
 impl Prompt {
     /// Returns a prompt for a command.
     pub fn command(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: PromptKind::Command }
+        Self {
+            text: text.into(),
+            kind: PromptKind::Command,
+        }
     }
 
     /// Returns a prompt for an answer.
     pub fn answer(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: PromptKind::Answer }
+        Self {
+            text: text.into(),
+            kind: PromptKind::Answer,
+        }
     }
 
     /// Returns a prompt for an answer that is not echoed.
     pub fn hidden(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: PromptKind::Hidden }
+        Self {
+            text: text.into(),
+            kind: PromptKind::Hidden,
+        }
     }
 
     /// Returns a prompt for one key.
     pub fn key(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: PromptKind::Key }
+        Self {
+            text: text.into(),
+            kind: PromptKind::Key,
+        }
     }
 
     /// Returns true when the terminal echoes the entry.
@@ -171,7 +183,9 @@ impl Console {
     pub fn ask(&mut self, effect: Effect) {
         match (self.effects.last_mut(), effect) {
             (Some(Effect::Print(last)), Effect::Print(text)) => {
-                text.0.into_iter().for_each(|span| last.push(span.meaning, span.text));
+                text.0
+                    .into_iter()
+                    .for_each(|span| last.push(span.meaning, span.text));
             }
             (_, effect) => self.effects.push(effect),
         }
@@ -199,7 +213,13 @@ impl Console {
 
     /// Reports what was printed during this input, if anything was.
     pub fn report_printed(&mut self) {
-        let printed = |effect: &Effect| if let Effect::Print(text) = effect { text.plain() } else { String::new() };
+        let printed = |effect: &Effect| {
+            if let Effect::Print(text) = effect {
+                text.plain()
+            } else {
+                String::new()
+            }
+        };
         let printed: String = self.effects.iter().map(printed).collect();
         if !printed.is_empty() {
             self.report(ToolEvent::Printed { text: printed });
@@ -224,7 +244,9 @@ fn output(text: &str) -> Text {
 
 /// Returns the same for an error of a tool, which may repeat a password of the line that it is about.
 pub fn output_hiding<'a>(text: &str, passwords: impl IntoIterator<Item = &'a str>) -> Text {
-    passwords.into_iter().fold(output(text), |text, password| text.hiding(&shown(password)))
+    passwords
+        .into_iter()
+        .fold(output(text), |text, password| text.hiding(&shown(password)))
 }
 
 fn shown(text: &str) -> String {
@@ -246,12 +268,19 @@ mod tests {
         let mut console = Console::default();
         console.print("a\x1b[2J");
         console.line("\tb");
-        assert_eq!(console.into_effects(), [Effect::Print(Text::of(Meaning::Output, "a^[[2J\tb\n"))]);
+        assert_eq!(
+            console.into_effects(),
+            [Effect::Print(Text::of(Meaning::Output, "a^[[2J\tb\n"))]
+        );
     }
 
     #[test]
     fn output_that_repeats_a_password_marks_it() {
-        let text = Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such command\n");
-        assert_eq!(output_hiding("hunter2\x1b: no such command\n", ["hunter2\x1b", ""]), text);
+        let text =
+            Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such command\n");
+        assert_eq!(
+            output_hiding("hunter2\x1b: no such command\n", ["hunter2\x1b", ""]),
+            text
+        );
     }
 }

@@ -79,7 +79,11 @@ pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
         }
         _ if bytes.starts_with(UTF_8_MARK) => Cause::ByteOrderMark,
         Expected::Certificate => pem_cause(bytes, expected)?,
-        Expected::Json => Cause::JsonSyntax(saved::parse(&String::from_utf8_lossy(bytes)).err()?.to_string()),
+        Expected::Json => Cause::JsonSyntax(
+            saved::parse(&String::from_utf8_lossy(bytes))
+                .err()?
+                .to_string(),
+        ),
         Expected::Text | Expected::Binary => return None,
     };
     Some(Diagnosis { expected, cause })
@@ -88,18 +92,24 @@ pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
 /// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`], with `name` in the
 /// commands that it suggests.
 pub fn explain(name: &str, bytes: &[u8], expected: Expected) -> Option<String> {
-    diagnose(bytes, expected).map(|diagnosis| format!("{name} {}", diagnosis.to_string().replace("FILE", name)))
+    diagnose(bytes, expected)
+        .map(|diagnosis| format!("{name} {}", diagnosis.to_string().replace("FILE", name)))
 }
 
 /// Recognizes UTF-16 text without a byte-order mark by the zero bytes in its first two ASCII characters.
 fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
-    matches!(bytes, [1..=127, 0, 1..=127, 0, ..] | [0, 1..=127, 0, 1..=127, ..])
+    matches!(
+        bytes,
+        [1..=127, 0, 1..=127, 0, ..] | [0, 1..=127, 0, 1..=127, ..]
+    )
 }
 
 /// Returns true if the bytes are exactly one DER `SEQUENCE`, as every key and certificate is.
 fn is_der(bytes: &[u8]) -> bool {
     match bytes {
-        [0x30, 0x82, high, low, content @ ..] => content.len() == usize::from(u16::from_be_bytes([*high, *low])),
+        [0x30, 0x82, high, low, content @ ..] => {
+            content.len() == usize::from(u16::from_be_bytes([*high, *low]))
+        }
         [0x30, 0x81, length, content @ ..] | [0x30, length @ ..=0x7f, content @ ..] => {
             content.len() == usize::from(*length)
         }
@@ -112,15 +122,24 @@ fn pem_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
         return Some(Cause::Der);
     }
     let text = String::from_utf8_lossy(bytes);
-    if ["ssh-", "ecdsa-sha2-", "---- BEGIN SSH2"].iter().any(|start| text.starts_with(start)) {
+    if ["ssh-", "ecdsa-sha2-", "---- BEGIN SSH2"]
+        .iter()
+        .any(|start| text.starts_with(start))
+    {
         return Some(Cause::OpenSsh);
     }
     let blocks = pem::parse_many(bytes).unwrap_or_default();
     let Some(first) = blocks.first() else {
-        return Some(if text.contains("-----BEGIN ") { Cause::DamagedPem } else { Cause::NotPem });
+        return Some(if text.contains("-----BEGIN ") {
+            Cause::DamagedPem
+        } else {
+            Cause::NotPem
+        });
     };
     match blocks.iter().find(|block| expected.accepts(block.tag())) {
-        Some(_) if expected == Expected::PrivateKey && crate::crypto::is_protected(bytes) => Some(Cause::Encrypted),
+        Some(_) if expected == Expected::PrivateKey && crate::crypto::is_protected(bytes) => {
+            Some(Cause::Encrypted)
+        }
         Some(block) if is_der(block.contents()) => None,
         None if first.tag().len() <= LABEL_MAX => Some(Cause::PemType(first.tag().to_owned())),
         _ => Some(Cause::DamagedPem),
@@ -217,8 +236,12 @@ fn conversion(label: &str, expected: Expected) -> Option<&'static str> {
         (_, "OPENSSH PRIVATE KEY") => return None,
         (Expected::PublicKey, "RSA PUBLIC KEY") => "openssl rsa -RSAPublicKey_in -in FILE -pubout",
         (Expected::PublicKey, "CERTIFICATE") => "openssl x509 -in FILE -pubkey -noout",
-        (Expected::PublicKey, _) if label.ends_with("CERTIFICATE REQUEST") => "openssl req -in FILE -pubkey -noout",
-        (Expected::PublicKey, _) if label.ends_with("PRIVATE KEY") => "openssl pkey -in FILE -pubout",
+        (Expected::PublicKey, _) if label.ends_with("CERTIFICATE REQUEST") => {
+            "openssl req -in FILE -pubkey -noout"
+        }
+        (Expected::PublicKey, _) if label.ends_with("PRIVATE KEY") => {
+            "openssl pkey -in FILE -pubout"
+        }
         (Expected::Certificate, "PKCS7") => "openssl pkcs7 -in FILE -print_certs",
         (Expected::Certificate, "TRUSTED CERTIFICATE") => "openssl x509 -in FILE",
         _ => return None,
@@ -243,8 +266,20 @@ mod tests {
     #[test]
     fn files_in_the_right_format_have_no_diagnosis() {
         assert_eq!(cause(block("CERTIFICATE"), Expected::Certificate), None);
-        assert_eq!(cause(block("PRIVATE KEY") + &block("CERTIFICATE"), Expected::Certificate), None);
-        assert_eq!(cause(format!("\u{feff}{}", block("PUBLIC KEY")), Expected::PublicKey), None);
+        assert_eq!(
+            cause(
+                block("PRIVATE KEY") + &block("CERTIFICATE"),
+                Expected::Certificate
+            ),
+            None
+        );
+        assert_eq!(
+            cause(
+                format!("\u{feff}{}", block("PUBLIC KEY")),
+                Expected::PublicKey
+            ),
+            None
+        );
         assert_eq!(cause(block("EC PRIVATE KEY"), Expected::PrivateKey), None);
         assert_eq!(cause("{\"a\": [1]}\r\n", Expected::Json), None);
         assert_eq!(cause(b"\x01\0\x03\0", Expected::Binary), None);
@@ -258,7 +293,10 @@ mod tests {
                 assert_eq!(cause(bytes, Expected::Json), Some(Cause::Utf16));
             }
         }
-        assert_eq!(cause("\u{feff}{}", Expected::Json), Some(Cause::ByteOrderMark));
+        assert_eq!(
+            cause("\u{feff}{}", Expected::Json),
+            Some(Cause::ByteOrderMark)
+        );
         assert_eq!(cause(" \r\n", Expected::Certificate), Some(Cause::Empty));
     }
 
@@ -266,18 +304,38 @@ mod tests {
     fn other_formats_are_recognized() {
         let key = block("PUBLIC KEY");
         assert_eq!(cause(DER, Expected::PublicKey), Some(Cause::Der));
-        assert_eq!(cause("ssh-rsa AAAA alice", Expected::PublicKey), Some(Cause::OpenSsh));
+        assert_eq!(
+            cause("ssh-rsa AAAA alice", Expected::PublicKey),
+            Some(Cause::OpenSsh)
+        );
         assert_eq!(cause("MAMCAQE=", Expected::PublicKey), Some(Cause::NotPem));
-        assert_eq!(cause(&key[..40], Expected::PublicKey), Some(Cause::DamagedPem));
-        assert_eq!(cause(key.replace("MAMCAQE=", "MAMC"), Expected::PublicKey), Some(Cause::DamagedPem));
-        assert_eq!(cause(&key, Expected::Certificate), Some(Cause::PemType("PUBLIC KEY".to_owned())));
-        assert_eq!(cause(block("ENCRYPTED PRIVATE KEY"), Expected::PrivateKey), Some(Cause::Encrypted));
+        assert_eq!(
+            cause(&key[..40], Expected::PublicKey),
+            Some(Cause::DamagedPem)
+        );
+        assert_eq!(
+            cause(key.replace("MAMCAQE=", "MAMC"), Expected::PublicKey),
+            Some(Cause::DamagedPem)
+        );
+        assert_eq!(
+            cause(&key, Expected::Certificate),
+            Some(Cause::PemType("PUBLIC KEY".to_owned()))
+        );
+        assert_eq!(
+            cause(block("ENCRYPTED PRIVATE KEY"), Expected::PrivateKey),
+            Some(Cause::Encrypted)
+        );
     }
 
     #[test]
     fn a_notice_names_the_file_the_cause_and_the_fix() {
         assert_eq!(
-            explain("a.pem", block("RSA PUBLIC KEY").as_bytes(), Expected::PublicKey).unwrap(),
+            explain(
+                "a.pem",
+                block("RSA PUBLIC KEY").as_bytes(),
+                Expected::PublicKey
+            )
+            .unwrap(),
             "a.pem is a public key in PKCS #1 format (BEGIN RSA PUBLIC KEY). Get the public key in the expected format \
              with: openssl rsa -RSAPublicKey_in -in a.pem -pubout"
         );

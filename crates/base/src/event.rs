@@ -52,17 +52,30 @@ pub enum ToolEvent {
     /// A shell command was entered in an HSM tool.
     ShellCommandTyped,
     /// `answer` is the choice in lowercase or `invalid`. For a free-text prompt, it's `given` or `blank`.
-    PromptAnswered { prompt: InputKind, answer: &'static str },
+    PromptAnswered {
+        prompt: InputKind,
+        answer: &'static str,
+    },
     /// A command failed.
     CommandRefused(Rejection),
     /// A login failed because the user is locked out. `new` is set if this attempt caused the lockout.
-    LockedOut { user_type: String, user: String, new: bool },
+    LockedOut {
+        user_type: String,
+        user: String,
+        new: bool,
+    },
     /// CMU switched to `global` mode, or to `server` mode for `address`.
-    ModeEntered { mode: &'static str, address: Option<String> },
+    ModeEntered {
+        mode: &'static str,
+        address: Option<String>,
+    },
     /// CMU turned on end-to-end encryption.
     E2eEnabled,
     /// A tool listed the users of one HSM.
-    UsersListed { program: &'static str, address: String },
+    UsersListed {
+        program: &'static str,
+        address: String,
+    },
     /// CMU printed the details of one server.
     ServerInfoShown { address: String },
     /// A tool printed an HSM's hardware details.
@@ -72,11 +85,17 @@ pub enum ToolEvent {
     /// A tool printed the quorum minimum value of a service on one HSM.
     MValueShown { service: u16, address: String },
     /// A tool listed the quorum tokens of one HSM.
-    TokensListed { program: &'static str, address: String },
+    TokensListed {
+        program: &'static str,
+        address: String,
+    },
     /// The terminal no longer has a quorum token.
     TokenGone,
     /// A tool listed keys. For CMU, `verbose` means that it included their hashes.
-    KeysListed { program: &'static str, verbose: bool },
+    KeysListed {
+        program: &'static str,
+        verbose: bool,
+    },
     /// A tool changed something on an HSM.
     Changed(HsmChange, EventOrigin),
 }
@@ -188,7 +207,12 @@ pub struct Rejection {
 impl ToolEvent {
     /// Reports a failed command that doesn't involve a user or a password.
     pub fn refused(program: &'static str, command: &str, reason: &'static str) -> Self {
-        Self::CommandRefused(Rejection { program, command: command.to_owned(), reason, ..Rejection::default() })
+        Self::CommandRefused(Rejection {
+            program,
+            command: command.to_owned(),
+            reason,
+            ..Rejection::default()
+        })
     }
 
     /// Returns the name that lessons use for this event.
@@ -203,9 +227,9 @@ impl ToolEvent {
     pub fn fields(&self) -> Vec<(String, Option<String>)> {
         match self {
             // Each of these names selects a different way to search the text.
-            Self::Printed { text } => {
-                ["line", "lines", "result"].map(|name| (name.to_owned(), Some(text.clone()))).into()
-            }
+            Self::Printed { text } => ["line", "lines", "result"]
+                .map(|name| (name.to_owned(), Some(text.clone())))
+                .into(),
             Self::Changed(change, origin) => [fields_of(change), fields_of(origin)].concat(),
             event => fields_of(event),
         }
@@ -213,11 +237,16 @@ impl ToolEvent {
 }
 
 fn fields_of(value: &impl Serialize) -> Vec<(String, Option<String>)> {
-    let Value::Object(fields) = saved::write_tree(value) else { return Vec::new() };
+    let Value::Object(fields) = saved::write_tree(value) else {
+        return Vec::new();
+    };
     let text = |value| match value {
         Value::Null => None,
         Value::String(text) => Some(text),
         other => Some(other.to_string()),
     };
-    fields.into_iter().map(|(name, value)| (name, text(value))).collect()
+    fields
+        .into_iter()
+        .map(|(name, value)| (name, text(value)))
+        .collect()
 }

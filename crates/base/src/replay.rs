@@ -48,7 +48,10 @@ impl From<Need> for Waiting {
             Need::Line(prompt) => Self::Line(Prompt::answer(prompt)),
             Need::Read(path) => Self::File(FileRequest::Read { path }),
             Need::Digest { path, hash } => Self::File(FileRequest::Digest { path, hash }),
-            Need::Write { path, bytes } => Self::File(FileRequest::Write { path, bytes: bytes.0 }),
+            Need::Write { path, bytes } => Self::File(FileRequest::Write {
+                path,
+                bytes: bytes.0,
+            }),
             Need::Job(job) => Self::Job(job),
         }
     }
@@ -95,7 +98,11 @@ pub enum NothingElse {}
 impl<T, B: AsRef<[u8]>> Given<T, B> {
     /// Returns the result of a file request: the bytes, or `Some(None)` if it failed.
     pub fn file(&self) -> Option<Option<&[u8]>> {
-        if let Self::File(file) = self { Some(file.as_ref().map(B::as_ref)) } else { None }
+        if let Self::File(file) = self {
+            Some(file.as_ref().map(B::as_ref))
+        } else {
+            None
+        }
     }
 }
 
@@ -108,7 +115,10 @@ pub struct Replay<'a, A> {
 impl<'a, A> Replay<'a, A> {
     /// Begins a call of a command.
     pub fn new(answers: &'a [A]) -> Self {
-        Self { answers: answers.iter(), kept: Vec::new() }
+        Self {
+            answers: answers.iter(),
+            kept: Vec::new(),
+        }
     }
 
     /// Returns true once all answers are taken: what the command does next, it does for the first time.
@@ -136,25 +146,42 @@ impl<'a, A> Replay<'a, A> {
 impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
     /// Asks for a line.
     pub fn line(&mut self, prompt: &str) -> Result<&'a str, Need> {
-        let line = self.take(|given| if let Given::Line(line) = given { Some(line.as_str()) } else { None });
+        let line = self.take(|given| {
+            if let Given::Line(line) = given {
+                Some(line.as_str())
+            } else {
+                None
+            }
+        });
         line.ok_or_else(|| Need::Line(prompt.to_owned()))
     }
 
     /// Reads a file; `None` where that fails.
     pub fn read(&mut self, path: &str) -> Result<Option<&'a [u8]>, Need> {
-        self.take(Given::file).ok_or_else(|| Need::Read(path.to_owned()))
+        self.take(Given::file)
+            .ok_or_else(|| Need::Read(path.to_owned()))
     }
 
     /// Writes a file; false where that fails.
     pub fn write(&mut self, path: &str, bytes: Vec<u8>) -> Result<bool, Need> {
         self.take(Given::file)
             .map(|file| file.is_some())
-            .ok_or_else(|| Need::Write { path: path.to_owned(), bytes: Bytes(bytes) })
+            .ok_or_else(|| Need::Write {
+                path: path.to_owned(),
+                bytes: Bytes(bytes),
+            })
     }
 
     /// Has a job run.
     pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
-        self.take(|given| if let Given::Job(output) = given { Some(output) } else { None }).ok_or(Need::Job(job))
+        self.take(|given| {
+            if let Given::Job(output) = given {
+                Some(output)
+            } else {
+                None
+            }
+        })
+        .ok_or(Need::Job(job))
     }
 }
 
@@ -180,8 +207,14 @@ mod tests {
     #[test]
     fn a_command_gets_further_with_each_answer() {
         let answers = [line("a"), file(b"text"), Given::File(None)];
-        let write = Need::Write { path: "copy".into(), bytes: Bytes(b"text".to_vec()) };
-        for (count, need) in [Need::Line("From:".into()), Need::Read("a".into()), write].into_iter().enumerate() {
+        let write = Need::Write {
+            path: "copy".into(),
+            bytes: Bytes(b"text".to_vec()),
+        };
+        for (count, need) in [Need::Line("From:".into()), Need::Read("a".into()), write]
+            .into_iter()
+            .enumerate()
+        {
             assert_eq!(copy(&answers[..count]), Err(Stop::Waits(need)));
         }
         assert_eq!(copy(&answers), Ok(false));
@@ -189,6 +222,9 @@ mod tests {
 
     #[test]
     fn an_answer_that_nobody_has_asked_for_is_passed_over() {
-        assert_eq!(copy(&[file(b""), line("a"), Given::File(None)]), Err(Stop::Ended("no file")));
+        assert_eq!(
+            copy(&[file(b""), line("a"), Given::File(None)]),
+            Err(Stop::Ended("no file"))
+        );
     }
 }

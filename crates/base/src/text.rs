@@ -88,7 +88,10 @@ impl Text {
         let mut masked = Self::default();
         for span in &self.0 {
             match span.meaning {
-                Meaning::Secret => masked.0.push(Span { meaning: Meaning::Secret, text: MASK.into() }),
+                Meaning::Secret => masked.0.push(Span {
+                    meaning: Meaning::Secret,
+                    text: MASK.into(),
+                }),
                 meaning => masked.push(meaning, span.text.clone()),
             }
         }
@@ -101,11 +104,17 @@ impl Text {
         let mut hiding = Self::default();
         for Span { meaning, text } in self.0 {
             let mut shown = 0;
-            for (start, _) in text.match_indices(word).filter(|_| meaning == Meaning::Output) {
+            for (start, _) in text
+                .match_indices(word)
+                .filter(|_| meaning == Meaning::Output)
+            {
                 let end = start + word.len();
-                let is_within =
-                    |byte: Option<&u8>| byte.is_some_and(|byte| byte.is_ascii_alphanumeric() || *byte == b'-');
-                if !is_within(text.as_bytes()[..start].last()) && !is_within(text.as_bytes().get(end)) {
+                let is_within = |byte: Option<&u8>| {
+                    byte.is_some_and(|byte| byte.is_ascii_alphanumeric() || *byte == b'-')
+                };
+                if !is_within(text.as_bytes()[..start].last())
+                    && !is_within(text.as_bytes().get(end))
+                {
                     hiding.push(meaning, &text[shown..start]);
                     hiding.push(Meaning::Secret, word);
                     shown = end;
@@ -135,7 +144,9 @@ pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
 
 /// Returns true if bytes have [`MASK`] in them. A longer row of stars is a rule, as in the CAUTION box.
 pub fn has_mask(bytes: &[u8]) -> bool {
-    bytes.split(|byte| *byte != b'*').any(|stars| stars == MASK.as_bytes())
+    bytes
+        .split(|byte| *byte != b'*')
+        .any(|stars| stars == MASK.as_bytes())
 }
 
 /// Returns the text with control characters written as a terminal driver echoes them, such as `^[` for escape. So input
@@ -179,11 +190,12 @@ pub fn undirected(text: &str) -> Cow<'_, str> {
 /// Returns the words between white space of any kind, each with its offset.
 pub fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut end = 0;
-    line.split_inclusive(char::is_whitespace).filter_map(move |piece| {
-        let (start, word) = (end, piece.trim_end());
-        end += piece.len();
-        (!word.is_empty()).then_some((start, word))
-    })
+    line.split_inclusive(char::is_whitespace)
+        .filter_map(move |piece| {
+            let (start, word) = (end, piece.trim_end());
+            end += piece.len();
+            (!word.is_empty()).then_some((start, word))
+        })
 }
 
 /// Returns the first part of a line in angle brackets, as manuals mark a placeholder.
@@ -209,8 +221,13 @@ mod tests {
 
     #[test]
     fn a_word_is_hidden_where_it_stands_alone_in_the_output() {
-        let text = Text::of(Meaning::Output, "cat: at: no at (at) cat\n").with(Meaning::Typed, "at").hiding("at");
-        assert_eq!(text.masked().plain(), "cat: ********: no ******** (********) cat\nat");
+        let text = Text::of(Meaning::Output, "cat: at: no at (at) cat\n")
+            .with(Meaning::Typed, "at")
+            .hiding("at");
+        assert_eq!(
+            text.masked().plain(),
+            "cat: ********: no ******** (********) cat\nat"
+        );
     }
 
     #[test]
@@ -221,7 +238,10 @@ mod tests {
 
     #[test]
     fn characters_that_change_the_direction_are_written_as_their_codes() {
-        assert_eq!(undirected("a\u{202e}b\u{61c}\u{2069}\n"), "a<U+202E>b<U+061C><U+2069>\n");
+        assert_eq!(
+            undirected("a\u{202e}b\u{61c}\u{2069}\n"),
+            "a<U+202E>b<U+061C><U+2069>\n"
+        );
         for plain in ["plain", "zażółć", "עברית", "\u{200d}"] {
             assert!(matches!(undirected(plain), Cow::Borrowed(_)), "{plain}");
         }
@@ -231,7 +251,10 @@ mod tests {
 
     #[test]
     fn a_placeholder_is_text_in_angle_brackets() {
-        assert_eq!(placeholder("changePswd PRECO admin <NewPassword>"), Some(23..36));
+        assert_eq!(
+            placeholder("changePswd PRECO admin <NewPassword>"),
+            Some(23..36)
+        );
         assert_eq!(placeholder("é <a> <b>"), Some(3..6));
         for line in ["", "a < b", "> <", "plain"] {
             assert_eq!(placeholder(line), None, "{line}");

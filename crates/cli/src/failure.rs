@@ -48,15 +48,26 @@ impl Failure {
         match self {
             Self::Usage(_) => 2,
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => BROKEN_PIPE,
-            Self::State(FileError { error: StateError::OtherLab(_), .. }) => 2,
+            Self::State(FileError {
+                error: StateError::OtherLab(_),
+                ..
+            }) => 2,
             Self::NotSimulated(_) => NOT_SIMULATED,
-            Self::State(_) | Self::Installation { .. } | Self::Input(_) | Self::Terminal(_) | Self::Output(_) => 1,
+            Self::State(_)
+            | Self::Installation { .. }
+            | Self::Input(_)
+            | Self::Terminal(_)
+            | Self::Output(_) => 1,
         }
     }
 
     /// Returns the message without the advice to read the help.
     pub fn words(&self) -> String {
-        if let Self::Usage(words) = self { words.clone() } else { self.to_string() }
+        if let Self::Usage(words) = self {
+            words.clone()
+        } else {
+            self.to_string()
+        }
     }
 
     /// True if the reader of the output has gone, so that no message is needed.
@@ -68,7 +79,9 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Usage(words) => write!(f, "{words}\nFor more information, run 'hsm-dojo --help'."),
+            Self::Usage(words) => {
+                write!(f, "{words}\nFor more information, run 'hsm-dojo --help'.")
+            }
             Self::State(error) => error.fmt(f),
             Self::Installation { path, why } => write!(f, "{}: {why}.", path.display()),
             Self::NotSimulated(words) | Self::Input(words) => f.write_str(words),

@@ -4,7 +4,12 @@
 //! messages go to standard error with a prefix. [`run`] parses the command line and hands over to `commands` or
 //! `interactive`.
 
-#![allow(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, reason = "front end")]
+#![allow(
+    clippy::disallowed_macros,
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "front end"
+)]
 
 mod args;
 mod commands;
@@ -57,7 +62,10 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
     match Name::of(name) {
         Name::Dojo => {}
         Name::Tool(tool) => {
-            let settings = Settings::new(WorldOptions::default(), Installation::find(Path::new(name))?)?;
+            let settings = Settings::new(
+                WorldOptions::default(),
+                Installation::find(Path::new(name))?,
+            )?;
             return run_tool(tool, settings, &args.collect::<Vec<_>>());
         }
         Name::Other(other) => {
@@ -76,7 +84,9 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
         Task::Version => print(&format!("hsm-dojo {}\n", env!("CARGO_PKG_VERSION"))),
         Task::List(json) => print(&if json { list::json() } else { list::text() }),
         Task::Generate(None) => Screen::new().print(&help::man_page()).map(|()| 0),
-        Task::Generate(Some(shell)) => Screen::new().print(&command_line::completions(shell)).map(|()| 0),
+        Task::Generate(Some(shell)) => Screen::new()
+            .print(&command_line::completions(shell))
+            .map(|()| 0),
         Task::Tool(tool, given, args) => run_tool(tool, Settings::new(given, None)?, &args),
         Task::Command(command, request) => run_command(command, request),
         Task::Shell(options) => shell::run(options),
@@ -85,7 +95,10 @@ fn start(name: &OsStr, args: impl Iterator<Item = OsString>) -> Result<i32, Fail
 
 /// Records in the state file, if there is one, that a script ran a tool that isn't simulated.
 fn record_unsupported_link(path: &OsStr, tool: &str) -> Result<(), Failure> {
-    let settings = Settings::new(WorldOptions::default(), Installation::find(Path::new(path))?)?;
+    let settings = Settings::new(
+        WorldOptions::default(),
+        Installation::find(Path::new(path))?,
+    )?;
     let (mut exchange, mut lab) = Exchange::open(settings, Flavour::default())?;
     exchange.change(&mut lab, |lab| {
         let mut world = lab.world().clone();
@@ -101,7 +114,11 @@ fn run_tool(tool: Tool, settings: Settings, args: &[OsString]) -> Result<i32, Fa
         let invalid = || Failure::Usage(format!("Argument {} isn't valid UTF-8.", index + 1));
         arg.to_str().map(str::to_owned).ok_or_else(invalid)
     };
-    let args = args.iter().enumerate().map(decode).collect::<Result<Vec<_>, _>>()?;
+    let args = args
+        .iter()
+        .enumerate()
+        .map(decode)
+        .collect::<Result<Vec<_>, _>>()?;
     match tool {
         Tool::Aws => tool::run(tool, settings, &environment::aws_arguments(args)),
         Tool::Cmu | Tool::Cli | Tool::Kmu => tool::run(tool, settings, &args),
@@ -140,7 +157,11 @@ enum Name {
 
 impl Name {
     fn of(name: &OsStr) -> Self {
-        let file = Path::new(name).file_name().unwrap_or_default().to_string_lossy().into_owned();
+        let file = Path::new(name)
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into_owned();
         let lower = file.to_ascii_lowercase();
         let own = env::current_exe().and_then(fs::canonicalize).ok();
         let stem = lower.strip_suffix(".exe").unwrap_or(&lower);
@@ -149,7 +170,9 @@ impl Name {
         }
         match stem {
             // A copy of the program may have any name.
-            _ if own.is_some_and(|own| own.file_name() == Path::new(name).file_name()) => Self::Dojo,
+            _ if own.is_some_and(|own| own.file_name() == Path::new(name).file_name()) => {
+                Self::Dojo
+            }
             _ if stem.is_empty() || stem.starts_with("hsm-dojo") => Self::Dojo,
             _ => Self::Other(file),
         }
@@ -163,16 +186,29 @@ mod tests {
     #[test]
     fn the_name_of_the_file_selects_the_tool() {
         let named = |name: &str| Name::of(OsStr::new(name));
-        for name in ["cloudhsm_mgmt_util", "/opt/cloudhsm/bin/cloudhsm_mgmt_util", "./cloudhsm_mgmt_util.exe"] {
+        for name in [
+            "cloudhsm_mgmt_util",
+            "/opt/cloudhsm/bin/cloudhsm_mgmt_util",
+            "./cloudhsm_mgmt_util.exe",
+        ] {
             assert_eq!(named(name), Name::Tool(Tool::Cmu), "{name}");
         }
         assert_eq!(named("./bin/configure"), Name::Tool(Tool::Configure));
         assert_eq!(named("cloudhsm-cli.exe"), Name::Tool(Tool::Cli));
         assert_eq!(named("./bin/configure-cli"), Name::Tool(Tool::ConfigureCli));
-        for name in ["", "hsm-dojo", "/opt/cloudhsm_mgmt_util/hsm-dojo", "hsm-dojo-0.1"] {
+        for name in [
+            "",
+            "hsm-dojo",
+            "/opt/cloudhsm_mgmt_util/hsm-dojo",
+            "hsm-dojo-0.1",
+        ] {
             assert_eq!(named(name), Name::Dojo, "{name}");
         }
-        for name in ["/opt/cloudhsm/bin/pkpspeed", "cloudhsm_mgmt_util.cfg", "configure2"] {
+        for name in [
+            "/opt/cloudhsm/bin/pkpspeed",
+            "cloudhsm_mgmt_util.cfg",
+            "configure2",
+        ] {
             assert!(matches!(named(name), Name::Other(_)), "{name}");
         }
     }

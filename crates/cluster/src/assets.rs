@@ -24,10 +24,22 @@ pub const LEARNER_KEY: &str = "cloudhsm-client.pem";
 
 /// The texts that are files of a machine. The build script takes them out of the file.
 const INSTALLED: [(&str, &str); 4] = [
-    (CUSTOMER_CA, include_str!(concat!(env!("OUT_DIR"), "/customerCA.crt"))),
-    (CLIENT_CRT, include_str!(concat!(env!("OUT_DIR"), "/client.crt"))),
-    (CLIENT_KEY, include_str!(concat!(env!("OUT_DIR"), "/client.key"))),
-    (LEARNER_KEY, include_str!(concat!(env!("OUT_DIR"), "/cloudhsm-client.pem"))),
+    (
+        CUSTOMER_CA,
+        include_str!(concat!(env!("OUT_DIR"), "/customerCA.crt")),
+    ),
+    (
+        CLIENT_CRT,
+        include_str!(concat!(env!("OUT_DIR"), "/client.crt")),
+    ),
+    (
+        CLIENT_KEY,
+        include_str!(concat!(env!("OUT_DIR"), "/client.key")),
+    ),
+    (
+        LEARNER_KEY,
+        include_str!(concat!(env!("OUT_DIR"), "/cloudhsm-client.pem")),
+    ),
 ];
 
 /// SHA-256 digest of the file that belongs to this program.
@@ -47,7 +59,10 @@ impl std::error::Error for Error {}
 
 /// Returns the text of this name, if it is a file of a machine.
 pub fn installed(name: &str) -> Option<&'static str> {
-    INSTALLED.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
+    INSTALLED
+        .iter()
+        .find(|(known, _)| *known == name)
+        .map(|(_, text)| *text)
 }
 
 /// All texts of the file.
@@ -62,13 +77,19 @@ impl Certificates {
     /// # Errors
     /// [`Error`] if it is not the file that belongs to this program.
     pub fn new(file: String) -> Result<Self, Error> {
-        if Sha256::digest(&file) == DIGEST { Ok(Self { file }) } else { Err(Error) }
+        if Sha256::digest(&file) == DIGEST {
+            Ok(Self { file })
+        } else {
+            Err(Error)
+        }
     }
 
     /// Returns the texts of the file that is part of the native program.
     #[cfg(not(target_arch = "wasm32"))]
     pub fn built_in() -> Self {
-        Self { file: FILE.to_owned() }
+        Self {
+            file: FILE.to_owned(),
+        }
     }
 
     /// Returns the text of this name.
@@ -85,7 +106,11 @@ impl fmt::Debug for Certificates {
 
 /// Returns the text after the line with this name, up to the next such line.
 pub(crate) fn section<'a>(file: &'a str, name: &str) -> Option<&'a str> {
-    file.split('#').find_map(|text| text.strip_prefix(' ')?.strip_prefix(name)?.strip_prefix('\n'))
+    file.split('#').find_map(|text| {
+        text.strip_prefix(' ')?
+            .strip_prefix(name)?
+            .strip_prefix('\n')
+    })
 }
 
 #[cfg(test)]
@@ -96,21 +121,51 @@ mod tests {
     fn texts_are_found_by_their_names() {
         let certificates = Certificates::built_in();
         for (name, text) in INSTALLED {
-            assert!(text.starts_with("-----BEGIN ") && text.ends_with("-----\n"), "{name}");
-            assert_eq!((installed(name), certificates.text(name)), (Some(text), Some(text)), "{name}");
+            assert!(
+                text.starts_with("-----BEGIN ") && text.ends_with("-----\n"),
+                "{name}"
+            );
+            assert_eq!(
+                (installed(name), certificates.text(name)),
+                (Some(text), Some(text)),
+                "{name}"
+            );
         }
         assert!(certificates.text("root").is_some() && installed("root").is_none());
-        for name in ["", "customerCA", "customerCA.crt\n", "-----BEGIN CERTIFICATE-----"] {
-            assert_eq!((installed(name), certificates.text(name)), (None, None), "{name}");
+        for name in [
+            "",
+            "customerCA",
+            "customerCA.crt\n",
+            "-----BEGIN CERTIFICATE-----",
+        ] {
+            assert_eq!(
+                (installed(name), certificates.text(name)),
+                (None, None),
+                "{name}"
+            );
         }
     }
 
     #[test]
     fn only_the_file_that_belongs_to_this_program_is_taken() {
-        assert_eq!(Certificates::new(FILE.to_owned()), Ok(Certificates::built_in()));
+        assert_eq!(
+            Certificates::new(FILE.to_owned()),
+            Ok(Certificates::built_in())
+        );
         let changed = FILE.replacen('A', "B", 1);
-        for damaged in ["", "<!doctype html>", &FILE[..FILE.len() - 1], &FILE.replace('\n', "\r\n"), &changed] {
-            assert_eq!(Certificates::new(damaged.to_owned()), Err(Error), "{} bytes", damaged.len());
+        for damaged in [
+            "",
+            "<!doctype html>",
+            &FILE[..FILE.len() - 1],
+            &FILE.replace('\n', "\r\n"),
+            &changed,
+        ] {
+            assert_eq!(
+                Certificates::new(damaged.to_owned()),
+                Err(Error),
+                "{} bytes",
+                damaged.len()
+            );
         }
     }
 }

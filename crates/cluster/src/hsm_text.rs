@@ -16,8 +16,12 @@ pub const fn error_text(error: HsmError) -> &'static str {
         HsmError::LoginFailure => "HSM Error: RET_USER_LOGIN_FAILURE",
         HsmError::NoSuchUser => "HSM Error: This user doesn't exist",
         HsmError::NotLoggedIn => "HSM Error: No user is logged in to do this operation",
-        HsmError::NotPermitted => "HSM Error: The current logged in user is not authorized to do this operation",
-        HsmError::UserBusy => "HSM Error: Deletion or Changing password of a logged in User is denied",
+        HsmError::NotPermitted => {
+            "HSM Error: The current logged in user is not authorized to do this operation"
+        }
+        HsmError::UserBusy => {
+            "HSM Error: Deletion or Changing password of a logged in User is denied"
+        }
         HsmError::UserExists => "HSM Error: This user is already created",
         HsmError::TooManyUsers => inferred::TOO_MANY_USERS,
         HsmError::PasswordLength | HsmError::BadUserName | HsmError::InvalidInput => {
@@ -25,9 +29,13 @@ pub const fn error_text(error: HsmError) -> &'static str {
         }
         HsmError::NotEncrypted => inferred::NOT_ENCRYPTED,
         HsmError::SessionLost => inferred::CONNECTION_LOST,
-        HsmError::UserNotInitialized => "HSM Error: user isn't initialized or user with this name doesn't exist",
+        HsmError::UserNotInitialized => {
+            "HSM Error: user isn't initialized or user with this name doesn't exist"
+        }
         HsmError::BadObjectHandle => "HSM Error: Invalid object handle is passed to this operation",
-        HsmError::PolicyViolation => "HSM Error: This operation violates the current configured/FIPS policies",
+        HsmError::PolicyViolation => {
+            "HSM Error: This operation violates the current configured/FIPS policies"
+        }
         HsmError::KeyAccessDenied => "HSM Error: Key Access is denied",
         HsmError::UserTypeDenied => "HSM Error: Invalid User Type.",
         HsmError::QuorumMissing => "RET_MXN_AUTH_FAILED",
@@ -64,7 +72,10 @@ pub const fn user_type_word(user_type: UserType) -> &'static str {
 
 /// Parses the word for a type of users as typed. Case matters (`docs/reference/cmu.md` 5).
 pub fn parse_user_type(word: &str) -> Option<UserType> {
-    UserType::ALL.iter().copied().find(|user_type| user_type_word(*user_type) == word)
+    UserType::ALL
+        .iter()
+        .copied()
+        .find(|user_type| user_type_word(*user_type) == word)
 }
 
 /// Returns what CMU and KMU say of the hardware of a device (`docs/reference/cmu.md` 9.21).
@@ -76,7 +87,10 @@ pub fn hardware_lines(serial: &str) -> String {
         ("", ""),
         ("Serial Number", serial),
         ("HSM Flags", "0"),
-        ("FIPS state", "2 [FIPS mode with single factor authentication]"),
+        (
+            "FIPS state",
+            "2 [FIPS mode with single factor authentication]",
+        ),
         ("", ""),
         ("Manufacturer ID", ""),
         ("Device ID", "10"),
@@ -102,7 +116,11 @@ pub fn hardware_lines(serial: &str) -> String {
         ("", ""),
         ("Firmware ID", "CNN35XX-NFBE-FW-2.06-16"),
     ] {
-        block += &if name.is_empty() { "\n".to_owned() } else { format!("        {name:<21}:{value}\n") };
+        block += &if name.is_empty() {
+            "\n".to_owned()
+        } else {
+            format!("        {name:<21}:{value}\n")
+        };
     }
     block
 }
@@ -111,7 +129,10 @@ pub fn hardware_lines(serial: &str) -> String {
 pub fn response_text(response: &AuditResponse) -> &str {
     let of_code = || match response.code {
         0 => "HSM Return: SUCCESS",
-        code => HsmError::ALL.iter().find(|error| error.code() == Some(code)).map_or("", |error| error_text(*error)),
+        code => HsmError::ALL
+            .iter()
+            .find(|error| error.code() == Some(code))
+            .map_or("", |error| error_text(*error)),
     };
     response.text.as_deref().unwrap_or_else(of_code)
 }
@@ -124,20 +145,33 @@ impl fmt::Display for RawRecord<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let event = self.0;
         let at = event.at;
-        writeln!(f, "Time: {}.{:06}, usecs:{}", at.format("%D %T"), at.subsecond_micros(), at.unix_micros())?;
+        writeln!(
+            f,
+            "Time: {}.{:06}, usecs:{}",
+            at.format("%D %T"),
+            at.subsecond_micros(),
+            at.unix_micros()
+        )?;
         writeln!(f, "Sequence No\t\t: {:#x}", event.sequence)?;
         writeln!(f, "Reboot counter\t\t: {:#x}", event.reboot_counter)?;
         writeln!(f, "Command Type(hex)\t: CN_MGMT_CMD (0x0)")?;
         writeln!(f, "Opcode\t\t\t: {}", event.opcode)?;
         writeln!(f, "Session Handle\t\t: {}", event.session)?;
-        writeln!(f, "Response\t\t: {}:{}", event.response.code, response_text(&event.response))?;
+        writeln!(
+            f,
+            "Response\t\t: {}:{}",
+            event.response.code,
+            response_text(&event.response)
+        )?;
         if let Some((secret, public)) = event.keys {
             writeln!(f, "Log type\t\t: MGMT_KEY_DETAILS_LOG (1)")?;
             writeln!(f, "Priv/Secret Key Handle\t: {secret}")?;
             return writeln!(f, "Public Key Handle\t: {public}");
         }
         match &event.about {
-            None if event.opcode == Opcode::ShareObject => writeln!(f, "Log type\t\t: UNKNOWN_LOG_TYPE (5)"),
+            None if event.opcode == Opcode::ShareObject => {
+                writeln!(f, "Log type\t\t: UNKNOWN_LOG_TYPE (5)")
+            }
             None => writeln!(f, "Log type\t\t: MINIMAL_LOG_ENTRY (0)"),
             Some((name, user_type)) => {
                 writeln!(f, "Log type\t\t: MGMT_USER_DETAILS_LOG (2)")?;
@@ -160,7 +194,11 @@ mod tests {
 
     /// A record with the session handle of an initialized device.
     fn event(response: AuditResponse) -> AuditEvent {
-        let officer = (UserType::Co, "admin", Secret::new(&Salt::from_seed(1), "co12345"));
+        let officer = (
+            UserType::Co,
+            "admin",
+            Secret::new(&Salt::from_seed(1), "co12345"),
+        );
         let device = Hsm::initialized("hsm-aaaaaaaaaaa", Policy::default(), officer);
         AuditEvent {
             at: LabTime::from_micros(326_973),
@@ -186,7 +224,10 @@ mod tests {
                         Log type\t\t: MGMT_USER_DETAILS_LOG (2)\n\
                         User Name\t\t: ahahah\n\
                         User Type\t\t: CN_CRYPTO_USER (1)\n";
-        assert_eq!(RawRecord(&event(AuditResponse::new(206))).to_string(), expected);
+        assert_eq!(
+            RawRecord(&event(AuditResponse::new(206))).to_string(),
+            expected
+        );
     }
 
     #[test]
@@ -202,8 +243,14 @@ mod tests {
     fn a_record_of_an_earlier_version_keeps_its_text() {
         let text = Some("HSM Error: User is currently logged in".to_owned());
         let printed = RawRecord(&event(AuditResponse { code: 210, text })).to_string();
-        assert!(printed.contains("Response\t\t: 210:HSM Error: User is currently logged in\n"), "{printed}");
-        assert_eq!(response_text(&AuditResponse::new(210)), error_text(HsmError::UserBusy));
+        assert!(
+            printed.contains("Response\t\t: 210:HSM Error: User is currently logged in\n"),
+            "{printed}"
+        );
+        assert_eq!(
+            response_text(&AuditResponse::new(210)),
+            error_text(HsmError::UserBusy)
+        );
         assert_eq!(response_text(&AuditResponse::new(999)), "");
     }
 
@@ -212,18 +259,42 @@ mod tests {
         for (error, text) in [
             // `docs/reference/errors.md` 1.1, 1.2, 1.9, 1.17, 1.18, 1.19 and 2.
             (HsmError::LoginFailure, "HSM Error: RET_USER_LOGIN_FAILURE"),
-            (HsmError::UserExists, "HSM Error: This user is already created"),
-            (HsmError::InvalidInput, "HSM Error: Invalid input data/params"),
-            (HsmError::UserBusy, "HSM Error: Deletion or Changing password of a logged in User is denied"),
-            (HsmError::NotLoggedIn, "HSM Error: No user is logged in to do this operation"),
-            (HsmError::NotPermitted, "HSM Error: The current logged in user is not authorized to do this operation"),
+            (
+                HsmError::UserExists,
+                "HSM Error: This user is already created",
+            ),
+            (
+                HsmError::InvalidInput,
+                "HSM Error: Invalid input data/params",
+            ),
+            (
+                HsmError::UserBusy,
+                "HSM Error: Deletion or Changing password of a logged in User is denied",
+            ),
+            (
+                HsmError::NotLoggedIn,
+                "HSM Error: No user is logged in to do this operation",
+            ),
+            (
+                HsmError::NotPermitted,
+                "HSM Error: The current logged in user is not authorized to do this operation",
+            ),
             (HsmError::NoSuchUser, "HSM Error: This user doesn't exist"),
             // 1.3, 1.8 and 2.
             (HsmError::QuorumMissing, "RET_MXN_AUTH_FAILED"),
             (HsmError::BadUserType, "invalid user type"),
-            (HsmError::UserNotInitialized, "HSM Error: user isn't initialized or user with this name doesn't exist"),
-            (HsmError::BadObjectHandle, "HSM Error: Invalid object handle is passed to this operation"),
-            (HsmError::PolicyViolation, "HSM Error: This operation violates the current configured/FIPS policies"),
+            (
+                HsmError::UserNotInitialized,
+                "HSM Error: user isn't initialized or user with this name doesn't exist",
+            ),
+            (
+                HsmError::BadObjectHandle,
+                "HSM Error: Invalid object handle is passed to this operation",
+            ),
+            (
+                HsmError::PolicyViolation,
+                "HSM Error: This operation violates the current configured/FIPS policies",
+            ),
             (HsmError::KeyAccessDenied, "HSM Error: Key Access is denied"),
             (HsmError::UserTypeDenied, "HSM Error: Invalid User Type."),
         ] {

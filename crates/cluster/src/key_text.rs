@@ -46,8 +46,8 @@ const ATTRIBUTES: [(&str, u32, Option<Attribute>); 29] = [
 
 /// The order in which all attributes are printed. KMU prints the first 20.
 pub const ORDER: [u32; 26] = [
-    0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290, 134, 528, 370, 268,
-    357, 356,
+    0, 256, 1, 2, 260, 261, 262, 263, 264, 266, 355, 259, 354, 3, 258, 353, 371, 288, 289, 290,
+    134, 528, 370, 268, 357, 356,
 ];
 
 #[allow(clippy::unnecessary_wraps, reason = "a row of the table")]
@@ -62,8 +62,13 @@ pub fn attribute(number: u32) -> Option<Attribute> {
 
 /// Returns the lines of `listAttributes` for the attributes that pass a test.
 pub fn attribute_lines(is_listed: impl Fn(u32) -> bool) -> String {
-    let line = |(name, number, _): &(&str, u32, _)| format!("      OBJ_ATTR_{name:<23}= {number}\n");
-    ATTRIBUTES.iter().filter(|(_, number, _)| is_listed(*number)).map(line).collect()
+    let line =
+        |(name, number, _): &(&str, u32, _)| format!("      OBJ_ATTR_{name:<23}= {number}\n");
+    ATTRIBUTES
+        .iter()
+        .filter(|(_, number, _)| is_listed(*number))
+        .map(line)
+        .collect()
 }
 
 /// Returns the number of a class.
@@ -96,17 +101,23 @@ pub fn values(key: &Key, numbers: &[u32]) -> Vec<(String, String)> {
         let value = match ((*attribute)?, key.material.algorithm) {
             // A key on a curve has its point here, and the number that OpenSSL has for the curve.
             (Attribute::Modulus, Algorithm::Ec(_)) => key.attribute(Attribute::Point)?,
-            (Attribute::ModulusBits, Algorithm::Ec(curve)) => AttributeValue::Number(curve_number(curve)),
+            (Attribute::ModulusBits, Algorithm::Ec(curve)) => {
+                AttributeValue::Number(curve_number(curve))
+            }
             (attribute, _) => key.attribute(attribute)?,
         };
         let text = match value {
-            AttributeValue::Bytes(id) if *attribute == Some(Attribute::Id) => String::from_utf8_lossy(id).into_owned(),
+            AttributeValue::Bytes(id) if *attribute == Some(Attribute::Id) => {
+                String::from_utf8_lossy(id).into_owned()
+            }
             AttributeValue::Bytes(bytes) => format!("0x{}", to_hex(bytes)),
             AttributeValue::Text(text) => text.to_owned(),
             AttributeValue::Number(number) => format!("{number:#010x}"),
             AttributeValue::Truth(truth) => format!("{:#0digits$x}", u32::from(truth)),
             AttributeValue::Class(class) => format!("{:#0digits$x}", class_number(class)),
-            AttributeValue::Algorithm(algorithm) => format!("{:#0digits$x}", type_number(algorithm)),
+            AttributeValue::Algorithm(algorithm) => {
+                format!("{:#0digits$x}", type_number(algorithm))
+            }
         };
         Some((format!("OBJ_ATTR_{name}"), text))
     };
@@ -126,13 +137,21 @@ const fn curve_number(curve: Curve) -> usize {
 
 /// Returns the lines of `getKeyInfo` about owner, shares and quorum.
 pub fn users_of(key: &Key, hsm: &Hsm) -> String {
-    let (mut text, shared) = (format!("        Owned by user {}\n", hsm.owner_id(key)), hsm.shared_ids(key));
+    let (mut text, shared) = (
+        format!("        Owned by user {}\n", hsm.owner_id(key)),
+        hsm.shared_ids(key),
+    );
     if !shared.is_empty() {
-        text += &format!("\n        also, shared to following {} user(s):\n\n", shared.len());
+        text += &format!(
+            "\n        also, shared to following {} user(s):\n\n",
+            shared.len()
+        );
         text.extend(shared.iter().map(|id| format!("                 {id}\n")));
     }
     match key.quorum.management.max(key.quorum.usage) {
         0 => text,
-        approvals => text + &format!("         {approvals} Users need to approve to use/manage this key\n"),
+        approvals => {
+            text + &format!("         {approvals} Users need to approve to use/manage this key\n")
+        }
     }
 }

@@ -37,7 +37,10 @@ impl Salt {
         let mut hasher = Sha256::new();
         hasher.update(b"hsm-dojo salt 1");
         hasher.update(seed.to_be_bytes());
-        Self { bytes: Hex(hasher.finalize().into()), takes_stand_ins: false }
+        Self {
+            bytes: Hex(hasher.finalize().into()),
+            takes_stand_ins: false,
+        }
     }
 
     /// Returns 32 bytes of chance for a program. They are the same for the same words.
@@ -64,11 +67,16 @@ impl Secret {
     /// Computes the digest and the properties of a password. The text itself is not kept. In a replay a
     /// [`stand_in`] gives the secret of the password that it stands for.
     pub fn new(salt: &Salt, text: &str) -> Self {
-        Self::of_stand_in(text).filter(|_| salt.takes_stand_ins).unwrap_or_else(|| Self::of_password(salt, text))
+        Self::of_stand_in(text)
+            .filter(|_| salt.takes_stand_ins)
+            .unwrap_or_else(|| Self::of_password(salt, text))
     }
 
     fn of_stand_in(text: &str) -> Option<Self> {
-        let fields = text.trim_start_matches(SIGNS).trim_end_matches('>').strip_prefix(STAND_IN)?;
+        let fields = text
+            .trim_start_matches(SIGNS)
+            .trim_end_matches('>')
+            .strip_prefix(STAND_IN)?;
         let (digest, rest) = fields.split_once(':')?;
         let (length, printable) = rest.split_once(':')?;
         Some(Self {
@@ -86,8 +94,9 @@ impl Secret {
         Self {
             digest: Hex(hasher.finalize().into()),
             length: text.chars().count(),
-            printable: !text
-                .contains(|c: char| c.is_control() || c.is_whitespace() || c == char::REPLACEMENT_CHARACTER),
+            printable: !text.contains(|c: char| {
+                c.is_control() || c.is_whitespace() || c == char::REPLACEMENT_CHARACTER
+            }),
             placeholder: is_placeholder(text),
         }
     }
@@ -121,16 +130,32 @@ fn is_placeholder(text: &str) -> bool {
 /// Returns one word that every tool takes as it takes this password. It has the digest, and of the password only the
 /// signs to which a tool reacts. So a line can be recorded and typed again without its password.
 pub fn stand_in(salt: &Salt, password: &str) -> String {
-    let Secret { digest, length, printable, .. } = Secret::new(salt, password);
+    let Secret {
+        digest,
+        length,
+        printable,
+        ..
+    } = Secret::new(salt, password);
     let signs = &password[..password.len() - password.trim_start_matches(SIGNS).len()];
-    let (signs, end) = (&signs[..signs.len().min(2)], if password.ends_with('>') { ">" } else { "" });
-    format!("{signs}{STAND_IN}{}:{length}:{}{end}", to_hex(&digest.0), u8::from(printable))
+    let (signs, end) = (
+        &signs[..signs.len().min(2)],
+        if password.ends_with('>') { ">" } else { "" },
+    );
+    format!(
+        "{signs}{STAND_IN}{}:{length}:{}{end}",
+        to_hex(&digest.0),
+        u8::from(printable)
+    )
 }
 
 /// Returns a line with stand-ins in these places, which are in order. A request for help is no password.
 pub fn with_stand_ins(salt: &Salt, line: &str, places: Vec<Range<usize>>) -> String {
     let mut kept = line.to_owned();
-    for place in places.into_iter().rev().filter(|place| &line[place.clone()] != "-h") {
+    for place in places
+        .into_iter()
+        .rev()
+        .filter(|place| &line[place.clone()] != "-h")
+    {
         kept.replace_range(place.clone(), &stand_in(salt, &line[place]));
     }
     kept
@@ -140,7 +165,9 @@ pub fn with_stand_ins(salt: &Salt, line: &str, places: Vec<Range<usize>>) -> Str
 pub fn masked(line: &str) -> String {
     let mut parts = line.split(STAND_IN);
     let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |shown, part| shown + MASK + part.trim_start_matches(|c: char| c.is_ascii_hexdigit() || c == ':'))
+    parts.fold(first, |shown, part| {
+        shown + MASK + part.trim_start_matches(|c: char| c.is_ascii_hexdigit() || c == ':')
+    })
 }
 
 impl PartialEq for Secret {
@@ -190,7 +217,10 @@ mod tests {
         let (here, there) = (Salt::from_seed(1), Salt::from_seed(2));
         assert_eq!(Secret::new(&here, "co12345"), Secret::new(&here, "co12345"));
         assert_ne!(Secret::new(&here, "co12345"), Secret::new(&here, "co12346"));
-        assert_ne!(Secret::new(&here, "co12345"), Secret::new(&there, "co12345"));
+        assert_ne!(
+            Secret::new(&here, "co12345"),
+            Secret::new(&there, "co12345")
+        );
     }
 
     #[test]
@@ -213,15 +243,42 @@ mod tests {
 
     #[test]
     fn a_stand_in_is_the_same_secret_without_the_password() {
-        let (live, salt) = (Salt::from_seed(1), Salt { takes_stand_ins: true, ..Salt::from_seed(1) });
-        assert_ne!(Secret::new(&live, &stand_in(&live, "horse")), Secret::new(&live, "horse"), "only in a replay");
-        for password in ["correct-horse", "<horse>", "<horse", "---horse", "#horse", "two horses", "hörse>", ""] {
+        let (live, salt) = (
+            Salt::from_seed(1),
+            Salt {
+                takes_stand_ins: true,
+                ..Salt::from_seed(1)
+            },
+        );
+        assert_ne!(
+            Secret::new(&live, &stand_in(&live, "horse")),
+            Secret::new(&live, "horse"),
+            "only in a replay"
+        );
+        for password in [
+            "correct-horse",
+            "<horse>",
+            "<horse",
+            "---horse",
+            "#horse",
+            "two horses",
+            "hörse>",
+            "",
+        ] {
             let word = stand_in(&salt, password);
             assert!(!word.contains("rse") && !word.contains(' '), "{word}");
-            assert_eq!(saved::write(&Secret::new(&salt, &word)), saved::write(&Secret::new(&salt, password)), "{word}");
+            assert_eq!(
+                saved::write(&Secret::new(&salt, &word)),
+                saved::write(&Secret::new(&salt, password)),
+                "{word}"
+            );
         }
         assert_eq!(
-            masked(&with_stand_ins(&salt, "a horse -h <horse>", vec![2..7, 8..10, 11..18])),
+            masked(&with_stand_ins(
+                &salt,
+                "a horse -h <horse>",
+                vec![2..7, 8..10, 11..18]
+            )),
             "a ******** -h <********>"
         );
     }
@@ -229,7 +286,10 @@ mod tests {
     #[test]
     fn a_damaged_digest_is_an_error() {
         for digest in ["", "xyz", &"g".repeat(64), &"é".repeat(32)] {
-            assert!(saved::read::<Hex>(&saved::write(digest)).is_err(), "{digest}");
+            assert!(
+                saved::read::<Hex>(&saved::write(digest)).is_err(),
+                "{digest}"
+            );
         }
     }
 }

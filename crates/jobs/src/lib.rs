@@ -26,12 +26,21 @@ pub fn run(job: &Job) -> JobOutput {
         Job::Search(search) => return search::run(search),
         Job::X509(task) => return JobOutput::X509(x509(task)),
         Job::Key(task) => return JobOutput::Key(hsm::run(task)),
-        Job::NewEcKey(seed) => PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false })),
-        Job::Read { key, passphrase, is_public } => {
-            return read(&key.0, passphrase.as_deref(), *is_public).unwrap_or_else(JobOutput::Refused);
+        Job::NewEcKey(seed) => {
+            PrivateKey::new_ec(&seed.0).and_then(|key| key.write(&Form::Pkcs8 { pem: false }))
+        }
+        Job::Read {
+            key,
+            passphrase,
+            is_public,
+        } => {
+            return read(&key.0, passphrase.as_deref(), *is_public)
+                .unwrap_or_else(JobOutput::Refused);
         }
         Job::Write { key, form } => match (PrivateKey::read(&key.0, None), form) {
-            (Err(Refusal::NotAKey), Form::Public { pem }) => PublicKey::read(&key.0).and_then(|key| key.write(*pem)),
+            (Err(Refusal::NotAKey), Form::Public { pem }) => {
+                PublicKey::read(&key.0).and_then(|key| key.write(*pem))
+            }
             (key, form) => key.and_then(|key| key.write(form)),
         },
         Job::Sign { key, digest } => {
@@ -39,9 +48,22 @@ pub fn run(job: &Job) -> JobOutput {
             padding.and_then(|padding| sign(&key.0, padding, &digest.0))
         }
         Job::SignBytes { key, bytes } => sign(&key.0, Pkcs1v15Sign::new_unprefixed(), &bytes.0),
-        Job::Verify { key, digest, signature } => return verify(&key.0, padding(&digest.0), &digest.0, &signature.0),
-        Job::VerifyBytes { key, bytes, signature } => {
-            return verify(&key.0, Some(Pkcs1v15Sign::new_unprefixed()), &bytes.0, &signature.0);
+        Job::Verify {
+            key,
+            digest,
+            signature,
+        } => return verify(&key.0, padding(&digest.0), &digest.0, &signature.0),
+        Job::VerifyBytes {
+            key,
+            bytes,
+            signature,
+        } => {
+            return verify(
+                &key.0,
+                Some(Pkcs1v15Sign::new_unprefixed()),
+                &bytes.0,
+                &signature.0,
+            );
         }
     };
     answer.map_or_else(JobOutput::Refused, |bytes| JobOutput::Made(Bytes(bytes)))
@@ -53,9 +75,12 @@ fn x509(task: &Task) -> Answer {
             Answer::Read(certificates::read(&file.0, *kind, *is_pem).unwrap_or_default())
         }
         Task::Sign(template) => Answer::Read(certificates::sign(template).into_iter().collect()),
-        Task::Check { certificate, trusted, untrusted, now } => {
-            Answer::Checked(chain::check(certificate, trusted, untrusted, *now))
-        }
+        Task::Check {
+            certificate,
+            trusted,
+            untrusted,
+            now,
+        } => Answer::Checked(chain::check(certificate, trusted, untrusted, *now)),
     }
 }
 
@@ -77,9 +102,16 @@ fn read(file: &[u8], passphrase: Option<&str>, is_public: bool) -> Result<JobOut
         (public, key)
     } else {
         let private = PrivateKey::read(file, passphrase)?;
-        (private.public(), private.write(&Form::Pkcs8 { pem: false })?)
+        (
+            private.public(),
+            private.write(&Form::Pkcs8 { pem: false })?,
+        )
     };
-    Ok(JobOutput::Read { kind: public.kind(), key: Bytes(key), modulus: Bytes(public.modulus()) })
+    Ok(JobOutput::Read {
+        kind: public.kind(),
+        key: Bytes(key),
+        modulus: Bytes(public.modulus()),
+    })
 }
 
 fn sign(key: &[u8], padding: Pkcs1v15Sign, bytes: &[u8]) -> Result<Vec<u8>, Refusal> {

@@ -21,7 +21,10 @@ fn main() {
     };
     let ask = give.clone();
     let run = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
-        let job = event.data().as_string().and_then(|text| saved::read::<Job>(&text).ok());
+        let job = event
+            .data()
+            .as_string()
+            .and_then(|text| saved::read::<Job>(&text).ok());
         give(job.as_ref().map(dojo_jobs::run));
     });
     scope.set_onmessage(Some(run.into_js_value().unchecked_ref()));

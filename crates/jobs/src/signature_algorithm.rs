@@ -19,12 +19,36 @@ const PSS_DEFAULT_SALT_BYTES: u16 = 20;
 /// Each algorithm's name in OpenSSL, its object identifier and, if it's simulated, how it signs. RSA-PSS has that in
 /// its parameters instead.
 const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
-    ("sha256WithRSAEncryption", "1.2.840.113549.1.1.11", simulated(Scheme::RsaPkcs1, 256)),
-    ("sha384WithRSAEncryption", "1.2.840.113549.1.1.12", simulated(Scheme::RsaPkcs1, 384)),
-    ("sha512WithRSAEncryption", "1.2.840.113549.1.1.13", simulated(Scheme::RsaPkcs1, 512)),
-    ("ecdsa-with-SHA256", "1.2.840.10045.4.3.2", simulated(Scheme::Ecdsa, 256)),
-    ("ecdsa-with-SHA384", "1.2.840.10045.4.3.3", simulated(Scheme::Ecdsa, 384)),
-    ("ecdsa-with-SHA512", "1.2.840.10045.4.3.4", simulated(Scheme::Ecdsa, 512)),
+    (
+        "sha256WithRSAEncryption",
+        "1.2.840.113549.1.1.11",
+        simulated(Scheme::RsaPkcs1, 256),
+    ),
+    (
+        "sha384WithRSAEncryption",
+        "1.2.840.113549.1.1.12",
+        simulated(Scheme::RsaPkcs1, 384),
+    ),
+    (
+        "sha512WithRSAEncryption",
+        "1.2.840.113549.1.1.13",
+        simulated(Scheme::RsaPkcs1, 512),
+    ),
+    (
+        "ecdsa-with-SHA256",
+        "1.2.840.10045.4.3.2",
+        simulated(Scheme::Ecdsa, 256),
+    ),
+    (
+        "ecdsa-with-SHA384",
+        "1.2.840.10045.4.3.3",
+        simulated(Scheme::Ecdsa, 384),
+    ),
+    (
+        "ecdsa-with-SHA512",
+        "1.2.840.10045.4.3.4",
+        simulated(Scheme::Ecdsa, 512),
+    ),
     (PSS_NAME, PSS, None),
     ("md5WithRSAEncryption", "1.2.840.113549.1.1.4", None),
     ("sha1WithRSAEncryption", "1.2.840.113549.1.1.5", None),
@@ -35,11 +59,17 @@ const ALGORITHMS: [(&str, &str, Option<SignatureAlgorithm>); 14] = [
     ("ED448", "1.3.101.113", None),
 ];
 
-const DIGESTS: [(&str, u16); 3] =
-    [("2.16.840.1.101.3.4.2.1", 256), ("2.16.840.1.101.3.4.2.2", 384), ("2.16.840.1.101.3.4.2.3", 512)];
+const DIGESTS: [(&str, u16); 3] = [
+    ("2.16.840.1.101.3.4.2.1", 256),
+    ("2.16.840.1.101.3.4.2.2", 384),
+    ("2.16.840.1.101.3.4.2.3", 512),
+];
 
 const fn simulated(scheme: Scheme, digest_bits: u16) -> Option<SignatureAlgorithm> {
-    Some(SignatureAlgorithm { scheme, digest_bits })
+    Some(SignatureAlgorithm {
+        scheme,
+        digest_bits,
+    })
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -72,12 +102,19 @@ struct PssParameters {
 /// Returns the name that OpenSSL prints for an algorithm, or its object identifier if it has none here.
 pub(super) fn name(oid: ObjectIdentifier) -> String {
     let oid = oid.to_string();
-    ALGORITHMS.iter().find(|(_, known, _)| *known == oid).map_or(oid, |(name, ..)| (*name).to_owned())
+    ALGORITHMS
+        .iter()
+        .find(|(_, known, _)| *known == oid)
+        .map_or(oid, |(name, ..)| (*name).to_owned())
 }
 
 /// Describes an algorithm that [`SignatureAlgorithm::read`] doesn't support, given its [`name`].
 pub(super) fn unsupported(name: &str) -> String {
-    if name == PSS_NAME { format!("{name} with these hash functions") } else { name.to_owned() }
+    if name == PSS_NAME {
+        format!("{name} with these hash functions")
+    } else {
+        name.to_owned()
+    }
 }
 
 impl SignatureAlgorithm {
@@ -87,7 +124,10 @@ impl SignatureAlgorithm {
         if oid == PSS {
             return Self::read_pss(identifier.parameters.as_ref()?);
         }
-        ALGORITHMS.iter().find(|(_, known, _)| *known == oid).and_then(|(.., algorithm)| *algorithm)
+        ALGORITHMS
+            .iter()
+            .find(|(_, known, _)| *known == oid)
+            .and_then(|(.., algorithm)| *algorithm)
     }
 
     /// Supports SHA-2 with the same digest for the message and for the mask, as RFC 4055 recommends.
@@ -98,15 +138,27 @@ impl SignatureAlgorithm {
         if mask.oid.to_string() != MGF1 || mask.parameters?.oid != digest {
             return None;
         }
-        let (_, digest_bits) = DIGESTS.into_iter().find(|(known, _)| *known == digest.to_string())?;
-        simulated(Scheme::RsaPss { salt_bytes: parameters.salt_bytes.unwrap_or(PSS_DEFAULT_SALT_BYTES) }, digest_bits)
+        let (_, digest_bits) = DIGESTS
+            .into_iter()
+            .find(|(known, _)| *known == digest.to_string())?;
+        simulated(
+            Scheme::RsaPss {
+                salt_bytes: parameters.salt_bytes.unwrap_or(PSS_DEFAULT_SALT_BYTES),
+            },
+            digest_bits,
+        )
     }
 
     /// Returns the identifier to sign with. There is none for RSA-PSS, which the simulator only verifies.
     pub fn identifier(self) -> Option<AlgorithmIdentifierOwned> {
-        let (_, oid, _) = ALGORITHMS.iter().find(|(.., algorithm)| *algorithm == Some(self))?;
+        let (_, oid, _) = ALGORITHMS
+            .iter()
+            .find(|(.., algorithm)| *algorithm == Some(self))?;
         let parameters = (self.scheme == Scheme::RsaPkcs1).then(Any::null);
-        Some(AlgorithmIdentifierOwned { oid: oid.parse().ok()?, parameters })
+        Some(AlgorithmIdentifierOwned {
+            oid: oid.parse().ok()?,
+            parameters,
+        })
     }
 
     pub fn digest(self, bytes: &[u8]) -> Vec<u8> {
@@ -120,7 +172,9 @@ impl SignatureAlgorithm {
     /// Returns `true` if `key` made this signature over the digest, using this algorithm.
     pub fn verifies(self, key: &PublicKey, digest: &[u8], signature: &[u8]) -> bool {
         match (self.scheme, key) {
-            (Scheme::RsaPss { salt_bytes }, PublicKey::Rsa(key)) if usize::from(salt_bytes) < key.size() => {
+            (Scheme::RsaPss { salt_bytes }, PublicKey::Rsa(key))
+                if usize::from(salt_bytes) < key.size() =>
+            {
                 let salt = usize::from(salt_bytes);
                 let verified = match self.digest_bits {
                     384 => key.verify(Pss::<Sha384>::new_with_salt(salt), digest, signature),
@@ -129,7 +183,8 @@ impl SignatureAlgorithm {
                 };
                 verified.is_ok()
             }
-            (Scheme::RsaPkcs1, PublicKey::Rsa(_)) | (Scheme::Ecdsa, PublicKey::P256(_) | PublicKey::P384(_)) => {
+            (Scheme::RsaPkcs1, PublicKey::Rsa(_))
+            | (Scheme::Ecdsa, PublicKey::P256(_) | PublicKey::P384(_)) => {
                 key.verifies(crate::padding(digest), digest, signature)
             }
             _ => false,

@@ -54,11 +54,19 @@ const KEY_FIELDS: &[&str] = &["label", "class"];
 pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 
 const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind {
-    EventKind { name, fields, has_origin: false }
+    EventKind {
+        name,
+        fields,
+        has_origin: false,
+    }
 }
 
 const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKind {
-    EventKind { name, fields, has_origin: true }
+    EventKind {
+        name,
+        fields,
+        has_origin: true,
+    }
 }
 
 /// Every event that programs report. `dojo_base::event` explains each one, and a test checks that the two agree.
@@ -81,7 +89,18 @@ pub static EVENTS: &[EventKind] = &[
     event("password-shown", &["alone"]),
     event("shell-command-typed", &[]),
     event("prompt-answered", &["prompt", "answer"]),
-    event("command-refused", &["program", "command", "reason", "user-type", "user", "placeholder", "right-password"]),
+    event(
+        "command-refused",
+        &[
+            "program",
+            "command",
+            "reason",
+            "user-type",
+            "user",
+            "placeholder",
+            "right-password",
+        ],
+    ),
     event("locked-out", &["user-type", "user", "new"]),
     event("mode-entered", &["mode", "address"]),
     event("e2e-enabled", &[]),
@@ -96,7 +115,10 @@ pub static EVENTS: &[EventKind] = &[
     change("user-deleted", &["user-type", "user"]),
     change("user-restored", &["user"]),
     change("user-synced", &["id", "user"]),
-    change("password-set", &["user-type", "user", "unchanged", "placeholder"]),
+    change(
+        "password-set",
+        &["user-type", "user", "unchanged", "placeholder"],
+    ),
     change("quorum-key-registered", &["user"]),
     change("m-value-set", &["service", "value"]),
     change("token-issued", &["service"]),
@@ -121,51 +143,82 @@ pub static EVENTS: &[EventKind] = &[
 ///
 /// # Errors
 /// What is unknown.
-pub fn check_event<'a>(stream: Stream, name: &str, mut fields: impl Iterator<Item = &'a str>) -> Result<(), String> {
+pub fn check_event<'a>(
+    stream: Stream,
+    name: &str,
+    mut fields: impl Iterator<Item = &'a str>,
+) -> Result<(), String> {
     let known = match (stream, EVENTS.iter().find(|kind| kind.name == name)) {
         (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
         (Stream::Keyboard, Some(kind)) => kind.all_fields().collect(),
-        (Stream::Keyboard, None) => return Err(format!("there's no event named \"{name}\"{}", meant(name))),
+        (Stream::Keyboard, None) => {
+            return Err(format!("there's no event named \"{name}\"{}", meant(name)));
+        }
     };
-    fields.find(|field| !known.contains(field)).map_or(Ok(()), |field| Err(unknown_field(name, field, &known)))
+    fields
+        .find(|field| !known.contains(field))
+        .map_or(Ok(()), |field| Err(unknown_field(name, field, &known)))
 }
 
 /// Returns the fact or the event that an unknown name is most like, for the end of an error.
 pub(crate) fn meant(name: &str) -> String {
-    let all = FACTS.iter().map(|kind| ("fact", kind.name)).chain(EVENTS.iter().map(|kind| ("event", kind.name)));
+    let all = FACTS
+        .iter()
+        .map(|kind| ("fact", kind.name))
+        .chain(EVENTS.iter().map(|kind| ("event", kind.name)));
     let near = all
         .map(|(key, known)| (strsim::levenshtein(name, known), key, known))
         .filter(|(distance, ..)| *distance <= 2)
         .min();
-    near.map_or_else(String::new, |(_, key, known)| format!(" (did you mean {key} = \"{known}\"?)"))
+    near.map_or_else(String::new, |(_, key, known)| {
+        format!(" (did you mean {key} = \"{known}\"?)")
+    })
 }
 
 /// Checks the value of a field of an event, where only a few are possible.
 pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
     let possible: &[&str] = match field {
         "type" => &["PRECO", "CO", "PCO", "CU", "AU"],
-        "user-type" => &["PRECO", "CO", "PCO", "CU", "AU", "unactivated-admin", "admin", "crypto-user"],
+        "user-type" => &[
+            "PRECO",
+            "CO",
+            "PCO",
+            "CU",
+            "AU",
+            "unactivated-admin",
+            "admin",
+            "crypto-user",
+        ],
         "class" => &["secret", "public", "private"],
         "mode" => &["global", "server", "limited"],
-        "alone" | "single" | "placeholder" | "right-password" | "unchanged" | "new" | "failed" | "verbose" => {
-            &["true", "false"]
-        }
+        "alone" | "single" | "placeholder" | "right-password" | "unchanged" | "new" | "failed"
+        | "verbose" => &["true", "false"],
         _ => return Ok(()),
     };
-    if possible.contains(&value) { Ok(()) } else { Err(invalid_choice(field, value, possible)) }
+    if possible.contains(&value) {
+        Ok(())
+    } else {
+        Err(invalid_choice(field, value, possible))
+    }
 }
 
 /// Formats the error for a `field` that the fact or event `name` doesn't have.
 pub(crate) fn unknown_field(name: &str, field: &str, valid: &[&str]) -> String {
     match valid {
         [] => format!("\"{name}\" doesn't take any fields, so remove \"{field}\""),
-        _ => format!("\"{name}\" has no field named \"{field}\" (use {})", choices(valid)),
+        _ => format!(
+            "\"{name}\" has no field named \"{field}\" (use {})",
+            choices(valid)
+        ),
     }
 }
 
 /// Formats the error for a `field` whose `value` isn't among the `valid` ones.
 pub(crate) fn invalid_choice(field: &str, value: &str, valid: &[&str]) -> String {
-    format!("{field}: the value must be {}, not \"{value}\"", choices(valid))
+    format!(
+        "{field}: the value must be {}, not \"{value}\"",
+        choices(valid)
+    )
 }
 
 /// Formats `values` as quoted alternatives for an error message: `"a", "b", or "c"`.
@@ -185,7 +238,12 @@ mod tests {
     fn a_misspelt_event_or_field_is_named() {
         for (stream, name, field, error) in [
             (Stream::Keyboard, "user-created", "by", None),
-            (Stream::Keyboard, "user-made", "by", Some("there's no event named \"user-made\"")),
+            (
+                Stream::Keyboard,
+                "user-made",
+                "by",
+                Some("there's no event named \"user-made\""),
+            ),
             (
                 Stream::Keyboard,
                 "users-listed",
@@ -197,10 +255,17 @@ mod tests {
                 Stream::AuditLog,
                 "CN_LOGIN",
                 "user-type",
-                Some(r#""CN_LOGIN" has no field named "user-type" (use "response", "address", "user", or "type")"#),
+                Some(
+                    r#""CN_LOGIN" has no field named "user-type" (use "response", "address", "user", or "type")"#,
+                ),
             ),
         ] {
-            assert_eq!(check_event(stream, name, [field].into_iter()).err().as_deref(), error);
+            assert_eq!(
+                check_event(stream, name, [field].into_iter())
+                    .err()
+                    .as_deref(),
+                error
+            );
         }
     }
 }

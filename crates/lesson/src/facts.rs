@@ -250,28 +250,66 @@ const fn kind(name: &'static str, fields: &'static [&'static str], read: Read) -
 
 /// Every fact.
 pub static FACTS: &[FactKind] = &[
-    kind("cluster-state", &["is"], |given| Ok(Fact::ClusterState(given.text("is")?))),
+    kind("cluster-state", &["is"], |given| {
+        Ok(Fact::ClusterState(given.text("is")?))
+    }),
     kind("road", &["is"], |given| Ok(Fact::Road(given.one_of("is")?))),
     kind("healthy", &[], |_| Ok(Fact::EachHealthy)),
-    kind("planned", &["is", "on"], |given| Ok(Fact::Planned { fault: given.text("is")?, at: given.text("on")? })),
+    kind("planned", &["is", "on"], |given| {
+        Ok(Fact::Planned {
+            fault: given.text("is")?,
+            at: given.text("on")?,
+        })
+    }),
     kind("servers-agree", &["in", "name"], |given| {
-        Ok(Fact::ServersAgree { what: given.one_of("in")?, name: given.optional("name") })
+        Ok(Fact::ServersAgree {
+            what: given.one_of("in")?,
+            name: given.optional("name"),
+        })
     }),
     kind("user", &["name", "type", "on"], |given| {
-        Ok(Fact::UserIs { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
+        Ok(Fact::UserIs {
+            name: given.text("name")?,
+            user_type: given.one_of("type")?,
+            on: given.on()?,
+        })
     }),
     kind("no-other-users", &["names"], |given| {
-        Ok(Fact::NoOtherUsers(given.text("names")?.split(' ').map(str::to_owned).collect()))
+        Ok(Fact::NoOtherUsers(
+            given.text("names")?.split(' ').map(str::to_owned).collect(),
+        ))
     }),
     kind("password", &["name", "is", "on"], |given| {
-        Ok(Fact::PasswordIs { name: given.text("name")?, password: given.text("is")?, on: given.on()? })
+        Ok(Fact::PasswordIs {
+            name: given.text("name")?,
+            password: given.text("is")?,
+            on: given.on()?,
+        })
     }),
-    kind("placeholder-password", &["name"], |given| Ok(Fact::PasswordIsPlaceholder { name: given.text("name")? })),
-    kind("locked", &["name", "on"], |given| Ok(Fact::LockedOut { name: given.text("name")?, on: given.on()? })),
+    kind("placeholder-password", &["name"], |given| {
+        Ok(Fact::PasswordIsPlaceholder {
+            name: given.text("name")?,
+        })
+    }),
+    kind("locked", &["name", "on"], |given| {
+        Ok(Fact::LockedOut {
+            name: given.text("name")?,
+            on: given.on()?,
+        })
+    }),
     kind("failures", &["name", "least", "on"], |given| {
-        Ok(Fact::Failures { name: given.text("name")?, least: given.least()?, on: given.on()? })
+        Ok(Fact::Failures {
+            name: given.text("name")?,
+            least: given.least()?,
+            on: given.on()?,
+        })
     }),
-    kind("officers", &["least", "on"], |given| Ok(Fact::Officers { least: given.least()?, on: given.on()? })),
+    kind("officers", &["least", "on"], |given| {
+        Ok(Fact::Officers {
+            least: given.least()?,
+            on: given.on()?,
+        })
+    }),
     kind("key-registered", &["name", "for", "file", "on"], |given| {
         Ok(Fact::KeyRegistered {
             purpose: given.one_of("for")?,
@@ -280,40 +318,79 @@ pub static FACTS: &[FactKind] = &[
             on: given.on()?,
         })
     }),
-    kind("key", &["with", "on"], |given| Ok(Fact::KeyWith { words: given.text("with")?, on: given.on()? })),
+    kind("key", &["with", "on"], |given| {
+        Ok(Fact::KeyWith {
+            words: given.text("with")?,
+            on: given.on()?,
+        })
+    }),
     kind("m-value", &["service", "is", "on"], |given| {
-        Ok(Fact::MValue { service: given.number("service")?, value: given.number("is")?.into(), on: given.on()? })
+        Ok(Fact::MValue {
+            service: given.number("service")?,
+            value: given.number("is")?.into(),
+            on: given.on()?,
+        })
     }),
     kind("enough-approvers", &[], |_| Ok(Fact::EnoughApprovers)),
     kind("token", &["service", "approvals"], |given| {
         Ok(Fact::HasToken {
-            approvals: given.optional("approvals").map_or(Ok(0), |_| given.number("approvals"))?.into(),
+            approvals: given
+                .optional("approvals")
+                .map_or(Ok(0), |_| given.number("approvals"))?
+                .into(),
             service: given.number("service")?,
         })
     }),
     kind("logged-in", &[], |_| Ok(Fact::LoggedIn)),
     kind("logged-in-as", &["name", "type", "on"], |given| {
-        Ok(Fact::LoggedInAs { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
+        Ok(Fact::LoggedInAs {
+            name: given.text("name")?,
+            user_type: given.one_of("type")?,
+            on: given.on()?,
+        })
     }),
     kind("logged-in-elsewhere", &["name", "type", "on"], |given| {
-        Ok(Fact::LoggedInElsewhere { name: given.text("name")?, user_type: given.one_of("type")?, on: given.on()? })
+        Ok(Fact::LoggedInElsewhere {
+            name: given.text("name")?,
+            user_type: given.one_of("type")?,
+            on: given.on()?,
+        })
     }),
-    kind("officer-here", &["on"], |given| Ok(Fact::OfficerHere(given.on()?))),
-    kind("officer-logged-in", &["on"], |given| Ok(Fact::OfficerLoggedIn(given.on()?))),
-    kind("connected", &["on"], |given| Ok(Fact::Connected(given.on()?))),
+    kind("officer-here", &["on"], |given| {
+        Ok(Fact::OfficerHere(given.on()?))
+    }),
+    kind("officer-logged-in", &["on"], |given| {
+        Ok(Fact::OfficerLoggedIn(given.on()?))
+    }),
+    kind("connected", &["on"], |given| {
+        Ok(Fact::Connected(given.on()?))
+    }),
     kind("server-number", &["on", "is"], |given| {
-        Ok(Fact::ServerNumber { at: given.text("on")?, number: given.text("is")? })
+        Ok(Fact::ServerNumber {
+            at: given.text("on")?,
+            number: given.text("is")?,
+        })
     }),
     kind("mode", &["is"], |given| Ok(Fact::Mode(given.one_of("is")?))),
     kind("restorable", &[], |_| Ok(Fact::Restorable)),
-    kind("program", &["is"], |given| Ok(Fact::TopProgram(given.text("is")?))),
-    kind("prompt", &["is"], |given| Ok(Fact::AtPrompt(given.one_of("is")?))),
-    kind("place", &["is"], |given| Ok(Fact::OnMachine(given.one_of("is")?))),
-    kind("folder", &["is"], |given| Ok(Fact::InFolder(given.text("is")?))),
+    kind("program", &["is"], |given| {
+        Ok(Fact::TopProgram(given.text("is")?))
+    }),
+    kind("prompt", &["is"], |given| {
+        Ok(Fact::AtPrompt(given.one_of("is")?))
+    }),
+    kind("place", &["is"], |given| {
+        Ok(Fact::OnMachine(given.one_of("is")?))
+    }),
+    kind("folder", &["is"], |given| {
+        Ok(Fact::InFolder(given.text("is")?))
+    }),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
     kind("certificate-right", &[], |_| Ok(Fact::CertificateRight)),
-    kind("trust-anchor", &["at"], |given| Ok(Fact::TrustAnchor(given.text("at")?))),
+    kind("trust-anchor", &["at"], |given| {
+        Ok(Fact::TrustAnchor(given.text("at")?))
+    }),
     kind("file", &["name", "with", "newer"], |given| {
         Ok(Fact::FileWith {
             name: given.optional("name"),
@@ -321,9 +398,18 @@ pub static FACTS: &[FactKind] = &[
             newer: given.optional("newer"),
         })
     }),
-    kind("copied", &["path", "in"], |given| Ok(Fact::Copied { path: given.text("path")?, folder: given.text("in")? })),
-    kind("lines-saved", &["with"], |given| Ok(Fact::LinesSaved(given.text("with")?))),
-    kind("private-key-as-public", &[], |_| Ok(Fact::PrivateKeyAsPublic)),
+    kind("copied", &["path", "in"], |given| {
+        Ok(Fact::Copied {
+            path: given.text("path")?,
+            folder: given.text("in")?,
+        })
+    }),
+    kind("lines-saved", &["with"], |given| {
+        Ok(Fact::LinesSaved(given.text("with")?))
+    }),
+    kind("private-key-as-public", &[], |_| {
+        Ok(Fact::PrivateKeyAsPublic)
+    }),
     kind("key-unprotected", &[], |_| Ok(Fact::KeyUnprotected)),
     kind("all-simulated", &[], |_| Ok(Fact::AllSimulated)),
 ];
@@ -339,7 +425,10 @@ impl Fact {
             .find(|kind| kind.name == name)
             .ok_or_else(|| format!("there's no fact named \"{name}\"{}", meant(name)))?;
         let fact = (kind.read)(&Fields { name, fields });
-        match fields.iter().find(|(key, _)| !kind.fields.contains(&key.as_str())) {
+        match fields
+            .iter()
+            .find(|(key, _)| !kind.fields.contains(&key.as_str()))
+        {
             Some((key, _)) => Err(unknown_field(name, key, kind.fields)),
             None => fact,
         }
@@ -401,15 +490,25 @@ struct Fields<'a> {
 
 impl Fields<'_> {
     fn optional(&self, key: &str) -> Option<String> {
-        self.fields.iter().find(|(name, _)| name == key).map(|(_, value)| value.clone())
+        self.fields
+            .iter()
+            .find(|(name, _)| name == key)
+            .map(|(_, value)| value.clone())
     }
 
     fn text(&self, key: &str) -> Result<String, String> {
-        self.optional(key).ok_or_else(|| format!("the \"{}\" condition requires the \"{key}\" field", self.name))
+        self.optional(key).ok_or_else(|| {
+            format!(
+                "the \"{}\" condition requires the \"{key}\" field",
+                self.name
+            )
+        })
     }
 
     fn number(&self, key: &str) -> Result<u16, String> {
-        self.text(key)?.parse().map_err(|_| format!("{key}: the value must be a number"))
+        self.text(key)?
+            .parse()
+            .map_err(|_| format!("{key}: the value must be a number"))
     }
 
     fn one_of<T: FromStr + VariantNames>(&self, key: &str) -> Result<T, String> {
@@ -428,7 +527,9 @@ impl Fields<'_> {
         match self.optional("on").as_deref() {
             None | Some("everywhere") => Ok(Quantifier::Everywhere),
             Some("somewhere") => Ok(Quantifier::Somewhere),
-            Some(address) if address.parse::<Ipv4Addr>().is_ok() => Ok(Quantifier::At(address.to_owned())),
+            Some(address) if address.parse::<Ipv4Addr>().is_ok() => {
+                Ok(Quantifier::At(address.to_owned()))
+            }
             Some(other) => Err(format!(
                 "on: the value must be \"everywhere\", \"somewhere\", or an HSM's IP address, not \"{other}\""
             )),

@@ -42,9 +42,18 @@ impl Goal {
     }
 
     /// Evaluates every part, without short circuits, so that each event keeps its index.
-    fn evaluate(&self, scene: &dyn Scene, happened: &dyn Fn(usize) -> bool, index: &mut usize) -> bool {
-        let mut each =
-            |goals: &[Goal]| -> Vec<bool> { goals.iter().map(|goal| goal.evaluate(scene, happened, index)).collect() };
+    fn evaluate(
+        &self,
+        scene: &dyn Scene,
+        happened: &dyn Fn(usize) -> bool,
+        index: &mut usize,
+    ) -> bool {
+        let mut each = |goals: &[Goal]| -> Vec<bool> {
+            goals
+                .iter()
+                .map(|goal| goal.evaluate(scene, happened, index))
+                .collect()
+        };
         match self {
             Self::AllOf(goals) => each(goals).into_iter().all(|reached| reached),
             Self::AnyOf(goals) => each(goals).into_iter().any(|reached| reached),
@@ -82,10 +91,15 @@ impl Goal {
             Self::Worded(_, why) if !sentences.contains(&why.as_slice()) => sentences.push(why),
             Self::AllOf(goals) => {
                 let mut next = start;
-                goals.iter().for_each(|goal| goal.add_missing(scene, happened, &mut next, sentences));
+                goals
+                    .iter()
+                    .for_each(|goal| goal.add_missing(scene, happened, &mut next, sentences));
             }
             Self::AnyOf(goals) => {
-                goals.iter().take(1).for_each(|goal| goal.add_missing(scene, happened, &mut { start }, sentences));
+                goals
+                    .iter()
+                    .take(1)
+                    .for_each(|goal| goal.add_missing(scene, happened, &mut { start }, sentences));
             }
             _ => {}
         }

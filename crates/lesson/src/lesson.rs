@@ -210,8 +210,14 @@ impl Lesson {
 
     /// Returns true if a step or a note asks for what was printed.
     pub fn reads_output(&self) -> bool {
-        let goals = self.steps.iter().map(|step| &step.goal).chain(self.coach.iter().map(|note| &note.when));
-        goals.flat_map(Goal::event_patterns).any(|pattern| pattern.name == "printed")
+        let goals = self
+            .steps
+            .iter()
+            .map(|step| &step.goal)
+            .chain(self.coach.iter().map(|note| &note.when));
+        goals
+            .flat_map(Goal::event_patterns)
+            .any(|pattern| pattern.name == "printed")
     }
 
     /// Returns true for a step that is reached only when the learner says that it is done. Otherwise the end of the
@@ -222,12 +228,19 @@ impl Lesson {
 
     /// Returns true if somebody else types lines, at the start or later. Any program may run for that.
     pub fn has_typed_lines(&self) -> bool {
-        self.changes.iter().any(|change| matches!(change.what, WorldChange::WasTyped(_)))
+        self.changes
+            .iter()
+            .any(|change| matches!(change.what, WorldChange::WasTyped(_)))
     }
 
     /// Returns the situation of a terminal while this step is current.
     pub fn situation(&self, step: &Step, scene: &dyn Scene) -> Option<&Situation> {
-        let matters = |situation: &&Situation| situation.steps.is_empty() || situation.steps.contains(&step.id);
-        self.situations.iter().filter(matters).find(|situation| situation.when.is_reached(scene, &|_| false))
+        let matters = |situation: &&Situation| {
+            situation.steps.is_empty() || situation.steps.contains(&step.id)
+        };
+        self.situations
+            .iter()
+            .filter(matters)
+            .find(|situation| situation.when.is_reached(scene, &|_| false))
     }
 }

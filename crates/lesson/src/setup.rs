@@ -8,7 +8,9 @@ use strum::{Display, EnumString, VariantNames};
 ///
 /// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's *in place* if it
 /// also has the name that AWS's guide gives it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Milestone {
@@ -67,25 +69,43 @@ impl Milestone {
             Self::HsmOrdered => "The cluster doesn't have an HSM that's ready or being created.",
             Self::HsmReady => "The cluster doesn't have an `ACTIVE` HSM.",
             Self::HsmDegraded => "The cluster doesn't have a `DEGRADED` HSM.",
-            Self::TwoZones => "The cluster doesn't have two `ACTIVE` HSMs in different Availability Zones.",
-            Self::RequestSaved => "You haven't saved the cluster's current CSR in your home directory.",
-            Self::RequestInPlace => "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR.",
+            Self::TwoZones => {
+                "The cluster doesn't have two `ACTIVE` HSMs in different Availability Zones."
+            }
+            Self::RequestSaved => {
+                "You haven't saved the cluster's current CSR in your home directory."
+            }
+            Self::RequestInPlace => {
+                "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR."
+            }
             Self::IdentitySaved => {
                 "Your home directory is missing the HSM certificate or one of the two hardware certificates."
             }
             Self::KeySaved => "There's no private key in your home directory.",
             Self::RootSaved => "Your CA's root certificate isn't in your home directory.",
-            Self::RootInPlace => "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`.",
-            Self::Signed => "Your home directory doesn't contain a cluster certificate that you signed.",
+            Self::RootInPlace => {
+                "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."
+            }
+            Self::Signed => {
+                "Your home directory doesn't contain a cluster certificate that you signed."
+            }
             Self::SignedInPlace => {
                 "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by your current CA for the \
          cluster's current CSR."
             }
-            Self::Claimed => "AWS CloudHSM hasn't accepted your certificates to initialize the cluster.",
-            Self::AnchorInPlace => "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor.",
+            Self::Claimed => {
+                "AWS CloudHSM hasn't accepted your certificates to initialize the cluster."
+            }
+            Self::AnchorInPlace => {
+                "The `customerCA.crt` file in your home directory isn't the cluster's trust anchor."
+            }
             Self::ClientInstalled => "CloudHSM CLI isn't installed.",
-            Self::PortsOpen => "The cluster's security group doesn't allow traffic from the client instance.",
-            Self::AvailabilityChecked => "CloudHSM CLI is configured to allow keys that exist on only one HSM.",
+            Self::PortsOpen => {
+                "The cluster's security group doesn't allow traffic from the client instance."
+            }
+            Self::AvailabilityChecked => {
+                "CloudHSM CLI is configured to allow keys that exist on only one HSM."
+            }
             Self::KeyStore => "Your AWS account doesn't have a custom key store.",
             Self::KeyStoreConnected => "Your custom key store isn't in the `CONNECTED` state.",
             Self::KeyStoreFailed => "Your custom key store isn't in the `FAILED` state.",
@@ -94,7 +114,9 @@ impl Milestone {
 }
 
 /// A part of cluster setup that the simulator does for the learner.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Stage {
@@ -131,7 +153,9 @@ pub enum Stage {
 }
 
 /// What's wrong with the issuing certificate on the client instance. The right one is always in the home directory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CertificateProblem {

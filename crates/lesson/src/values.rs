@@ -8,7 +8,9 @@ use strum::{Display, EnumString, VariantNames};
 use crate::events::invalid_choice;
 
 /// The type of an HSM user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "UPPERCASE")]
 #[strum(serialize_all = "UPPERCASE")]
 pub enum UserKind {
@@ -25,7 +27,9 @@ pub enum UserKind {
 }
 
 /// What has to match for HSMs to count as in sync.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Comparison {
@@ -38,7 +42,9 @@ pub enum Comparison {
 }
 
 /// What a user has registered a public key for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum KeyPurpose {
@@ -49,7 +55,9 @@ pub enum KeyPurpose {
 }
 
 /// The machine that a terminal is on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Place {
@@ -60,7 +68,9 @@ pub enum Place {
 }
 
 /// How CMU sends commands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CmuMode {
@@ -73,7 +83,9 @@ pub enum CmuMode {
 }
 
 /// What a terminal is waiting for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
+)]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum PromptName {
@@ -102,5 +114,6 @@ pub enum PromptName {
 /// # Errors
 /// A message that lists the valid values.
 pub fn parse_value<T: FromStr + VariantNames>(field: &str, text: &str) -> Result<T, String> {
-    text.parse().map_err(|_| invalid_choice(field, text, T::VARIANTS))
+    text.parse()
+        .map_err(|_| invalid_choice(field, text, T::VARIANTS))
 }

@@ -24,17 +24,32 @@ impl SimpleProgram for Count {
     }
 }
 
-const DAEMON: Daemon = Daemon { program: "countd", command: "/opt/countd -f", user: "root", pid: 4321 };
+const DAEMON: Daemon = Daemon {
+    program: "countd",
+    command: "/opt/countd -f",
+    user: "root",
+    pid: 4321,
+};
 const CODE: &[Code] = &[Code::of::<Count>("count")];
 
 const WHOLE: Extension = Extension {
     programs: &[Installed::linux("count", &["count"])],
     code: |id| Code::find(&[LINUX_CODE, WINDOWS_CODE, OTHER_CODE, CODE], id),
-    services: &[(Flavour::Linux, Service { name: "counter", title: "Counter", daemon: Some(DAEMON) })],
+    services: &[(
+        Flavour::Linux,
+        Service {
+            name: "counter",
+            title: "Counter",
+            daemon: Some(DAEMON),
+        },
+    )],
     ..Extension::NONE
 };
 
-const WITHOUT_CODE: Extension = Extension { code: Extension::NONE.code, ..WHOLE };
+const WITHOUT_CODE: Extension = Extension {
+    code: Extension::NONE.code,
+    ..WHOLE
+};
 
 struct Simulator {
     machines: Machines,
@@ -73,14 +88,24 @@ impl World for Simulator {
 }
 
 fn start(extension: &'static Extension) -> (Session, Simulator) {
-    let world = Simulator { machines: Machines::new(Flavour::Linux), extension, count: 0 };
+    let world = Simulator {
+        machines: Machines::new(Flavour::Linux),
+        extension,
+        count: 0,
+    };
     (Session::shell(1, MachineId::Instance, &world), world)
 }
 
 fn printed(act: impl FnOnce(&mut Console)) -> String {
     let mut console = Console::default();
     act(&mut console);
-    let text = |effect| if let Effect::Print(text) = effect { text.plain() } else { String::new() };
+    let text = |effect| {
+        if let Effect::Print(text) = effect {
+            text.plain()
+        } else {
+            String::new()
+        }
+    };
     console.into_effects().into_iter().map(text).collect()
 }
 
@@ -89,23 +114,46 @@ fn run(session: &mut Session, line: &str, world: &mut Simulator) -> String {
 }
 
 fn open(text: &str) -> Result<Session, String> {
-    saved::read::<SavedSession>(text).map_err(|error| error.to_string())?.open(&WHOLE)
+    saved::read::<SavedSession>(text)
+        .map_err(|error| error.to_string())?
+        .open(&WHOLE)
 }
 
 #[test]
 fn an_added_program_reaches_its_simulator_and_works_in_a_pipe() {
     let (mut session, mut world) = start(&WHOLE);
-    assert_eq!(run(&mut session, "count; count | rev", &mut world), "call 1\n2 llac\n");
+    assert_eq!(
+        run(&mut session, "count; count | rev", &mut world),
+        "call 1\n2 llac\n"
+    );
 }
 
 #[test]
 fn an_added_service_runs_after_it_was_started_and_where_it_is_installed() {
     let (mut session, mut world) = start(&WHOLE);
-    assert!(run(&mut session, "sudo systemctl start counter", &mut world).contains("Unit not found"));
-    let program = Contents::Program { name: DAEMON.program.into(), size: 1 };
-    world.machine_mut(MachineId::Instance).files.put("/opt/countd", program, "root", 0o755, LabTime::default());
+    assert!(
+        run(&mut session, "sudo systemctl start counter", &mut world).contains("Unit not found")
+    );
+    let program = Contents::Program {
+        name: DAEMON.program.into(),
+        size: 1,
+    };
+    world.machine_mut(MachineId::Instance).files.put(
+        "/opt/countd",
+        program,
+        "root",
+        0o755,
+        LabTime::default(),
+    );
     assert!(!run(&mut session, "ps -ef", &mut world).contains(DAEMON.command));
-    assert_eq!(run(&mut session, "sudo systemctl start counter; count", &mut world), "call 101\n");
+    assert_eq!(
+        run(
+            &mut session,
+            "sudo systemctl start counter; count",
+            &mut world
+        ),
+        "call 101\n"
+    );
     world.machines = saved::read(&saved::write(&world.machines)).unwrap();
     assert!(run(&mut session, "ps -ef", &mut world).contains(DAEMON.command));
 }
@@ -114,21 +162,36 @@ fn an_added_service_runs_after_it_was_started_and_where_it_is_installed() {
 fn a_line_waits_for_code_and_can_be_saved_meanwhile() {
     for is_saved in [false, true] {
         let (mut session, mut world) = start(&WITHOUT_CODE);
-        assert_eq!(run(&mut session, "echo a; count | rev; count", &mut world), "a\n");
+        assert_eq!(
+            run(&mut session, "echo a; count | rev; count", &mut world),
+            "a\n"
+        );
         assert_eq!(printed(|console| session.tick(&mut world, console)), "");
-        assert_eq!((session.waiting(&world), session.program()), (Some(Waiting::Code), ""));
+        assert_eq!(
+            (session.waiting(&world), session.program()),
+            (Some(Waiting::Code), "")
+        );
         if is_saved {
             session = open(&saved::write(&session)).unwrap();
         }
         world.extension = &WHOLE;
         assert_eq!(session.due(&world), Some(world.now()));
-        assert_eq!(printed(|console| session.tick(&mut world, console)), "1 llac\ncall 2\n");
+        assert_eq!(
+            printed(|console| session.tick(&mut world, console)),
+            "1 llac\ncall 2\n"
+        );
     }
 }
 
 #[test]
 fn ctrl_c_ends_the_wait_for_code() {
-    for line in ["count", "sudo count", "cat | count", "for i in 1 2; do count; done", "echo $(count)"] {
+    for line in [
+        "count",
+        "sudo count",
+        "cat | count",
+        "for i in 1 2; do count; done",
+        "echo $(count)",
+    ] {
         let (mut session, mut world) = start(&WITHOUT_CODE);
         run(&mut session, line, &mut world);
         session.interrupt(&mut world, &mut Console::default());
@@ -143,11 +206,23 @@ fn a_damaged_program_is_named() {
     let text = saved::write(&session);
     for (program, error) in [
         (r#"{"gone":null}"#, "gone: unknown program"),
-        (r#"{"ssh":7}"#, "ssh: invalid type: integer `7`, expected struct Ssh"),
-        ("{}", "stack.1: invalid length 0, expected a single program and its state"),
-        (r#"{"su":null,"ls":null}"#, "stack.1: invalid length 2, expected a single program and its state"),
+        (
+            r#"{"ssh":7}"#,
+            "ssh: invalid type: integer `7`, expected struct Ssh",
+        ),
+        (
+            "{}",
+            "stack.1: invalid length 0, expected a single program and its state",
+        ),
+        (
+            r#"{"su":null,"ls":null}"#,
+            "stack.1: invalid length 2, expected a single program and its state",
+        ),
     ] {
-        assert_eq!(open(&text.replace(r#"{"su":null}"#, program)), Err(error.to_owned()));
+        assert_eq!(
+            open(&text.replace(r#"{"su":null}"#, program)),
+            Err(error.to_owned())
+        );
     }
 }
 

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    Code, Flavour, Installed, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, Service, WINDOWS_CODE,
-    programs::registry::INSTALLED,
+    Code, Flavour, Installed, LINUX_CODE, Machine, MachineId, OTHER_CODE, Package, Service,
+    WINDOWS_CODE, programs::registry::INSTALLED,
 };
 
 /// What all terminals share. A program of a simulator casts it down to the simulator's own type.
@@ -113,18 +113,31 @@ pub struct Machines {
 impl Machines {
     /// Returns two new machines of one system.
     pub fn new(flavour: Flavour) -> Self {
-        let [laptop, instance] = [MachineId::Laptop, MachineId::Instance].map(|id| Machine::new(id, flavour));
-        Self { clock: LabTime::default(), laptop, instance }
+        let [laptop, instance] =
+            [MachineId::Laptop, MachineId::Instance].map(|id| Machine::new(id, flavour));
+        Self {
+            clock: LabTime::default(),
+            laptop,
+            instance,
+        }
     }
 }
 
 impl World for Machines {
     fn machine(&self, id: MachineId) -> &Machine {
-        if id == MachineId::Laptop { &self.laptop } else { &self.instance }
+        if id == MachineId::Laptop {
+            &self.laptop
+        } else {
+            &self.instance
+        }
     }
 
     fn machine_mut(&mut self, id: MachineId) -> &mut Machine {
-        if id == MachineId::Laptop { &mut self.laptop } else { &mut self.instance }
+        if id == MachineId::Laptop {
+            &mut self.laptop
+        } else {
+            &mut self.instance
+        }
     }
 
     fn now(&self) -> LabTime {

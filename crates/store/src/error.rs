@@ -80,7 +80,9 @@ impl fmt::Display for StateError {
                     file. {KEPT}"
                 )
             }
-            Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo state file: {error}. {KEPT}"),
+            Self::Unreadable(error) => {
+                write!(f, "this isn't an HSM Dojo state file: {error}. {KEPT}")
+            }
             Self::Foreign => write!(f, "this isn't an HSM Dojo state file. {KEPT}"),
             Self::InParts => write!(f, "{}. The file wasn't changed.", LoadError::InParts),
             Self::Newer(format) => write!(
@@ -89,7 +91,10 @@ impl fmt::Display for StateError {
                 {format}). {KEPT}"
             ),
             Self::Damaged(what) => write!(f, "this state file is corrupted ({what}). {KEPT}"),
-            Self::TooLarge => write!(f, "this file is too large to be an HSM Dojo state file. {KEPT}"),
+            Self::TooLarge => write!(
+                f,
+                "this file is too large to be an HSM Dojo state file. {KEPT}"
+            ),
             Self::WouldBeTooLarge => write!(
                 f,
                 "the change was rejected because it would make this file larger than {} GB. {UNCHANGED} You can delete \
@@ -104,7 +109,10 @@ impl fmt::Display for StateError {
                     {UNCHANGED}"
                 )
             }
-            Self::NotAFile => write!(f, "this isn't a regular file. Specify the path to a state file."),
+            Self::NotAFile => write!(
+                f,
+                "this isn't a regular file. Specify the path to a state file."
+            ),
             Self::DanglingLink(target) => {
                 let target = target.display();
                 write!(
@@ -114,7 +122,10 @@ impl fmt::Display for StateError {
                 )
             }
             Self::Missing => {
-                write!(f, "this file doesn't exist or is empty. To create a state file, run 'hsm-dojo init FILE'.")
+                write!(
+                    f,
+                    "this file doesn't exist or is empty. To create a state file, run 'hsm-dojo init FILE'."
+                )
             }
             Self::ReadOnly => write!(
                 f,
@@ -139,7 +150,10 @@ impl fmt::Display for StateError {
                 )
             }
             Self::Taken(what) => {
-                write!(f, "this file already contains {what}. Use --force to overwrite it.")
+                write!(
+                    f,
+                    "this file already contains {what}. Use --force to overwrite it."
+                )
             }
             Self::Busy => write!(
                 f,
@@ -156,12 +170,21 @@ impl fmt::Display for StateError {
             }
             Self::System(doing, error) => match error.kind() {
                 io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-                    write!(f, "{doing}: {error}. {UNCHANGED} Free up disk space, or use a file on another disk.")
+                    write!(
+                        f,
+                        "{doing}: {error}. {UNCHANGED} Free up disk space, or use a file on another disk."
+                    )
                 }
                 io::ErrorKind::FileTooLarge => {
-                    write!(f, "{doing}: {error}. {UNCHANGED} Raise the file size limit (ulimit -f).")
+                    write!(
+                        f,
+                        "{doing}: {error}. {UNCHANGED} Raise the file size limit (ulimit -f)."
+                    )
                 }
-                _ => write!(f, "{doing}: {error}. Specify a file that you can read and write."),
+                _ => write!(
+                    f,
+                    "{doing}: {error}. Specify a file that you can read and write."
+                ),
             },
         }
     }

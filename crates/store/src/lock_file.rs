@@ -52,7 +52,13 @@ impl LockFile {
     }
 
     fn open(path: &Path) -> io::Result<Self> {
-        let open = |create| OpenOptions::new().write(true).create(create).truncate(false).open(path);
+        let open = |create| {
+            OpenOptions::new()
+                .write(true)
+                .create(create)
+                .truncate(false)
+                .open(path)
+        };
         let (opened, is_old) = match open(false) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => (open(true), false),
             opened => (opened, true),
@@ -66,7 +72,11 @@ impl LockFile {
             // Only the owner may change it.
             let _ = file.set_permissions(Permissions::from_mode(SHARED));
         }
-        Ok(Self { path: path.to_owned(), file, is_old })
+        Ok(Self {
+            path: path.to_owned(),
+            file,
+            is_old,
+        })
     }
 
     /// Returns false if the file was removed before the lock was taken. Then another process may lock a new one.

@@ -40,8 +40,22 @@ pub struct Origin {
 impl Origin {
     /// Returns how the world of a lab began.
     pub fn of_lab(start: &Start) -> Self {
-        let Start { preset, flavour, seed, fixed_clock, begins, .. } = *start;
-        Self { preset, flavour, seed, fixed_clock, begins, ..Self::default() }
+        let Start {
+            preset,
+            flavour,
+            seed,
+            fixed_clock,
+            begins,
+            ..
+        } = *start;
+        Self {
+            preset,
+            flavour,
+            seed,
+            fixed_clock,
+            begins,
+            ..Self::default()
+        }
     }
 
     /// Returns the start of a lab without a lesson.
@@ -62,8 +76,12 @@ impl Origin {
             (2.., Preset::Activation | Preset::NewClient) => at(Preset::ThreeHsms),
             (_, preset) => at(preset),
         };
-        self.begins.into_iter().for_each(|time| world.begin_at(time));
-        self.cluster_id.iter().for_each(|id| world.cluster.set_id(id));
+        self.begins
+            .into_iter()
+            .for_each(|time| world.begin_at(time));
+        self.cluster_id
+            .iter()
+            .for_each(|id| world.cluster.set_id(id));
         self.trust_anchor.iter().for_each(|pem| world.trust(pem));
         if self.unconfigured {
             world.unconfigure();
@@ -74,7 +92,11 @@ impl Origin {
     /// Takes the addresses of a configuration from outside, if the preset does not have all of them.
     pub fn adopt(&mut self, configured: &[String]) {
         let world = self.preset.world(self.flavour, self.seed);
-        if self.preset.empty_in().is_some() || configured.iter().all(|host| world.cluster.at(host).is_some()) {
+        if self.preset.empty_in().is_some()
+            || configured
+                .iter()
+                .all(|host| world.cluster.at(host).is_some())
+        {
             return;
         }
         for host in configured {
@@ -96,18 +118,54 @@ mod tests {
     #[test]
     fn one_new_address_is_activated_and_several_are_an_active_cluster() {
         for (preset, hosts, officer, state) in [
-            (Preset::Activation, &["10.9.0.1"][..], UserType::Preco, ClusterState::Initialized),
-            (Preset::Activation, &["10.9.0.1", "10.9.0.2", "10.9.0.1"], UserType::Co, ClusterState::Active),
-            (Preset::Activation, &["10.0.1.12"], UserType::Preco, ClusterState::Initialized),
-            (Preset::OldCluster, &["10.9.0.1", "10.9.0.2"], UserType::Pco, ClusterState::Active),
+            (
+                Preset::Activation,
+                &["10.9.0.1"][..],
+                UserType::Preco,
+                ClusterState::Initialized,
+            ),
+            (
+                Preset::Activation,
+                &["10.9.0.1", "10.9.0.2", "10.9.0.1"],
+                UserType::Co,
+                ClusterState::Active,
+            ),
+            (
+                Preset::Activation,
+                &["10.0.1.12"],
+                UserType::Preco,
+                ClusterState::Initialized,
+            ),
+            (
+                Preset::OldCluster,
+                &["10.9.0.1", "10.9.0.2"],
+                UserType::Pco,
+                ClusterState::Active,
+            ),
         ] {
-            let mut origin = Origin { preset, seed: 1, ..Origin::default() };
-            origin.adopt(&hosts.iter().map(|host| (*host).to_owned()).collect::<Vec<_>>());
+            let mut origin = Origin {
+                preset,
+                seed: 1,
+                ..Origin::default()
+            };
+            origin.adopt(
+                &hosts
+                    .iter()
+                    .map(|host| (*host).to_owned())
+                    .collect::<Vec<_>>(),
+            );
             let world = origin.world();
             let distinct = hosts.iter().collect::<BTreeSet<_>>().len();
             assert_eq!(world.cluster.state(), state, "{hosts:?}");
             assert_eq!(world.cluster.nodes().len(), distinct);
-            assert!(world.cluster.nodes().iter().all(|node| node.hsm().users()[0].user_type() == officer), "{hosts:?}");
+            assert!(
+                world
+                    .cluster
+                    .nodes()
+                    .iter()
+                    .all(|node| node.hsm().users()[0].user_type() == officer),
+                "{hosts:?}"
+            );
             assert!(world.is_configured(), "{hosts:?}");
         }
     }

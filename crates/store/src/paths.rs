@@ -10,7 +10,9 @@ use std::{
 
 /// Returns the folder of a path.
 pub fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+    path.parent()
+        .filter(|folder| !folder.as_os_str().is_empty())
+        .unwrap_or(Path::new("."))
 }
 
 /// Returns the absolute form of a path, which need not exist. Its folder is without links and `..`.
@@ -31,8 +33,11 @@ pub fn is_same(one: &Path, other: &Path) -> bool {
 /// relative path, so that a copy of that folder is a lab of its own. `project` is without links and `..`.
 pub fn reference(from: &Path, to: &Path, project: &Path) -> PathBuf {
     let (from, to) = (absolute(from), absolute(to));
-    let is_together = project.parent().is_some() && from.starts_with(project) && to.starts_with(project);
-    pathdiff::diff_paths(&to, folder_of(&from)).filter(|_| is_together).unwrap_or(to)
+    let is_together =
+        project.parent().is_some() && from.starts_with(project) && to.starts_with(project);
+    pathdiff::diff_paths(&to, folder_of(&from))
+        .filter(|_| is_together)
+        .unwrap_or(to)
 }
 
 /// Makes a file under another name and renames it, so that a program that starts meanwhile finds the old one or the new
@@ -44,7 +49,9 @@ pub fn place(path: &Path, make: impl FnOnce(&Path) -> io::Result<()>) -> io::Res
     let new = folder_of(path).join(name);
     // A killed process may have left it.
     let _ = fs::remove_file(&new);
-    make(&new).and_then(|()| fs::rename(&new, path)).inspect_err(|_| _ = fs::remove_file(&new))
+    make(&new)
+        .and_then(|()| fs::rename(&new, path))
+        .inspect_err(|_| _ = fs::remove_file(&new))
 }
 
 /// Gives a file the owner, group and permissions of another one, as far as this user is allowed to.

@@ -41,14 +41,25 @@ pub struct SharedWorld {
 impl SharedWorld {
     /// Creates a shared world that has no installation.
     pub fn new(world: World, origin: Option<Origin>) -> Self {
-        Self { world, origin, installation: None }
+        Self {
+            world,
+            origin,
+            installation: None,
+        }
     }
 
     /// Returns its text, with `world` in place of its own.
     pub(crate) fn text(&self, world: &World) -> String {
         let (program, kind) = (PROGRAM.to_owned(), WORLD.to_owned());
         let (start, installation) = (self.origin.clone(), self.installation.clone());
-        saved::write(&Saved { program, kind, format: WORLD_FORMAT, start, installation, world })
+        saved::write(&Saved {
+            program,
+            kind,
+            format: WORLD_FORMAT,
+            start,
+            installation,
+            world,
+        })
     }
 }
 
@@ -117,7 +128,9 @@ fn parsed(text: &str) -> Result<saved::Value, StateError> {
     saved::parse_any_size(text).map_err(|error| {
         let first = text.lines().next().and_then(|line| saved::parse(line).ok());
         match first.map(|tree| kind_of_tree(&tree)) {
-            Some(Err(StateError::Newer(format))) if format > journal::FORMAT => StateError::Newer(format),
+            Some(Err(StateError::Newer(format))) if format > journal::FORMAT => {
+                StateError::Newer(format)
+            }
             _ => StateError::Unreadable(error),
         }
     })
@@ -141,17 +154,28 @@ pub(crate) fn parse(text: &str) -> Result<State, StateError> {
     let tree = parsed(text)?;
     match kind_of_tree(&tree)? {
         Kind::World => {
-            let Saved { world, start: origin, installation, .. } = saved::read_tree::<Saved<World>>(&tree)
+            let Saved {
+                world,
+                start: origin,
+                installation,
+                ..
+            } = saved::read_tree::<Saved<World>>(&tree)
                 .map_err(|error: saved::Error| StateError::Damaged(error.to_string()))?;
-            Ok(State::World(Box::new(SharedWorld { world, origin, installation })))
+            Ok(State::World(Box::new(SharedWorld {
+                world,
+                origin,
+                installation,
+            })))
         }
-        Kind::Lab => SavedLab::read_tree(&tree).map(|lab| State::Lab(Box::new(lab))).map_err(|error| match error {
-            LoadError::Unreadable(error) => StateError::Unreadable(error),
-            LoadError::Foreign => StateError::Foreign,
-            LoadError::InParts => StateError::InParts,
-            LoadError::Newer(format) => StateError::Newer(format),
-            LoadError::Damaged(what) => StateError::Damaged(what),
-        }),
+        Kind::Lab => SavedLab::read_tree(&tree)
+            .map(|lab| State::Lab(Box::new(lab)))
+            .map_err(|error| match error {
+                LoadError::Unreadable(error) => StateError::Unreadable(error),
+                LoadError::Foreign => StateError::Foreign,
+                LoadError::InParts => StateError::InParts,
+                LoadError::Newer(format) => StateError::Newer(format),
+                LoadError::Damaged(what) => StateError::Damaged(what),
+            }),
     }
 }
 
@@ -164,15 +188,29 @@ mod tests {
         let world = r#"{"program":"hsm-dojo","kind":"world","format":1}"#;
         let lab = r#"{"program":"hsm-dojo","format":1}"#;
         assert!(matches!(kind(world), Ok(Kind::World)) && matches!(kind(lab), Ok(Kind::Lab)));
-        assert!(matches!(kind(&world.replace('1', "9")), Err(StateError::Newer(9))));
-        for text in ["{}", "[1]", r#"{"program":"other","format":1}"#, &world.replace("world", "install")] {
+        assert!(matches!(
+            kind(&world.replace('1', "9")),
+            Err(StateError::Newer(9))
+        ));
+        for text in [
+            "{}",
+            "[1]",
+            r#"{"program":"other","format":1}"#,
+            &world.replace("world", "install"),
+        ] {
             assert!(matches!(kind(text), Err(StateError::Foreign)), "{text:?}");
         }
         for text in ["", "\u{0}", &lab[..9]] {
-            let not_json = matches!(kind(text), Err(StateError::Unreadable(saved::Error::NotJson(_))));
+            let not_json = matches!(
+                kind(text),
+                Err(StateError::Unreadable(saved::Error::NotJson(_)))
+            );
             assert!(not_json, "{text:?}");
         }
         let deep = kind(&"[".repeat(200));
-        assert!(matches!(deep, Err(StateError::Unreadable(saved::Error::TooDeep))));
+        assert!(matches!(
+            deep,
+            Err(StateError::Unreadable(saved::Error::TooDeep))
+        ));
     }
 }

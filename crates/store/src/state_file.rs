@@ -92,7 +92,10 @@ impl StateFile {
     /// Opens the state file at a path. A file that exists must be a state file.
     pub fn open(path: &Path) -> Result<Self, FileError> {
         if path.as_os_str().is_empty() {
-            return Err(FileError { path: PathBuf::new(), error: StateError::NoName });
+            return Err(FileError {
+                path: PathBuf::new(),
+                error: StateError::NoName,
+            });
         }
         // Resolves symbolic links, so that replacing the file keeps the link.
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
@@ -100,7 +103,10 @@ impl StateFile {
             path,
             journal: RefCell::default(),
             known: RefCell::default(),
-            scope: Scope { old_records: true, backup_contents: true },
+            scope: Scope {
+                old_records: true,
+                backup_contents: true,
+            },
             damage: Damage::default(),
             bytes_max: BYTES_MAX,
         };
@@ -114,18 +120,27 @@ impl StateFile {
     /// Skips a world's old audit records and the contents of its backups, so that reading doesn't get slower as they
     /// pile up. Saving still keeps them.
     pub fn recent_records_only(self) -> Self {
-        self.with_scope(Scope { old_records: false, backup_contents: false })
+        self.with_scope(Scope {
+            old_records: false,
+            backup_contents: false,
+        })
     }
 
     /// Reads the contents of backups from now on, which a command needs in order to restore one.
     pub fn with_backup_contents(self) -> Self {
-        let scope = Scope { backup_contents: true, ..self.scope };
+        let scope = Scope {
+            backup_contents: true,
+            ..self.scope
+        };
         self.with_scope(scope)
     }
 
     /// Reads everything from now on.
     pub fn with_old_records(self) -> Self {
-        self.with_scope(Scope { old_records: true, backup_contents: true })
+        self.with_scope(Scope {
+            old_records: true,
+            backup_contents: true,
+        })
     }
 
     fn with_scope(self, scope: Scope) -> Self {
@@ -141,7 +156,11 @@ impl StateFile {
     /// Fails if any keys or backups were damaged. They're parsed on first use, so call this after using a world and
     /// before showing the result. Saving does its own check.
     pub fn ensure_intact(&self) -> Result<(), FileError> {
-        if self.damage.was_found() { Err(self.unreadable(journal::Error::Damaged)) } else { Ok(()) }
+        if self.damage.was_found() {
+            Err(self.unreadable(journal::Error::Damaged))
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns the path, without symbolic links if the file exists.
@@ -159,7 +178,9 @@ impl StateFile {
     fn kind(&self) -> Result<Option<Kind>, FileError> {
         Ok(match self.contents()? {
             None => None,
-            Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => Some(Kind::World),
+            Some(Contents::Journal(_) | Contents::Format3(_) | Contents::Format2(_)) => {
+                Some(Kind::World)
+            }
             Some(Contents::Text(text)) => Some(kind(&text).map_err(|error| self.error(error))?),
         })
     }
@@ -191,13 +212,16 @@ impl StateFile {
     /// mark, so root is refused, too.
     fn check_writable(&self) -> Result<(), FileError> {
         // Other errors are reported when the file is read or written.
-        let Ok(metadata) = fs::metadata(&self.path) else { return Ok(()) };
+        let Ok(metadata) = fs::metadata(&self.path) else {
+            return Ok(());
+        };
         if metadata.permissions().readonly() || access(&self.path, Access::WRITE_OK).is_err() {
             return Err(self.error(StateError::ReadOnly));
         }
         let user = geteuid();
         let is_ours = user.is_root() || metadata.uid() == user.as_raw();
-        let only_owners = |folder: fs::Metadata| folder.mode() & 0o1000 != 0 && folder.uid() != user.as_raw();
+        let only_owners =
+            |folder: fs::Metadata| folder.mode() & 0o1000 != 0 && folder.uid() != user.as_raw();
         match !is_ours && fs::metadata(folder_of(&self.path)).is_ok_and(only_owners) {
             true => Err(self.error(StateError::OwnersOnly)),
             false => Ok(()),
@@ -226,7 +250,10 @@ impl StateFile {
 
     /// Returns the error for this file.
     pub fn error(&self, error: StateError) -> FileError {
-        FileError { path: self.path.clone(), error }
+        FileError {
+            path: self.path.clone(),
+            error,
+        }
     }
 
     fn system(&self, doing: &'static str, error: io::Error) -> FileError {
@@ -246,8 +273,12 @@ impl StateFile {
         let unreadable = |error| self.system("can't read this file", error);
         let mut file = File::open(&self.path).map_err(unreadable)?;
         let mut bytes = Vec::new();
-        (&file).take(journal::HEADER.len() as u64).read_to_end(&mut bytes).map_err(unreadable)?;
-        if metadata.len() > self.bytes_max || metadata.len() > saved::BYTES_MAX as u64 && !bytes.starts_with(SIGNATURE)
+        (&file)
+            .take(journal::HEADER.len() as u64)
+            .read_to_end(&mut bytes)
+            .map_err(unreadable)?;
+        if metadata.len() > self.bytes_max
+            || metadata.len() > saved::BYTES_MAX as u64 && !bytes.starts_with(SIGNATURE)
         {
             return Err(self.error(StateError::TooLarge));
         }
@@ -261,9 +292,14 @@ impl StateFile {
             // An empty file, as mktemp creates it, holds nothing to lose.
             return Ok(None);
         }
-        let no_text =
-            |error: FromUtf8Error| self.error(StateError::Unreadable(saved::Error::NotJson(error.to_string())));
-        String::from_utf8(bytes).map_err(no_text).map(|text| Some(Contents::Text(text)))
+        let no_text = |error: FromUtf8Error| {
+            self.error(StateError::Unreadable(saved::Error::NotJson(
+                error.to_string(),
+            )))
+        };
+        String::from_utf8(bytes)
+            .map_err(no_text)
+            .map(|text| Some(Contents::Text(text)))
     }
 
     /// Reads the state; `None` if nothing is saved yet. Needs no lock, because a save is there as a whole or not at
@@ -272,12 +308,12 @@ impl StateFile {
         let read = match self.contents()? {
             None => Ok(None),
             Some(Contents::Text(text)) => parse(&text).map(Some).map_err(|error| self.error(error)),
-            Some(Contents::Format2(file)) => {
-                self.read_format_2(file).map(|shared| Some(State::World(Box::new(shared))))
-            }
-            Some(Contents::Format3(file)) => {
-                self.read_format_3(&file).map(|shared| Some(State::World(Box::new(shared))))
-            }
+            Some(Contents::Format2(file)) => self
+                .read_format_2(file)
+                .map(|shared| Some(State::World(Box::new(shared)))),
+            Some(Contents::Format3(file)) => self
+                .read_format_3(&file)
+                .map(|shared| Some(State::World(Box::new(shared)))),
             Some(Contents::Journal(file)) => {
                 let shared = self.read_journal(&file).inspect_err(|_| self.forget())?;
                 return Ok(Some(State::World(Box::new(shared))));
@@ -289,11 +325,22 @@ impl StateFile {
 
     fn read_journal(&self, file: &File) -> Result<SharedWorld, FileError> {
         let mut journal = self.journal.borrow_mut();
-        if let Some(known) = self.known.borrow().as_ref().filter(|_| journal.is_current(file)) {
+        if let Some(known) = self
+            .known
+            .borrow()
+            .as_ref()
+            .filter(|_| journal.is_current(file))
+        {
             return Ok(known.clone());
         }
-        let mut shared = self.parse_world(&journal.read(file, self.scope).map_err(|error| self.unreadable(error))?)?;
-        journal.attach(&mut shared.world, &self.damage).map_err(|error| self.unreadable(error))?;
+        let mut shared = self.parse_world(
+            &journal
+                .read(file, self.scope)
+                .map_err(|error| self.unreadable(error))?,
+        )?;
+        journal
+            .attach(&mut shared.world, &self.damage)
+            .map_err(|error| self.unreadable(error))?;
         self.known.replace(Some(shared.clone()));
         Ok(shared)
     }
@@ -301,16 +348,21 @@ impl StateFile {
     fn read_format_3(&self, file: &File) -> Result<SharedWorld, FileError> {
         let mut saved = format_3::Saved::read(file).map_err(|error| self.unreadable(error))?;
         let mut shared = self.parse_world(&saved.text)?;
-        saved.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
+        saved
+            .attach(&mut shared.world)
+            .map_err(|error| self.unreadable(error))?;
         Ok(shared)
     }
 
     fn read_format_2(&self, mut file: File) -> Result<SharedWorld, FileError> {
         let mut bytes = Vec::new();
-        file.read_to_end(&mut bytes).map_err(|error| self.system("can't read this file", error))?;
+        file.read_to_end(&mut bytes)
+            .map_err(|error| self.system("can't read this file", error))?;
         let saved = format_2::Saved::read(&bytes).map_err(|error| self.unreadable(error))?;
         let mut shared = self.parse_world(&saved.text)?;
-        saved.attach(&mut shared.world).map_err(|error| self.unreadable(error))?;
+        saved
+            .attach(&mut shared.world)
+            .map_err(|error| self.unreadable(error))?;
         Ok(shared)
     }
 
@@ -338,13 +390,20 @@ impl StateFile {
     /// Saves a world, by appending what has changed if it's large.
     fn write_world(&self, shared: &SharedWorld) -> Result<(), FileError> {
         // A file that is about to be replaced may be damaged.
-        let old = if let Ok(Some(Contents::Journal(file))) = self.contents() { Some(file) } else { None };
+        let old = if let Ok(Some(Contents::Journal(file))) = self.contents() {
+            Some(file)
+        } else {
+            None
+        };
         let mut is_too_deep = false;
-        let save = self.journal.borrow_mut().save(old.as_ref(), &shared.world, self.bytes_max, |world| {
-            let text = shared.text(world);
-            is_too_deep = saved::is_too_deep(&text);
-            text
-        });
+        let save =
+            self.journal
+                .borrow_mut()
+                .save(old.as_ref(), &shared.world, self.bytes_max, |world| {
+                    let text = shared.text(world);
+                    is_too_deep = saved::is_too_deep(&text);
+                    text
+                });
         let Some(save) = save.map_err(|error| self.unreadable(error))? else {
             self.forget();
             return self.write(&shared.text(&shared.world));
@@ -378,7 +437,8 @@ impl StateFile {
 
     fn write(&self, text: &str) -> Result<(), FileError> {
         self.check_reopens(text.len() as u64, saved::is_too_deep(text))?;
-        self.replace(text.as_bytes()).map_err(|error| self.system("can't write to this file", error))
+        self.replace(text.as_bytes())
+            .map_err(|error| self.system("can't write to this file", error))
     }
 
     /// Rejects a save that couldn't be opened again, or that was computed from damaged data.
@@ -401,7 +461,10 @@ impl StateFile {
         let _ = fs::remove_file(&new);
         let mut builder = tempfile::Builder::new();
         // A new state file is made as any other file; the system takes from these rights what the umask denies.
-        builder.prefix(new.file_name().unwrap_or_default()).rand_bytes(0).permissions(Permissions::from_mode(0o666));
+        builder
+            .prefix(new.file_name().unwrap_or_default())
+            .rand_bytes(0)
+            .permissions(Permissions::from_mode(0o666));
         let mut file = builder.tempfile_in(folder_of(&self.path))?;
         file.as_file_mut().write_all(bytes)?;
         if let Ok(metadata) = fs::metadata(&self.path) {
@@ -449,7 +512,10 @@ impl FileLock<'_> {
     pub fn save(&self, state: &State) -> Result<(), FileError> {
         match state {
             // The journal assumes that its last save was written.
-            State::World(shared) => self.file.write_world(shared).inspect_err(|_| self.file.forget()),
+            State::World(shared) => self
+                .file
+                .write_world(shared)
+                .inspect_err(|_| self.file.forget()),
             State::Lab(lab) => self.file.write(&lab.save()),
         }
     }
@@ -506,12 +572,30 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("lab");
         for (bytes, words) in [
-            (&b"{\n\"program\": 7,,"[..], "isn't valid JSON (key must be a string at line 2 column 14)"),
-            (b"{\"a\":\xff}", "isn't valid JSON (invalid utf-8 sequence of 1 bytes from index 5)"),
-            (&[b'['; 200], "the JSON is nested deeper than HSM Dojo allows"),
-            (b"{\"program\":\"other\"}", "this isn't an HSM Dojo state file. The file wasn't changed"),
-            (br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#, "choose \"Export this lab\" in Settings"),
-            (br#"{"program":"hsm-dojo","format":4}"#, "saved by a newer version of HSM Dojo (format 4)"),
+            (
+                &b"{\n\"program\": 7,,"[..],
+                "isn't valid JSON (key must be a string at line 2 column 14)",
+            ),
+            (
+                b"{\"a\":\xff}",
+                "isn't valid JSON (invalid utf-8 sequence of 1 bytes from index 5)",
+            ),
+            (
+                &[b'['; 200],
+                "the JSON is nested deeper than HSM Dojo allows",
+            ),
+            (
+                b"{\"program\":\"other\"}",
+                "this isn't an HSM Dojo state file. The file wasn't changed",
+            ),
+            (
+                br#"{"program":"hsm-dojo","format":2,"sealed":[]}"#,
+                "choose \"Export this lab\" in Settings",
+            ),
+            (
+                br#"{"program":"hsm-dojo","format":4}"#,
+                "saved by a newer version of HSM Dojo (format 4)",
+            ),
         ] {
             fs::write(&path, bytes).unwrap();
             let opened = StateFile::open(&path).and_then(|file| file.read());
@@ -535,9 +619,12 @@ mod tests {
         let lock = file.lock().unwrap();
         assert!(lock.read().unwrap().is_none());
         for origin in [Some(origin.clone()), None] {
-            let shared = || SharedWorld::new(Preset::ThreeHsms.world(Flavour::Windows, 3), origin.clone());
+            let shared =
+                || SharedWorld::new(Preset::ThreeHsms.world(Flavour::Windows, 3), origin.clone());
             lock.save(&State::World(Box::new(shared()))).unwrap();
-            let Some(State::World(read)) = lock.read().unwrap() else { panic!("another kind") };
+            let Some(State::World(read)) = lock.read().unwrap() else {
+                panic!("another kind")
+            };
             assert_eq!(*read, shared());
         }
     }

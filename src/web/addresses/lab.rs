@@ -41,12 +41,22 @@ impl LabAddress {
     /// Returns the address of a lesson; `None` if there is no such lesson, or this program lacks its world.
     pub fn lesson(id: &str) -> Option<Self> {
         if let Some(digits) = id.strip_prefix(OWN_PREFIX) {
-            let own = Self::Own { number: u64::from_str_radix(digits, 16).ok()?, exam: None };
+            let own = Self::Own {
+                number: u64::from_str_radix(digits, 16).ok()?,
+                exam: None,
+            };
             return (own.id()? == id).then_some(own);
         }
         let exercise = Exercise::find(id)?;
-        let Start { preset, flavour, .. } = Start::lesson(exercise, 0)?;
-        Some(Self::Lesson { exercise, preset, flavour, exam: None })
+        let Start {
+            preset, flavour, ..
+        } = Start::lesson(exercise, 0)?;
+        Some(Self::Lesson {
+            exercise,
+            preset,
+            flavour,
+            exam: None,
+        })
     }
 
     /// Returns the address of the same lesson as an examination of so many minutes, or as none.
@@ -60,14 +70,24 @@ impl LabAddress {
 
     /// Returns the address with what a query adds to it. A wrong examination must not become an exercise with help.
     pub fn with_query(self, query: &str) -> Option<Self> {
-        let Some(minutes) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else { return Some(self) };
-        let minutes = minutes.strip_prefix('=')?.parse().ok().filter(|minutes| EXAM_MINUTES.contains(minutes))?;
+        let Some(minutes) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
+            return Some(self);
+        };
+        let minutes = minutes
+            .strip_prefix('=')?
+            .parse()
+            .ok()
+            .filter(|minutes| EXAM_MINUTES.contains(minutes))?;
         self.id().map(|_| self.with_exam(Some(minutes)))
     }
 
     /// Returns the minutes of an examination.
     pub fn exam(self) -> Option<u32> {
-        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = self { exam } else { None }
+        if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = self {
+            exam
+        } else {
+            None
+        }
     }
 
     /// Returns the id of its lesson; `None` for the sandbox.
@@ -97,7 +117,10 @@ impl LabAddress {
     pub fn of(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
-            None => Self::Sandbox { preset: start.preset, flavour: start.flavour },
+            None => Self::Sandbox {
+                preset: start.preset,
+                flavour: start.flavour,
+            },
         };
         address.owns(start).then_some(address)
     }
@@ -105,7 +128,9 @@ impl LabAddress {
     /// Returns the name under which the lab is stored.
     pub fn name(self) -> String {
         match (self, self.id().unwrap_or_default(), self.exam()) {
-            (Self::Sandbox { preset, flavour }, ..) => format!("sandbox.{}.{}", preset.id(), flavour.id()),
+            (Self::Sandbox { preset, flavour }, ..) => {
+                format!("sandbox.{}.{}", preset.id(), flavour.id())
+            }
             (_, id, Some(minutes)) => format!("exam-{minutes}.{id}"),
             (_, id, None) => id,
         }
@@ -113,7 +138,11 @@ impl LabAddress {
 
     /// Returns the part of the page's address from its `#` on.
     pub fn hash(self) -> String {
-        match (self, lesson_hash(&self.id().unwrap_or_default()), self.exam()) {
+        match (
+            self,
+            lesson_hash(&self.id().unwrap_or_default()),
+            self.exam(),
+        ) {
             (Self::Sandbox { preset, flavour }, ..) => {
                 format!("#/sandbox?preset={}&host={}", preset.id(), flavour.id())
             }
@@ -134,22 +163,45 @@ impl LabAddress {
     /// Returns where its lab starts.
     pub fn start(self, seed: u64) -> Start {
         let (preset, flavour) = match self {
-            Self::Lesson { preset, flavour, .. } | Self::Sandbox { preset, flavour } => (preset, flavour),
+            Self::Lesson {
+                preset, flavour, ..
+            }
+            | Self::Sandbox { preset, flavour } => (preset, flavour),
             Self::Own { .. } => Default::default(),
         };
-        Start { lesson: self.id(), exam: self.exam(), ..Start::sandbox(preset, flavour, seed) }
+        Start {
+            lesson: self.id(),
+            exam: self.exam(),
+            ..Start::sandbox(preset, flavour, seed)
+        }
     }
 
     /// Returns true if its lab is stored. The largest cluster does not fit into a browser's storage.
     pub fn is_stored(self) -> bool {
-        !matches!(self, Self::Sandbox { preset: Preset::Big, .. })
+        !matches!(
+            self,
+            Self::Sandbox {
+                preset: Preset::Big,
+                ..
+            }
+        )
     }
 
     /// Returns true if a lab with this start belongs here. Its clock does not matter.
     pub fn owns(self, start: &Start) -> bool {
-        let own = Start { fixed_clock: start.fixed_clock, begins: start.begins, ..self.start(start.seed) };
+        let own = Start {
+            fixed_clock: start.fixed_clock,
+            begins: start.begins,
+            ..self.start(start.seed)
+        };
         match self {
-            Self::Own { .. } => Start { preset: start.preset, flavour: start.flavour, ..own } == *start,
+            Self::Own { .. } => {
+                Start {
+                    preset: start.preset,
+                    flavour: start.flavour,
+                    ..own
+                } == *start
+            }
             _ => own == *start,
         }
     }

@@ -58,9 +58,14 @@ impl Route {
             _ => None,
         };
         let page = |lab: LabAddress| {
-            if path.starts_with("result") { Self::Result(lab.with_exam(None)) } else { Self::Lab(lab) }
+            if path.starts_with("result") {
+                Self::Result(lab.with_exam(None))
+            } else {
+                Self::Lab(lab)
+            }
         };
-        lab.and_then(|lab| lab.with_query(query)).map_or_else(|| Self::Unknown(format!("#{address}")), page)
+        lab.and_then(|lab| lab.with_query(query))
+            .map_or_else(|| Self::Unknown(format!("#{address}")), page)
     }
 
     /// Returns the title of the window.
@@ -91,7 +96,9 @@ pub fn use_route() -> Route {
     use_effect_with((), move |()| {
         let window = web_sys::window();
         let listener = window.map(|window| {
-            EventListener::new(&window, "hashchange", move |_| setter.set(Route::parse(&browser::hash())))
+            EventListener::new(&window, "hashchange", move |_| {
+                setter.set(Route::parse(&browser::hash()))
+            })
         });
         move || drop(listener)
     });

@@ -20,5 +20,9 @@ pub fn local_time(time: &str) -> String {
         return time.to_owned();
     }
     let (year, month, day) = (date.get_full_year(), date.get_month() + 1, date.get_date());
-    format!("{year}-{month:02}-{day:02} {:02}:{:02}", date.get_hours(), date.get_minutes())
+    format!(
+        "{year}-{month:02}-{day:02} {:02}:{:02}",
+        date.get_hours(),
+        date.get_minutes()
+    )
 }

@@ -2,7 +2,9 @@
 
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Document, Element, Event, FocusOptions, HtmlElement, HtmlInputElement, HtmlTextAreaElement};
+use web_sys::{
+    Document, Element, Event, FocusOptions, HtmlElement, HtmlInputElement, HtmlTextAreaElement,
+};
 
 use crate::{lab::TerminalId, view::Settings};
 
@@ -50,13 +52,16 @@ pub fn focus(id: &str) {
 /// Returns true while the focus is on the element with this id, or inside it.
 pub fn focus_is_within(id: &str) -> bool {
     let active = document().and_then(|document| document.active_element());
-    element(id).is_some_and(|element| element.contains(active.as_ref().map(|active| active.as_ref())))
+    element(id)
+        .is_some_and(|element| element.contains(active.as_ref().map(|active| active.as_ref())))
 }
 
 /// Returns true while the focus is in a field that takes text.
 pub fn is_writing() -> bool {
     let active = document().and_then(|document| document.active_element());
-    active.is_some_and(|element| matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT"))
+    active.is_some_and(|element| {
+        matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT")
+    })
 }
 
 /// Returns true while a dialog is open.
@@ -67,20 +72,29 @@ pub fn in_dialog() -> bool {
 
 /// Scrolls the element with this id into view. Returns false where there is none, or its pane is not shown.
 pub fn show(id: &str) -> bool {
-    let shown = element(id)
-        .filter(|element| element.dyn_ref::<HtmlElement>().is_some_and(|element| element.offset_parent().is_some()));
+    let shown = element(id).filter(|element| {
+        element
+            .dyn_ref::<HtmlElement>()
+            .is_some_and(|element| element.offset_parent().is_some())
+    });
     shown.map(|element| element.scroll_into_view()).is_some()
 }
 
 /// Returns the address of the icon that the page names.
 pub fn icon() -> Option<String> {
-    document()?.query_selector("link[rel=icon]").ok()??.get_attribute("href")
+    document()?
+        .query_selector("link[rel=icon]")
+        .ok()??
+        .get_attribute("href")
 }
 
 /// Returns the address of a script that the page names in an attribute `data-<purpose>`.
 pub fn script(purpose: &str) -> Option<String> {
     let attribute = "data-".to_owned() + purpose;
-    document()?.query_selector(&format!("[{attribute}]")).ok()??.get_attribute(&attribute)
+    document()?
+        .query_selector(&format!("[{attribute}]"))
+        .ok()??
+        .get_attribute(&attribute)
 }
 
 /// Sets the title of the window.
@@ -100,7 +114,9 @@ pub fn mark_root(name: &str, word: &str) {
 
 /// Returns the attribute `data-<name>` of the root element.
 pub fn root_mark(name: &str) -> Option<String> {
-    document()?.document_element()?.get_attribute(&("data-".to_owned() + name))
+    document()?
+        .document_element()?
+        .get_attribute(&("data-".to_owned() + name))
 }
 
 /// Adds a link to those at the top of the page. It stays there.
@@ -108,13 +124,19 @@ pub fn add_page_link(text: &str, address: &str) -> Option<web_sys::Node> {
     let link = document()?.create_element("a").ok()?;
     link.set_text_content(Some(text));
     link.set_attribute("href", address).ok()?;
-    document()?.query_selector("header nav").ok()??.append_child(&link).ok()
+    document()?
+        .query_selector("header nav")
+        .ok()??
+        .append_child(&link)
+        .ok()
 }
 
 /// Sets the style property `--<name>` of the root element; an empty value removes it. The policy of the page allows no
 /// styles in the document, but it allows this.
 pub fn set_root_style(name: &str, value: &str) {
-    let root = document().and_then(|document| document.document_element()).and_then(|root| root.dyn_into().ok());
+    let root = document()
+        .and_then(|document| document.document_element())
+        .and_then(|root| root.dyn_into().ok());
     if let Some(root) = root as Option<HtmlElement> {
         // The names are valid, and the style sheets have a value for a wrong one.
         _ = root.style().set_property(&("--".to_owned() + name), value);
@@ -123,7 +145,11 @@ pub fn set_root_style(name: &str, value: &str) {
 
 /// Returns true if nothing on the page may move.
 pub fn keeps_still(settings: Settings) -> bool {
-    let system = || web_sys::window()?.match_media("(prefers-reduced-motion: reduce)").ok()?;
+    let system = || {
+        web_sys::window()?
+            .match_media("(prefers-reduced-motion: reduce)")
+            .ok()?
+    };
     match settings.word("motion") {
         "system" => system().is_some_and(|query| query.matches()),
         word => word == "still",
@@ -132,34 +158,45 @@ pub fn keeps_still(settings: Settings) -> bool {
 
 /// Returns true when some text of the page is selected.
 pub fn has_selection() -> bool {
-    let selection = web_sys::window().and_then(|window| window.get_selection().ok()).flatten();
+    let selection = web_sys::window()
+        .and_then(|window| window.get_selection().ok())
+        .flatten();
     selection.is_some_and(|selection| !selection.is_collapsed())
 }
 
 /// Returns the selected characters exactly as the document holds them; `None` where nothing is selected.
 pub fn selected_text() -> Option<String> {
     let selection = web_sys::window()?.get_selection().ok()??;
-    let ranges = (0..selection.range_count()).filter_map(|index| selection.get_range_at(index).ok());
+    let ranges =
+        (0..selection.range_count()).filter_map(|index| selection.get_range_at(index).ok());
     let texts = ranges.filter_map(|range| range.clone_contents().ok()?.text_content());
     (!selection.is_collapsed()).then(|| texts.collect())
 }
 
 /// Returns the value of the field in which an event happened.
 pub fn event_value(event: &Event) -> String {
-    event.target().map_or_else(String::new, |field| field_value(&field))
+    event
+        .target()
+        .map_or_else(String::new, |field| field_value(&field))
 }
 
 /// Returns the value of a field of any type.
 pub fn field_value(field: &JsValue) -> String {
     let value = Reflect::get(field, &JsValue::from_str("value")).ok();
-    value.and_then(|value| value.as_string()).unwrap_or_default()
+    value
+        .and_then(|value| value.as_string())
+        .unwrap_or_default()
 }
 
 /// Returns true while the editor has a text that the lab does not have.
 pub fn has_draft() -> bool {
-    let field = document().and_then(|document| document.query_selector(".dock-panel textarea").ok()).flatten();
+    let field = document()
+        .and_then(|document| document.query_selector(".dock-panel textarea").ok())
+        .flatten();
     let field = field.and_then(|field| field.dyn_into::<HtmlTextAreaElement>().ok());
-    field.is_some_and(|field| field.value() != as_in_field(&field.text_content().unwrap_or_default()))
+    field.is_some_and(|field| {
+        field.value() != as_in_field(&field.text_content().unwrap_or_default())
+    })
 }
 
 /// Returns a text as a field has it: without carriage returns.

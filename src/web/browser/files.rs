@@ -15,11 +15,17 @@ pub type FileUrl = ObjectUrl;
 /// Returns the files that were chosen in the input of an event, and empties the input, so that the same ones can be
 /// chosen again.
 pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
-    let Some(input) = event.target().and_then(|input| input.dyn_into::<HtmlInputElement>().ok()) else {
+    let Some(input) = event
+        .target()
+        .and_then(|input| input.dyn_into::<HtmlInputElement>().ok())
+    else {
         return Vec::new();
     };
-    let files =
-        input.files().map_or_else(Vec::new, |files| (0..files.length()).filter_map(|index| files.get(index)).collect());
+    let files = input.files().map_or_else(Vec::new, |files| {
+        (0..files.length())
+            .filter_map(|index| files.get(index))
+            .collect()
+    });
     input.set_value("");
     files
 }
@@ -37,14 +43,18 @@ pub async fn read_handed(file: &web_sys::File) -> Result<String, String> {
     // A file that is too large is not read to its end.
     let start = file.slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64);
     let unread = |_| "your browser couldn't read the file".to_owned();
-    let bytes = JsFuture::from(start.map_err(unread)?.array_buffer()).await.map_err(unread)?;
+    let bytes = JsFuture::from(start.map_err(unread)?.array_buffer())
+        .await
+        .map_err(unread)?;
     handed::text(&Uint8Array::new(&bytes).to_vec())
 }
 
 /// Reads a file as text; `None` where the browser cannot read it.
 pub fn read_text(file: &File, then: impl FnOnce(Option<String>) + 'static) {
     let blob: &web_sys::Blob = file.as_ref();
-    when_settled(blob.text().unchecked_into(), |text| then(text.ok().and_then(|text| text.as_string())));
+    when_settled(blob.text().unchecked_into(), |text| {
+        then(text.ok().and_then(|text| text.as_string()))
+    });
 }
 
 /// Offers a text as a download.
@@ -55,7 +65,12 @@ pub fn download(name: &str, text: &str) {
 }
 
 fn click_link(url: &str, name: &str) -> Option<()> {
-    let link = web_sys::window()?.document()?.create_element("a").ok()?.dyn_into::<HtmlElement>().ok()?;
+    let link = web_sys::window()?
+        .document()?
+        .create_element("a")
+        .ok()?
+        .dyn_into::<HtmlElement>()
+        .ok()?;
     link.set_attribute("href", url).ok()?;
     link.set_attribute("download", name).ok()?;
     link.click();

@@ -22,7 +22,9 @@ pub async fn called_back(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) ->
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {
         if let Some(start) = start.take() {
-            start(Box::new(move |text| _ = resolve.call1(&JsValue::NULL, &text.into())));
+            start(Box::new(move |text| {
+                _ = resolve.call1(&JsValue::NULL, &text.into())
+            }));
         }
     });
     JsFuture::from(promise).await.ok()?.as_string()

@@ -11,7 +11,9 @@ pub const WIDE: f64 = 768.0;
 
 /// Returns the microseconds since the page was opened.
 pub fn micros() -> u64 {
-    let millis = web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now());
+    let millis = web_sys::window()
+        .and_then(|window| window.performance())
+        .map_or(0.0, |performance| performance.now());
     // The cast saturates: NaN becomes 0.
     (millis * 1000.0) as u64
 }
@@ -28,7 +30,9 @@ pub fn seed() -> u64 {
 
 /// Returns the part of the address from its `#` on.
 pub fn hash() -> String {
-    web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default()
+    web_sys::window()
+        .and_then(|window| window.location().hash().ok())
+        .unwrap_or_default()
 }
 
 /// Returns a parameter of the address that comes before its `#`.
@@ -53,8 +57,14 @@ pub fn replace(url: &str) {
 
 /// Returns the address of the page for others: without the part from `#` on, and without a platform's parameters.
 pub fn page_address() -> String {
-    let whole = web_sys::window().and_then(|window| window.location().href().ok()).unwrap_or_default();
-    whole.split(['?', '#']).next().unwrap_or_default().to_owned()
+    let whole = web_sys::window()
+        .and_then(|window| window.location().href().ok())
+        .unwrap_or_default();
+    whole
+        .split(['?', '#'])
+        .next()
+        .unwrap_or_default()
+        .to_owned()
 }
 
 /// Loads the page again.
@@ -72,25 +82,40 @@ pub fn restart_at_home() {
 
 /// Returns the width of the window in CSS pixels.
 pub fn width() -> f64 {
-    let width = web_sys::window().and_then(|window| window.inner_width().ok()).and_then(|width| width.as_f64());
+    let width = web_sys::window()
+        .and_then(|window| window.inner_width().ok())
+        .and_then(|width| width.as_f64());
     width.unwrap_or(WIDE)
 }
 
 /// Keeps the page of a lab in the part of the window that an on-screen keyboard leaves, as long as the page is open.
 pub fn follow_keyboard() {
     if let Some(viewport) = web_sys::window().and_then(|window| window.visual_viewport()) {
-        EventListener::new(&viewport.clone(), "resize", move |_| keep_visible(&viewport)).forget();
+        EventListener::new(&viewport.clone(), "resize", move |_| {
+            keep_visible(&viewport)
+        })
+        .forget();
     }
 }
 
 /// Makes the page of a lab as high as the part of the window that an on-screen keyboard leaves. While the learner has
 /// zoomed in, it stays as it is.
 fn keep_visible(viewport: &VisualViewport) {
-    let Some(window) = web_sys::window() else { return };
-    let whole = window.inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
+    let Some(window) = web_sys::window() else {
+        return;
+    };
+    let whole = window
+        .inner_height()
+        .ok()
+        .and_then(|height| height.as_f64())
+        .unwrap_or_default();
     let is_covered = viewport.scale() == 1.0 && viewport.height() < whole - 1.0;
     // The cast saturates. Fractions of a pixel do not matter.
-    let height = if is_covered { (viewport.height() as u32).to_string() + "px" } else { String::new() };
+    let height = if is_covered {
+        (viewport.height() as u32).to_string() + "px"
+    } else {
+        String::new()
+    };
     set_root_style("visible-height", &height);
     if is_covered {
         // Some browsers scroll to the field that has the focus. Now the whole page is in view. Other changes of the

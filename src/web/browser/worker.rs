@@ -26,7 +26,10 @@ impl Worker {
             }),
             EventListener::new(&worker, "error", move |_| fail(None)),
         ];
-        Some(Self { worker, _listeners: listeners })
+        Some(Self {
+            worker,
+            _listeners: listeners,
+        })
     }
 
     /// Sends the worker a message.

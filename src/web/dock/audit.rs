@@ -37,7 +37,11 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         state.audit_failed_only,
         on_click(handle, DockChange::ToggleAuditFailedOnly),
     ));
-    controls.push(toggle("Auto-scroll", !state.audit_follow_off, on_click(handle, DockChange::ToggleAuditFollow)));
+    controls.push(toggle(
+        "Auto-scroll",
+        !state.audit_follow_off,
+        on_click(handle, DockChange::ToggleAuditFollow),
+    ));
     controls.push(button("Copy", copy_or_download(handle, true)));
     controls.push(button("Download", copy_or_download(handle, false)));
     let list = rows.iter().map(|row| record(handle, row, several));
@@ -57,13 +61,18 @@ fn records(handle: &LabHandle) -> (Vec<AuditRow<'_>>, usize) {
         find: state.search(DockTab::Audit),
         failed_only: state.audit_failed_only,
     };
-    view::audit(handle.model().lab().world(), &filter, RECORDS.saturating_mul(state.more + 1))
+    view::audit(
+        handle.model().lab().world(),
+        &filter,
+        RECORDS.saturating_mul(state.more + 1),
+    )
 }
 
 /// Scrolls to the end of the log when it grows, unless that is switched off.
 #[hook]
 pub fn use_follow(handle: &LabHandle) {
-    let follows = handle.model().dock().tab == DockTab::Audit && !handle.model().dock().audit_follow_off;
+    let follows =
+        handle.model().dock().tab == DockTab::Audit && !handle.model().dock().audit_follow_off;
     use_effect_with((follows, handle.model().inputs()), move |(follows, _)| {
         if let Some(end) = browser::element(END).filter(|_| *follows) {
             end.scroll_into_view_with_bool(false);
@@ -74,19 +83,37 @@ pub fn use_follow(handle: &LabHandle) {
 /// Returns the index of the HSM whose records are shown; `None` for all, also if that HSM was removed.
 fn chosen_hsm(handle: &LabHandle) -> Option<usize> {
     let count = handle.model().lab().world().cluster.nodes().len();
-    handle.model().dock().audit_hsm.filter(|index| *index < count)
+    handle
+        .model()
+        .dock()
+        .audit_hsm
+        .filter(|index| *index < count)
 }
 
 /// Returns the choice of an HSM.
 fn hsm_choice(handle: &LabHandle) -> Html {
     let chosen = chosen_hsm(handle);
     let mut options = vec![(String::new(), "All HSMs".to_owned(), chosen.is_none())];
-    for (index, node) in handle.model().lab().world().cluster.nodes().iter().enumerate() {
-        options.push((index.to_string(), node.eni_ip.clone(), Some(index) == chosen));
+    for (index, node) in handle
+        .model()
+        .lab()
+        .world()
+        .cluster
+        .nodes()
+        .iter()
+        .enumerate()
+    {
+        options.push((
+            index.to_string(),
+            node.eni_ip.clone(),
+            Some(index) == chosen,
+        ));
     }
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
-        handle.act(Action::Dock(DockChange::AuditHsm(browser::event_value(&event).parse().ok())))
+        handle.act(Action::Dock(DockChange::AuditHsm(
+            browser::event_value(&event).parse().ok(),
+        )))
     });
     select("HSM", options, onchange)
 }
@@ -98,7 +125,11 @@ fn copy_or_download(handle: &LabHandle, by_copy: bool) -> Callback<MouseEvent> {
         let (rows, _) = records(&handle);
         let raw = view::raw(handle.model().lab().world(), &rows);
         match by_copy {
-            true => copy(&handle, &raw, format!("Copied {}.", view::counted(rows.len(), "record"))),
+            true => copy(
+                &handle,
+                &raw,
+                format!("Copied {}.", view::counted(rows.len(), "record")),
+            ),
             false => browser::download("audit-log.txt", &raw),
         }
     })
@@ -107,7 +138,13 @@ fn copy_or_download(handle: &LabHandle, by_copy: bool) -> Callback<MouseEvent> {
 /// Returns one record: a line that opens to its raw form.
 fn record(handle: &LabHandle, row: &AuditRow, several: bool) -> Html {
     let (event, columns) = (row.event, row.columns());
-    let address = if several { handle.model().lab().world().cluster.nodes()[row.hsm].eni_ip.as_str() } else { "" };
+    let address = if several {
+        handle.model().lab().world().cluster.nodes()[row.hsm]
+            .eni_ip
+            .as_str()
+    } else {
+        ""
+    };
     let summary = [
         ("soft", &*columns.time),
         ("soft", &columns.sequence),
@@ -116,8 +153,20 @@ fn record(handle: &LabHandle, row: &AuditRow, several: bool) -> Html {
         ("about", &columns.about),
         ("response", &columns.response),
     ];
-    let summary = summary.iter().map(|(class, words)| text_element("span", class, words));
-    let class = if event.response.code == 0 { "record" } else { "record failed" };
-    let raw = vec![group("summary", "", summary.collect()), text_element("pre", "", &RawRecord(event).to_string())];
-    keyed(&format!("{}.{}", row.hsm, event.sequence), group("li", class, vec![group("details", "", raw)]))
+    let summary = summary
+        .iter()
+        .map(|(class, words)| text_element("span", class, words));
+    let class = if event.response.code == 0 {
+        "record"
+    } else {
+        "record failed"
+    };
+    let raw = vec![
+        group("summary", "", summary.collect()),
+        text_element("pre", "", &RawRecord(event).to_string()),
+    ];
+    keyed(
+        &format!("{}.{}", row.hsm, event.sequence),
+        group("li", class, vec![group("details", "", raw)]),
+    )
 }

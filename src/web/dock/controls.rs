@@ -28,7 +28,9 @@ pub fn search(handle: &LabHandle, label: &'static str) -> Html {
     let value = search_text(handle).to_owned();
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        handle.act(Action::Dock(DockChange::Search(browser::event_value(&event))));
+        handle.act(Action::Dock(DockChange::Search(browser::event_value(
+            &event,
+        ))));
     });
     html! {
         <input type="search" aria-label={label} placeholder={label} {value}
@@ -37,13 +39,25 @@ pub fn search(handle: &LabHandle, label: &'static str) -> Html {
 }
 
 /// Returns how many rows are shown of all, and the button for more.
-pub fn more(handle: &LabHandle, shown: usize, total: usize, what: &str, label: &'static str) -> Html {
+pub fn more(
+    handle: &LabHandle,
+    shown: usize,
+    total: usize,
+    what: &str,
+    label: &'static str,
+) -> Html {
     let mut children = Vec::new();
     if shown < total {
-        children.push(text_element("span", "", &format!("{shown} of {total} {what}s")));
+        children.push(text_element(
+            "span",
+            "",
+            &format!("{shown} of {total} {what}s"),
+        ));
         // The button is removed with the last rows.
         let onclick = then_focus(on_click(handle, DockChange::More), ["more", "count"]);
-        children.push(html! { <button type="button" id="more" {onclick}>{ text_node(label) }</button> });
+        children.push(
+            html! { <button type="button" id="more" {onclick}>{ text_node(label) }</button> },
+        );
     } else {
         let ending = if total == 1 { "" } else { "s" };
         children.push(text_element("span", "", &format!("{total} {what}{ending}")));
@@ -60,5 +74,9 @@ pub fn copy(handle: &LabHandle, text: &str, done: String) {
 /// Returns what is said in place of a part that the current step asks the learner to find out: `users`, `audit` or
 /// `picture`. `None` where the part is shown.
 pub fn concealed(handle: &LabHandle, part: &str) -> Option<Html> {
-    handle.model().lab().conceals(part).then(|| text_element("p", "concealed", view::CONCEALED))
+    handle
+        .model()
+        .lab()
+        .conceals(part)
+        .then(|| text_element("p", "concealed", view::CONCEALED))
 }

@@ -33,16 +33,31 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
         affects one of its operations. You can undo any change you make here.";
     let mut parts = vec![text_element("p", "", about)];
     // A list of its own, in which all elements have keys, so that the choices of an HSM are removed with it.
-    parts.push(handle.model().lab().world().cluster.nodes().iter().map(|node| one(handle, node)).collect());
+    parts.push(
+        handle
+            .model()
+            .lab()
+            .world()
+            .cluster
+            .nodes()
+            .iter()
+            .map(|node| one(handle, node))
+            .collect(),
+    );
     let onclick = handle.on_click_input(Input::AddHsm);
-    parts.push(html! { <button type="button" id={ADD} {onclick}>{ "Add an HSM from a backup" }</button> });
+    parts.push(
+        html! { <button type="button" id={ADD} {onclick}>{ "Add an HSM from a backup" }</button> },
+    );
     parts
 }
 
 /// Returns one HSM with its two choices.
 fn one(handle: &LabHandle, node: &Node) -> Html {
     let address = &node.eni_ip;
-    let remove = handle.on_click_input(Input::Fault { address: address.clone(), change: NodeChange::Remove });
+    let remove = handle.on_click_input(Input::Fault {
+        address: address.clone(),
+        change: NodeChange::Remove,
+    });
     // The button is removed with the HSM.
     let onclick = then_focus(remove, [ADD, ADD]);
     let name = safe_text(&format!("Remove {address}"));
@@ -51,13 +66,28 @@ fn one(handle: &LabHandle, node: &Node) -> Html {
         html! { <button type="button" aria-label={name} {onclick}>{ "Remove" }</button> },
     ];
     let choices = [
-        choice(handle, address, "Condition", conditions(node.faults()), |words| {
-            NodeChange::Faults(Fault::find_all(words).unwrap_or_default())
-        }),
-        choice(handle, address, "Logged in elsewhere", users(node), |words| {
-            let user = words.split_once(' ').and_then(|(word, name)| Some((parse_user_type(word)?, name.to_owned())));
-            user.map_or(NodeChange::LogOut, |(user_type, name)| NodeChange::LogIn { user_type, name })
-        }),
+        choice(
+            handle,
+            address,
+            "Condition",
+            conditions(node.faults()),
+            |words| NodeChange::Faults(Fault::find_all(words).unwrap_or_default()),
+        ),
+        choice(
+            handle,
+            address,
+            "Logged in elsewhere",
+            users(node),
+            |words| {
+                let user = words
+                    .split_once(' ')
+                    .and_then(|(word, name)| Some((parse_user_type(word)?, name.to_owned())));
+                user.map_or(NodeChange::LogOut, |(user_type, name)| NodeChange::LogIn {
+                    user_type,
+                    name,
+                })
+            },
+        ),
     ];
     let parts = [group("div", "row", head)].into_iter().chain(choices);
     keyed(address, group("section", "command", parts.collect()))
@@ -112,7 +142,17 @@ fn choice(
     let name = format!("{label}, {address}");
     let (handle, address) = (handle.clone(), address.to_owned());
     let onchange = Callback::from(move |event: Event| {
-        handle.input(Input::Fault { address: address.clone(), change: change(&browser::event_value(&event)) });
+        handle.input(Input::Fault {
+            address: address.clone(),
+            change: change(&browser::event_value(&event)),
+        });
     });
-    group("label", "fault", vec![text_element("span", "soft", label), select(&name, options, onchange)])
+    group(
+        "label",
+        "fault",
+        vec![
+            text_element("span", "soft", label),
+            select(&name, options, onchange),
+        ],
+    )
 }

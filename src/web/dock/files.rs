@@ -40,8 +40,17 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     }
     let machine = machine(handle);
     let state = handle.model().dock();
-    let choice = |id: MachineId, label| toggle(label, machine.id == id, on_click(handle, DockChange::FilesMachine(id)));
-    let machines = vec![choice(MachineId::Laptop, "Local computer"), choice(MachineId::Instance, "Client instance")];
+    let choice = |id: MachineId, label| {
+        toggle(
+            label,
+            machine.id == id,
+            on_click(handle, DockChange::FilesMachine(id)),
+        )
+    };
+    let machines = vec![
+        choice(MachineId::Laptop, "Local computer"),
+        choice(MachineId::Instance, "Client instance"),
+    ];
     let mut parts = vec![group("div", "row", machines)];
     match view::file(machine, &state.files_open) {
         Some(entry) => parts.extend(opened(handle, machine, entry)),
@@ -52,12 +61,24 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
                 "In this tab, you can edit any file, regardless of who owns it, and you can undo your changes. \
                  Passwords that you put in a file are saved as plain text.",
             ));
-            parts.push(group("div", "row", vec![search(handle, "Search files"), upload(handle, machine.id)]));
+            parts.push(group(
+                "div",
+                "row",
+                vec![search(handle, "Search files"), upload(handle, machine.id)],
+            ));
             for (folder, rows) in view::listing(machine, state.search(DockTab::Files)) {
                 parts.push(text_element("h3", "", &folder));
                 let item = |row: &view::FileRow| {
-                    let open = change_and_focus(handle, DockChange::OpenFile(machine.id, row.path.clone()), TITLE);
-                    group("li", "", vec![button(&row.entry.name, open), details(row.entry)])
+                    let open = change_and_focus(
+                        handle,
+                        DockChange::OpenFile(machine.id, row.path.clone()),
+                        TITLE,
+                    );
+                    group(
+                        "li",
+                        "",
+                        vec![button(&row.entry.name, open), details(row.entry)],
+                    )
                 };
                 parts.push(group("ul", "files", rows.iter().map(item).collect()));
             }
@@ -68,42 +89,89 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
 
 /// Returns the machine whose files are shown: the chosen one, or the one that the terminal is on.
 fn machine(handle: &LabHandle) -> &Machine {
-    let here = if handle.model().is_connected() { MachineId::Instance } else { MachineId::Laptop };
-    handle.model().lab().world().machine(handle.model().dock().files_machine.unwrap_or(here))
+    let here = if handle.model().is_connected() {
+        MachineId::Instance
+    } else {
+        MachineId::Laptop
+    };
+    handle
+        .model()
+        .lab()
+        .world()
+        .machine(handle.model().dock().files_machine.unwrap_or(here))
 }
 
 /// Returns owner, mode and size of a file.
 fn details(entry: &Entry) -> Html {
-    text_element("span", "soft", &format!("{} {:o}, {} bytes", entry.owner, entry.mode, entry.size()))
+    text_element(
+        "span",
+        "soft",
+        &format!("{} {:o}, {} bytes", entry.owner, entry.mode, entry.size()),
+    )
 }
 
 /// Returns an open file with its buttons.
 fn opened(handle: &LabHandle, machine: &Machine, entry: &Entry) -> Vec<Html> {
     let state = handle.model().dock();
     let path = &state.files_open;
-    let mut controls =
-        vec![control("", "All files", change_and_focus(handle, DockChange::OpenFile(machine.id, String::new()), TAB))];
+    let mut controls = vec![control(
+        "",
+        "All files",
+        change_and_focus(handle, DockChange::OpenFile(machine.id, String::new()), TAB),
+    )];
     let contents = match &entry.contents {
-        Contents::Folder | Contents::Program { .. } => Err("This file is a program, so you can't view or edit it."),
-        file => std::str::from_utf8(file.bytes()).map_err(|_| "This is a binary file, so it can't be displayed."),
+        Contents::Folder | Contents::Program { .. } => {
+            Err("This file is a program, so you can't view or edit it.")
+        }
+        file => std::str::from_utf8(file.bytes())
+            .map_err(|_| "This is a binary file, so it can't be displayed."),
     };
     let contents = match contents {
         Ok(contents) => contents,
-        Err(why) => return vec![title(path), group("div", "row", controls), text_element("p", "", why)],
+        Err(why) => {
+            return vec![
+                title(path),
+                group("div", "row", controls),
+                text_element("p", "", why),
+            ];
+        }
     };
     let body = if state.files_editing {
         controls.push(control("", "Save", save(handle, machine.id)));
-        controls.push(control("", "Cancel", change_and_focus(handle, DockChange::EditFile(false), EDIT)));
+        controls.push(control(
+            "",
+            "Cancel",
+            change_and_focus(handle, DockChange::EditFile(false), EDIT),
+        ));
         // The same path on another machine is another file with another text.
-        editor(format!("{:?} {path}", machine.id), path, contents, None, None)
+        editor(
+            format!("{:?} {path}", machine.id),
+            path,
+            contents,
+            None,
+            None,
+        )
     } else {
         let (name, raw) = (entry.name.clone(), contents.to_owned());
-        controls.push(control(EDIT, "Edit", change_and_focus(handle, DockChange::EditFile(true), EDITOR)));
-        controls.push(control("", "Download", Callback::from(move |_| browser::download(&name, &raw))));
+        controls.push(control(
+            EDIT,
+            "Edit",
+            change_and_focus(handle, DockChange::EditFile(true), EDITOR),
+        ));
+        controls.push(control(
+            "",
+            "Download",
+            Callback::from(move |_| browser::download(&name, &raw)),
+        ));
         controls.push(control("", "Delete", remove(handle, machine.id)));
         html! { <pre class="file" tabindex="0" aria-label="File contents">{ text_node(contents) }</pre> }
     };
-    vec![title(path), details(entry), group("div", "row", controls), body]
+    vec![
+        title(path),
+        details(entry),
+        group("div", "row", controls),
+        body,
+    ]
 }
 
 /// Returns the field in which a text is edited.
@@ -138,7 +206,11 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
         let handle = handle.clone();
         control("", label, Callback::from(move |_| end(&handle, how)))
     };
-    let is_vim = handle.model().lab().session(handle.terminal_id()).is_some_and(|session| session.program() == "vim");
+    let is_vim = handle
+        .model()
+        .lab()
+        .session(handle.terminal_id())
+        .is_some_and(|session| session.program() == "vim");
     let keys = if is_vim {
         "Unlike in vim, you don't need to press \"i\" before you type. To save and quit, type \":wq\" on a new line at \
          the end of the file and press Enter. To quit without saving, use \":q!\" instead."
@@ -148,20 +220,33 @@ fn edited_by_program(handle: &LabHandle, Editing { path, text, draft }: &Editing
     };
     let keep = {
         let handle = handle.clone();
-        Callback::from(move |event: InputEvent| handle.act(Action::Draft(browser::event_value(&event))))
+        Callback::from(move |event: InputEvent| {
+            handle.act(Action::Draft(browser::event_value(&event)))
+        })
     };
     let text = draft.as_ref().unwrap_or(text);
     vec![
         title(path),
-        group("div", "row", vec![button("Save", End::Save), button("Discard", End::Leave)]),
+        group(
+            "div",
+            "row",
+            vec![button("Save", End::Save), button("Discard", End::Leave)],
+        ),
         text_element("p", "soft", keys),
-        editor(format!("{} {path}", handle.terminal_id()), path, text, Some(on_editor_key(handle, is_vim)), Some(keep)),
+        editor(
+            format!("{} {path}", handle.terminal_id()),
+            path,
+            text,
+            Some(on_editor_key(handle, is_vim)),
+            Some(keep),
+        ),
     ]
 }
 
 /// Ends the editor of a program. The program says why a file cannot be saved, and its editor stays open.
 fn end(handle: &LabHandle, how: End) {
-    let Some((field, editing)) = browser::element(EDITOR).zip(handle.model().lab().editing(handle.terminal_id()))
+    let Some((field, editing)) =
+        browser::element(EDITOR).zip(handle.model().lab().editing(handle.terminal_id()))
     else {
         return;
     };
@@ -169,7 +254,10 @@ fn end(handle: &LabHandle, how: End) {
     let text = match how {
         End::Save => Some(typed.into_bytes()),
         End::LeaveUnchanged if typed != browser::as_in_field(&editing.text) => {
-            return say(handle, "You have unsaved changes. Choose \"Save\" or \"Discard.\"".to_owned());
+            return say(
+                handle,
+                "You have unsaved changes. Choose \"Save\" or \"Discard.\"".to_owned(),
+            );
         }
         End::Leave | End::LeaveUnchanged => None,
     };
@@ -180,15 +268,22 @@ fn end(handle: &LabHandle, how: End) {
 fn on_editor_key(handle: &LabHandle, is_vim: bool) -> Callback<KeyboardEvent> {
     let handle = handle.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() else { return };
-        let (start, caret) = (field.selection_start().ok().flatten(), field.selection_end().ok().flatten());
+        let Some(field) = event.target_dyn_into::<HtmlTextAreaElement>() else {
+            return;
+        };
+        let (start, caret) = (
+            field.selection_start().ok().flatten(),
+            field.selection_end().ok().flatten(),
+        );
         let how = match (event.ctrl_key(), &*event.key()) {
             (true, "s" | "o") => End::Save,
             // With a selection, the browser cuts it.
             (true, "x") if start == caret => End::LeaveUnchanged,
             (false, "Enter") if is_vim && caret == Some(field.text_length()) => {
                 let text = field.value();
-                let Some((before, how)) = vim_command(&text) else { return };
+                let Some((before, how)) = vim_command(&text) else {
+                    return;
+                };
                 field.set_value(before);
                 handle.act(Action::Draft(before.to_owned()));
                 how
@@ -231,7 +326,11 @@ fn control(id: &'static str, label: &'static str, onclick: Callback<MouseEvent>)
 }
 
 /// Returns a click handler that changes the pane, which removes the button, and moves the focus to another element.
-fn change_and_focus(handle: &LabHandle, change: DockChange, to: &'static str) -> Callback<MouseEvent> {
+fn change_and_focus(
+    handle: &LabHandle,
+    change: DockChange,
+    to: &'static str,
+) -> Callback<MouseEvent> {
     then_focus(on_click(handle, change), [to, TAB])
 }
 
@@ -239,7 +338,9 @@ fn change_and_focus(handle: &LabHandle, change: DockChange, to: &'static str) ->
 fn save(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |_| {
-        let Some(editor) = browser::element(EDITOR) else { return };
+        let Some(editor) = browser::element(EDITOR) else {
+            return;
+        };
         let before = handle.model().lab().last_snapshot();
         put(&handle, machine, Some(browser::field_value(&editor)));
         if handle.model().lab().last_snapshot() != before {
@@ -260,21 +361,39 @@ fn remove(handle: &LabHandle, machine: MachineId) -> Callback<MouseEvent> {
 
 /// Replaces the text of the open file, or removes the file.
 fn put(handle: &LabHandle, machine: MachineId, text: Option<String>) {
-    handle.input(Input::PutFile { machine, path: handle.model().dock().files_open.clone(), text });
+    handle.input(Input::PutFile {
+        machine,
+        path: handle.model().dock().files_open.clone(),
+        text,
+    });
 }
 
 /// Returns the button that uploads a text file to the learner's home on a machine.
 fn upload(handle: &LabHandle, machine: MachineId) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
-        let Some(file) = browser::chosen_file(&event) else { return };
+        let Some(file) = browser::chosen_file(&event) else {
+            return;
+        };
         let (handle, path) = (handle.clone(), file.name());
         if file.size() > FILE_MAX as u64 {
-            return say(&handle, format!("{path} is too large to upload. The limit is {FILE_MAX} bytes."));
+            return say(
+                &handle,
+                format!("{path} is too large to upload. The limit is {FILE_MAX} bytes."),
+            );
         }
-        browser::read_text(&file, move |text| match text.filter(|text| !text.contains(['\0', '\u{fffd}'])) {
-            Some(text) => handle.input(Input::PutFile { machine, path, text: Some(text) }),
-            None => say(&handle, format!("Couldn't upload {path}. You can only upload text files.")),
+        browser::read_text(&file, move |text| {
+            match text.filter(|text| !text.contains(['\0', '\u{fffd}'])) {
+                Some(text) => handle.input(Input::PutFile {
+                    machine,
+                    path,
+                    text: Some(text),
+                }),
+                None => say(
+                    &handle,
+                    format!("Couldn't upload {path}. You can only upload text files."),
+                ),
+            }
         });
     });
     html! {

@@ -24,8 +24,11 @@ pub fn dock(handle: &LabHandle) -> Html {
     let mut parts = vec![
         head(handle, wide),
         // The style sheet knows the width of the pane, and shows one of the two.
-        concealed(handle, "picture")
-            .unwrap_or_else(|| [picture(handle, false), picture(handle, true)].into_iter().collect()),
+        concealed(handle, "picture").unwrap_or_else(|| {
+            [picture(handle, false), picture(handle, true)]
+                .into_iter()
+                .collect()
+        }),
         account(handle),
         tab_list(handle),
         html! { <p class="said" role="status" aria-label="Cluster panel messages">{ text_node(&dock.said) }</p> },

@@ -36,16 +36,32 @@ pub fn picture(handle: &LabHandle, wide: bool) -> Html {
     let picture = view::picture(handle.model().lab(), wide);
     let mut parts = Vec::new();
     for card in &picture.cards {
-        parts.push(path(if card.linked { "link linked" } else { "link" }, &card.link));
+        parts.push(path(
+            if card.linked { "link linked" } else { "link" },
+            &card.link,
+        ));
     }
     for card in &picture.cards {
         draw(card, &mut parts);
     }
     // The frame of the whole is outside of the cards, so that it lies over none of them.
-    let whole = Area { x: 0, y: 0, width: picture.width + 2 * FRAME, height: picture.height + 2 * FRAME };
+    let whole = Area {
+        x: 0,
+        y: 0,
+        width: picture.width + 2 * FRAME,
+        height: picture.height + 2 * FRAME,
+    };
     parts.push(pulses(handle, &picture.cards, whole));
-    let sheet = format!("-{EDGE} -{EDGE} {} {}", picture.width + 2 * EDGE, picture.height + 2 * EDGE);
-    let class = if wide { "picture wide-picture" } else { "picture" };
+    let sheet = format!(
+        "-{EDGE} -{EDGE} {} {}",
+        picture.width + 2 * EDGE,
+        picture.height + 2 * EDGE
+    );
+    let class = if wide {
+        "picture wide-picture"
+    } else {
+        "picture"
+    };
     html! { <svg role="img" aria-label={safe_text(&picture.summary)} viewBox={sheet} {class}>{ for parts }</svg> }
 }
 
@@ -66,15 +82,25 @@ fn draw(card: &Card, parts: &mut Vec<Html>) {
 }
 
 fn area(class: &'static str, area: Area) -> Html {
-    let [x, y, width, height] = [area.x, area.y, area.width, area.height].map(|number| number.to_string());
+    let [x, y, width, height] =
+        [area.x, area.y, area.width, area.height].map(|number| number.to_string());
     html! { <rect {class} {x} {y} {width} {height} /> }
 }
 
 fn draw_gate(gate: Gate) -> Html {
-    let transform = format!("translate({} {}) scale({}.{:02})", gate.x, gate.y, gate.percent / 100, gate.percent % 100);
+    let transform = format!(
+        "translate({} {}) scale({}.{:02})",
+        gate.x,
+        gate.y,
+        gate.percent / 100,
+        gate.percent % 100
+    );
     let gates = path(if gate.built { "gate" } else { "gate unbuilt" }, GATE);
     let keyhole = path(if gate.open { "keyhole open" } else { "keyhole" }, KEYHOLE);
-    let lock = path(if gate.locked { "lock" } else { "" }, if gate.locked { CROSS } else { "" });
+    let lock = path(
+        if gate.locked { "lock" } else { "" },
+        if gate.locked { CROSS } else { "" },
+    );
     html! { <g {transform}>{ gates }{ keyhole }{ lock }</g> }
 }
 
@@ -85,7 +111,9 @@ fn pulses(handle: &LabHandle, cards: &[Card], whole: Area) -> Html {
     let mut all = Vec::new();
     for pulse in &pulses.list {
         // The first two cards are the machines.
-        let Some(card) = cards.get(pulse.hsm + 2) else { continue };
+        let Some(card) = cards.get(pulse.hsm + 2) else {
+            continue;
+        };
         let class = if pulse.succeeded { "good" } else { "bad" };
         let title = html! { <title>{ pulse.words }</title> };
         let parts = vec![title, path("pulse", &card.link), area("flash", card.area)];

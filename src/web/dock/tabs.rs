@@ -39,12 +39,30 @@ fn contents(handle: &LabHandle, tab: DockTab) -> Vec<Html> {
 
 const fn tab(tab: DockTab) -> Tab {
     match tab {
-        DockTab::Users => Tab { id: "users", title: "Users" },
-        DockTab::Keys => Tab { id: "keys", title: "Keys" },
-        DockTab::Audit => Tab { id: "audit", title: "Audit log" },
-        DockTab::Files => Tab { id: "files", title: "Files" },
-        DockTab::Commands => Tab { id: "commands", title: "Commands" },
-        DockTab::Faults => Tab { id: "faults", title: "Faults" },
+        DockTab::Users => Tab {
+            id: "users",
+            title: "Users",
+        },
+        DockTab::Keys => Tab {
+            id: "keys",
+            title: "Keys",
+        },
+        DockTab::Audit => Tab {
+            id: "audit",
+            title: "Audit log",
+        },
+        DockTab::Files => Tab {
+            id: "files",
+            title: "Files",
+        },
+        DockTab::Commands => Tab {
+            id: "commands",
+            title: "Commands",
+        },
+        DockTab::Faults => Tab {
+            id: "faults",
+            title: "Faults",
+        },
     }
 }
 
@@ -53,7 +71,9 @@ fn tabs(handle: &LabHandle) -> Vec<DockTab> {
     let (lab, current) = (handle.model().lab(), handle.model().dock().tab);
     let is_there = |tab: &DockTab| match tab {
         DockTab::Faults => lab.offers_faults(),
-        DockTab::Keys => *tab == current || lab.start().preset.is_furnished() || lab.world().cluster.has_keys(),
+        DockTab::Keys => {
+            *tab == current || lab.start().preset.is_furnished() || lab.world().cluster.has_keys()
+        }
         _ => true,
     };
     DockTab::ALL.into_iter().filter(is_there).collect()
@@ -62,11 +82,19 @@ fn tabs(handle: &LabHandle) -> Vec<DockTab> {
 /// Returns the list of tabs.
 pub fn tab_list(handle: &LabHandle) -> Html {
     let (current, tabs) = (handle.model().dock().tab, tabs(handle));
-    let buttons: Vec<_> = tabs.iter().map(|tab| tab_button(handle, *tab, *tab == current)).collect();
+    let buttons: Vec<_> = tabs
+        .iter()
+        .map(|tab| tab_button(handle, *tab, *tab == current))
+        .collect();
     let keys = handle.clone();
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
-        let index = tabs.iter().position(|tab| *tab == current).unwrap_or_default();
-        let Some(next) = neighbour(&event.key(), index, tabs.len()) else { return };
+        let index = tabs
+            .iter()
+            .position(|tab| *tab == current)
+            .unwrap_or_default();
+        let Some(next) = neighbour(&event.key(), index, tabs.len()) else {
+            return;
+        };
         event.prevent_default();
         keys.act(Action::Dock(DockChange::Tab(tabs[next])));
         browser::focus(&format!("tab-{}", tab(tabs[next]).id));
@@ -108,7 +136,8 @@ fn panel(handle: &LabHandle, of: DockTab) -> Html {
     let (Tab { id, .. }, dock) = (tab(of), handle.model().dock());
     let is_shown = of == dock.tab;
     // The field of a file that is being edited stays while another tab is shown.
-    let is_edited = || dock.files_editing || handle.model().lab().editing(handle.terminal_id()).is_some();
+    let is_edited =
+        || dock.files_editing || handle.model().lab().editing(handle.terminal_id()).is_some();
     let is_kept = of == DockTab::Files && is_edited();
     let children = match concealed(handle, id) {
         Some(why) if is_shown => vec![why],
@@ -117,8 +146,13 @@ fn panel(handle: &LabHandle, of: DockTab) -> Html {
     };
     // Yew compares elements without keys from the last one on. A search field above a list that it shortens would be
     // made anew, and lose the focus.
-    let with_key =
-        |(index, child): (usize, Html)| if child.has_key() { child } else { keyed(&index.to_string(), child) };
+    let with_key = |(index, child): (usize, Html)| {
+        if child.has_key() {
+            child
+        } else {
+            keyed(&index.to_string(), child)
+        }
+    };
     html! {
         <div class="dock-panel" role="tabpanel" id={format!("panel-{id}")} aria-labelledby={format!("tab-{id}")}
             hidden={!is_shown}>

@@ -1,6 +1,8 @@
 //! The tab of the users: a table of one HSM, or of all HSMs with what differs between them.
 
-use dojo_cluster::{cloudhsm_cli, cloudhsm_cli::role_word, hsm::UserType, hsm_text::user_type_word};
+use dojo_cluster::{
+    cloudhsm_cli, cloudhsm_cli::role_word, hsm::UserType, hsm_text::user_type_word,
+};
 use yew::prelude::*;
 
 use super::controls::{more, search, search_text};
@@ -30,8 +32,13 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     let nodes = world.cluster.nodes();
     let rows = view::users(world, search_text(handle));
     let step = (CELLS / nodes.len().max(1)).clamp(ROWS_MIN, ROWS_MAX);
-    let shown = rows.len().min(step.saturating_mul(handle.model().dock().more + 1));
-    let many = !search_text(handle).is_empty() || nodes.iter().any(|node| node.hsm().users().len() > FIND_FROM);
+    let shown = rows
+        .len()
+        .min(step.saturating_mul(handle.model().dock().more + 1));
+    let many = !search_text(handle).is_empty()
+        || nodes
+            .iter()
+            .any(|node| node.hsm().users().len() > FIND_FROM);
     let addresses: Vec<_> = nodes.iter().map(|node| node.eni_ip.as_str()).collect();
     let by_hsm = handle.settings().is("table", "hsms");
     let has_roles = view::installed_tools(world).contains(&cloudhsm_cli::PROGRAM);
@@ -52,22 +59,33 @@ pub fn panel(handle: &LabHandle) -> Vec<Html> {
     });
     if nodes.len() > 1 {
         let turn = handle.clone();
-        let onclick = Callback::from(move |_| turn.choose("table", if by_hsm { "users" } else { "hsms" }));
-        parts.push(group("p", "row", vec![toggle("One row per HSM", by_hsm, onclick)]));
+        let onclick =
+            Callback::from(move |_| turn.choose("table", if by_hsm { "users" } else { "hsms" }));
+        parts.push(group(
+            "p",
+            "row",
+            vec![toggle("One row per HSM", by_hsm, onclick)],
+        ));
     }
     if many {
         parts.push(more(handle, shown, rows.len(), "user", "Show more"));
     }
-    parts.extend(
-        nodes.iter().map(|node| text_element("p", "facts", &view::hsm_description(handle.model().lab(), node))),
-    );
+    parts.extend(nodes.iter().map(|node| {
+        text_element(
+            "p",
+            "facts",
+            &view::hsm_description(handle.model().lab(), node),
+        )
+    }));
     parts
 }
 
 /// Returns the users of the only HSM.
 fn one(rows: &[UserRow], has_roles: bool) -> Html {
     let row = |row: &UserRow| {
-        let Some(cell) = row.cells.iter().flatten().next() else { return Vec::new() };
+        let Some(cell) = row.cells.iter().flatten().next() else {
+            return Vec::new();
+        };
         vec![
             text_element("td", "", &cell.id.to_string()),
             types(row, has_roles),
@@ -75,24 +93,40 @@ fn one(rows: &[UserRow], has_roles: bool) -> Html {
             text_element("td", "user-failures", &failures(cell)),
         ]
     };
-    table(&["ID", "Type", "Name", "Failed logins"], rows.iter().map(row).collect())
+    table(
+        &["ID", "Type", "Name", "Failed logins"],
+        rows.iter().map(row).collect(),
+    )
 }
 
 /// Returns the users of all HSMs, with a row for each user or a row for each HSM.
 fn all(rows: &[UserRow], addresses: &[&str], by_hsm: bool, has_roles: bool) -> Html {
     let (lines, columns) = (rows.len() + 1, addresses.len() + 2);
-    let (height, width) = if by_hsm { (columns, lines) } else { (lines, columns) };
+    let (height, width) = if by_hsm {
+        (columns, lines)
+    } else {
+        (lines, columns)
+    };
     let mut parts = Vec::with_capacity(height);
     for y in 0..height {
         let mut cells = Vec::with_capacity(width);
         for x in 0..width {
             let (row, column) = if by_hsm { (x, y) } else { (y, x) };
-            cells.push(cell(row.checked_sub(1).map(|row| &rows[row]), column, addresses, has_roles));
+            cells.push(cell(
+                row.checked_sub(1).map(|row| &rows[row]),
+                column,
+                addresses,
+                has_roles,
+            ));
         }
         parts.push(group("tr", "", cells));
     }
     let body = parts.split_off(1);
-    group("table", "", vec![group("thead", "", parts), group("tbody", "", body)])
+    group(
+        "table",
+        "",
+        vec![group("thead", "", parts), group("tbody", "", body)],
+    )
 }
 
 /// Returns a cell of the table: of the heads without a user, else of a user.
@@ -100,7 +134,11 @@ fn cell(row: Option<&UserRow>, column: usize, addresses: &[&str], has_roles: boo
     match (row, column) {
         (None, 0) => text_element("th", "", "Name"),
         (None, 1) => text_element("th", "", "Type"),
-        (None, column) => group("th", "address", vec![text_element("span", "", addresses[column - 2])]),
+        (None, column) => group(
+            "th",
+            "address",
+            vec![text_element("span", "", addresses[column - 2])],
+        ),
         (Some(row), 0) => {
             let differs = text_element("span", "differs", &row.differences(addresses));
             group("th", "user-name", vec![text_node(row.name), differs])
@@ -135,7 +173,11 @@ fn marked(class: &str, begin: &str, cell: Option<&UserCell>) -> Html {
                 parts.push(text_element("span", "mark locked", "locked"));
             }
             if cell.failures > 0 && class != "user-name" {
-                parts.push(text_element("span", "mark failures", &(failures(cell) + " failed")));
+                parts.push(text_element(
+                    "span",
+                    "mark failures",
+                    &(failures(cell) + " failed"),
+                ));
             }
         }
         None => parts.push(text_element("span", "visually-hidden", "missing")),
@@ -154,10 +196,22 @@ fn role(user_type: UserType) -> &'static str {
 
 /// Returns the cell with the type of a user. Where CloudHSM CLI is installed, its word for the same type is below.
 fn types(row: &UserRow, has_roles: bool) -> Html {
-    let is_preco = row.cells.iter().flatten().any(|cell| cell.user_type == UserType::Preco);
+    let is_preco = row
+        .cells
+        .iter()
+        .flatten()
+        .any(|cell| cell.user_type == UserType::Preco);
     let mut parts = vec![text_node(&row.types(user_type_word))];
     if has_roles {
         parts.push(text_element("span", "role", &row.types(role)));
     }
-    group("td", if is_preco { "user-type preco" } else { "user-type" }, parts)
+    group(
+        "td",
+        if is_preco {
+            "user-type preco"
+        } else {
+            "user-type"
+        },
+        parts,
+    )
 }

@@ -36,10 +36,26 @@ struct Pace {
 impl Pace {
     fn chosen(settings: Settings) -> Self {
         match settings.word("waiting") {
-            "none" => Self { stride: usize::MAX, millis: 0, rest: 0 },
-            _ if browser::keeps_still(settings) => Self { stride: usize::MAX, millis: 350, rest: 1 },
-            "short" => Self { stride: 4, millis: 15, rest: 10 },
-            _ => Self { stride: 1, millis: 35, rest: 12 },
+            "none" => Self {
+                stride: usize::MAX,
+                millis: 0,
+                rest: 0,
+            },
+            _ if browser::keeps_still(settings) => Self {
+                stride: usize::MAX,
+                millis: 350,
+                rest: 1,
+            },
+            "short" => Self {
+                stride: 4,
+                millis: 15,
+                rest: 10,
+            },
+            _ => Self {
+                stride: 1,
+                millis: 35,
+                rest: 12,
+            },
         }
     }
 }
@@ -48,12 +64,16 @@ impl Pace {
 #[hook]
 pub fn use_demonstration(handle: &LabHandle) {
     let current = handle.model().demonstration();
-    let line = current.and_then(|current| Some((current.terminal, current.number, current.line.clone()?)));
+    let line =
+        current.and_then(|current| Some((current.terminal, current.number, current.line.clone()?)));
     let handle = handle.clone();
     use_effect_with(line, move |line| {
         let line = line.clone();
         let running = line.clone().map(|(terminal, number, line)| {
-            (stop_at_key(&handle, terminal, &line), type_line(handle, terminal, number, line))
+            (
+                stop_at_key(&handle, terminal, &line),
+                type_line(handle, terminal, number, line),
+            )
         });
         move || {
             drop(running);
@@ -71,7 +91,11 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
     let mut rest = pace.rest;
     let mut is_entered = false;
     // A key has no characters to type.
-    let length = if &*line == END_OF_INPUT { 0 } else { line.chars().count() };
+    let length = if &*line == END_OF_INPUT {
+        0
+    } else {
+        line.chars().count()
+    };
     Interval::new(pace.millis, move || {
         if typed < length {
             typed = typed.saturating_add(pace.stride);
@@ -102,7 +126,11 @@ fn input(terminal: TerminalId) -> Option<HtmlInputElement> {
 
 /// Stops when the learner types or pastes, before the terminal sees it: what the learner writes must not be joined to
 /// what was typed for them. A key that presses a button does not stop it, and the terminal itself handles Enter.
-fn stop_at_key(handle: &LabHandle, terminal: TerminalId, line: &Rc<str>) -> Option<[EventListener; 2]> {
+fn stop_at_key(
+    handle: &LabHandle,
+    terminal: TerminalId,
+    line: &Rc<str>,
+) -> Option<[EventListener; 2]> {
     let document = web_sys::window()?.document()?;
     let listen = |name: &'static str| {
         let (handle, line) = (handle.clone(), line.clone());
@@ -124,7 +152,13 @@ fn stops(event: &KeyboardEvent) -> bool {
     let unmodified = !(event.ctrl_key() || event.alt_key() || event.meta_key());
     let types = key.chars().count() == 1;
     match browser::is_writing() {
-        true => types || !matches!(key.as_str(), "Enter" | "Tab" | "Shift" | "Control" | "Alt" | "Meta" | "F6"),
+        true => {
+            types
+                || !matches!(
+                    key.as_str(),
+                    "Enter" | "Tab" | "Shift" | "Control" | "Alt" | "Meta" | "F6"
+                )
+        }
         false => unmodified && (key == "Escape" || (types && key != " ")),
     }
 }

@@ -77,7 +77,8 @@ impl Work {
             return None;
         }
         let terminals = self.handle.model().terminals().iter();
-        let waiting = terminals.filter_map(|terminal| Some((terminal.id, Rc::clone(terminal.job()?))));
+        let waiting =
+            terminals.filter_map(|terminal| Some((terminal.id, Rc::clone(terminal.job()?))));
         waiting.min_by_key(|(id, _)| (*id <= self.last, *id))
     }
 
@@ -96,7 +97,15 @@ impl Runner {
     fn new(handle: &LabHandle) -> Self {
         let handle = handle.clone();
         let (worker, is_idle, given, last, failures, timer) = (None, false, None, 0, 0, None);
-        Self(Rc::new(RefCell::new(Work { handle, worker, is_idle, given, last, failures, timer })))
+        Self(Rc::new(RefCell::new(Work {
+            handle,
+            worker,
+            is_idle,
+            given,
+            last,
+            failures,
+            timer,
+        })))
     }
 
     /// Gives the next job to the worker if that asks for one. Starts the worker if there is none.

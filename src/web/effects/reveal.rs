@@ -11,10 +11,18 @@ use crate::web::{browser, state::LabHandle};
 pub fn use_reveal(handle: &LabHandle, is_shown: bool) {
     let model = handle.model();
     let view = handle.settings().word("view");
-    let progress = (model.current_step().map(|step| step.id.clone()), model.lab().is_complete(), view);
+    let progress = (
+        model.current_step().map(|step| step.id.clone()),
+        model.lab().is_complete(),
+        view,
+    );
     let revealed = use_mut_ref(|| progress.clone());
     use_effect_with((progress, is_shown), move |(progress, _)| {
-        let id = if progress.1 { "lesson-result" } else { "current-step" };
+        let id = if progress.1 {
+            "lesson-result"
+        } else {
+            "current-step"
+        };
         if *revealed.borrow() != *progress && browser::show(id) {
             revealed.replace(progress.clone());
         }

@@ -20,11 +20,14 @@ pub fn use_waking(handle: &LabHandle) {
     let handle = handle.clone();
     let model = handle.model();
     let speed = waiting_speed(&handle);
-    use_effect_with((model.inputs(), model.micros_to_wake(), speed), move |(_, micros, speed)| {
-        let timer = micros.map(|micros| {
-            let millis = u32::try_from((micros / speed).div_ceil(1000)).unwrap_or(u32::MAX);
-            Timeout::new(millis, move || handle.act(Action::Wake))
-        });
-        move || drop(timer)
-    });
+    use_effect_with(
+        (model.inputs(), model.micros_to_wake(), speed),
+        move |(_, micros, speed)| {
+            let timer = micros.map(|micros| {
+                let millis = u32::try_from((micros / speed).div_ceil(1000)).unwrap_or(u32::MAX);
+                Timeout::new(millis, move || handle.act(Action::Wake))
+            });
+            move || drop(timer)
+        },
+    );
 }

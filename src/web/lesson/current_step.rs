@@ -17,7 +17,9 @@ use crate::{
 
 /// Returns the text of the current step with its hints. `connect` is a button that is shown even when no step is left.
 pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
-    let Some(step) = handle.model().current_step() else { return connect };
+    let Some(step) = handle.model().current_step() else {
+        return connect;
+    };
     let place = match step.optional {
         true if handle.model().lab().is_complete() => "Optional extra step".to_owned(),
         true => position(handle) + " (optional)",
@@ -32,11 +34,18 @@ pub fn current_step(handle: &LabHandle, connect: Html) -> Html {
         parts.push(irreversible(why));
     }
     let text = handle.model().lab().step_text(step, handle.terminal_id());
-    parts.extend([prose(handle, &text), missing(handle), hints(handle, step), connect]);
+    parts.extend([
+        prose(handle, &text),
+        missing(handle),
+        hints(handle, step),
+        connect,
+    ]);
     // The head stays in view when the pane is scrolled, so an element of its own marks where it belongs.
     let place = html! { <span id="current-step" /> };
     let section = html! { <section class="current-step" aria-labelledby="current-step-title">{ for parts }</section> };
-    [place, group("div", "step-head", head), section].into_iter().collect()
+    [place, group("div", "step-head", head), section]
+        .into_iter()
+        .collect()
 }
 
 /// Returns what is missing of the current step, once the learner has tried it; for a step that ends by the learner's
@@ -48,16 +57,26 @@ fn missing(handle: &LabHandle) -> Html {
         return Html::default();
     }
     let items = sentences.iter().map(|said| item(said)).collect();
-    group("div", "missing", vec![text_element("p", "eyebrow", view::MISSING), group("ul", "", items)])
+    group(
+        "div",
+        "missing",
+        vec![
+            text_element("p", "eyebrow", view::MISSING),
+            group("ul", "", items),
+        ],
+    )
 }
 
 /// Returns the warning before something that cannot be undone, with what to do first.
 fn irreversible(why: &str) -> Html {
     // A new tab leaves the terminal as it is.
-    let sheet =
-        html! { <a href={addresses::WORKSHEET} target="_blank">{ "Password worksheet (opens in a new tab)" }</a> };
+    let sheet = html! { <a href={addresses::WORKSHEET} target="_blank">{ "Password worksheet (opens in a new tab)" }</a> };
     let warning = text_element("strong", "", "You can't undo this on a real cluster.");
-    group("p", "irreversible", vec![warning, text_node(&format!(" {why} ")), sheet])
+    group(
+        "p",
+        "irreversible",
+        vec![warning, text_node(&format!(" {why} ")), sheet],
+    )
 }
 
 /// Returns the current step in one line, or that the lesson is complete. A press opens the lesson pane.
@@ -94,7 +113,11 @@ pub fn step_status(handle: &LabHandle) -> Html {
 /// Returns what precedes an optional step once the lesson is complete.
 fn complete(handle: &LabHandle) -> String {
     let lab = handle.model().lab();
-    if lab.is_complete() { "Lesson complete. ".to_owned() } else { String::new() }
+    if lab.is_complete() {
+        "Lesson complete. ".to_owned()
+    } else {
+        String::new()
+    }
 }
 
 /// Returns the position of the current step, such as "Step 2 of 6".

@@ -36,9 +36,18 @@ fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
             text_element("p", "", "Choose \"Submit\" to see your result."),
         ];
     }
-    let findings = lab.lesson().into_iter().flat_map(|lesson| &lesson.findings).map(|said| item(said));
-    let lessons = summary.lessons().map(|lesson| text_element("li", "", &lesson));
-    let mut parts = vec![text_element("h2", "", "Lesson complete"), group("p", "row", ways_on(handle))];
+    let findings = lab
+        .lesson()
+        .into_iter()
+        .flat_map(|lesson| &lesson.findings)
+        .map(|said| item(said));
+    let lessons = summary
+        .lessons()
+        .map(|lesson| text_element("li", "", &lesson));
+    let mut parts = vec![
+        text_element("h2", "", "Lesson complete"),
+        group("p", "row", ways_on(handle)),
+    ];
     parts.extend(points(view::FINDINGS, findings.collect()));
     parts.push(facts(&summary.facts));
     parts.extend(points("Takeaways from your mistakes", lessons.collect()));
@@ -47,19 +56,40 @@ fn end(handle: &LabHandle, summary: &Summary) -> Vec<Html> {
 
 /// Returns a list with its heading; nothing for an empty one.
 fn points(title: &str, items: Vec<Html>) -> Option<Html> {
-    (!items.is_empty()).then(|| group("div", "", vec![text_element("h3", "", title), group("ul", "", items)]))
+    (!items.is_empty()).then(|| {
+        group(
+            "div",
+            "",
+            vec![text_element("h3", "", title), group("ul", "", items)],
+        )
+    })
 }
 
 fn ways_on(handle: &LabHandle) -> Vec<Html> {
-    let next = handle.model().lab().lesson().and_then(|lesson| Exercise::find(lesson.next.as_deref()?));
-    let next = next
-        .map(|next| link("button primary", &addresses::lesson_hash(&next.id()), &format!("Next: {}", next.title())));
+    let next = handle
+        .model()
+        .lab()
+        .lesson()
+        .and_then(|lesson| Exercise::find(lesson.next.as_deref()?));
+    let next = next.map(|next| {
+        link(
+            "button primary",
+            &addresses::lesson_hash(&next.id()),
+            &format!("Next: {}", next.title()),
+        )
+    });
     let id = handle.address().id().unwrap_or_default();
     let others = vec![
         link("button quiet", &addresses::result_hash(&id), "Save result"),
-        quiet_button("Try again", None, then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP)),
+        quiet_button(
+            "Try again",
+            None,
+            then_focus(handle.on_click_input(Input::Reset), CURRENT_STEP),
+        ),
         link("button quiet", addresses::WORKSHEET, "Password worksheet"),
         link("button quiet", addresses::HOME, "All lessons"),
     ];
-    next.into_iter().chain([group("span", "row", others)]).collect()
+    next.into_iter()
+        .chain([group("span", "row", others)])
+        .collect()
 }

@@ -45,14 +45,31 @@ impl From<String> for Outcome {
 
 /// The minutes of an examination, and the buttons.
 #[function_component]
-pub fn HandOut(HandOutProps { make, revision, first, on_minutes }: &HandOutProps) -> Html {
-    let (minutes, outcome) = (use_state_eq(|| first.clone()), use_state_eq(Outcome::default));
+pub fn HandOut(
+    HandOutProps {
+        make,
+        revision,
+        first,
+        on_minutes,
+    }: &HandOutProps,
+) -> Html {
+    let (minutes, outcome) = (
+        use_state_eq(|| first.clone()),
+        use_state_eq(Outcome::default),
+    );
     let setter = outcome.setter();
-    use_effect_with((*revision, (*minutes).clone()), move |_| setter.set(Outcome::default()));
+    use_effect_with((*revision, (*minutes).clone()), move |_| {
+        setter.set(Outcome::default())
+    });
     let press = |act: fn(&Handout) -> Outcome| {
         let (make, minutes, outcome) = (make.clone(), minutes.clone(), outcome.setter());
         Callback::from(move |_| {
-            let handout = exam(&minutes).and_then(|exam| Ok(Handout { own: make.emit(())?, exam }));
+            let handout = exam(&minutes).and_then(|exam| {
+                Ok(Handout {
+                    own: make.emit(())?,
+                    exam,
+                })
+            });
             outcome.set(handout.map_or_else(Outcome::from, |handout| act(&handout)));
         })
     };
@@ -94,7 +111,11 @@ fn LinkField(LinkProps { link }: &LinkProps) -> Html {
     let copy = Callback::from(move |_| {
         let setter = setter.clone();
         browser::copy(&text, move |is_copied| {
-            setter.set(if is_copied { "Copied." } else { "Select the link and copy it manually." })
+            setter.set(if is_copied {
+                "Copied."
+            } else {
+                "Select the link and copy it manually."
+            })
         });
     });
     html! {
@@ -132,7 +153,12 @@ fn save(handout: &Handout) -> Outcome {
 }
 
 fn purpose(handout: &Handout) -> String {
-    let exam = |minutes| format!("as an exam with a time limit of {}", view::counted(minutes as usize, "minute"));
+    let exam = |minutes| {
+        format!(
+            "as an exam with a time limit of {}",
+            view::counted(minutes as usize, "minute")
+        )
+    };
     handout.exam.map_or_else(|| "for practice".to_owned(), exam)
 }
 
@@ -151,11 +177,20 @@ fn link(handout: &Handout) -> Outcome {
         said += " The link points to a file on your computer, so learners have to replace everything before the # \
             with the path to their own copy of HSM Dojo. It's easier to share the task as a file.";
     }
-    Outcome { said, link: Some(link) }
+    Outcome {
+        said,
+        link: Some(link),
+    }
 }
 
 /// Opens it without the examination, which can be taken only once.
 fn try_it(handout: &Handout) -> Outcome {
-    browser::go(&storage::keep_handout(&Handout { exam: None, ..handout.clone() }).hash());
+    browser::go(
+        &storage::keep_handout(&Handout {
+            exam: None,
+            ..handout.clone()
+        })
+        .hash(),
+    );
     Outcome::default()
 }

@@ -21,9 +21,19 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
     let model = handle.model();
     let (ladder, holding) = (model.hints(), model.holding_hints());
     let explained = ladder.explained(&holding).map(|here| {
-        group("li", "", vec![text_element("p", "eyebrow", view::SITUATION), lesson_prose(handle, &here.text)])
+        group(
+            "li",
+            "",
+            vec![
+                text_element("p", "eyebrow", view::SITUATION),
+                lesson_prose(handle, &here.text),
+            ],
+        )
     });
-    let shown = ladder.shown(&holding).into_iter().map(|hint| group("li", "", vec![lesson_prose(handle, hint)]));
+    let shown = ladder
+        .shown(&holding)
+        .into_iter()
+        .map(|hint| group("li", "", vec![lesson_prose(handle, hint)]));
     let list = html! {
         <ol role="list" aria-label="Hints" aria-live="polite" id={LIST} tabindex="-1">
             { for explained.into_iter().chain(shown) }
@@ -46,7 +56,11 @@ pub fn hints(handle: &LabHandle, step: &Step) -> Html {
 /// Returns what says that a step is done. Where that ends the step, its button goes, and the focus moves on.
 fn check(handle: &LabHandle) -> Callback<MouseEvent> {
     let say = handle.on_click(Action::Check);
-    if handle.model().lab().waits_for_word(handle.terminal_id()) { then_focus(say, CURRENT_STEP) } else { say }
+    if handle.model().lab().waits_for_word(handle.terminal_id()) {
+        then_focus(say, CURRENT_STEP)
+    } else {
+        say
+    }
 }
 
 /// Returns the button for the next hint, or `None` if all hints are shown.
@@ -62,5 +76,12 @@ fn next_hint(handle: &LabHandle, holding: &Hints) -> Option<Html> {
     let give = handle.on_click(Action::Hint);
     // After the last hint this button disappears and "Show me" takes its position, so the focus moves to the list of
     // hints.
-    Some(button(label, if shown_then == total { then_focus(give, [LIST, LIST]) } else { give }))
+    Some(button(
+        label,
+        if shown_then == total {
+            then_focus(give, [LIST, LIST])
+        } else {
+            give
+        },
+    ))
 }

@@ -21,16 +21,34 @@ use crate::{
 /// Returns the lesson pane. `on_connect` brings the learner to the client instance.
 pub fn lesson_pane(handle: &LabHandle, lesson: &Lesson, on_connect: &Callback<()>) -> Html {
     let model = handle.model();
-    let begun = model.lab().progress().is_some_and(|progress| !progress.done().is_empty());
+    let begun = model
+        .lab()
+        .progress()
+        .is_some_and(|progress| !progress.done().is_empty());
     // To connect is a part of what the lesson on the shell teaches.
     let connect = (!model.is_connected() && lesson.id != SHELL_BASICS).then(|| {
-        let button = quiet_button("Connect to the client instance", None, on_connect.reform(|_| ()));
-        group("p", "shortcut", vec![text_node("Simulator shortcut: "), button])
+        let button = quiet_button(
+            "Connect to the client instance",
+            None,
+            on_connect.reform(|_| ()),
+        );
+        group(
+            "p",
+            "shortcut",
+            vec![text_node("Simulator shortcut: "), button],
+        )
     });
     // A complete lesson has this link in its result, and an examination is handed in first.
     let is_exam = model.lab().is_exam();
-    let result = (!is_exam && !model.lab().is_complete() && (begun || !model.lab().tally().is_blank()))
-        .then(|| group("p", "help", vec![link("", &addresses::result_hash(&lesson.id), "Save result")]));
+    let result =
+        (!is_exam && !model.lab().is_complete() && (begun || !model.lab().tally().is_blank()))
+            .then(|| {
+                group(
+                    "p",
+                    "help",
+                    vec![link("", &addresses::result_hash(&lesson.id), "Save result")],
+                )
+            });
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Lesson">
             <h1>{ text_node(&lesson.title) }</h1>

@@ -24,7 +24,13 @@ pub fn notes(handle: &LabHandle, instead: &Html) -> Html {
     // Without assistance, the result of the lesson has what the coach would have said.
     let unassisted = handle.settings().is("assist", "off");
     let is_shown = |note: &&Note| !(unassisted && matches!(note.kind, NoteKind::Coach { .. }));
-    let mut notes: Vec<_> = handle.model().notes().iter().filter(is_shown).map(|note| view(handle, note)).collect();
+    let mut notes: Vec<_> = handle
+        .model()
+        .notes()
+        .iter()
+        .filter(is_shown)
+        .map(|note| view(handle, note))
+        .collect();
     if handle.model().is_waiting_for_chunk() {
         let body = group("div", "note-body", vec![instead.clone()]);
         notes.push(keyed("waits", group("div", "note notice late", vec![body])));
@@ -44,12 +50,24 @@ fn view(handle: &LabHandle, note: &Note) -> Html {
     let (class, body) = match &note.kind {
         NoteKind::Notice(said) => ("note notice", vec![text_element("p", "", said)]),
         NoteKind::Warning(said) => ("note warning", vec![text_element("p", "", said)]),
-        NoteKind::Demonstrating(title) => ("note notice", vec![text_element("p", "", &demonstrating(title))]),
+        NoteKind::Demonstrating(title) => (
+            "note notice",
+            vec![text_element("p", "", &demonstrating(title))],
+        ),
         NoteKind::OtherTab => ("note warning", other_tab(handle)),
         NoteKind::NoWay(why) => ("note notice", vec![prose(handle, why)]),
-        NoteKind::Coach { text, mistake, dead_end } => {
-            (if *mistake { "note coach mistake" } else { "note coach" }, coach(handle, text, *dead_end))
-        }
+        NoteKind::Coach {
+            text,
+            mistake,
+            dead_end,
+        } => (
+            if *mistake {
+                "note coach mistake"
+            } else {
+                "note coach"
+            },
+            coach(handle, text, *dead_end),
+        ),
     };
     let dismiss = Callback::from({
         let (handle, id) = (handle.clone(), note.id);
@@ -59,7 +77,10 @@ fn view(handle: &LabHandle, note: &Note) -> Html {
         }
     });
     let dismiss = quiet_button("×", Some("Dismiss message".to_owned()), dismiss);
-    keyed(&note.id.to_string(), group("div", class, vec![group("div", "note-body", body), dismiss]))
+    keyed(
+        &note.id.to_string(),
+        group("div", class, vec![group("div", "note-body", body), dismiss]),
+    )
 }
 
 fn demonstrating(title: &str) -> String {
@@ -78,7 +99,14 @@ fn other_tab(handle: &LabHandle) -> Vec<Html> {
         stopped saving. Choose \"Load other version\" to switch to the work from the other tab. Choose \"Keep this \
         version\" to continue here and save the other tab's work as a recovery copy, which you can find in Settings.";
     let reload = button("Load other version", Callback::from(|_| browser::reload()));
-    vec![text_element("p", "", words), group("div", "row", vec![reload, button("Keep this version", go_on)])]
+    vec![
+        text_element("p", "", words),
+        group(
+            "div",
+            "row",
+            vec![reload, button("Keep this version", go_on)],
+        ),
+    ]
 }
 
 fn coach(handle: &LabHandle, text: &Document, dead_end: bool) -> Vec<Html> {

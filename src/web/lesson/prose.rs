@@ -14,12 +14,19 @@ use crate::{
 
 /// Returns a text of the lesson, with what it leaves open filled in.
 pub fn lesson_prose(handle: &LabHandle, document: &Document) -> Html {
-    prose(handle, &handle.model().lab().filled(document, handle.terminal_id()))
+    prose(
+        handle,
+        &handle.model().lab().filled(document, handle.terminal_id()),
+    )
 }
 
 /// Returns a text with its paragraphs, lists and code. Lines of code can be put into the terminal.
 pub fn prose(handle: &LabHandle, document: &Document) -> Html {
-    group("div", "prose", document.0.iter().map(|one| block(handle, one)).collect())
+    group(
+        "div",
+        "prose",
+        document.0.iter().map(|one| block(handle, one)).collect(),
+    )
 }
 
 fn block(handle: &LabHandle, block: &Block) -> Html {
@@ -42,11 +49,21 @@ fn listing(handle: &LabHandle, code: &str) -> Html {
     };
     let copy = {
         let (handle, code) = (handle.clone(), code.to_owned());
-        Callback::from(move |_| copy_then(&handle, &code, Action::Notify("Copied."), Action::Notify(NOT_COPIED)))
+        Callback::from(move |_| {
+            copy_then(
+                &handle,
+                &code,
+                Action::Notify("Copied."),
+                Action::Notify(NOT_COPIED),
+            )
+        })
     };
     let mut buttons = vec![quiet_button("Copy", Some(format!("Copy: {code}")), copy)];
     if !code.contains('\n') {
-        buttons.insert(0, quiet_button("Insert", Some(format!("Insert in terminal: {code}")), put));
+        buttons.insert(
+            0,
+            quiet_button("Insert", Some(format!("Insert in terminal: {code}")), put),
+        );
     }
     // A narrow pane breaks a long line, and people would press Enter at each break.
     let count = match code.lines().count() {
@@ -61,7 +78,9 @@ fn listing(handle: &LabHandle, code: &str) -> Html {
 /// Returns code line by line. A line breaks between words if it can, otherwise after the separators of a path, and
 /// inside a name only as a last resort.
 fn breakable(code: &str) -> Vec<Html> {
-    code.split_inclusive('\n').map(|line| group("span", "code-line", broken(line))).collect()
+    code.split_inclusive('\n')
+        .map(|line| group("span", "code-line", broken(line)))
+        .collect()
 }
 
 fn broken(line: &str) -> Vec<Html> {
@@ -70,9 +89,15 @@ fn broken(line: &str) -> Vec<Html> {
         let text = word.trim_end_matches([' ', '\n']);
         let mut pieces = Vec::new();
         for piece in text.split_inclusive(['/', '\\']) {
-            pieces.extend([text_element("span", "piece", piece), group("wbr", "", Vec::new())]);
+            pieces.extend([
+                text_element("span", "piece", piece),
+                group("wbr", "", Vec::new()),
+            ]);
         }
-        parts.extend([group("span", "word", pieces), text_node(&word[text.len()..])]);
+        parts.extend([
+            group("span", "word", pieces),
+            text_node(&word[text.len()..]),
+        ]);
     }
     parts
 }

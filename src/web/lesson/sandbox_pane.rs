@@ -32,8 +32,16 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
         text_element("code", "", "help"),
         text_node(" to list its commands."),
     ];
-    let worlds = Preset::ALL.into_iter().map(|preset| world(preset, here)).collect();
-    let starts = Document(tools.iter().map(|tool| Block::Listing(start(tool, here).to_owned())).collect());
+    let worlds = Preset::ALL
+        .into_iter()
+        .map(|preset| world(preset, here))
+        .collect();
+    let starts = Document(
+        tools
+            .iter()
+            .map(|tool| Block::Listing(start(tool, here).to_owned()))
+            .collect(),
+    );
     html! {
         <section id="pane-lesson" tabindex="-1" class="pane pane-lesson" aria-label="Sandbox">
             <h1>{ "Sandbox" }</h1>
@@ -49,11 +57,26 @@ pub fn sandbox_pane(handle: &LabHandle) -> Html {
 
 /// Returns the line that starts a tool on the machine of this sandbox.
 fn start(tool: &str, here: LabAddress) -> &'static str {
-    match (tool, matches!(here, LabAddress::Sandbox { flavour: Flavour::Windows, .. })) {
-        (cmu::PROGRAM, true) => r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
-        (cmu::PROGRAM, false) => "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+    match (
+        tool,
+        matches!(
+            here,
+            LabAddress::Sandbox {
+                flavour: Flavour::Windows,
+                ..
+            }
+        ),
+    ) {
+        (cmu::PROGRAM, true) => {
+            r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg"
+        }
+        (cmu::PROGRAM, false) => {
+            "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"
+        }
         (kmu::PROGRAM, true) => "net start AWSCloudHSMClient & key_mgmt_util.exe",
-        (kmu::PROGRAM, false) => "sudo service cloudhsm-client start; /opt/cloudhsm/bin/key_mgmt_util",
+        (kmu::PROGRAM, false) => {
+            "sudo service cloudhsm-client start; /opt/cloudhsm/bin/key_mgmt_util"
+        }
         (_, true) => r"bin\cloudhsm-cli.exe interactive",
         (_, false) => "/opt/cloudhsm/bin/cloudhsm-cli interactive",
     }
@@ -62,10 +85,18 @@ fn start(tool: &str, here: LabAddress) -> &'static str {
 fn world(preset: Preset, here: LabAddress) -> Html {
     let flavours = [Flavour::Linux, Flavour::Windows];
     let links = flavours.map(|flavour| link(preset, flavour, here)).into();
-    let is_here = flavours.iter().any(|flavour| here == LabAddress::Sandbox { preset, flavour: *flavour });
+    let is_here = flavours.iter().any(|flavour| {
+        here == LabAddress::Sandbox {
+            preset,
+            flavour: *flavour,
+        }
+    });
     let class = if is_here { "world here" } else { "world" };
-    let parts =
-        vec![text_element("h2", "", preset.id()), text_element("p", "", preset.summary()), group("p", "row", links)];
+    let parts = vec![
+        text_element("h2", "", preset.id()),
+        text_element("p", "", preset.summary()),
+        group("p", "row", links),
+    ];
     group("li", class, parts)
 }
 

@@ -44,7 +44,10 @@ struct Making {
 /// Returns the present state of a lab as the start of a task, and stores it.
 fn take_start(handle: &LabHandle) -> Rc<TaskStart> {
     let screens = storage::screens_text(&handle.model().screens(), ScreenHistory::default());
-    let start = TaskStart { lab: handle.model().lab().clone(), screens: saved::parse(&screens).unwrap_or_default() };
+    let start = TaskStart {
+        lab: handle.model().lab().clone(),
+        screens: saved::parse(&screens).unwrap_or_default(),
+    };
     storage::save_task_start(handle.address(), &start);
     Rc::new(start)
 }
@@ -53,32 +56,58 @@ fn take_start(handle: &LabHandle) -> Rc<TaskStart> {
 fn TaskForm(FormProps { handle }: &FormProps) -> Html {
     let address = handle.address();
     let state = use_state(|| {
-        storage::read_draft(address).map(|(draft, start)| Making { draft, start: Rc::new(start), revision: 0 })
+        storage::read_draft(address).map(|(draft, start)| Making {
+            draft,
+            start: Rc::new(start),
+            revision: 0,
+        })
     });
     let setter = state.setter();
     let keep = Callback::from(move |making: Making| {
         storage::save_draft(address, &making.draft);
-        setter.set(Some(Making { revision: making.revision + 1, ..making }));
+        setter.set(Some(Making {
+            revision: making.revision + 1,
+            ..making
+        }));
     });
     let Some(making) = &*state else {
         let handle = handle.clone();
         let open = keep.reform(move |_| {
             when_drawn(|| browser::focus(TITLE));
-            Making { draft: Draft::default(), start: take_start(&handle), revision: 0 }
+            Making {
+                draft: Draft::default(),
+                start: take_start(&handle),
+                revision: 0,
+            }
         });
-        let what = text_element("span", "help", "Turn this lab into an exercise for learners.");
+        let what = text_element(
+            "span",
+            "help",
+            "Turn this lab into an exercise for learners.",
+        );
         return html! { <p id={CLOSED} tabindex="-1" class="row">{ button("Create task", open) }{ what }</p> };
     };
     let (before, start) = (making.clone(), Rc::clone(&making.start));
-    let change = keep.reform(move |draft| Making { draft, ..before.clone() });
+    let change = keep.reform(move |draft| Making {
+        draft,
+        ..before.clone()
+    });
     let draft = making.draft.clone();
-    let on_minutes = change.reform(move |minutes| Draft { minutes, ..draft.clone() });
+    let on_minutes = change.reform(move |minutes| Draft {
+        minutes,
+        ..draft.clone()
+    });
     let draft = making.draft.clone();
-    let make = Callback::from(move |()| draft.task(&start.lab, Some(start.screens.clone())).map(Rc::new));
+    let make = Callback::from(move |()| {
+        draft
+            .task(&start.lab, Some(start.screens.clone()))
+            .map(Rc::new)
+    });
     let setter = state.setter();
     let discard = Callback::from(move |_| {
-        if gloo::dialogs::confirm("Discard this draft? Your lab and any tasks you've already shared won't be affected.")
-        {
+        if gloo::dialogs::confirm(
+            "Discard this draft? Your lab and any tasks you've already shared won't be affected.",
+        ) {
             storage::remove_draft(address);
             setter.set(None);
             when_drawn(|| browser::focus(CLOSED));
@@ -102,8 +131,10 @@ fn TaskForm(FormProps { handle }: &FormProps) -> Html {
 
 fn texts(draft: &Draft, change: &Callback<Draft>) -> Html {
     let (for_title, for_text) = (draft.clone(), draft.clone());
-    let oninput =
-        change.reform(move |event: InputEvent| Draft { text: browser::event_value(&event), ..for_text.clone() });
+    let oninput = change.reform(move |event: InputEvent| Draft {
+        text: browser::event_value(&event),
+        ..for_text.clone()
+    });
     html! {
         <>
             { field("Title", &draft.title, change.reform(move |title| Draft { title, ..for_title.clone() })) }
@@ -120,12 +151,25 @@ fn beginning(handle: &LabHandle, making: &Making, keep: &Callback<Making>) -> Ht
     let [then, now] = [making.start.lab.world(), handle.model().lab().world()];
     let said = match (&then.cluster, &then.instance) == (&now.cluster, &now.instance) {
         true => "Learners will start the task with the lab as it is now.",
-        false => "Learners will start the task with the lab as it was earlier, without your latest changes.",
+        false => {
+            "Learners will start the task with the lab as it was earlier, without your latest changes."
+        }
     };
     let (handle, making) = (handle.clone(), making.clone());
-    let again = keep.reform(move |_| Making { start: take_start(&handle), ..making.clone() });
+    let again = keep.reform(move |_| Making {
+        start: take_start(&handle),
+        ..making.clone()
+    });
     let again = group("p", "row", vec![button("Start from current state", again)]);
-    group("fieldset", "", vec![text_element("legend", "", "Starting point"), status(said), again])
+    group(
+        "fieldset",
+        "",
+        vec![
+            text_element("legend", "", "Starting point"),
+            status(said),
+            again,
+        ],
+    )
 }
 
 fn hidden(draft: &Draft, change: &Callback<Draft>) -> Html {
@@ -137,5 +181,9 @@ fn hidden(draft: &Draft, change: &Callback<Draft>) -> Html {
         html! { <label class="choice"><input type="checkbox" {checked} {onchange} />{ title }</label> }
     };
     let choices = group("div", "row", HIDDEN.map(choice).into());
-    group("fieldset", "", vec![text_element("legend", "", "Hide from learners"), choices])
+    group(
+        "fieldset",
+        "",
+        vec![text_element("legend", "", "Hide from learners"), choices],
+    )
 }

@@ -34,7 +34,14 @@ pub struct GoalProps {
 
 /// The facts of the goal, and the ways to add some.
 #[function_component]
-pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> Html {
+pub fn Goal(
+    props @ GoalProps {
+        handle,
+        start,
+        draft,
+        change,
+    }: &GoalProps,
+) -> Html {
     let said = use_state_eq(String::new);
     let (before, keep, setter) = (draft.clone(), change.clone(), said.setter());
     let add = Callback::from(move |aims: Result<Vec<Aim>, String>| {
@@ -59,8 +66,14 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
         }
         aims => Ok(aims),
     });
-    let aims = (!draft.aims.is_empty())
-        .then(|| list("ul", "cards", "Goal conditions", draft.aims.iter().map(|aim| row(props, aim)).collect()));
+    let aims = (!draft.aims.is_empty()).then(|| {
+        list(
+            "ul",
+            "cards",
+            "Goal conditions",
+            draft.aims.iter().map(|aim| row(props, aim)).collect(),
+        )
+    });
     html! {
         <fieldset>
             <legend>{ "Goal" }</legend>
@@ -73,7 +86,15 @@ pub fn Goal(props @ GoalProps { handle, start, draft, change }: &GoalProps) -> H
     }
 }
 
-fn row(GoalProps { handle, start, draft, change }: &GoalProps, aim: &Aim) -> Html {
+fn row(
+    GoalProps {
+        handle,
+        start,
+        draft,
+        change,
+    }: &GoalProps,
+    aim: &Aim,
+) -> Html {
     let (sentence, mut without) = (words(&aim.sentence()), draft.clone());
     without.aims.retain(|other| other != aim);
     let remove = quiet_button(
@@ -82,9 +103,23 @@ fn row(GoalProps { handle, start, draft, change }: &GoalProps, aim: &Aim) -> Htm
         change.reform(move |_| without.clone()),
     );
     let holds = |world| if aim.holds(world) { "met" } else { "not met" };
-    let when =
-        format!("This condition was {} at the start and is {} now.", holds(start), holds(handle.model().lab().world()));
-    group("li", "", vec![paragraph(&sentence), group("p", "row", vec![text_element("span", "help", &when), remove])])
+    let when = format!(
+        "This condition was {} at the start and is {} now.",
+        holds(start),
+        holds(handle.model().lab().world())
+    );
+    group(
+        "li",
+        "",
+        vec![
+            paragraph(&sentence),
+            group(
+                "p",
+                "row",
+                vec![text_element("span", "help", &when), remove],
+            ),
+        ],
+    )
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -94,7 +129,10 @@ struct ChooserProps {
 
 /// Returns the first value of each field of a kind.
 fn first_values(kind: &AimKind) -> Vec<String> {
-    kind.fields.iter().map(|(_, words)| words.first().copied().unwrap_or_default().to_owned()).collect()
+    kind.fields
+        .iter()
+        .map(|(_, words)| words.first().copied().unwrap_or_default().to_owned())
+        .collect()
 }
 
 /// The list of facts, with the fields of the one that is chosen.
@@ -104,32 +142,65 @@ fn Chooser(ChooserProps { add }: &ChooserProps) -> Html {
     let values = use_mut_ref(|| first_values(&AIMS[0]));
     let (setter, emptied) = (kind.setter(), values.clone());
     let choose = Callback::from(move |event: Event| {
-        let chosen = AIMS.iter().find(|kind| kind.id == browser::event_value(&event)).unwrap_or(&AIMS[0]);
+        let chosen = AIMS
+            .iter()
+            .find(|kind| kind.id == browser::event_value(&event))
+            .unwrap_or(&AIMS[0]);
         emptied.replace(first_values(chosen));
         setter.set(chosen);
     });
     let kinds = select(
         "Condition",
-        AIMS.iter().map(|other| (other.id.to_owned(), other.label(), other.id == kind.id)).collect(),
+        AIMS.iter()
+            .map(|other| (other.id.to_owned(), other.label(), other.id == kind.id))
+            .collect(),
         choose,
     );
     let one = |(index, (label, words)): (usize, &(&str, &[&str]))| {
         let (now, values) = (values.borrow()[index].clone(), values.clone());
         let set = Callback::from(move |text| values.borrow_mut()[index] = text);
-        let options = words.iter().map(|word| ((*word).to_owned(), (*word).to_owned(), *word == now)).collect();
-        let choice = select(label, options, set.reform(|event| browser::event_value(&event)));
+        let options = words
+            .iter()
+            .map(|word| ((*word).to_owned(), (*word).to_owned(), *word == now))
+            .collect();
+        let choice = select(
+            label,
+            options,
+            set.reform(|event| browser::event_value(&event)),
+        );
         let element = if words.is_empty() {
             field(label, "", set)
         } else {
-            group("div", "field", vec![text_element("span", "", label), choice])
+            group(
+                "div",
+                "field",
+                vec![text_element("span", "", label), choice],
+            )
         };
         keyed(&format!("{} {index}", kind.id), element)
     };
     let fields: Html = kind.fields.iter().enumerate().map(one).collect();
     let id = kind.id;
     let press = add.reform(move |_| {
-        let aim = Aim::new(id, &values.borrow().iter().map(String::as_str).collect::<Vec<_>>());
-        aim.goal().map(|_| vec![aim.clone()]).map_err(|why| format!("Couldn't add the condition: {why}."))
+        let aim = Aim::new(
+            id,
+            &values
+                .borrow()
+                .iter()
+                .map(String::as_str)
+                .collect::<Vec<_>>(),
+        );
+        aim.goal()
+            .map(|_| vec![aim.clone()])
+            .map_err(|why| format!("Couldn't add the condition: {why}."))
     });
-    group("div", "form", vec![kinds, fields, group("p", "row", vec![button("Add condition", press)])])
+    group(
+        "div",
+        "form",
+        vec![
+            kinds,
+            fields,
+            group("p", "row", vec![button("Add condition", press)]),
+        ],
+    )
 }

@@ -29,18 +29,22 @@ pub fn fetch_later(then: impl FnOnce(Rc<Certificates>) + 'static) {
 fn fetch_after(delay: u32, then: impl FnOnce(Rc<Certificates>) + 'static) {
     let fetch = move || {
         // Only a tool uses them, so they must not delay the shell.
-        if !Flavour::ALL.into_iter().any(|flavour| deferred::has(Part::Shell(flavour))) {
+        if !Flavour::ALL
+            .into_iter()
+            .any(|flavour| deferred::has(Part::Shell(flavour)))
+        {
             return fetch_after(delay, then);
         }
         // Hosts and browsers cache files by address, so the digest in the address keeps out other versions. The service
         // worker ignores the query: it keeps one version only.
         let [a, b, c, d, ..] = DIGEST;
-        browser::fetch_text(&format!("assets.pem?{a}.{b}.{c}.{d}"), move |answer| {
-            match answer.ok().and_then(|text| Certificates::new(text).ok()) {
+        browser::fetch_text(
+            &format!("assets.pem?{a}.{b}.{c}.{d}"),
+            move |answer| match answer.ok().and_then(|text| Certificates::new(text).ok()) {
                 Some(certificates) => then(Rc::new(certificates)),
                 None => fetch_after((delay * 2).min(DELAY_MAX), then),
-            }
-        });
+            },
+        );
     };
     Timeout::new(delay, fetch).forget();
 }

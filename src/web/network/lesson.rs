@@ -35,9 +35,15 @@ pub fn include(files: &'static [(&'static str, &'static str)]) {
 /// Returns the text of the file of a lesson; `None` where it has not arrived.
 pub async fn lesson_text(exercise: Exercise) -> Option<String> {
     let file = exercise.entry.file;
-    match INCLUDED.get().and_then(|files| files.iter().find(|(name, _)| *name == file)) {
+    match INCLUDED
+        .get()
+        .and_then(|files| files.iter().find(|(name, _)| *name == file))
+    {
         Some((_, text)) => Some((*text).to_owned()),
-        None => browser::called_back(|then| browser::fetch_text(file, move |answer| then(answer.ok()))).await,
+        None => {
+            browser::called_back(|then| browser::fetch_text(file, move |answer| then(answer.ok())))
+                .await
+        }
     }
 }
 
@@ -75,20 +81,29 @@ impl Lessons {
         self.lesson = exercise.and_then(|exercise| {
             let file = exercise.entry.file;
             let fetched = self.texts.iter().map(|(name, text)| (*name, text.as_str()));
-            let included = INCLUDED.get().into_iter().flat_map(|files| files.iter().copied());
+            let included = INCLUDED
+                .get()
+                .into_iter()
+                .flat_map(|files| files.iter().copied());
             let (_, text) = fetched.chain(included).find(|(name, _)| *name == file)?;
             exercise.read(text).ok().map(Rc::new)
         });
     }
 
     /// Keeps the lesson that the host has sent. Returns the status of the answer where it is not the lesson.
-    fn receive(&mut self, exercise: Exercise, answer: Result<String, Option<u16>>) -> Option<Option<u16>> {
+    fn receive(
+        &mut self,
+        exercise: Exercise,
+        answer: Result<String, Option<u16>>,
+    ) -> Option<Option<u16>> {
         self.waits = false;
         let text = match answer {
             Ok(text) => text,
             Err(status) => return Some(status),
         };
-        let Ok(lesson) = exercise.read(&text) else { return Some(Some(OK)) };
+        let Ok(lesson) = exercise.read(&text) else {
+            return Some(Some(OK));
+        };
         self.texts.push((exercise.entry.file, text));
         if self.exercise == Some(exercise) {
             self.lesson = Some(Rc::new(lesson));
@@ -104,9 +119,8 @@ impl Lessons {
 #[hook]
 pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
     let wanted = match route {
-        Route::Lab(LabAddress::Lesson { exercise, .. }) | Route::Result(LabAddress::Lesson { exercise, .. }) => {
-            Some(*exercise)
-        }
+        Route::Lab(LabAddress::Lesson { exercise, .. })
+        | Route::Result(LabAddress::Lesson { exercise, .. }) => Some(*exercise),
         _ => None,
     };
     let lessons = use_mut_ref(Lessons::default);
@@ -121,19 +135,30 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
         browser::fetch_text(exercise.entry.file, move |answer| {
             let failed = lessons.borrow_mut().receive(exercise, answer);
             if lessons.borrow().visit == visit {
-                setter.set(failed.map(|status| Failure { visit, status, retrying: false }));
+                setter.set(failed.map(|status| Failure {
+                    visit,
+                    status,
+                    retrying: false,
+                }));
             }
         });
     };
     let first = fetch.clone();
     let missing = wanted.filter(|_| lesson.is_none());
     use_effect_with(visit, move |_| missing.into_iter().for_each(first));
-    let Some(exercise) = missing else { return Ok(lesson) };
-    let Some(known) = failure.filter(|known| known.visit == visit) else { return Err(loading()) };
+    let Some(exercise) = missing else {
+        return Ok(lesson);
+    };
+    let Some(known) = failure.filter(|known| known.visit == visit) else {
+        return Err(loading());
+    };
     let retry = Callback::from(move |_| match known.status {
         _ if known.retrying => {}
         None => {
-            failure.set(Some(Failure { retrying: true, ..known }));
+            failure.set(Some(Failure {
+                retrying: true,
+                ..known
+            }));
             fetch(exercise);
         }
         // The host has another version of the app than this page.
@@ -143,18 +168,29 @@ pub fn use_lesson(route: &Route) -> Result<Option<Rc<Lesson>>, Html> {
 }
 
 /// Says that there is no answer, where none has come after a time.
-fn say_when_late(visit: u32, lessons: &Rc<RefCell<Lessons>>, setter: &UseStateSetter<Option<Failure>>) {
+fn say_when_late(
+    visit: u32,
+    lessons: &Rc<RefCell<Lessons>>,
+    setter: &UseStateSetter<Option<Failure>>,
+) {
     let (lessons, setter) = (lessons.clone(), setter.clone());
     let say = move || {
         if lessons.borrow().visit == visit && lessons.borrow().waits {
-            setter.set(Some(Failure { visit, status: None, retrying: false }));
+            setter.set(Some(Failure {
+                visit,
+                status: None,
+                retrying: false,
+            }));
         }
     };
     Timeout::new(PATIENCE, say).forget();
 }
 
 fn loading() -> Html {
-    page("", vec![html! { <p class="loading late" role="status">{ "Loading lesson…" }</p> }])
+    page(
+        "",
+        vec![html! { <p class="loading late" role="status">{ "Loading lesson…" }</p> }],
+    )
 }
 
 /// The page keeps its elements during another try, so that the button keeps the focus.
@@ -162,7 +198,10 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
     let why = match failure.status {
         _ if failure.retrying => "Retrying…".to_owned(),
         None => {
-            format!("Couldn't load \"{}\". Either you're offline or the server isn't responding.", exercise.title())
+            format!(
+                "Couldn't load \"{}\". Either you're offline or the server isn't responding.",
+                exercise.title()
+            )
         }
         Some(status) => format!(
             "Couldn't load \"{}\". The server responded (HTTP {status}) but didn't send the lesson. A newer version \
@@ -170,14 +209,25 @@ fn failed(exercise: Exercise, failure: Failure, retry: Callback<MouseEvent>) -> 
             exercise.title()
         ),
     };
-    let label = if failure.status.is_none() { "Try again" } else { "Reload page" };
+    let label = if failure.status.is_none() {
+        "Try again"
+    } else {
+        "Reload page"
+    };
     page(
         "",
         vec![
             text_element("h1", "", "This lesson hasn't loaded"),
             html! { <p role="alert">{ text_node(&why) }</p> },
             text_element("p", "", NOTHING_LOST),
-            group("p", "row", vec![button(label, retry), link("button", addresses::HOME, "All lessons")]),
+            group(
+                "p",
+                "row",
+                vec![
+                    button(label, retry),
+                    link("button", addresses::HOME, "All lessons"),
+                ],
+            ),
         ],
     )
 }

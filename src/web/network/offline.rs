@@ -49,7 +49,8 @@ pub fn use_offline(is_here: bool) -> UseStateHandle<News> {
     let setter = news.setter();
     use_effect_with(is_here, move |_| {
         // Only the build that ships has a worker. While the app is changed, it would serve old files.
-        let timer = (cfg!(in_parts) && is_here).then(|| Timeout::new(DELAY, move || start_service_worker(setter)));
+        let timer = (cfg!(in_parts) && is_here)
+            .then(|| Timeout::new(DELAY, move || start_service_worker(setter)));
         move || drop(timer)
     });
     let setter = news.setter();
@@ -71,10 +72,14 @@ pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_les
         News::Ready => ("Ready to work offline.", "Dismiss", None),
         News::NotReady(why) => (why.as_str(), "Dismiss", None),
         // One that another tab has accepted cannot wait: the files of this version are gone.
-        News::Update(registration) if in_lesson && registration.waiting().is_some() => ("", "", None),
-        News::Update(registration) => {
-            ("An update is available. Your work will be kept.", "Later", Some(registration.clone()))
+        News::Update(registration) if in_lesson && registration.waiting().is_some() => {
+            ("", "", None)
         }
+        News::Update(registration) => (
+            "An update is available. Your work will be kept.",
+            "Later",
+            Some(registration.clone()),
+        ),
     };
     let mut children = Vec::new();
     if !text.is_empty() {
@@ -84,9 +89,9 @@ pub fn notice(news: &UseStateHandle<News>, said: &UseStateHandle<String>, in_les
             false => said.set(String::new()),
         };
         children.push(text_element("p", "", text));
-        children.extend(
-            registration.map(|registration| button("Update now", Callback::from(move |_| update(&registration)))),
-        );
+        children.extend(registration.map(|registration| {
+            button("Update now", Callback::from(move |_| update(&registration)))
+        }));
         children.push(button(dismiss, Callback::from(forget)));
     }
     html! { <div class="news" role="status" aria-label="App notifications">{ for children }</div> }
@@ -100,7 +105,9 @@ fn container() -> Option<ServiceWorkerContainer> {
 }
 
 fn start_service_worker(news: UseStateSetter<News>) {
-    let Some((container, script)) = container().zip(browser::script("offline")) else { return };
+    let Some((container, script)) = container().zip(browser::script("offline")) else {
+        return;
+    };
     if let Some(worker) = container.controller() {
         // It looks whether its copy of the app is still whole.
         _ = worker.post_message(&JsValue::from_str("repair"));
@@ -121,15 +128,25 @@ fn follow_complaints(container: &ServiceWorkerContainer, news: UseStateSetter<Ne
 }
 
 fn not_ready(why: &JsValue) -> News {
-    let why = why.as_string().or_else(|| js_sys::Error::from(why.clone()).message().as_string());
+    let why = why
+        .as_string()
+        .or_else(|| js_sys::Error::from(why.clone()).message().as_string());
     let why = why.unwrap_or_default();
-    News::NotReady(format!("Offline mode isn't available: {}.", why.trim_end_matches('.')))
+    News::NotReady(format!(
+        "Offline mode isn't available: {}.",
+        why.trim_end_matches('.')
+    ))
 }
 
 /// Follows the registration for as long as the page is open.
-fn follow(container: &ServiceWorkerContainer, registration: &ServiceWorkerRegistration, news: &UseStateSetter<News>) {
+fn follow(
+    container: &ServiceWorkerContainer,
+    registration: &ServiceWorkerRegistration,
+    news: &UseStateSetter<News>,
+) {
     let say_update = {
-        let (container, registration, news) = (container.clone(), registration.clone(), news.clone());
+        let (container, registration, news) =
+            (container.clone(), registration.clone(), news.clone());
         move || {
             if registration.waiting().is_some() && container.controller().is_some() {
                 say_if_ours(&registration, &news, News::Update(registration.clone()));
@@ -174,16 +191,21 @@ fn follow_controller(
 fn say_if_ours(registration: &ServiceWorkerRegistration, news: &UseStateSetter<News>, said: News) {
     let (registration, news) = (registration.clone(), news.clone());
     // No cache knows an address with the present time.
-    browser::fetch_text(&format!("sw.js?{}", browser::seed()), move |answer| match answer {
-        Ok(text) if text.trim_end().ends_with(SIGNATURE) => news.set(said),
-        // A page, such as one to sign in, is no worker. It says nothing about the one that has come.
-        Ok(text) if text.trim_start().starts_with('<') => {}
-        Ok(_) => {
-            _ = registration.unregister();
-            news.set(not_ready(&JsValue::from_str("the server returned the wrong content for sw.js")));
-        }
-        Err(_) => {}
-    });
+    browser::fetch_text(
+        &format!("sw.js?{}", browser::seed()),
+        move |answer| match answer {
+            Ok(text) if text.trim_end().ends_with(SIGNATURE) => news.set(said),
+            // A page, such as one to sign in, is no worker. It says nothing about the one that has come.
+            Ok(text) if text.trim_start().starts_with('<') => {}
+            Ok(_) => {
+                _ = registration.unregister();
+                news.set(not_ready(&JsValue::from_str(
+                    "the server returned the wrong content for sw.js",
+                )));
+            }
+            Err(_) => {}
+        },
+    );
 }
 
 /// Switches to the new version. Unsaved state is saved when the page is left.

@@ -38,7 +38,14 @@ pub struct ExamProps {
 
 /// The introduction, then the lab with a clock, and then the result.
 #[function_component]
-pub fn Exam(ExamProps { address, minutes, lesson, workspace }: &ExamProps) -> Html {
+pub fn Exam(
+    ExamProps {
+        address,
+        minutes,
+        lesson,
+        workspace,
+    }: &ExamProps,
+) -> Html {
     let (address, minutes, redraw) = (*address, *minutes, use_force_update());
     let left = Sitting::seconds_left(address);
     let result = addresses::result_hash(&lesson.id);
@@ -51,16 +58,25 @@ pub fn Exam(ExamProps { address, minutes, lesson, workspace }: &ExamProps) -> Ht
     });
     let on_change = Callback::from(move |()| redraw.force_update());
     match left {
-        None => introduction(address, lesson, minutes, &on_change.reform(move |()| Sitting::begin(address))),
+        None => introduction(
+            address,
+            lesson,
+            minutes,
+            &on_change.reform(move |()| Sitting::begin(address)),
+        ),
         Some(0) => page("", Vec::new()),
-        Some(_) => html! { <><Clock {address} {minutes} on_end={on_change} />{ workspace.clone() }</> },
+        Some(_) => {
+            html! { <><Clock {address} {minutes} on_end={on_change} />{ workspace.clone() }</> }
+        }
     }
 }
 
 /// Returns a page, unless an examination of its lesson is under way. Practice and results would help with that, so they
 /// lead back to it.
 pub fn unless_examined(address: LabAddress, page: Html) -> Html {
-    let is_running = |exam: &LabAddress| *exam != address && Sitting::seconds_left(*exam).is_some_and(|left| left > 0);
+    let is_running = |exam: &LabAddress| {
+        *exam != address && Sitting::seconds_left(*exam).is_some_and(|left| left > 0)
+    };
     match Sitting::all(address).into_iter().find(is_running) {
         Some(exam) if Sitting::seconds_left(address).unwrap_or(0) == 0 => html! { <Back {exam} /> },
         _ => page,
@@ -118,7 +134,13 @@ struct ClockProps {
 
 /// The time that is left, and the button that ends it. It asks the record, which another tab may have ended.
 #[function_component]
-fn Clock(ClockProps { address, minutes, on_end }: &ClockProps) -> Html {
+fn Clock(
+    ClockProps {
+        address,
+        minutes,
+        on_end,
+    }: &ClockProps,
+) -> Html {
     let (address, minutes) = (*address, *minutes);
     let left = use_state_eq(|| Sitting::seconds_left(address).unwrap_or(0));
     let (setter, at_end) = (left.setter(), on_end.clone());
@@ -136,8 +158,11 @@ fn Clock(ClockProps { address, minutes, on_end }: &ClockProps) -> Html {
             on_end.emit(());
         }
     });
-    let soon = ANNOUNCED.into_iter().find(|mark| *left <= mark * 60 && *mark < u64::from(minutes));
-    let warning = soon.map(|mark| format!("Less than {} left.", view::counted(mark as usize, "minute")));
+    let soon = ANNOUNCED
+        .into_iter()
+        .find(|mark| *left <= mark * 60 && *mark < u64::from(minutes));
+    let warning =
+        soon.map(|mark| format!("Less than {} left.", view::counted(mark as usize, "minute")));
     html! {
         <section class={classes!("exam-bar", soon.map(|_| "soon"))} aria-label="Exam">
             <span class="eyebrow">{ "Exam" }</span>

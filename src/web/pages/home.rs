@@ -24,7 +24,12 @@ pub fn Home() -> Html {
     let kept = use_memo((), |()| (storage::read_progress(), browser::seed()));
     let ((book, warning), seed) = &*kept;
     let number = use_state_eq(String::new);
-    let mut parts = vec![hero(), paths::next_steps(book), paths::beginnings(), other_beginnings()];
+    let mut parts = vec![
+        hero(),
+        paths::next_steps(book),
+        paths::beginnings(),
+        other_beginnings(),
+    ];
     if let Some(warning) = warning {
         parts.push(html! { <p class="note warning" role="status">{ text_node(warning) }</p> });
     }
@@ -35,7 +40,12 @@ pub fn Home() -> Html {
             &addresses::lesson_hash(SHELL_BASICS),
             "Learn the shell basics",
         ),
-        side_section("Sandbox", "Experiment freely with a practice cluster.", addresses::SANDBOX, "Open the sandbox"),
+        side_section(
+            "Sandbox",
+            "Experiment freely with a practice cluster.",
+            addresses::SANDBOX,
+            "Open the sandbox",
+        ),
         side_section(
             "Record a password",
             "Write a password down before you set it.",
@@ -43,10 +53,17 @@ pub fn Home() -> Html {
             "Password worksheet",
         ),
     ];
-    let others = vec![link("", addresses::TASKS, "Open a task"), link("", addresses::INSTRUCTORS, "For instructors")];
+    let others = vec![
+        link("", addresses::TASKS, "Open a task"),
+        link("", addresses::INSTRUCTORS, "For instructors"),
+    ];
     let small_print = vec![
         group("p", "row others", others),
-        text_element("p", "", "Everything runs in your browser. Use made-up passwords here, never real ones."),
+        text_element(
+            "p",
+            "",
+            "Everything runs in your browser. Use made-up passwords here, never real ones.",
+        ),
         text_element("p", "", "HSM Dojo isn't affiliated with any vendor."),
     ];
     parts.extend([
@@ -64,8 +81,15 @@ fn hero() -> Html {
     let what = "Practice activating and managing AWS CloudHSM clusters";
     let lead = "You activate a real cluster only once, and no one can recover the password. Here you can \
         practice the same commands safely.";
-    let words = vec![text_element("h1", "", what), text_element("p", "lead", lead)];
-    group("div", "hero", vec![group("div", "hero-words", words), example_terminal()])
+    let words = vec![
+        text_element("h1", "", what),
+        text_element("p", "lead", lead),
+    ];
+    group(
+        "div",
+        "hero",
+        vec![group("div", "hero-words", words), example_terminal()],
+    )
 }
 
 /// Element id of the section of the drills.
@@ -73,13 +97,21 @@ const DRILLS: &str = "drills";
 
 /// Returns the ways for those who do not begin with an activation.
 fn other_beginnings() -> Html {
-    let shell = link("button quiet", &addresses::lesson_hash(SHELL_BASICS), "Never used a shell?");
+    let shell = link(
+        "button quiet",
+        &addresses::lesson_hash(SHELL_BASICS),
+        "Never used a shell?",
+    );
     // A link to the section would be an address of its own here.
     let go = Callback::from(|_| {
         browser::show(DRILLS);
         browser::focus(DRILLS);
     });
-    group("p", "row other-beginnings", vec![shell, quiet_button("Go to drills", None, go)])
+    group(
+        "p",
+        "row other-beginnings",
+        vec![shell, quiet_button("Go to drills", None, go)],
+    )
 }
 
 /// Number of results of drills that are listed.
@@ -90,27 +122,54 @@ const RESULTS: usize = 5;
 fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Html {
     let entered = number.parse().ok();
     let begin = Level::ALL.map(|level| {
-        let id = entered.map_or(DrillId::random(level, seed), |number| DrillId { level: Some(level), number });
-        link("button", &addresses::lesson_hash(&id.to_string()), level.word())
+        let id = entered.map_or(DrillId::random(level, seed), |number| DrillId {
+            level: Some(level),
+            number,
+        });
+        link(
+            "button",
+            &addresses::lesson_hash(&id.to_string()),
+            level.word(),
+        )
     });
     let setter = number.setter();
-    let oninput = move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
+    let oninput =
+        move |event: InputEvent| setter.set(browser::event_value(&event).trim().to_owned());
     let said = match entered {
-        Some(_) => "Choose the level you were assigned. The same number gives a different drill at each level.",
-        None if number.is_empty() => "Choose a level or topic. To repeat a drill, enter its number first.",
+        Some(_) => {
+            "Choose the level you were assigned. The same number gives a different drill at each level."
+        }
+        None if number.is_empty() => {
+            "Choose a level or topic. To repeat a drill, enter its number first."
+        }
         None => "That isn't a valid drill number, so you'll get a random drill.",
     };
     let without_level = entered.map(|number| {
         link(
             "button",
-            &addresses::lesson_hash(&DrillId { level: None, number }.to_string()),
+            &addresses::lesson_hash(
+                &DrillId {
+                    level: None,
+                    number,
+                }
+                .to_string(),
+            ),
             &format!("Drill {number} (no level)"),
         )
     });
     let results = book.results().filter_map(|(id, attempt)| {
-        let title = Exercise::find(id).filter(|exercise| drill::is_template(exercise.entry.id))?.title();
+        let title = Exercise::find(id)
+            .filter(|exercise| drill::is_template(exercise.entry.id))?
+            .title();
         let said = format!(": {}", attempt_words(attempt));
-        Some(group("li", "", vec![link("", &addresses::lesson_hash(id), &title), text_node(&said)]))
+        Some(group(
+            "li",
+            "",
+            vec![
+                link("", &addresses::lesson_hash(id), &title),
+                text_node(&said),
+            ],
+        ))
     });
     let results: Vec<_> = results.take(RESULTS).collect();
     let mut parts = vec![
@@ -137,9 +196,19 @@ fn drills(book: &ProgressBook, seed: u64, number: &UseStateHandle<String>) -> Ht
 }
 
 fn attempt_words(attempt: &Attempt) -> String {
-    let shown = if attempt.shown { ", used \"Show me\"" } else { "" };
-    let (commands, hints) = (view::counted(attempt.commands, "command"), view::counted(attempt.hints, "hint"));
-    format!("{}, {commands}, {hints}{shown}", view::time_words(attempt.millis))
+    let shown = if attempt.shown {
+        ", used \"Show me\""
+    } else {
+        ""
+    };
+    let (commands, hints) = (
+        view::counted(attempt.commands, "command"),
+        view::counted(attempt.hints, "hint"),
+    );
+    format!(
+        "{}, {commands}, {hints}{shown}",
+        view::time_words(attempt.millis)
+    )
 }
 
 /// Returns an example of a terminal. It is decoration and hidden from screen readers.
@@ -156,7 +225,15 @@ fn example_terminal() -> Html {
     ];
     let line = |(prompt, text): &(&str, &str)| {
         let typed = if prompt.is_empty() { "" } else { "typed" };
-        group("span", "line", vec![part_of("prompt", prompt), part_of(typed, text), text_node("\n")])
+        group(
+            "span",
+            "line",
+            vec![
+                part_of("prompt", prompt),
+                part_of(typed, text),
+                text_node("\n"),
+            ],
+        )
     };
     html! { <div class="slice" aria-hidden="true"><pre>{ for LINES.iter().map(line) }</pre></div> }
 }
@@ -168,5 +245,13 @@ fn part_of(class: &str, text: &str) -> Html {
 /// Returns a section about something besides the lessons.
 fn side_section(title: &str, what: &str, address: &str, label: &str) -> Html {
     let row = group("p", "row", vec![link("button", address, label)]);
-    group("section", "beside", vec![text_element("h2", "", title), text_element("p", "", what), row])
+    group(
+        "section",
+        "beside",
+        vec![
+            text_element("h2", "", title),
+            text_element("p", "", what),
+            row,
+        ],
+    )
 }

@@ -15,9 +15,15 @@ use crate::{
 /// terminal, so that no command is lost; Space and Enter stay with the element that has the focus.
 #[hook]
 pub fn use_keys(handle: &LabHandle, pane: Pane, show: &Callback<Pane>) {
-    let (terminal, is_on, show) = (handle.terminal_id(), handle.settings().is("keys", "on"), show.clone());
+    let (terminal, is_on, show) = (
+        handle.terminal_id(),
+        handle.settings().is("keys", "on"),
+        show.clone(),
+    );
     use_effect_with((terminal, is_on, pane), move |&(terminal, is_on, pane)| {
-        let document = web_sys::window().and_then(|window| window.document()).filter(|_| is_on);
+        let document = web_sys::window()
+            .and_then(|window| window.document())
+            .filter(|_| is_on);
         let listener = document.map(|document| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&document, "keydown", options, move |event| {
@@ -39,7 +45,10 @@ fn on_key(event: &KeyboardEvent, pane: Pane, terminal: TerminalId, show: &Callba
     let is_character = key != " " && key.chars().count() == 1;
     if key == "F6" {
         event.prevent_default();
-        let current = Pane::ALL.into_iter().find(|pane| browser::focus_is_within(pane.id())).unwrap_or(pane);
+        let current = Pane::ALL
+            .into_iter()
+            .find(|pane| browser::focus_is_within(pane.id()))
+            .unwrap_or(pane);
         go_to_next(current, event.shift_key(), terminal, show);
     } else if is_character && !browser::is_writing() && !browser::in_dialog() {
         browser::focus_terminal(terminal);
@@ -48,7 +57,10 @@ fn on_key(event: &KeyboardEvent, pane: Pane, terminal: TerminalId, show: &Callba
 
 /// Goes to the pane after `current`, or to the one before it. Hidden panes are left out.
 fn go_to_next(current: Pane, back: bool, terminal: TerminalId, show: &Callback<Pane>) {
-    let index = Pane::ALL.into_iter().position(|pane| pane == current).unwrap_or_default();
+    let index = Pane::ALL
+        .into_iter()
+        .position(|pane| pane == current)
+        .unwrap_or_default();
     let next = Pane::ALL[(index + if back { Pane::ALL.len() - 1 } else { 1 }) % Pane::ALL.len()];
     show.emit(next);
     let show = show.clone();

@@ -55,7 +55,13 @@ pub fn around_lab(address: LabAddress, lesson: Option<Rc<Lesson>>, workspace: Ht
     }
 }
 
-fn with_lesson(address: LabAddress, lesson: Option<Rc<Lesson>>, page: impl FnOnce(Rc<Lesson>) -> Html) -> Html {
+fn with_lesson(
+    address: LabAddress,
+    lesson: Option<Rc<Lesson>>,
+    page: impl FnOnce(Rc<Lesson>) -> Html,
+) -> Html {
     let lesson = lesson.or_else(|| Some(Rc::clone(storage::own(address)?.lesson())));
-    lesson.map_or_else(tasks::missing, |lesson| exam::unless_examined(address, page(lesson)))
+    lesson.map_or_else(tasks::missing, |lesson| {
+        exam::unless_examined(address, page(lesson))
+    })
 }

@@ -18,6 +18,10 @@ pub fn not_found(address: &str) -> Html {
         ),
     ];
     let ways = vec![link("button primary", addresses::HOME, "All lessons")];
-    let parts = vec![text_element("h1", "", "Page not found"), group("p", "", why), group("p", "row", ways)];
+    let parts = vec![
+        text_element("h1", "", "Page not found"),
+        group("p", "", why),
+        group("p", "row", ways),
+    ];
     page("", parts)
 }

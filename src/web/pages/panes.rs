@@ -3,7 +3,8 @@
 use yew::prelude::*;
 
 use crate::web::{
-    addresses::LabAddress, browser, dock::EDITOR, effects::when_drawn, elements::toggle, state::LabHandle,
+    addresses::LabAddress, browser, dock::EDITOR, effects::when_drawn, elements::toggle,
+    state::LabHandle,
 };
 
 /// A pane.
@@ -54,10 +55,18 @@ impl Pane {
 /// would open a keyboard.
 #[hook]
 pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane> {
-    let pane =
-        use_state_eq(|| if matches!(address, LabAddress::Sandbox { .. }) { Pane::Terminal } else { Pane::Lesson });
+    let pane = use_state_eq(|| {
+        if matches!(address, LabAddress::Sandbox { .. }) {
+            Pane::Terminal
+        } else {
+            Pane::Lesson
+        }
+    });
     let first = use_mut_ref(|| true);
-    let (terminal, demonstrates) = (handle.terminal_id(), handle.model().demonstration().is_some());
+    let (terminal, demonstrates) = (
+        handle.terminal_id(),
+        handle.model().demonstration().is_some(),
+    );
     use_effect_with(*pane, move |pane| {
         if !first.replace(false) && *pane == Pane::Terminal && !demonstrates {
             browser::focus_terminal(terminal);
@@ -83,7 +92,11 @@ pub fn use_pane(address: LabAddress, handle: &LabHandle) -> UseStateHandle<Pane>
 #[hook]
 fn use_editor(handle: &LabHandle, pane: UseStateSetter<Pane>) {
     let terminal = handle.terminal_id();
-    let path = handle.model().lab().editing(terminal).map(|editing| editing.path);
+    let path = handle
+        .model()
+        .lab()
+        .editing(terminal)
+        .map(|editing| editing.path);
     let edits = use_mut_ref(|| false);
     use_effect_with(path, move |path| {
         if path.is_some() {
@@ -99,6 +112,12 @@ fn use_editor(handle: &LabHandle, pane: UseStateSetter<Pane>) {
 
 /// Returns the buttons that choose a pane.
 pub fn pane_buttons(address: LabAddress, current: Pane, show: &Callback<Pane>) -> Html {
-    let button = |pane: Pane| toggle(pane.label(address), pane == current, show.reform(move |_| pane));
+    let button = |pane: Pane| {
+        toggle(
+            pane.label(address),
+            pane == current,
+            show.reform(move |_| pane),
+        )
+    };
     html! { <nav class="tabs" aria-label="Panels">{ for Pane::ALL.map(button) }</nav> }
 }

@@ -73,7 +73,9 @@ fn is_variant(lesson: &Entry) -> bool {
 
 impl Path {
     fn lessons(&self) -> Vec<&'static Entry> {
-        let is_apart = |entry: &Entry| drill::is_template(entry.id) || entry.is_repair() || entry.id == SHELL_BASICS;
+        let is_apart = |entry: &Entry| {
+            drill::is_template(entry.id) || entry.is_repair() || entry.id == SHELL_BASICS
+        };
         let is_its = |entry: &&Entry| !is_apart(entry) && (self.has)(entry);
         course::catalogue().iter().filter(is_its).collect()
     }
@@ -83,11 +85,21 @@ impl Path {
     fn next(&self, book: &ProgressBook) -> Option<&'static Entry> {
         let lessons = self.lessons();
         let stages: Vec<_> = lessons.chunk_by(|_, lesson| is_variant(lesson)).collect();
-        let is_complete = |stage: &[&Entry]| stage.iter().any(|lesson| book.lesson(lesson.id).complete);
-        lessons.iter().copied().rfind(|lesson| is_begun(lesson, book)).or_else(|| {
-            let (before, after) = stages.split_at(stages.iter().rposition(|stage| is_complete(stage))?);
-            after.iter().chain(before).find(|stage| !is_complete(stage)).map(|stage| stage[0])
-        })
+        let is_complete =
+            |stage: &[&Entry]| stage.iter().any(|lesson| book.lesson(lesson.id).complete);
+        lessons
+            .iter()
+            .copied()
+            .rfind(|lesson| is_begun(lesson, book))
+            .or_else(|| {
+                let (before, after) =
+                    stages.split_at(stages.iter().rposition(|stage| is_complete(stage))?);
+                after
+                    .iter()
+                    .chain(before)
+                    .find(|stage| !is_complete(stage))
+                    .map(|stage| stage[0])
+            })
     }
 }
 
@@ -99,21 +111,53 @@ fn is_begun(lesson: &Entry, book: &ProgressBook) -> bool {
 /// Returns the beginnings of the paths, as choices of equal rank.
 pub fn beginnings() -> Html {
     let choice = |path: &Path| {
-        let start = link("button primary", &lesson_hash(path.lessons()[0].id), path.begin);
+        let start = link(
+            "button primary",
+            &lesson_hash(path.lessons()[0].id),
+            path.begin,
+        );
         group("div", "", vec![start, text_element("p", "", path.for_whom)])
     };
-    group("div", "begin", PATHS.iter().filter(|path| !path.begin.is_empty()).map(choice).collect())
+    group(
+        "div",
+        "begin",
+        PATHS
+            .iter()
+            .filter(|path| !path.begin.is_empty())
+            .map(choice)
+            .collect(),
+    )
 }
 
 /// Returns what comes next with each tool that the learner has begun with; nothing at the first visit.
 pub fn next_steps(book: &ProgressBook) -> Html {
-    let shell = course::catalogue().iter().find(|lesson| lesson.id == SHELL_BASICS && is_begun(lesson, book));
-    let all = PATHS.iter().map(|path| (path.tool, path.next(book))).chain([("Shell", shell)]);
+    let shell = course::catalogue()
+        .iter()
+        .find(|lesson| lesson.id == SHELL_BASICS && is_begun(lesson, book));
+    let all = PATHS
+        .iter()
+        .map(|path| (path.tool, path.next(book)))
+        .chain([("Shell", shell)]);
     let step = |(tool, lesson): (&str, Option<&Entry>)| {
         let lesson = lesson?;
-        let word = if is_begun(lesson, book) { "Continue" } else { "Next" };
-        let go = link("", &lesson_hash(lesson.id), &format!("{word}: {}", lesson.title));
-        Some(group("p", "next-step", vec![text_element("span", "eyebrow", &format!("{tool} lessons")), go]))
+        let word = if is_begun(lesson, book) {
+            "Continue"
+        } else {
+            "Next"
+        };
+        let go = link(
+            "",
+            &lesson_hash(lesson.id),
+            &format!("{word}: {}", lesson.title),
+        );
+        Some(group(
+            "p",
+            "next-step",
+            vec![
+                text_element("span", "eyebrow", &format!("{tool} lessons")),
+                go,
+            ],
+        ))
     };
     all.filter_map(step).collect()
 }
@@ -122,10 +166,17 @@ pub fn next_steps(book: &ProgressBook) -> Html {
 pub fn lists(book: &ProgressBook) -> Html {
     let section = |path: &Path| {
         let next = path.next(book).map(|next| next.id);
-        let rows = path.lessons().into_iter().map(|lesson| row(lesson, book, next == Some(lesson.id)));
+        let rows = path
+            .lessons()
+            .into_iter()
+            .map(|lesson| row(lesson, book, next == Some(lesson.id)));
         let list = html! { <ol class="lessons" role="list">{ for rows }</ol> };
         let title = link("", &lesson_hash(path.lessons()[0].id), path.title);
-        let parts = vec![group("h2", "", vec![title]), text_element("p", "help", path.about), list];
+        let parts = vec![
+            group("h2", "", vec![title]),
+            text_element("p", "help", path.about),
+            list,
+        ];
         group("section", "lesson-group", parts)
     };
     PATHS.iter().map(section).collect()
@@ -134,13 +185,38 @@ pub fn lists(book: &ProgressBook) -> Html {
 /// Returns the drills that are one mistake each.
 pub fn repairs(book: &ProgressBook) -> Html {
     let item = |drill: &Entry| {
-        let said =
-            text_element("span", "progress-word", if book.lesson(drill.id).complete { " Completed" } else { "" });
-        group("li", "", vec![link("", &lesson_hash(drill.id), drill.title), said])
+        let said = text_element(
+            "span",
+            "progress-word",
+            if book.lesson(drill.id).complete {
+                " Completed"
+            } else {
+                ""
+            },
+        );
+        group(
+            "li",
+            "",
+            vec![link("", &lesson_hash(drill.id), drill.title), said],
+        )
     };
-    let drills =
-        group("ul", "road-drills", course::catalogue().iter().filter(|entry| entry.is_repair()).map(item).collect());
-    group("details", "mistakes", vec![text_element("summary", "", "Troubleshooting scenarios"), drills])
+    let drills = group(
+        "ul",
+        "road-drills",
+        course::catalogue()
+            .iter()
+            .filter(|entry| entry.is_repair())
+            .map(item)
+            .collect(),
+    );
+    group(
+        "details",
+        "mistakes",
+        vec![
+            text_element("summary", "", "Troubleshooting scenarios"),
+            drills,
+        ],
+    )
 }
 
 fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
@@ -152,7 +228,11 @@ fn row(lesson: &Entry, book: &ProgressBook, is_next: bool) -> Html {
         (false, done) => ("next", format!("{done} of {} steps", lesson.steps)),
     };
     let mut parts = vec![
-        group("h3", "", vec![link("", &lesson_hash(lesson.id), lesson.title)]),
+        group(
+            "h3",
+            "",
+            vec![link("", &lesson_hash(lesson.id), lesson.title)],
+        ),
         text_element("span", "progress-word", &said),
     ];
     parts.extend((!is_variant(lesson)).then(|| text_element("p", "", lesson.summary)));

@@ -33,12 +33,23 @@ pub struct ResultProps {
 pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
     let (name, said) = (use_state_eq(String::new), use_state_eq(String::new));
     let (result, unread) = current(lesson, &name);
-    let back = link("button quiet", &addresses::lesson_hash(&lesson.id), "Practice this exercise");
+    let back = link(
+        "button quiet",
+        &addresses::lesson_hash(&lesson.id),
+        "Practice this exercise",
+    );
     let Some(counting) = result.counting().map(|index| &result.attempts[index]) else {
-        let why = format!("You haven't attempted \"{}\" in this browser yet.", lesson.title);
+        let why = format!(
+            "You haven't attempted \"{}\" in this browser yet.",
+            lesson.title
+        );
         return page(
             "",
-            vec![text_element("h1", "", "No result yet"), text_element("p", "", &why), group("p", "row", vec![back])],
+            vec![
+                text_element("h1", "", "No result yet"),
+                text_element("p", "", &why),
+                group("p", "row", vec![back]),
+            ],
         );
     };
     let with_name = |act: fn(&ResultFile) -> String| {
@@ -46,18 +57,36 @@ pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
         Callback::from(move |_| match name.trim().chars().count() {
             1..=NAME_MAX => said.set(act(&current(&lesson, &name).0)),
             0 => said.set("Enter your name first.".to_owned()),
-            _ => said.set(format!("Your name can't be longer than {NAME_MAX} characters.")),
+            _ => said.set(format!(
+                "Your name can't be longer than {NAME_MAX} characters."
+            )),
         })
     };
     let setter = name.setter();
-    let buttons = vec![primary_button("Download result", with_name(save)), button("Print", with_name(print)), back];
+    let buttons = vec![
+        primary_button("Download result", with_name(save)),
+        button("Print", with_name(print)),
+        back,
+    ];
     let form = [
-        field("Your name", "", Callback::from(move |text| setter.set(text))),
+        field(
+            "Your name",
+            "",
+            Callback::from(move |text| setter.set(text)),
+        ),
         group("p", "row", buttons),
         status(&said),
     ];
     let mut parts = vec![
-        text_element("p", "eyebrow", if counting.start.exam.is_some() { "Exam result" } else { "Your result" }),
+        text_element(
+            "p",
+            "eyebrow",
+            if counting.start.exam.is_some() {
+                "Exam result"
+            } else {
+                "Your result"
+            },
+        ),
         text_element("h1", "", &lesson.title),
         text_element("p", "verdict", &counting.claim.words()),
         text_element("p", "lead", &counting.claim.counts()),
@@ -79,12 +108,18 @@ pub fn YourResult(ResultProps { lesson }: &ResultProps) -> Html {
 fn current(lesson: &Lesson, name: &str) -> (ResultFile, usize) {
     let own = LabAddress::lesson(&lesson.id).and_then(storage::own);
     let (attempts, unread) = storage::attempts(&lesson.id);
-    (ResultFile::new(name, &browser::now(), lesson, own, attempts), unread)
+    (
+        ResultFile::new(name, &browser::now(), lesson, own, attempts),
+        unread,
+    )
 }
 
 fn save(result: &ResultFile) -> String {
     browser::download(&result.file_name(), &result.write());
-    format!("Downloaded {}. Send this file to your instructor without editing it.", result.file_name())
+    format!(
+        "Downloaded {}. Send this file to your instructor without editing it.",
+        result.file_name()
+    )
 }
 
 fn print(_: &ResultFile) -> String {

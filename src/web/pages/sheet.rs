@@ -21,7 +21,10 @@ pub fn sheet(result: &ResultFile) -> Html {
     let head = facts(&[
         ("Name", shown(&result.name)),
         ("Date", shown(&browser::local_time(&result.date))),
-        ("Exercise", shown(&format!("{} ({})", result.title, result.exercise))),
+        (
+            "Exercise",
+            shown(&format!("{} ({})", result.title, result.exercise)),
+        ),
         ("HSM Dojo version", shown(&result.version)),
     ]);
     let counts = |index| result.counting() == Some(index) && result.attempts.len() > 1;
@@ -31,12 +34,28 @@ pub fn sheet(result: &ResultFile) -> Html {
         .enumerate()
         .take(DRAWN_MAX)
         .map(|(index, entry)| attempt(index + 1, entry, counts(index)));
-    group("div", "handed", [head].into_iter().chain(attempts).collect())
+    group(
+        "div",
+        "handed",
+        [head].into_iter().chain(attempts).collect(),
+    )
 }
 
-fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Entry, counts: bool) -> Html {
+fn attempt(
+    number: usize,
+    entry @ Entry {
+        claim,
+        began,
+        ended,
+        start,
+        ..
+    }: &Entry,
+    counts: bool,
+) -> Html {
     let shown = |text: &str| visible(text).into_owned();
-    let exam = start.exam.map(|minutes| format!(" ({minutes}-minute exam)"));
+    let exam = start
+        .exam
+        .map(|minutes| format!(" ({minutes}-minute exam)"));
     let title = format!(
         "Attempt {number}{}: {}{}",
         exam.unwrap_or_default(),
@@ -53,31 +72,62 @@ fn attempt(number: usize, entry @ Entry { claim, began, ended, start, .. }: &Ent
         ("Mistakes", claim.mistake_count().to_string()),
         (
             "Failed \"I'm done\" checks",
-            if claim.checked_early > 0 { claim.checked_early.to_string() } else { String::new() },
+            if claim.checked_early > 0 {
+                claim.checked_early.to_string()
+            } else {
+                String::new()
+            },
         ),
         (
             "Used \"Show me\" on",
-            if claim.shown.is_empty() { "none".to_owned() } else { shown(&claim.shown.join("; ")) },
+            if claim.shown.is_empty() {
+                "none".to_owned()
+            } else {
+                shown(&claim.shown.join("; "))
+            },
         ),
-        ("Stopped at", shown(claim.stopped_at.as_deref().filter(|_| claim.steps > 1).unwrap_or_default())),
+        (
+            "Stopped at",
+            shown(
+                claim
+                    .stopped_at
+                    .as_deref()
+                    .filter(|_| claim.steps > 1)
+                    .unwrap_or_default(),
+            ),
+        ),
     ]);
     let mut parts = vec![text_element("h2", "", &title), all];
     if !claim.mistakes.is_empty() {
         let mistakes = claim.mistakes.iter().take(DRAWN_MAX);
-        parts.push(points(
-            mistakes.map(|one| format!("{} ({})", shown(&one.teaches), view::counted(one.times, "time"))),
-        ));
+        parts.push(points(mistakes.map(|one| {
+            format!(
+                "{} ({})",
+                shown(&one.teaches),
+                view::counted(one.times, "time")
+            )
+        })));
     }
     let lines = results::typed_lines(entry);
-    let mut typed: String = lines.iter().take(DRAWN_MAX).map(|(time, line)| format!("{time:>6}  {line}\n")).collect();
+    let mut typed: String = lines
+        .iter()
+        .take(DRAWN_MAX)
+        .map(|(time, line)| format!("{time:>6}  {line}\n"))
+        .collect();
     if lines.len() > DRAWN_MAX {
-        typed += &format!("See the result file for {}.", view::counted(lines.len() - DRAWN_MAX, "more line"));
+        typed += &format!(
+            "See the result file for {}.",
+            view::counted(lines.len() - DRAWN_MAX, "more line")
+        );
     }
     if !lines.is_empty() {
         parts.push(group(
             "details",
             "",
-            vec![text_element("summary", "", "Command history"), text_element("pre", "", &typed)],
+            vec![
+                text_element("summary", "", "Command history"),
+                text_element("pre", "", &typed),
+            ],
         ));
     }
     group("section", "attempt", parts)

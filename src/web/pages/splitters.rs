@@ -26,7 +26,11 @@ const STEP: u8 = 2;
 /// Returns the bar of the lesson pane (0) or of the cluster pane (1).
 pub fn splitter(handle: &LabHandle, index: usize) -> Html {
     // Where the cluster pane is the only one beside the terminal, it may be at the left.
-    let pane = if handle.settings().is("view", "cluster") { 1 } else { index };
+    let pane = if handle.settings().is("view", "cluster") {
+        1
+    } else {
+        index
+    };
     let name = ["Lesson panel width", "Cluster panel width"][pane];
     let now = width(index).unwrap_or(handle.settings().widths()[index]);
     let choose = {
@@ -60,14 +64,22 @@ pub fn splitter(handle: &LabHandle, index: usize) -> Html {
 /// may give it less than was chosen, or more.
 fn width(index: usize) -> Option<u8> {
     let bar = browser::element(WIDTHS[index])?;
-    share(&bar, bar.get_bounding_client_rect().left() + BAR / 2.0, index)
+    share(
+        &bar,
+        bar.get_bounding_client_rect().left() + BAR / 2.0,
+        index,
+    )
 }
 
 /// Returns the width that a pane has with its bar at this position, in percent of the page.
 fn share(bar: &Element, x: f64, index: usize) -> Option<u8> {
     let whole = bar.parent_element()?.get_bounding_client_rect();
     let from_left = (x - whole.left()) / whole.width();
-    let share = if index == 0 { from_left } else { 1.0 - from_left };
+    let share = if index == 0 {
+        from_left
+    } else {
+        1.0 - from_left
+    };
     // The cast saturates: NaN becomes 0.
     Some(((share * 100.0 + 0.5) as u8).clamp(RANGE.0, RANGE.1))
 }

@@ -48,14 +48,29 @@ const NOT_KEPT: &str = "What you enter here isn't saved, and it's cleared when y
 
 /// Draws the worksheet for the cluster with this id; empty for none.
 pub fn worksheet(cluster: &str) -> Html {
-    let fields = FIELDS.iter().map(|(id, label, usual)| field(id, label, if *usual == HERE { cluster } else { usual }));
-    let by_hand = group("div", "by-hand", vec![text_element("span", "", BY_HAND), text_element("span", "rule", "")]);
+    let fields = FIELDS
+        .iter()
+        .map(|(id, label, usual)| field(id, label, if *usual == HERE { cluster } else { usual }));
+    let by_hand = group(
+        "div",
+        "by-hand",
+        vec![
+            text_element("span", "", BY_HAND),
+            text_element("span", "rule", ""),
+        ],
+    );
     let form = html! { <form class="sheet" autocomplete="off">{ for fields }{ by_hand }</form> };
     let buttons = vec![
         button("Print", Callback::from(|_| browser::print())),
-        button("Download as text", Callback::from(|_| browser::download("password-worksheet.txt", &as_text()))),
+        button(
+            "Download as text",
+            Callback::from(|_| browser::download("password-worksheet.txt", &as_text())),
+        ),
     ];
-    let why = WHY.iter().map(|reason| text_element("li", "", reason)).collect();
+    let why = WHY
+        .iter()
+        .map(|reason| text_element("li", "", reason))
+        .collect();
     let parts = vec![
         text_element("h1", "", "Password worksheet"),
         text_element("p", "lead", HOW),
@@ -77,8 +92,15 @@ fn field(id: &'static str, label: &'static str, value: &str) -> Html {
 
 /// Returns the sheet as plain text, with a line for the password.
 fn as_text() -> String {
-    let line = |label: &str, value: &str| format!("{label}:\n    {}\n\n", if value.is_empty() { RULE } else { value });
-    let fields = FIELDS.iter().map(|(id, label, _)| line(label, &browser::input_value(id)));
+    let line = |label: &str, value: &str| {
+        format!(
+            "{label}:\n    {}\n\n",
+            if value.is_empty() { RULE } else { value }
+        )
+    };
+    let fields = FIELDS
+        .iter()
+        .map(|(id, label, _)| line(label, &browser::input_value(id)));
     "PASSWORD WORKSHEET\n\n".to_owned() + &fields.collect::<String>() + &line(BY_HAND, "")
 }
 

@@ -53,7 +53,16 @@ pub struct WorkspaceProps {
 /// The panes of a lab.
 #[function_component]
 pub fn Workspace(
-    WorkspaceProps { address, lesson, certificates, instead, settings, choose, in_lesson, .. }: &WorkspaceProps,
+    WorkspaceProps {
+        address,
+        lesson,
+        certificates,
+        instead,
+        settings,
+        choose,
+        in_lesson,
+        ..
+    }: &WorkspaceProps,
 ) -> Html {
     let address = *address;
     let (handle, record) = use_lab(address, lesson, *settings, choose);
@@ -70,7 +79,11 @@ pub fn Workspace(
     };
     use_keys(&handle, *pane, &show);
     let lesson = handle.model().lab().lesson();
-    let kind = if lesson.is_some() { "in-lesson" } else { "in-sandbox" };
+    let kind = if lesson.is_some() {
+        "in-lesson"
+    } else {
+        "in-sandbox"
+    };
     let shows = lesson.and_then(|lesson| lesson.shows.as_deref());
     let shows = shows.filter(|part| !handle.model().lab().conceals(part));
     html! {
@@ -91,7 +104,9 @@ pub fn Workspace(
 }
 
 fn lesson_or_sandbox(handle: &LabHandle, show: &Callback<Pane>) -> Html {
-    let Some(lesson) = handle.model().lab().lesson() else { return sandbox_pane(handle) };
+    let Some(lesson) = handle.model().lab().lesson() else {
+        return sandbox_pane(handle);
+    };
     let connect = {
         let (handle, show) = (handle.clone(), show.clone());
         Callback::from(move |()| {
@@ -125,7 +140,9 @@ fn terminal(handle: &LabHandle, show: &Callback<Pane>, instead: &Html) -> Vec<Ht
 fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>) {
     let handle = handle.clone();
     use_effect_with(certificates.clone(), move |certificates| {
-        certificates.iter().for_each(|certificates| handle.act(Action::SetCertificates(Rc::clone(certificates))));
+        certificates
+            .iter()
+            .for_each(|certificates| handle.act(Action::SetCertificates(Rc::clone(certificates))));
     });
 }
 
@@ -133,10 +150,13 @@ fn use_certificates(handle: &LabHandle, certificates: &Option<Rc<Certificates>>)
 #[hook]
 fn use_in_lesson(handle: &LabHandle, in_lesson: UseStateSetter<bool>) {
     let lab = handle.model().lab();
-    use_effect_with(lab.lesson().is_some() && !lab.is_complete(), move |is_under_way| {
-        in_lesson.set(*is_under_way);
-        move || in_lesson.set(false)
-    });
+    use_effect_with(
+        lab.lesson().is_some() && !lab.is_complete(),
+        move |is_under_way| {
+            in_lesson.set(*is_under_way);
+            move || in_lesson.set(false)
+        },
+    );
 }
 
 /// Opens the lab when the page is first drawn. Also returns what is known of its record.
@@ -151,8 +171,17 @@ fn use_lab(
     let model = use_reducer(|| {
         let opened = storage::open_lab(address, lesson.clone());
         *record.borrow_mut() = opened.record;
-        Model::open(opened.lab, opened.screens, &opened.left, opened.warnings, browser::micros())
+        Model::open(
+            opened.lab,
+            opened.screens,
+            &opened.left,
+            opened.warnings,
+            browser::micros(),
+        )
     });
     let record = record.borrow().clone();
-    (LabHandle::new(address, model, settings, choose.clone()), record)
+    (
+        LabHandle::new(address, model, settings, choose.clone()),
+        record,
+    )
 }

@@ -56,7 +56,9 @@ impl Request {
         init.set_headers(&headers);
         init.set_signal(Some(signal));
         _ = Reflect::set(&init, &"keepalive".into(), &self.outlives_page.into());
-        Some(JsFuture::from(web_sys::window()?.fetch_with_str_and_init(&self.address, &init)))
+        Some(JsFuture::from(
+            web_sys::window()?.fetch_with_str_and_init(&self.address, &init),
+        ))
     }
 
     /// Sends the request, and returns the status of the answer with its text; `None` where no answer came.
@@ -87,22 +89,39 @@ async fn open(launch: Launch) -> Option<Launched> {
         body: None,
         outlives_page: false,
     };
-    let token = saved::parse(&ask.send(&signal).await?.1).ok()?["auth-token"].as_str()?.to_owned();
+    let token = saved::parse(&ask.send(&signal).await?.1).ok()?["auth-token"]
+        .as_str()?
+        .to_owned();
     let get = async |address| {
-        let request = Request { method: "GET", address, token: token.clone(), body: None, outlives_page: false };
+        let request = Request {
+            method: "GET",
+            address,
+            token: token.clone(),
+            body: None,
+            outlives_page: false,
+        };
         request.send(&signal).await
     };
     let data = LaunchData::read(&get(document(&launch, "LMS.LaunchData")).await?.1)?;
     // The specification wants this to be read (11). The app has one language and no sound.
     let agent = encoded(&launch.actor);
-    _ = get(format!("{}agents/profile?profileId=cmi5LearnerPreferences&agent={agent}", launch.endpoint)).await;
+    _ = get(format!(
+        "{}agents/profile?profileId=cmi5LearnerPreferences&agent={agent}",
+        launch.endpoint
+    ))
+    .await;
     let record = match get(document(&launch, RECORD)).await? {
         (200, text) => Some(text),
         (404, _) => None,
         // There may be one, over which nothing must be written.
         _ => return None,
     };
-    let (learner, counts, mastery, return_to) = (launch.learner(), data.counts, data.mastery(), data.return_to.clone());
+    let (learner, counts, mastery, return_to) = (
+        launch.learner(),
+        data.counts,
+        data.mastery(),
+        data.return_to.clone(),
+    );
     let mut timestamps = Timestamps::default();
     let now = browser::now_millis();
     let began = (timestamps.issue(now), now);
@@ -120,7 +139,14 @@ async fn open(launch: Launch) -> Option<Launched> {
         let session = Rc::clone(&session);
         yew::platform::spawn_local(async move { _ = session.say(session.due(None, false)).await });
     }
-    Some(Launched { connection: session, learner, record, counts, mastery, return_to })
+    Some(Launched {
+        connection: session,
+        learner,
+        record,
+        counts,
+        mastery,
+        return_to,
+    })
 }
 
 /// Returns the address of a document that the platform keeps for the learner's enrolment.
@@ -128,7 +154,9 @@ fn document(launch: &Launch, name: &str) -> String {
     let [activity, agent, registration] =
         [&launch.activity, &launch.actor, &launch.registration].map(|text| encoded(text));
     let endpoint = &launch.endpoint;
-    format!("{endpoint}activities/state?activityId={activity}&agent={agent}&registration={registration}&stateId={name}")
+    format!(
+        "{endpoint}activities/state?activityId={activity}&agent={agent}&registration={registration}&stateId={name}"
+    )
 }
 
 fn encoded(text: &str) -> String {
@@ -159,31 +187,59 @@ impl Session {
     fn due(&self, report: Option<&Report>, at_end: bool) -> Vec<(Statement, Option<String>)> {
         let said = self.said.borrow();
         let mut verbs = vec![Verb::Initialized];
-        verbs.extend(report.into_iter().flat_map(|report| self.data.verbs(report)));
+        verbs.extend(
+            report
+                .into_iter()
+                .flat_map(|report| self.data.verbs(report)),
+        );
         // A session has one judgement, so a bad one waits for the end.
         verbs.retain(|verb| !said.contains(verb) && (at_end || *verb != Verb::Failed));
         verbs.extend(at_end.then_some(Verb::Terminated));
         let score = report.and_then(|report| report.score);
         let now = || self.timestamps.borrow_mut().issue(browser::now_millis());
-        let (seconds, launch) =
-            (browser::now_millis().saturating_sub(self.began.1) / 1_000, (&self.launch, &self.data));
+        let (seconds, launch) = (
+            browser::now_millis().saturating_sub(self.began.1) / 1_000,
+            (&self.launch, &self.data),
+        );
         let statement = |verb| {
-            let time = if verb == Verb::Initialized { self.began.0.clone() } else { now() };
-            (Statement::new(verb, launch, score, seconds, &time), verb.is_final().then(|| verb.name().to_owned()))
+            let time = if verb == Verb::Initialized {
+                self.began.0.clone()
+            } else {
+                now()
+            };
+            (
+                Statement::new(verb, launch, score, seconds, &time),
+                verb.is_final().then(|| verb.name().to_owned()),
+            )
         };
         let mut due: Vec<_> = verbs.into_iter().map(statement).collect();
         // At the end there may be no room for them. They stay due for the next session.
-        let interactions = report.filter(|_| !at_end).into_iter().flat_map(|report| &report.interactions);
-        due.extend(interactions.map(|one| (Statement::answered(one, launch, &now()), Some(one.name()))));
+        let interactions = report
+            .filter(|_| !at_end)
+            .into_iter()
+            .flat_map(|report| &report.interactions);
+        due.extend(
+            interactions.map(|one| (Statement::answered(one, launch, &now()), Some(one.name()))),
+        );
         due
     }
 
     fn put(&self, address: String, kind: &'static str, text: String) -> Request {
-        Request { method: "PUT", address, token: self.token.clone(), body: Some((kind, text)), outlives_page: false }
+        Request {
+            method: "PUT",
+            address,
+            token: self.token.clone(),
+            body: Some((kind, text)),
+            outlives_page: false,
+        }
     }
 
     fn put_statement(&self, Statement { id, text, .. }: &Statement) -> Request {
-        self.put(format!("{}statements?statementId={id}", self.launch.endpoint), "application/json", text.clone())
+        self.put(
+            format!("{}statements?statementId={id}", self.launch.endpoint),
+            "application/json",
+            text.clone(),
+        )
     }
 
     fn put_record(&self, record: String) -> Request {
@@ -195,13 +251,23 @@ impl Session {
         if self.is_closing() {
             return;
         }
-        let statements: Vec<_> = self.due(report, true).into_iter().map(|(statement, _)| statement).collect();
+        let statements: Vec<_> = self
+            .due(report, true)
+            .into_iter()
+            .map(|(statement, _)| statement)
+            .collect();
         let (singles, batch) = closing_batch(&statements);
-        let mut requests: VecDeque<_> = singles.into_iter().map(|statement| self.put_statement(statement)).collect();
+        let mut requests: VecDeque<_> = singles
+            .into_iter()
+            .map(|statement| self.put_statement(statement))
+            .collect();
         let record = report.and_then(|report| last_record(report, &statements));
         requests.extend(record.map(|record| self.put_record(record.to_owned())));
         let address = format!("{}statements", self.launch.endpoint);
-        requests.push_back(Request { method: "POST", ..self.put(address, "application/json", batch) });
+        requests.push_back(Request {
+            method: "POST",
+            ..self.put(address, "application/json", batch)
+        });
         self.closing.replace(Some(requests));
     }
 
@@ -219,19 +285,30 @@ impl Session {
         for (statement, name) in due {
             // Nothing may follow `terminated` (9.3.8).
             if self.is_closing() {
-                return Receipt { is_taken: false, told };
+                return Receipt {
+                    is_taken: false,
+                    told,
+                };
             }
             // 409: the platform has it already, and only its answer was lost.
             match self.put_statement(&statement).send(&limit()).await {
                 Some((200..=299 | 409, _)) => {}
                 // A platform need not want interactions, and the record must not wait for them.
                 Some((400..=499, _)) if statement.verb == Verb::Answered => {}
-                _ => return Receipt { is_taken: false, told },
+                _ => {
+                    return Receipt {
+                        is_taken: false,
+                        told,
+                    };
+                }
             }
             self.said.borrow_mut().push(statement.verb);
             told.extend(name);
         }
-        Receipt { is_taken: true, told }
+        Receipt {
+            is_taken: true,
+            told,
+        }
     }
 }
 
@@ -241,17 +318,27 @@ impl Connection for Session {
         yew::platform::spawn_local(async move {
             let mut answer = self.say(due).await;
             let record = self.put_record(report.record);
-            answer.is_taken =
-                answer.is_taken && !self.is_closing() && matches!(record.send(&limit()).await, Some((200..=299, _)));
+            answer.is_taken = answer.is_taken
+                && !self.is_closing()
+                && matches!(record.send(&limit()).await, Some((200..=299, _)));
             then(answer);
         });
     }
 
     fn leave(&self, report: Option<Report>) {
         self.close(report.as_ref());
-        for request in self.closing.replace(Some(VecDeque::new())).into_iter().flatten() {
+        for request in self
+            .closing
+            .replace(Some(VecDeque::new()))
+            .into_iter()
+            .flatten()
+        {
             // Nobody is left to hear the answers.
-            _ = Request { outlives_page: true, ..request }.start(&limit());
+            _ = Request {
+                outlives_page: true,
+                ..request
+            }
+            .start(&limit());
         }
     }
 
@@ -264,7 +351,10 @@ impl Connection for Session {
                 if request.send(&signal).await.is_none() {
                     break;
                 }
-                self.closing.borrow_mut().as_mut().and_then(VecDeque::pop_front);
+                self.closing
+                    .borrow_mut()
+                    .as_mut()
+                    .and_then(VecDeque::pop_front);
             }
             then();
         });

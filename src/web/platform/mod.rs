@@ -15,7 +15,9 @@ use crate::web::{browser, deferred, deferred::Part, loading::Fetch};
 
 /// Connects with the platform, if the page is that of a package. Then it calls `then`, which draws the app.
 pub fn connect_first(fetch: Fetch, then: fn()) {
-    let Some(standard) = browser::root_mark("platform") else { return then() };
+    let Some(standard) = browser::root_mark("platform") else {
+        return then();
+    };
     let connect = move || match deferred::learner_pages() {
         Some(pages) => (pages.connect_platform)(&standard, then),
         // The app says itself that a part of it is missing.

@@ -23,9 +23,13 @@ const BEGINS_ANEW: &str = "The learning platform started a new attempt at this l
 /// Puts the records of another learner into quarantine. Where there is no room for that, this page stores nothing.
 pub fn separate_learners(learner: &str) {
     let digest = digest(learner);
-    let Ok(storage) = BrowserStorage::open() else { return };
+    let Ok(storage) = BrowserStorage::open() else {
+        return;
+    };
     let before = storage.read(LEARNER).ok().flatten();
-    if before.is_some_and(|before| before != digest) && storage::clear_all(QuarantineReason::Platform).is_err() {
+    if before.is_some_and(|before| before != digest)
+        && storage::clear_all(QuarantineReason::Platform).is_err()
+    {
         return storage::close();
     }
     // Without room, the next learner is not recognised as another one, and neither is there anything to separate.
@@ -39,8 +43,12 @@ fn digest(learner: &str) -> String {
 
 /// Returns a number that stands for a learner; where the platform names none, for the last one in this browser.
 pub fn number_of(learner: Option<&str>) -> u64 {
-    let digest = learner.map(digest).or_else(|| BrowserStorage::open().ok()?.read(LEARNER).ok()?);
-    digest.and_then(|digits| u64::from_str_radix(&digits, 16).ok()).unwrap_or(0)
+    let digest = learner
+        .map(digest)
+        .or_else(|| BrowserStorage::open().ok()?.read(LEARNER).ok()?);
+    digest
+        .and_then(|digits| u64::from_str_radix(&digits, 16).ok())
+        .unwrap_or(0)
 }
 
 /// Returns the record of a lesson in this browser.
@@ -63,7 +71,10 @@ fn key(address: LabAddress) -> String {
 ///
 /// # Errors
 /// Why the platform's record cannot be read. Nothing must be written over it.
-pub fn resume(address: LabAddress, kept: Option<String>) -> Result<(Record, Option<String>), String> {
+pub fn resume(
+    address: LabAddress,
+    kept: Option<String>,
+) -> Result<(Record, Option<String>), String> {
     let browser = stored(address);
     let (platform, lab) = match kept.as_deref().map(platform::read) {
         None => (None, None),
@@ -85,7 +96,9 @@ fn continue_lab(address: LabAddress, lab: &str) -> Result<(), String> {
     match storage::read_file(lab) {
         Ok(contents @ Contents::Lab { address: own, .. }) if own == address => {
             if storage::import(&contents).is_err() {
-                SavedLab::read(lab).into_iter().for_each(|lab| storage::open_next(address, lab));
+                SavedLab::read(lab)
+                    .into_iter()
+                    .for_each(|lab| storage::open_next(address, lab));
             }
             Ok(())
         }
@@ -96,7 +109,9 @@ fn continue_lab(address: LabAddress, lab: &str) -> Result<(), String> {
 
 fn clear(address: LabAddress, why: &str) -> Option<String> {
     // Where there is no room for a copy, the lab stays and continues.
-    storage::clear_lab(address, QuarantineReason::Platform).is_ok().then(|| why.to_owned())
+    storage::clear_lab(address, QuarantineReason::Platform)
+        .is_ok()
+        .then(|| why.to_owned())
 }
 
 fn not_read(why: &str) -> String {

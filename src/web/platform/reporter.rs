@@ -36,8 +36,7 @@ const NO_ANSWER: &str = "The learning platform isn't responding, but you can kee
 const NOT_TAKEN: &str = "Couldn't send your latest progress to the learning platform. Your progress is saved in this \
     browser and will be sent as soon as the platform accepts updates again.";
 
-const OTHER_LESSON: &str =
-    "The learning platform isn't tracking this lesson. To get credit, open the lesson from the platform.";
+const OTHER_LESSON: &str = "The learning platform isn't tracking this lesson. To get credit, open the lesson from the platform.";
 
 const NOT_COUNTED: &str = "The learning platform opened this lesson in browse or review mode, so your work isn't \
     being reported. This can happen after you finish an attempt. To get credit, go back to the course and start a new \
@@ -92,7 +91,9 @@ thread_local! {
 
 /// Connects with the platform of a standard, and opens the lesson that it has launched. Then it calls `then`.
 pub fn connect(standard: &str, then: fn()) {
-    let Some(standard) = Standard::find(standard) else { return then() };
+    let Some(standard) = Standard::find(standard) else {
+        return then();
+    };
     let begin = Box::new(move |launched| {
         let reporter = Reporter::new(standard, launched);
         if let Some(address) = reporter.address.filter(|_| browser::hash().is_empty()) {
@@ -127,7 +128,9 @@ fn follow(lab: &LabHandle) {
         is_urgent = reporter.address == Some(lab.address()) && reporter.observe(lab);
         Some(reporter.news(lab))
     });
-    news.into_iter().flatten().for_each(|action| lab.act(action));
+    news.into_iter()
+        .flatten()
+        .for_each(|action| lab.act(action));
     if is_urgent {
         send();
     }
@@ -153,7 +156,9 @@ fn settle(answer: Receipt) {
 
 /// Ends the session with the platform, because the page is being left.
 fn leave() {
-    let Some(mut reporter) = REPORTER.take() else { return };
+    let Some(mut reporter) = REPORTER.take() else {
+        return;
+    };
     if let Some(connection) = reporter.connection.take() {
         connection.leave(reporter.last_report());
     }
@@ -165,7 +170,9 @@ fn leave() {
 
 /// Adds the link that exits the lesson. If the platform is slow, a second click follows the link without waiting.
 fn add_exit_link(return_url: String) {
-    let Some(link) = browser::add_page_link("Back to course", &return_url) else { return };
+    let Some(link) = browser::add_page_link("Back to course", &return_url) else {
+        return;
+    };
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::once_with_options(&link, "click", options, |click| {
         click.prevent_default();
@@ -189,7 +196,9 @@ fn exit(return_url: String) {
 
 /// Listens for the page being hidden or left. A page on a telephone may be hidden and never come back.
 fn listen() {
-    let Some(window) = web_sys::window() else { return };
+    let Some(window) = web_sys::window() else {
+        return;
+    };
     EventListener::new(&window, "pagehide", |_| leave()).forget();
     if let Some(document) = window.document() {
         EventListener::new(&document, "visibilitychange", |_| send()).forget();
@@ -198,7 +207,9 @@ fn listen() {
 
 impl Reporter {
     fn new(standard: Standard, launch: Launch) -> Self {
-        let learner = launch.as_ref().map_or_else(Option::as_deref, |launched| Some(&launched.learner));
+        let learner = launch
+            .as_ref()
+            .map_or_else(Option::as_deref, |launched| Some(&launched.learner));
         let id = browser::parameter("lesson").or_else(|| drill_of(learner));
         let address = id.and_then(|id| LabAddress::lesson(&id));
         let mut reporter = Self {
@@ -224,7 +235,9 @@ impl Reporter {
         match launch {
             Ok(launched) => reporter.begin(launched),
             Err(learner) => {
-                learner.iter().for_each(|learner| records::separate_learners(learner));
+                learner
+                    .iter()
+                    .for_each(|learner| records::separate_learners(learner));
                 reporter.warnings.push(NO_ANSWER.to_owned());
                 reporter.record = address.and_then(records::stored).unwrap_or(reporter.record);
             }
@@ -248,7 +261,8 @@ impl Reporter {
             Err(why) => {
                 self.may_tell = false;
                 self.warnings.push(why);
-                self.record = records::stored(address).unwrap_or_else(|| Record::new(browser::seed()));
+                self.record =
+                    records::stored(address).unwrap_or_else(|| Record::new(browser::seed()));
             }
         }
     }
@@ -268,8 +282,11 @@ impl Reporter {
         }
         self.is_due = true;
         self.start_timer();
-        let is_missed =
-            |mastery: &mut f64| self.record.score().is_some_and(|score| f64::from(score) / 100.0 < *mastery);
+        let is_missed = |mastery: &mut f64| {
+            self.record
+                .score()
+                .is_some_and(|score| f64::from(score) / 100.0 < *mastery)
+        };
         if lab.model().lab().is_complete() && self.mastery.take_if(is_missed).is_some() {
             self.warnings.push(TOO_LOW.to_owned());
         }
@@ -292,7 +309,8 @@ impl Reporter {
         }
         if !self.has_failed {
             let notes = lab.model().notes().iter();
-            let past = notes.filter(|note| matches!(&note.kind, NoteKind::Warning(text) if text == NOT_TAKEN));
+            let past = notes
+                .filter(|note| matches!(&note.kind, NoteKind::Warning(text) if text == NOT_TAKEN));
             news.extend(past.map(|note| Action::Dismiss(note.id)));
         }
         news
@@ -307,7 +325,12 @@ impl Reporter {
     fn report(&self) -> Option<Report> {
         let seconds = browser::micros().saturating_sub(self.launched) / 1_000_000;
         let lab = self.lab.as_ref().filter(|_| self.may_tell)?;
-        Some(Report::new(self.standard, &self.record, lab.model().lab(), seconds))
+        Some(Report::new(
+            self.standard,
+            &self.record,
+            lab.model().lab(),
+            seconds,
+        ))
     }
 
     /// Returns the report at the end of the session. No answer comes to it, so its record says already that a failure
@@ -319,7 +342,10 @@ impl Reporter {
         }
         self.record.note_told(&report.failure);
         records::store(self.address?, &self.record);
-        Some(Report { told: report.told, ..self.report()? })
+        Some(Report {
+            told: report.told,
+            ..self.report()?
+        })
     }
 
     /// Returns the next report, if there is something to tell.
@@ -338,7 +364,10 @@ impl Reporter {
         self.is_busy = false;
         // What was told is part of the record that the platform keeps.
         self.is_due |= !answer.is_taken || !answer.told.is_empty();
-        answer.told.into_iter().for_each(|what| self.record.note_told(&what));
+        answer
+            .told
+            .into_iter()
+            .for_each(|what| self.record.note_told(&what));
         if answer.is_taken {
             self.record.note_known();
         }
@@ -348,7 +377,8 @@ impl Reporter {
         if self.is_due {
             self.start_timer();
         }
-        let is_news = !std::mem::replace(&mut self.has_failed, !answer.is_taken) && !answer.is_taken;
+        let is_news =
+            !std::mem::replace(&mut self.has_failed, !answer.is_taken) && !answer.is_taken;
         self.lab.clone().filter(|_| is_news && !self.is_exiting)
     }
 }

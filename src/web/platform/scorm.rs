@@ -58,7 +58,9 @@ fn around(mut window: JsValue, name: &str) -> Option<JsValue> {
         if let Some(object) = object.filter(|object| !object.is_undefined() && !object.is_null()) {
             return Some(object);
         }
-        let parent = Reflect::get(&window, &"parent".into()).ok().filter(JsValue::is_object)?;
+        let parent = Reflect::get(&window, &"parent".into())
+            .ok()
+            .filter(JsValue::is_object)?;
         if parent == window {
             return None;
         }
@@ -70,7 +72,12 @@ fn around(mut window: JsValue, name: &str) -> Option<JsValue> {
 impl Scorm {
     /// Opens the session. What the platform says to that does not matter: it counts whether it knows the learner then.
     fn launched(edition: Edition, api: JsValue) -> Launch {
-        let mut scorm = Self { edition, api, mastery: None, taken: RefCell::default() };
+        let mut scorm = Self {
+            edition,
+            api,
+            mastery: None,
+            taken: RefCell::default(),
+        };
         scorm.call("Initialize", &[""]);
         let learner = scorm.ask(Element::Learner).ok();
         let record = match scorm.ask(Element::Record) {
@@ -82,31 +89,53 @@ impl Scorm {
             scorm.call("Terminate", &[""]);
             return Err(learner);
         };
-        scorm.mastery = scorm.ask(Element::Mastery).ok().and_then(|text| edition.mastery(&text));
+        scorm.mastery = scorm
+            .ask(Element::Mastery)
+            .ok()
+            .and_then(|text| edition.mastery(&text));
         let counts = !matches!(scorm.ask(Element::Mode).as_deref(), Ok("browse" | "review"));
         let record = Some(record).filter(|text| !text.is_empty());
         let mastery = scorm.mastery;
-        Ok(Launched { connection: Rc::new(scorm), learner, record, counts, mastery, return_to: None })
+        Ok(Launched {
+            connection: Rc::new(scorm),
+            learner,
+            record,
+            counts,
+            mastery,
+            return_to: None,
+        })
     }
 
     /// Calls a function of the platform; `None` where there is no such function, or it fails.
     fn call(&self, name: &str, arguments: &[&str]) -> Option<String> {
         let function = Reflect::get(&self.api, &self.edition.function(name).into()).ok()?;
-        let arguments: Array = arguments.iter().map(|argument| JsValue::from_str(argument)).collect();
-        let answer = function.dyn_ref::<Function>()?.apply(&self.api, &arguments).ok()?;
+        let arguments: Array = arguments
+            .iter()
+            .map(|argument| JsValue::from_str(argument))
+            .collect();
+        let answer = function
+            .dyn_ref::<Function>()?
+            .apply(&self.api, &arguments)
+            .ok()?;
         // Some platforms answer with truth values and numbers.
         let number = || answer.as_f64().map(|number| (number as i64).to_string());
-        answer.as_string().or_else(|| answer.as_bool().map(|answer| answer.to_string())).or_else(number)
+        answer
+            .as_string()
+            .or_else(|| answer.as_bool().map(|answer| answer.to_string()))
+            .or_else(number)
     }
 
     /// Returns the error of the last call; `None` where there was none.
     fn error(&self) -> Option<String> {
-        self.call("GetLastError", &[]).filter(|error| error != "0" && !error.is_empty())
+        self.call("GetLastError", &[])
+            .filter(|error| error != "0" && !error.is_empty())
     }
 
     /// Returns what the platform says of an element, or its error.
     fn ask(&self, element: Element) -> Result<String, String> {
-        let answer = self.call("GetValue", &[self.edition.element(element)]).ok_or_else(String::new)?;
+        let answer = self
+            .call("GetValue", &[self.edition.element(element)])
+            .ok_or_else(String::new)?;
         match self.error() {
             Some(error) if answer.is_empty() => Err(error),
             _ => Ok(answer),
@@ -134,7 +163,11 @@ impl Scorm {
                 continue;
             }
             let is_set = self.call("SetValue", &[element, &value]).as_deref() == Some("true");
-            if is_set || self.error().is_some_and(|error| NOT_KNOWN.contains(&error.as_str())) {
+            if is_set
+                || self
+                    .error()
+                    .is_some_and(|error| NOT_KNOWN.contains(&error.as_str()))
+            {
                 self.taken.borrow_mut().insert(element, value);
             } else {
                 is_taken = false;
@@ -147,7 +180,10 @@ impl Scorm {
 impl Connection for Scorm {
     fn tell(self: Rc<Self>, report: Report, then: Box<dyn FnOnce(Receipt)>) {
         let told = self.add(&report.interactions);
-        then(Receipt { is_taken: self.set(&report), told });
+        then(Receipt {
+            is_taken: self.set(&report),
+            told,
+        });
     }
 
     fn leave(&self, report: Option<Report>) {

@@ -40,19 +40,26 @@ pub fn settings_dialog(dialog: &SettingsDialog<'_>, instead: &Html) -> Html {
     parts.push(group(
         "div",
         "dialog-body",
-        deferred::learner_pages().map_or_else(|| vec![instead.clone()], |pages| (pages.settings)(dialog)),
+        deferred::learner_pages()
+            .map_or_else(|| vec![instead.clone()], |pages| (pages.settings)(dialog)),
     ));
     let done = primary_button("Done", Callback::from(|_| close()));
     parts.push(group("p", "row", vec![done]));
-    let button =
-        html! { <button type="button" class="quiet" aria-haspopup="dialog" onclick={open}>{ "Settings" }</button> };
-    let dialog = html! { <dialog id={DIALOG} aria-labelledby="settings-title">{ for parts }</dialog> };
+    let button = html! { <button type="button" class="quiet" aria-haspopup="dialog" onclick={open}>{ "Settings" }</button> };
+    let dialog =
+        html! { <dialog id={DIALOG} aria-labelledby="settings-title">{ for parts }</dialog> };
     [button, dialog].into_iter().collect()
 }
 
 pub fn contents(dialog: &SettingsDialog<'_>) -> Vec<Html> {
-    let fields = SETTINGS.iter().map(|setting| field(setting, dialog.settings, dialog.choose));
-    let more = [keyboard(), saving_controls(dialog.said, dialog.in_lab, dialog.reopen), erase()];
+    let fields = SETTINGS
+        .iter()
+        .map(|setting| field(setting, dialog.settings, dialog.choose));
+    let more = [
+        keyboard(),
+        saving_controls(dialog.said, dialog.in_lab, dialog.reopen),
+        erase(),
+    ];
     fields.chain(more).collect()
 }
 
@@ -74,14 +81,30 @@ fn keyboard() -> Html {
             "Ctrl-U, Ctrl-K, Ctrl-W",
             "Delete to the start of the line, delete to the end of the line, or delete the previous word",
         ),
-        ("F6, Shift-F6", "Move to the next or previous panel (unless app keyboard shortcuts are off)"),
-        ("Any letter", "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are off)"),
+        (
+            "F6, Shift-F6",
+            "Move to the next or previous panel (unless app keyboard shortcuts are off)",
+        ),
+        (
+            "Any letter",
+            "Jump to the terminal when you aren't in a text field (unless app keyboard shortcuts are off)",
+        ),
     ];
     let row = |(keys, what): &(&str, &str)| {
-        [group("dt", "", vec![text_element("kbd", "", keys)]), text_element("dd", "", what)]
+        [
+            group("dt", "", vec![text_element("kbd", "", keys)]),
+            text_element("dd", "", what),
+        ]
     };
     let rows = group("dl", "keys", KEYS.iter().flat_map(row).collect());
-    group("details", "", vec![text_element("summary", "", "Keyboard shortcut reference"), rows])
+    group(
+        "details",
+        "",
+        vec![
+            text_element("summary", "", "Keyboard shortcut reference"),
+            rows,
+        ],
+    )
 }
 
 /// Returns the button that erases everything that this app has stored, inside a closed section.
@@ -93,7 +116,15 @@ fn erase() -> Html {
     let words = "This permanently erases your progress, labs, settings, and recovery copies from this browser. You \
         can restore them only from a file that you exported earlier.";
     let button = group("p", "row", vec![button("Erase everything now", onclick)]);
-    group("details", "", vec![text_element("summary", "", "Erase everything"), text_element("p", "", words), button])
+    group(
+        "details",
+        "",
+        vec![
+            text_element("summary", "", "Erase everything"),
+            text_element("p", "", words),
+            button,
+        ],
+    )
 }
 
 /// Closes the dialog.
@@ -115,6 +146,10 @@ fn field(setting: &'static Setting, settings: Settings, choose: &Callback<Settin
     if !setting.help.is_empty() {
         parts.push(text_element("p", "help", setting.help));
     }
-    parts.push(group("div", "row", setting.options.iter().map(option).collect()));
+    parts.push(group(
+        "div",
+        "row",
+        setting.options.iter().map(option).collect(),
+    ));
     group("fieldset", "", parts)
 }

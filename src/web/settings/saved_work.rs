@@ -29,7 +29,9 @@ pub fn saving_controls(said: &UseStateHandle<String>, in_lab: bool, reopen: &Cal
         group("div", "row", buttons(said, in_lab, reopen)),
         html! { <p role="status">{ text_node(said) }</p> },
     ];
-    let quarantined = BrowserStorage::open().map(|storage| storage.quarantined()).unwrap_or_default();
+    let quarantined = BrowserStorage::open()
+        .map(|storage| storage.quarantined())
+        .unwrap_or_default();
     if !quarantined.is_empty() {
         let rows = quarantined.iter().map(|text| row(text, said));
         parts.push(text_element("h3", "", "Recovery copies"));
@@ -51,7 +53,10 @@ fn buttons(said: &UseStateHandle<String>, in_lab: bool, reopen: &Callback<()>) -
         elements::button("Export everything", Callback::from(|_| save_everything())),
     ];
     if in_lab {
-        buttons.insert(0, elements::button("Export this lab", Callback::from(|_| save_lab())));
+        buttons.insert(
+            0,
+            elements::button("Export this lab", Callback::from(|_| save_lab())),
+        );
     }
     buttons
 }
@@ -65,8 +70,11 @@ fn row(quarantined: &Quarantined, said: &UseStateHandle<String>) -> Html {
             browser::download(&format!("{name}.json"), &text);
         }
     });
-    let (name, said, question) =
-        (quarantined.name.clone(), said.clone(), format!("Permanently delete this recovery copy? {words}"));
+    let (name, said, question) = (
+        quarantined.name.clone(),
+        said.clone(),
+        format!("Permanently delete this recovery copy? {words}"),
+    );
     let delete = Callback::from(move |_| {
         if gloo::dialogs::confirm(&question) {
             _ = BrowserStorage::open().and_then(|storage| storage.remove(&name));
@@ -78,7 +86,14 @@ fn row(quarantined: &Quarantined, said: &UseStateHandle<String>) -> Html {
         html! { <button type="button" {onclick}>{ label }<span class="visually-hidden">{ title }</span></button> }
     };
     let buttons = [("Download ", download), ("Delete ", delete)].map(button);
-    group("li", "", vec![text_element("p", "", &words), group("div", "row", buttons.into())])
+    group(
+        "li",
+        "",
+        vec![
+            text_element("p", "", &words),
+            group("div", "row", buttons.into()),
+        ],
+    )
 }
 
 /// Draws the list again.
@@ -98,7 +113,10 @@ fn save_lab() {
 fn save_everything() {
     let (handle, mut open) = (storage::save_now(), storage::in_memory());
     if let Some(handle) = handle {
-        open.push((storage::lab_key(handle.address()), handle.model().lab().save()));
+        open.push((
+            storage::lab_key(handle.address()),
+            handle.model().lab().save(),
+        ));
         open.push((storage::screens_key(handle.address()), screens(&handle)));
     }
     browser::download("hsm-dojo-everything.json", &storage::everything_file(open));
@@ -109,7 +127,9 @@ fn screens(handle: &LabHandle) -> String {
 }
 
 fn open_file(event: &Event, say: &UseStateSetter<String>, reopen: &Callback<()>) {
-    let Some(file) = browser::chosen_file(event) else { return };
+    let Some(file) = browser::chosen_file(event) else {
+        return;
+    };
     let (say, reopen, name) = (say.clone(), reopen.clone(), file.name());
     let finish = move |outcome: Result<String, String>| {
         if outcome.is_ok() {
@@ -119,11 +139,14 @@ fn open_file(event: &Event, say: &UseStateSetter<String>, reopen: &Callback<()>)
     };
     // A file that is too large is not read at all.
     if file.size() > MEGABYTES_MAX * 1_000_000 {
-        return finish(Err(format!("the file is larger than the {MEGABYTES_MAX} MB limit")));
+        return finish(Err(format!(
+            "the file is larger than the {MEGABYTES_MAX} MB limit"
+        )));
     }
     browser::read_text(&file, move |text| {
         finish(
-            text.ok_or_else(|| "your browser couldn't read the file".to_owned()).and_then(|text| import_text(&text)),
+            text.ok_or_else(|| "your browser couldn't read the file".to_owned())
+                .and_then(|text| import_text(&text)),
         );
     });
 }

@@ -28,6 +28,12 @@ pub struct Demonstration {
 impl Demonstration {
     /// Returns the demonstration of a step in a terminal.
     pub fn new(terminal: TerminalId, step: &Step) -> Self {
-        Self { terminal, home: terminal, line: None, number: 0, guide: Guide::new(step) }
+        Self {
+            terminal,
+            home: terminal,
+            line: None,
+            number: 0,
+            guide: Guide::new(step),
+        }
     }
 }

@@ -22,7 +22,14 @@ pub enum DockTab {
 
 impl DockTab {
     /// The tabs in their order.
-    pub const ALL: [Self; 6] = [Self::Users, Self::Keys, Self::Audit, Self::Files, Self::Commands, Self::Faults];
+    pub const ALL: [Self; 6] = [
+        Self::Users,
+        Self::Keys,
+        Self::Audit,
+        Self::Files,
+        Self::Commands,
+        Self::Faults,
+    ];
 }
 
 /// What the pane remembers.
@@ -111,7 +118,8 @@ impl DockState {
             }
             // The machine is set, so that the open file stays the same when the terminal connects to another machine.
             DockChange::OpenFile(machine, path) => {
-                (self.files_machine, self.files_open, self.files_editing) = (Some(machine), path, false);
+                (self.files_machine, self.files_open, self.files_editing) =
+                    (Some(machine), path, false);
             }
             DockChange::EditFile(editing) => self.files_editing = editing,
             DockChange::Say(text) => self.said = text,

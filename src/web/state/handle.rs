@@ -29,13 +29,22 @@ impl LabHandle {
         choose: Callback<Settings>,
     ) -> Self {
         let terminal = model.shown();
-        Self { address, model, settings, choose, terminal }
+        Self {
+            address,
+            model,
+            settings,
+            choose,
+            terminal,
+        }
     }
 
     /// Returns the same handle at another terminal.
     #[must_use]
     pub fn at(&self, terminal: TerminalId) -> Self {
-        Self { terminal, ..self.clone() }
+        Self {
+            terminal,
+            ..self.clone()
+        }
     }
 
     /// Returns the settings of the page.
@@ -57,7 +66,10 @@ impl LabHandle {
     pub fn terminal(&self) -> &Terminal {
         let terminals = self.model.terminals();
         // The first terminal of a lab is never closed.
-        terminals.iter().find(|terminal| terminal.id == self.terminal).unwrap_or(&terminals[0])
+        terminals
+            .iter()
+            .find(|terminal| terminal.id == self.terminal)
+            .unwrap_or(&terminals[0])
     }
 
     /// Returns the address of the lab.
@@ -72,7 +84,11 @@ impl LabHandle {
 
     /// Dispatches an action with the present time.
     pub fn act(&self, action: Action) {
-        self.model.dispatch(TimedAction { micros: browser::micros(), terminal: self.terminal, action });
+        self.model.dispatch(TimedAction {
+            micros: browser::micros(),
+            terminal: self.terminal,
+            action,
+        });
     }
 
     /// Hands an input to the lab.

@@ -22,7 +22,9 @@ impl Model {
         for _ in 0..LINES_AT_ONCE {
             self.note_owner(id);
             let terminal = self.terminals.iter_mut().find(|terminal| terminal.id == id);
-            let Some(line) = terminal.and_then(Terminal::next_line) else { break };
+            let Some(line) = terminal.and_then(Terminal::next_line) else {
+                break;
+            };
             self.notes.remove_passing();
             self.apply(micros, id, Input::Line(line));
         }
@@ -49,7 +51,9 @@ impl Model {
     }
 
     fn waits_for(&self, id: TerminalId, job: &Job) -> bool {
-        self.terminals.iter().any(|terminal| terminal.id == id && terminal.job().is_some_and(|own| **own == *job))
+        self.terminals
+            .iter()
+            .any(|terminal| terminal.id == id && terminal.job().is_some_and(|own| **own == *job))
     }
 
     /// Shows the next hint.
@@ -71,7 +75,10 @@ impl Model {
             return;
         }
         let Some(due) = self.due() else { return };
-        let waiting = self.terminals.iter().filter(|terminal| terminal.due() == Some(due));
+        let waiting = self
+            .terminals
+            .iter()
+            .filter(|terminal| terminal.due() == Some(due));
         for id in waiting.map(|terminal| terminal.id).collect::<Vec<_>>() {
             self.apply_at(due, micros, id, Input::Tick);
         }
@@ -102,12 +109,19 @@ impl Model {
     }
 
     pub(super) fn apply(&mut self, micros: u64, id: TerminalId, input: Input) {
-        let at = self.lab.world().clock.plus_micros(micros.saturating_sub(self.micros));
+        let at = self
+            .lab
+            .world()
+            .clock
+            .plus_micros(micros.saturating_sub(self.micros));
         self.apply_at(at, micros, id, input);
     }
 
     fn apply_at(&mut self, at: LabTime, micros: u64, id: TerminalId, input: Input) {
-        let (step, snapshot) = (self.current_step().map(|step| step.id.clone()), self.lab.last_snapshot());
+        let (step, snapshot) = (
+            self.current_step().map(|step| step.id.clone()),
+            self.lab.last_snapshot(),
+        );
         self.micros = micros;
         self.asks &= matches!(input, Input::Hint);
         self.with_terminal(id, Terminal::clear_wait);
@@ -136,7 +150,8 @@ impl Model {
     fn keep_ends_since(&mut self, before: Option<u64>) {
         let newer = |number: &u64| before.is_none_or(|before| *number > before);
         if let Some(number) = self.lab.last_snapshot().filter(newer) {
-            self.snapshot_screens.keep(&self.lab, number, ends(&self.screens()));
+            self.snapshot_screens
+                .keep(&self.lab, number, ends(&self.screens()));
         }
     }
 
@@ -154,7 +169,11 @@ impl Model {
             Effect::Coach(note) => {
                 if let Some(note) = self.lab.lesson().and_then(|lesson| lesson.note(note)) {
                     let (text, mistake) = (self.lab.filled(&note.text, id), note.teaches.is_some());
-                    self.notes.add(NoteKind::Coach { text, mistake, dead_end: self.lab.is_dead_end(id) });
+                    self.notes.add(NoteKind::Coach {
+                        text,
+                        mistake,
+                        dead_end: self.lab.is_dead_end(id),
+                    });
                 }
             }
             Effect::Edit(Editing { path, .. }) => {
@@ -164,7 +183,8 @@ impl Model {
                 ));
             }
             Effect::Exit(_) if id == FIRST_TERMINAL => {
-                self.notes.notify("You closed the terminal, so HSM Dojo opened a new one.");
+                self.notes
+                    .notify("You closed the terminal, so HSM Dojo opened a new one.");
             }
             _ => {}
         }

@@ -22,8 +22,7 @@ use crate::{
 };
 
 /// Shown where output of an earlier visit has masks in it.
-const MASKED: &str =
-    "Your terminal output has been restored. Passwords that you typed in an HSM tool appear as ********.";
+const MASKED: &str = "Your terminal output has been restored. Passwords that you typed in an HSM tool appear as ********.";
 
 /// The state of a lab page.
 #[derive(Clone)]
@@ -59,7 +58,13 @@ impl PartialEq for Model {
 
 impl Model {
     /// Returns the model of a lab and its screens as they were left, with warnings about that.
-    pub fn open(lab: Lab, screens: Screens, left: &ScreenHistory, warnings: Vec<String>, micros: u64) -> Self {
+    pub fn open(
+        lab: Lab,
+        screens: Screens,
+        left: &ScreenHistory,
+        warnings: Vec<String>,
+        micros: u64,
+    ) -> Self {
         let snapshot_screens = SnapshotScreens::restored(&lab, left);
         let mut model = Self {
             lab: Rc::new(lab),
@@ -80,10 +85,16 @@ impl Model {
             revision: 0,
             takeovers: 0,
         };
-        if model.lab.lesson().is_some_and(|lesson| lesson.shows.as_deref() == Some("audit")) {
+        if model
+            .lab
+            .lesson()
+            .is_some_and(|lesson| lesson.shows.as_deref() == Some("audit"))
+        {
             model.dock.tab = DockTab::Audit;
         }
-        warnings.into_iter().for_each(|warning| model.notes.add(NoteKind::Warning(warning)));
+        warnings
+            .into_iter()
+            .for_each(|warning| model.notes.add(NoteKind::Warning(warning)));
         if screens.iter().any(|(_, screen)| screen.has_secrets()) {
             model.notes.notify(MASKED);
         }
@@ -166,7 +177,11 @@ impl Model {
         if self.terminals.iter().any(Terminal::is_ready) {
             return Some(0);
         }
-        Some(self.due()?.micros().saturating_sub(self.lab.world().clock.micros()))
+        Some(
+            self.due()?
+                .micros()
+                .saturating_sub(self.lab.world().clock.micros()),
+        )
     }
 
     /// Returns true while a program waits for a cryptographic job that could not be run so far.
@@ -191,7 +206,9 @@ impl Model {
 
     /// Returns true when the first terminal has reached the client instance.
     pub fn is_connected(&self) -> bool {
-        self.lab.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected())
+        self.lab
+            .session(FIRST_TERMINAL)
+            .is_some_and(|session| session.is_connected())
     }
 
     pub(super) fn due(&self) -> Option<LabTime> {
@@ -204,16 +221,26 @@ impl Model {
     }
 
     /// Handles an action. One that changes nothing but the input line, the notes or the cluster pane needs no lab.
-    fn handle(&mut self, TimedAction { micros, terminal: id, action }: TimedAction) {
+    fn handle(
+        &mut self,
+        TimedAction {
+            micros,
+            terminal: id,
+            action,
+        }: TimedAction,
+    ) {
         if action.is_learner_move() {
             self.stop_demonstration();
             self.pending.discard_demonstration();
-            self.paused.take_if(|_| !matches!(action, Action::Submit(_)));
+            self.paused
+                .take_if(|_| !matches!(action, Action::Submit(_)));
         }
         match action {
             Action::Fill(text) => self.fill(id, text),
             Action::Older(written) => {
-                self.with_terminal(id, |terminal| terminal.recall(|history| history.older(&written)));
+                self.with_terminal(id, |terminal| {
+                    terminal.recall(|history| history.older(&written))
+                });
             }
             Action::Newer => self.with_terminal(id, |terminal| terminal.recall(History::newer)),
             Action::Notify(text) => self.notes.notify(text),
@@ -232,7 +259,11 @@ impl Model {
                 self.inputs += 1;
             }
             Action::StopDemonstration => {}
-            action => self.carry_out_when_loaded(TimedAction { micros, terminal: id, action }),
+            action => self.carry_out_when_loaded(TimedAction {
+                micros,
+                terminal: id,
+                action,
+            }),
         }
     }
 
@@ -240,10 +271,18 @@ impl Model {
     pub(super) fn carry_out(&mut self, timed: TimedAction) {
         let before = Rc::clone(&self.lab);
         self.act(timed);
-        self.pulses.update(&before.world().cluster, &self.lab.world().cluster);
+        self.pulses
+            .update(&before.world().cluster, &self.lab.world().cluster);
     }
 
-    fn act(&mut self, TimedAction { micros, terminal: id, action }: TimedAction) {
+    fn act(
+        &mut self,
+        TimedAction {
+            micros,
+            terminal: id,
+            action,
+        }: TimedAction,
+    ) {
         match action {
             Action::Submit(lines) => {
                 self.with_terminal(id, |terminal| terminal.submit(lines));

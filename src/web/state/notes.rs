@@ -66,7 +66,10 @@ impl Notes {
         {
             self.list.remove(oldest);
         }
-        self.list.push(Note { id: self.next_id, kind });
+        self.list.push(Note {
+            id: self.next_id,
+            kind,
+        });
         self.next_id += 1;
     }
 
@@ -79,7 +82,8 @@ impl Notes {
     pub fn dismiss(&mut self, id: u64) {
         let is_coach = |note: &Note| matches!(note.kind, NoteKind::Coach { .. });
         let with_coach = self.list.iter().any(|note| note.id == id && is_coach(note));
-        self.list.retain(|note| note.id != id && !(with_coach && is_coach(note)));
+        self.list
+            .retain(|note| note.id != id && !(with_coach && is_coach(note)));
     }
 
     /// Removes the notes of some kind.

@@ -26,7 +26,9 @@ impl Pending {
             // While actions are waiting, the timer fires only to retry them.
             Action::Wake if !self.actions.is_empty() => return,
             // Like a terminal driver, Ctrl-C discards type-ahead. It also stops the command that's waiting to continue.
-            Action::Input(Input::Interrupt) => self.discard_input(|terminal| terminal == timed.terminal),
+            Action::Input(Input::Interrupt) => {
+                self.discard_input(|terminal| terminal == timed.terminal)
+            }
             // The queued input was meant for the state that the learner is leaving.
             Action::UndoRedo(_) | Action::Input(Input::Undo | Input::Redo | Input::Reset) => {
                 self.discard_input(|_| true)
@@ -40,14 +42,21 @@ impl Pending {
     fn discard_input(&mut self, is_affected: impl Fn(TerminalId) -> bool) {
         self.actions.retain(|timed| match timed.action {
             Action::Wake => false,
-            Action::Submit(_) | Action::Input(Input::Job(..) | Input::EndOfInput) => !is_affected(timed.terminal),
+            Action::Submit(_) | Action::Input(Input::Job(..) | Input::EndOfInput) => {
+                !is_affected(timed.terminal)
+            }
             _ => true,
         });
     }
 
     /// Discards a demonstration that hasn't started, or its next line.
     pub fn discard_demonstration(&mut self) {
-        self.actions.retain(|timed| !matches!(timed.action, Action::StartDemonstration | Action::EnterDemonstrated(_)));
+        self.actions.retain(|timed| {
+            !matches!(
+                timed.action,
+                Action::StartDemonstration | Action::EnterDemonstrated(_)
+            )
+        });
     }
 
     /// Returns `true` if more programs have loaded since the first action was last tried.
@@ -87,6 +96,7 @@ impl Model {
             _ => 0,
         };
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
-        terminal.map_or(0, |terminal| terminal.waiting()) + self.pending.actions.iter().map(lines).sum::<usize>()
+        terminal.map_or(0, |terminal| terminal.waiting())
+            + self.pending.actions.iter().map(lines).sum::<usize>()
     }
 }

@@ -11,7 +11,8 @@ const YOUR_TURN: &str = "Your turn. \"Show me\" doesn't know your password, so r
     brackets with the password you chose.";
 
 /// Shown where only the learner can answer a hidden prompt.
-const YOUR_ENTRY: &str = "Your turn. Enter the password or passphrase you chose, and \"Show me\" will continue.";
+const YOUR_ENTRY: &str =
+    "Your turn. Enter the password or passphrase you chose, and \"Show me\" will continue.";
 
 /// Shown where the whole solution was typed and the goal was not reached.
 const NOT_REACHED: &str = "\"Show me\" couldn't complete this step. Check the terminal output, then try again, get a \
@@ -19,7 +20,9 @@ const NOT_REACHED: &str = "\"Show me\" couldn't complete this step. Check the te
 
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {
-        let Some(step) = self.current_step() else { return };
+        let Some(step) = self.current_step() else {
+            return;
+        };
         let (demonstration, title) = (Demonstration::new(id, step), step.title.clone());
         self.notes.remove_passing();
         if self.explain_no_way(id) {
@@ -32,7 +35,13 @@ impl Model {
 
     /// Returns true where no line in this terminal leads further, and says what does. That may be another terminal.
     fn explain_no_way(&mut self, id: TerminalId) -> bool {
-        let Some(situation) = self.lab.situation(id).filter(|situation| situation.way.is_empty()) else { return false };
+        let Some(situation) = self
+            .lab
+            .situation(id)
+            .filter(|situation| situation.way.is_empty())
+        else {
+            return false;
+        };
         let text = self.lab.filled(&situation.text, id);
         self.notes.add(NoteKind::NoWay(text));
         true
@@ -46,24 +55,42 @@ impl Model {
     /// Stops the demonstration and removes its note.
     pub(super) fn stop_demonstration(&mut self) {
         if self.demonstration.take().is_some() {
-            self.notes.remove(|kind| matches!(kind, NoteKind::Demonstrating(_)));
+            self.notes
+                .remove(|kind| matches!(kind, NoteKind::Demonstrating(_)));
         }
     }
 
     /// Enters the line of this number. The learner did not write it, so it does not join the history.
     pub(super) fn enter_demonstrated(&mut self, micros: u64, number: u64) {
-        let Some(current) = self.demonstration.as_mut().filter(|current| current.number == number) else { return };
-        let (id, Some(line)) = (current.terminal, current.line.take()) else { return };
+        let Some(current) = self
+            .demonstration
+            .as_mut()
+            .filter(|current| current.number == number)
+        else {
+            return;
+        };
+        let (id, Some(line)) = (current.terminal, current.line.take()) else {
+            return;
+        };
         self.with_terminal(id, Terminal::note_entered);
-        let input = if &*line == END_OF_INPUT { Input::EndOfInput } else { Input::Show(line.to_string()) };
+        let input = if &*line == END_OF_INPUT {
+            Input::EndOfInput
+        } else {
+            Input::Show(line.to_string())
+        };
         self.apply(micros, id, input);
     }
 
     /// Takes up the next line when the terminal asks for one.
     pub(super) fn continue_demonstration(&mut self) {
-        let Some(current) = &mut self.demonstration else { return };
+        let Some(current) = &mut self.demonstration else {
+            return;
+        };
         let (id, home) = (current.terminal, current.home);
-        let waits = self.terminals.iter().any(|terminal| terminal.id == id && terminal.screen.prompt().is_some());
+        let waits = self
+            .terminals
+            .iter()
+            .any(|terminal| terminal.id == id && terminal.screen.prompt().is_some());
         if current.line.is_some() || !waits {
             return;
         }
@@ -71,8 +98,12 @@ impl Model {
         if self.lab.asks_own_passphrase(id) && current.number > 0 {
             return self.leave_entry_to_learner(id);
         }
-        let Some(marked) = self.lab.guided_line(home, &mut current.guide) else { return self.end_demonstration(home) };
-        let Some((id, line)) = self.lab_mut().place_line(home, &marked) else { return self.continue_demonstration() };
+        let Some(marked) = self.lab.guided_line(home, &mut current.guide) else {
+            return self.end_demonstration(home);
+        };
+        let Some((id, line)) = self.lab_mut().place_line(home, &marked) else {
+            return self.continue_demonstration();
+        };
         self.show_terminal(id);
         if line == course::YOURS {
             return self.leave_entry_to_learner(id);
@@ -81,13 +112,17 @@ impl Model {
             return self.leave_line_to_learner(id, line.to_owned());
         }
         if let Some(current) = &mut self.demonstration {
-            (current.terminal, current.line, current.number) = (id, Some(line.into()), current.number + 1);
+            (current.terminal, current.line, current.number) =
+                (id, Some(line.into()), current.number + 1);
         }
     }
 
     /// Waits until the learner has answered a hidden prompt.
     fn leave_entry_to_learner(&mut self, terminal: TerminalId) {
-        self.paused = self.demonstration.clone().map(|current| Demonstration { terminal, ..current });
+        self.paused = self.demonstration.clone().map(|current| Demonstration {
+            terminal,
+            ..current
+        });
         self.stop_demonstration();
         self.terminal_requests += 1;
         self.notes.notify(YOUR_ENTRY);
@@ -103,7 +138,10 @@ impl Model {
 
     /// Stops after the last line, and says so where the goal was not reached.
     fn end_demonstration(&mut self, id: TerminalId) {
-        let demonstrated = self.demonstration.as_ref().map(|current| current.guide.step().to_owned());
+        let demonstrated = self
+            .demonstration
+            .as_ref()
+            .map(|current| current.guide.step().to_owned());
         self.stop_demonstration();
         self.terminal_requests += 1;
         if self.current_step().map(|step| &step.id) != demonstrated.as_ref() {

@@ -67,7 +67,11 @@ impl SnapshotScreens {
     pub fn keep(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
         self.0.retain(|kept| lab.has_snapshot(kept.number));
         if self.find(number).is_none() {
-            self.0.push(SnapshotScreen { number, ends, screens: Screens::new() });
+            self.0.push(SnapshotScreen {
+                number,
+                ends,
+                screens: Screens::new(),
+            });
         }
     }
 
@@ -75,27 +79,50 @@ impl SnapshotScreens {
     pub fn keep_cleared(&mut self, number: u64, present: &Screens) {
         if let Some(kept) = self.find(number).filter(|kept| kept.screens.is_empty()) {
             let seen = cut(present, &kept.ends);
-            kept.screens = seen.iter().map(|(id, screen)| (*id, screen.tail(SAVED_LINES))).collect();
+            kept.screens = seen
+                .iter()
+                .map(|(id, screen)| (*id, screen.tail(SAVED_LINES)))
+                .collect();
         }
-        let cleared = self.0.iter_mut().filter(|kept| kept.number <= number && !kept.screens.is_empty());
-        cleared.rev().skip(CLEARED_MAX).for_each(|kept| kept.screens = Screens::new());
+        let cleared = self
+            .0
+            .iter_mut()
+            .filter(|kept| kept.number <= number && !kept.screens.is_empty());
+        cleared
+            .rev()
+            .skip(CLEARED_MAX)
+            .for_each(|kept| kept.screens = Screens::new());
     }
 
     /// Returns the screens of a snapshot that is undone, and keeps the present ones for its redo.
     pub fn undo(&mut self, number: u64, present: Screens) -> Screens {
-        let Some(kept) = self.find(number) else { return present };
+        let Some(kept) = self.find(number) else {
+            return present;
+        };
         let ends = std::mem::replace(&mut kept.ends, ends(&present));
         let cleared = std::mem::replace(&mut kept.screens, present);
-        cut(if cleared.is_empty() { &kept.screens } else { &cleared }, &ends)
+        cut(
+            if cleared.is_empty() {
+                &kept.screens
+            } else {
+                &cleared
+            },
+            &ends,
+        )
     }
 
     /// Returns the screens of a snapshot that is redone, and keeps where the present ones end for its undo.
     pub fn redo(&mut self, number: u64, present: Screens) -> Screens {
-        let Some(kept) = self.find(number).filter(|kept| !kept.screens.is_empty()) else { return present };
+        let Some(kept) = self.find(number).filter(|kept| !kept.screens.is_empty()) else {
+            return present;
+        };
         kept.ends = ends(&present);
         let screens = std::mem::take(&mut kept.screens);
-        let goes_on =
-            |(id, screen): &(TerminalId, Screen)| screens.iter().any(|(of, later)| of == id && later.continues(screen));
+        let goes_on = |(id, screen): &(TerminalId, Screen)| {
+            screens
+                .iter()
+                .any(|(of, later)| of == id && later.continues(screen))
+        };
         if !present.iter().all(goes_on) {
             self.keep_cleared(number, &present);
         }
@@ -113,8 +140,14 @@ impl SnapshotScreens {
         let ends = |number: &u64| kept(number).map_or_else(Vec::new, |kept| kept.ends.clone());
         let undone = redo.iter().take(SAVED_MAX).next_back().and_then(kept);
         let undone = undone.map_or_else(Screens::new, |kept| kept.screens.clone());
-        let [undo, redo] = [undo, redo].map(|numbers| numbers.iter().take(SAVED_MAX).map(ends).collect());
-        ScreenHistory { shown, undo, redo, undone }
+        let [undo, redo] =
+            [undo, redo].map(|numbers| numbers.iter().take(SAVED_MAX).map(ends).collect());
+        ScreenHistory {
+            shown,
+            undo,
+            redo,
+            undone,
+        }
     }
 
     /// Returns the screens of the snapshots of a lab that was just opened.
@@ -125,8 +158,18 @@ impl SnapshotScreens {
             ends: ends.clone(),
             screens: cut(longest, ends),
         };
-        let undo = undo.into_iter().zip(&left.undo).map(|kept| of(kept, &Screens::new()));
-        Self(undo.chain(redo.into_iter().zip(&left.redo).map(|kept| of(kept, &left.undone))).collect())
+        let undo = undo
+            .into_iter()
+            .zip(&left.undo)
+            .map(|kept| of(kept, &Screens::new()));
+        Self(
+            undo.chain(
+                redo.into_iter()
+                    .zip(&left.redo)
+                    .map(|kept| of(kept, &left.undone)),
+            )
+            .collect(),
+        )
     }
 }
 

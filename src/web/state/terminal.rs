@@ -45,7 +45,10 @@ pub struct Terminal {
 impl Terminal {
     /// Returns a terminal into which nothing was typed.
     pub fn new(id: TerminalId) -> Self {
-        Self { id, ..Self::default() }
+        Self {
+            id,
+            ..Self::default()
+        }
     }
 
     /// Returns the time at which its program asked to be woken.
@@ -80,7 +83,10 @@ impl Terminal {
 
     /// Returns the lines that were submitted at the command prompts of its present program.
     pub fn history(&self) -> &History {
-        let own = self.histories.iter().find(|(owner, _)| *owner == self.owner);
+        let own = self
+            .histories
+            .iter()
+            .find(|(owner, _)| *owner == self.owner);
         own.map_or(const { &History::NEW }, |(_, history)| history)
     }
 
@@ -147,7 +153,11 @@ impl Terminal {
 
     /// Requests a text in the input, with its placeholder selected.
     pub fn put(&mut self, text: String) {
-        self.fill = Fill { number: self.fill.number + 1, text, select: true };
+        self.fill = Fill {
+            number: self.fill.number + 1,
+            text,
+            select: true,
+        };
     }
 
     /// Notes that a line was entered without the learner.
@@ -158,7 +168,11 @@ impl Terminal {
     /// Requests a line of the history in the input.
     pub fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
         if let Some(text) = step(self.history_mut()) {
-            self.fill = Fill { number: self.fill.number + 1, text, select: false };
+            self.fill = Fill {
+                number: self.fill.number + 1,
+                text,
+                select: false,
+            };
         }
     }
 }

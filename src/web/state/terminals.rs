@@ -14,7 +14,10 @@ const HIDDEN_PROMPT: &str =
 impl Model {
     /// Returns the screens of all terminals.
     pub fn screens(&self) -> Screens {
-        self.terminals.iter().map(|terminal| (terminal.id, terminal.screen.clone())).collect()
+        self.terminals
+            .iter()
+            .map(|terminal| (terminal.id, terminal.screen.clone()))
+            .collect()
     }
 
     pub(super) fn with_terminal(&mut self, id: TerminalId, act: impl FnOnce(&mut Terminal)) {
@@ -25,14 +28,22 @@ impl Model {
 
     /// Notes which program reads the lines of a terminal.
     pub(super) fn note_owner(&mut self, id: TerminalId) {
-        let owner = self.lab.session(id).map(|session| (session.program(), session.is_connected()));
+        let owner = self
+            .lab
+            .session(id)
+            .map(|session| (session.program(), session.is_connected()));
         self.with_terminal(id, |terminal| terminal.set_owner(owner.unwrap_or_default()));
     }
 
     /// Lets the arrow keys recall the lines that the shells have saved.
     pub(super) fn restore_histories(&mut self) {
         for terminal in &mut self.terminals {
-            for (machine, line) in self.lab.session(terminal.id).into_iter().flat_map(|session| session.history()) {
+            for (machine, line) in self
+                .lab
+                .session(terminal.id)
+                .into_iter()
+                .flat_map(|session| session.history())
+            {
                 terminal.set_owner(("shell", machine == MachineId::Instance));
                 terminal.history_mut().submit(line);
             }
@@ -65,7 +76,11 @@ impl Model {
     /// Puts a text into a terminal's input, unless a password is asked for there.
     pub(super) fn fill(&mut self, id: TerminalId, text: String) {
         let prompt = |terminal: &Terminal| terminal.screen.prompt().map(|prompt| prompt.kind);
-        let kind = self.terminals.iter().find(|terminal| terminal.id == id).and_then(prompt);
+        let kind = self
+            .terminals
+            .iter()
+            .find(|terminal| terminal.id == id)
+            .and_then(prompt);
         if kind == Some(PromptKind::Hidden) {
             return self.notes.notify(HIDDEN_PROMPT);
         }
@@ -77,7 +92,10 @@ impl Model {
     pub(super) fn sync_terminals(&mut self, mut screens: Screens) {
         let mut left = std::mem::take(&mut self.terminals);
         for id in self.lab.terminals().collect::<Vec<_>>() {
-            let known = left.iter().position(|terminal| terminal.id == id).map(|index| left.swap_remove(index));
+            let known = left
+                .iter()
+                .position(|terminal| terminal.id == id)
+                .map(|index| left.swap_remove(index));
             let mut terminal = known.unwrap_or_else(|| Terminal::new(id));
             if let Some(screen) = take_screen(&mut screens, id) {
                 terminal.screen = screen;
@@ -87,12 +105,19 @@ impl Model {
                 self.show_effect(id, &effect);
             }
         }
-        if !self.terminals.iter().any(|terminal| terminal.id == self.shown) {
+        if !self
+            .terminals
+            .iter()
+            .any(|terminal| terminal.id == self.shown)
+        {
             self.shown = FIRST_TERMINAL;
         }
     }
 }
 
 fn take_screen(screens: &mut Screens, id: TerminalId) -> Option<Screen> {
-    screens.iter_mut().find(|(of, _)| *of == id).map(|(_, screen)| std::mem::take(screen))
+    screens
+        .iter_mut()
+        .find(|(of, _)| *of == id)
+        .map(|(_, screen)| std::mem::take(screen))
 }

@@ -25,7 +25,12 @@ pub fn attempts(id: &str) -> (Vec<Dated>, usize) {
 
 /// Returns the attempts that were made in a lab.
 pub fn attempts_in(lab: &Lab) -> Vec<Dated> {
-    let mut all = lab.start().lesson.as_deref().map(|id| attempts(id).0).unwrap_or_default();
+    let mut all = lab
+        .start()
+        .lesson
+        .as_deref()
+        .map(|id| attempts(id).0)
+        .unwrap_or_default();
     all.retain(|dated| dated.attempt.start == *lab.start());
     all
 }
@@ -34,12 +39,26 @@ pub fn attempts_in(lab: &Lab) -> Vec<Dated> {
 ///
 /// # Errors
 /// [`StorageError`] where there is no room. They stay in memory then.
-pub fn save_attempts(address: LabAddress, lab: &Lab, written: &[Rc<Attempt>]) -> Result<(), StorageError> {
+pub fn save_attempts(
+    address: LabAddress,
+    lab: &Lab,
+    written: &[Rc<Attempt>],
+) -> Result<(), StorageError> {
     let is_new = |attempt: &&Rc<Attempt>| !written.iter().any(|other| Rc::ptr_eq(attempt, other));
     // Who has seen an examination has begun it.
-    for attempt in lab.attempts().iter().filter(is_new).filter(|attempt| !attempt.inputs.is_empty() || lab.is_exam()) {
+    for attempt in lab
+        .attempts()
+        .iter()
+        .filter(is_new)
+        .filter(|attempt| !attempt.inputs.is_empty() || lab.is_exam())
+    {
         let now = browser::now();
-        add_attempt(Dated { began: now.clone(), ended: now, version: VERSION.to_owned(), attempt: Rc::clone(attempt) });
+        add_attempt(Dated {
+            began: now.clone(),
+            ended: now,
+            version: VERSION.to_owned(),
+            attempt: Rc::clone(attempt),
+        });
     }
     let storage = BrowserStorage::open()?;
     write_important(&storage, address, &mut || shelf::retry(&storage, ATTEMPT))
@@ -49,7 +68,11 @@ pub fn save_attempts(address: LabAddress, lab: &Lab, written: &[Rc<Attempt>]) ->
 /// earlier place of it; then both ways are kept.
 pub fn add_attempt(mut new: Dated) {
     let Attempt { start, number, .. } = &*new.attempt;
-    let stem = format!("{ATTEMPT}{}.{}.{number}", start.lesson.as_deref().unwrap_or_default(), start.seed);
+    let stem = format!(
+        "{ATTEMPT}{}.{}.{number}",
+        start.lesson.as_deref().unwrap_or_default(),
+        start.seed
+    );
     let mut began = None;
     for way in 1.. {
         let key = format!("{stem}.{way}");
@@ -57,11 +80,29 @@ pub fn add_attempt(mut new: Dated) {
             Some(Some(old)) if old.attempt == new.attempt => return,
             Some(Some(old)) if new.attempt.continues(&old.attempt) => {
                 let is_known = old.version.ends_with(&new.version);
-                new.version = if is_known { old.version } else { format!("{}, {}", old.version, new.version) };
-                return shelf::write(&key, &Dated { began: old.began, ..new });
+                new.version = if is_known {
+                    old.version
+                } else {
+                    format!("{}, {}", old.version, new.version)
+                };
+                return shelf::write(
+                    &key,
+                    &Dated {
+                        began: old.began,
+                        ..new
+                    },
+                );
             }
             Some(old) => began = began.or(old.map(|old| old.began)),
-            None => return shelf::write(&key, &Dated { began: began.unwrap_or(new.began), ..new }),
+            None => {
+                return shelf::write(
+                    &key,
+                    &Dated {
+                        began: began.unwrap_or(new.began),
+                        ..new
+                    },
+                );
+            }
         }
     }
 }

@@ -52,7 +52,11 @@ impl StorageError {
 
     fn of(exception: JsValue) -> Self {
         let name = Reflect::get(&exception, &JsValue::from_str("name")).unwrap_or_default();
-        if name == "QuotaExceededError" { Self::Full } else { Self::Blocked }
+        if name == "QuotaExceededError" {
+            Self::Full
+        } else {
+            Self::Blocked
+        }
     }
 }
 
@@ -71,9 +75,14 @@ impl BrowserStorage {
         if CLOSED.load(Ordering::Relaxed) {
             return Err(StorageError::Blocked);
         }
-        let storage = web_sys::window().ok_or(StorageError::Blocked)?.local_storage();
+        let storage = web_sys::window()
+            .ok_or(StorageError::Blocked)?
+            .local_storage();
         let storage = storage.ok().flatten().ok_or(StorageError::Blocked)?;
-        Ok(Self { storage, listed: OnceCell::new() })
+        Ok(Self {
+            storage,
+            listed: OnceCell::new(),
+        })
     }
 
     /// Returns the text under a key.
@@ -97,7 +106,9 @@ impl BrowserStorage {
     /// # Errors
     /// [`StorageError`] at the first one for which there is no room.
     pub fn write_all(&self, records: &[(String, String)]) -> Result<(), StorageError> {
-        records.iter().try_for_each(|(key, text)| self.write(key, text))
+        records
+            .iter()
+            .try_for_each(|(key, text)| self.write(key, text))
     }
 
     /// Removes a key with its text.
@@ -127,7 +138,10 @@ impl BrowserStorage {
 
     /// Returns the keys of this app with their texts.
     pub fn all(&self) -> Vec<(String, String)> {
-        self.keys().into_iter().filter_map(|key| Some((key.clone(), self.read(&key).ok()??))).collect()
+        self.keys()
+            .into_iter()
+            .filter_map(|key| Some((key.clone(), self.read(&key).ok()??)))
+            .collect()
     }
 
     /// Returns the length of a text in characters. The text may be long and stays with the browser.
@@ -152,7 +166,9 @@ impl BrowserStorage {
 /// because Firefox passes the question on to the learner.
 pub fn ask_to_persist() {
     static ASKED: AtomicBool = AtomicBool::new(false);
-    let Some(window) = web_sys::window().filter(|_| !ASKED.swap(true, Ordering::Relaxed)) else { return };
+    let Some(window) = web_sys::window().filter(|_| !ASKED.swap(true, Ordering::Relaxed)) else {
+        return;
+    };
     // A page without HTTPS has no such function. A refusal changes nothing.
     if let Ok(answer) = window.navigator().storage().persist() {
         browser::when_settled(answer, drop);
@@ -163,7 +179,9 @@ pub fn ask_to_persist() {
 /// it would save again what it has in memory.
 pub fn erase() {
     drop_unsaved();
-    let Ok(storage) = BrowserStorage::open() else { return };
+    let Ok(storage) = BrowserStorage::open() else {
+        return;
+    };
     for key in storage.keys() {
         // A text that the browser does not remove cannot be removed from here.
         _ = storage.remove(&key);

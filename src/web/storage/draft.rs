@@ -28,7 +28,10 @@ fn keys(address: LabAddress) -> [String; 2] {
 pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
     let [text, start] = keys(address);
     let (lab, screens): (String, Value) = shelf::read(&start)?;
-    let lab = SavedLab::read(&lab).ok().filter(|lab| address.owns(lab.start()))?.open(None);
+    let lab = SavedLab::read(&lab)
+        .ok()
+        .filter(|lab| address.owns(lab.start()))?
+        .open(None);
     Some((shelf::read(&text)?, TaskStart { lab, screens }))
 }
 

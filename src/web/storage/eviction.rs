@@ -29,7 +29,9 @@ pub fn write_important(
         {
             let mut records = own_parts(storage, &key);
             records.push((key, text));
-            records.iter().try_for_each(|(key, _)| storage.remove(key))?;
+            records
+                .iter()
+                .try_for_each(|(key, _)| storage.remove(key))?;
             removed.append(&mut records);
             done = write();
         }
@@ -45,9 +47,14 @@ pub fn write_important(
 fn least_important_first(storage: &BrowserStorage, address: LabAddress) -> Vec<String> {
     let own = [undo_key(address), screens_key(address)];
     let is_of_drill = |key: &String| {
-        let name = [UNDO, SCREENS].iter().find_map(|prefix| key.strip_prefix(prefix));
+        let name = [UNDO, SCREENS]
+            .iter()
+            .find_map(|prefix| key.strip_prefix(prefix));
         name.is_some_and(|name| DrillId::find(name).is_some())
     };
-    let others = storage.keys().into_iter().filter(|key| is_of_drill(key) && !own.contains(key));
+    let others = storage
+        .keys()
+        .into_iter()
+        .filter(|key| is_of_drill(key) && !own.contains(key));
     others.chain(own.clone()).collect()
 }

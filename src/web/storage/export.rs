@@ -26,7 +26,10 @@ struct RecordsFile<'a> {
     records: &'a [(String, String)],
 }
 
-fn serialize_as_map<T: Serialize, S: Serializer>(pairs: &[(String, T)], serializer: S) -> Result<S::Ok, S::Error> {
+fn serialize_as_map<T: Serialize, S: Serializer>(
+    pairs: &[(String, T)],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     serializer.collect_map(pairs.iter().map(|(name, value)| (name, value)))
 }
 
@@ -35,7 +38,8 @@ fn serialize_as_map<T: Serialize, S: Serializer>(pairs: &[(String, T)], serializ
 pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
     let with_screens = || {
         let mut file = saved::parse(lab).ok()?;
-        file.as_object_mut()?.insert("screens".to_owned(), saved::parse(screens?).ok()?);
+        file.as_object_mut()?
+            .insert("screens".to_owned(), saved::parse(screens?).ok()?);
         Some(saved::write(&file))
     };
     with_screens().unwrap_or_else(|| lab.to_owned())
@@ -55,7 +59,9 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
 
 /// Returns the file of everything that this browser stores. `more` replaces records with the same keys.
 pub fn everything_file(more: Vec<(String, String)>) -> String {
-    let mut records: Vec<_> = BrowserStorage::open().map(|storage| storage.all()).unwrap_or_default();
+    let mut records: Vec<_> = BrowserStorage::open()
+        .map(|storage| storage.all())
+        .unwrap_or_default();
     records.retain(|(key, _)| !more.iter().any(|(other, _)| other == key));
     records.extend(more);
     records_file(&records)
@@ -63,5 +69,9 @@ pub fn everything_file(more: Vec<(String, String)>) -> String {
 
 /// Returns the file of these records.
 pub fn records_file(records: &[(String, String)]) -> String {
-    saved::write(&RecordsFile { program: PROGRAM, format: SAVE_FORMAT, records })
+    saved::write(&RecordsFile {
+        program: PROGRAM,
+        format: SAVE_FORMAT,
+        records,
+    })
 }

@@ -12,8 +12,8 @@ use super::{
     format::check_format,
     is_stored,
     keys::{
-        ATTEMPT, DRAFT, LAB, LEARNER, LOG, OUTPUT, OWN, PLATFORM, PROGRESS, SCREENS, SITTING, is_of_app, is_part,
-        lab_key, lab_name, screens_key, undo_key,
+        ATTEMPT, DRAFT, LAB, LEARNER, LOG, OUTPUT, OWN, PLATFORM, PROGRESS, SCREENS, SITTING,
+        is_of_app, is_part, lab_key, lab_name, screens_key, undo_key,
     },
     lab_record::{LabRecords, replace_lab},
     own::keep_handout,
@@ -72,29 +72,42 @@ pub fn read_file(text: &str) -> Result<Contents, String> {
     }
     match &file["records"] {
         _ if file["kind"] == "task" => Handout::read(text).map(Contents::Task),
-        _ if file["kind"] == "result" => {
-            Err("it's a result file. To open results, choose \"For instructors\" on the home page".to_owned())
-        }
+        _ if file["kind"] == "result" => Err(
+            "it's a result file. To open results, choose \"For instructors\" on the home page"
+                .to_owned(),
+        ),
         Value::Null => read_lab(&file),
         records => {
             check_format(&file, SAVE_FORMAT)?;
-            if records.as_object().is_some_and(|records| records.len() > RECORDS_MAX) {
+            if records
+                .as_object()
+                .is_some_and(|records| records.len() > RECORDS_MAX)
+            {
                 return Err(format!(
                     "it contains more than {RECORDS_MAX} records, which is more than a browser can store. Choose a \
                      different file"
                 ));
             }
-            read_records(records).ok_or_else(|| "the data is corrupted (one of the records isn't a string)".to_owned())
+            read_records(records).ok_or_else(|| {
+                "the data is corrupted (one of the records isn't a string)".to_owned()
+            })
         }
     }
 }
 
 fn read_lab(file: &Value) -> Result<Contents, String> {
-    if let Some(error @ LoadError::Newer(_)) = file["format"].as_u64().and_then(LoadError::of_format) {
+    if let Some(error @ LoadError::Newer(_)) =
+        file["format"].as_u64().and_then(LoadError::of_format)
+    {
         return Err(error.to_string());
     }
-    if let Some(id) = file["start"]["lesson"].as_str().filter(|id| LabAddress::lesson(id).is_none()) {
-        return Err(format!("it's for the lesson {id:?}, which isn't in this version of HSM Dojo"));
+    if let Some(id) = file["start"]["lesson"]
+        .as_str()
+        .filter(|id| LabAddress::lesson(id).is_none())
+    {
+        return Err(format!(
+            "it's for the lesson {id:?}, which isn't in this version of HSM Dojo"
+        ));
     }
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
     let address = LabAddress::of(lab.start())
@@ -110,21 +123,44 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
             Some(screens_text(&screens, left))
         }
     };
-    let attempts: Option<Vec<Dated>> =
-        saved::read_tree(&file["attempts"]).map_err(|error| format!("the data is corrupted (attempts.{error})"))?;
-    let attempts = attempts.into_iter().flatten().filter(|dated| dated.attempt.start == *lab.start()).collect();
-    let carried = lab.own().cloned().map(|own| Handout { own, exam: address.exam() });
+    let attempts: Option<Vec<Dated>> = saved::read_tree(&file["attempts"])
+        .map_err(|error| format!("the data is corrupted (attempts.{error})"))?;
+    let attempts = attempts
+        .into_iter()
+        .flatten()
+        .filter(|dated| dated.attempt.start == *lab.start())
+        .collect();
+    let carried = lab.own().cloned().map(|own| Handout {
+        own,
+        exam: address.exam(),
+    });
     // In one text, a lab that this browser had room for might no longer fit.
     let mut writer = ChunkWriter::default();
     let parts = lab.save_parts(&mut writer);
-    let record = |key: &ChunkKey| Some((format!("{LOG}{}.{}", address.name(), key.as_str()), writer.text(key)?));
+    let record = |key: &ChunkKey| {
+        Some((
+            format!("{LOG}{}.{}", address.name(), key.as_str()),
+            writer.text(key)?,
+        ))
+    };
     let chunks = parts.chunks.iter().filter_map(record).collect();
-    Ok(Contents::Lab { address, lab: parts.head, chunks, screens, carried, attempts })
+    Ok(Contents::Lab {
+        address,
+        lab: parts.head,
+        chunks,
+        screens,
+        carried,
+        attempts,
+    })
 }
 
 fn read_records(records: &Value) -> Option<Contents> {
     let mut texts = Vec::new();
-    for (key, text) in records.as_object()?.iter().filter(|(key, _)| is_of_app(key)) {
+    for (key, text) in records
+        .as_object()?
+        .iter()
+        .filter(|(key, _)| is_of_app(key))
+    {
         texts.push((key.clone(), text.as_str()?.to_owned()));
     }
     Some(Contents::Everything(texts))
@@ -136,7 +172,9 @@ fn not_json(text: &str, error: &Error) -> String {
             format!("the file is corrupted or incomplete ({error}). Export or copy it again")
         }
         Error::NotJson(_) => {
-            format!("it isn't valid JSON, so it can't be an HSM Dojo file ({error}). Choose a different file")
+            format!(
+                "it isn't valid JSON, so it can't be an HSM Dojo file ({error}). Choose a different file"
+            )
         }
         _ => format!("{error}. Choose a different file"),
     }
@@ -153,8 +191,20 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
     let storage = BrowserStorage::open()?;
     let (before, unsaved) = (storage.all(), all_unsaved());
     let done = match contents {
-        Contents::Lab { address, lab, chunks, screens, carried, attempts } => {
-            let records = LabRecords { lab, screens: screens.as_deref(), undo: None, parts: chunks };
+        Contents::Lab {
+            address,
+            lab,
+            chunks,
+            screens,
+            carried,
+            attempts,
+        } => {
+            let records = LabRecords {
+                lab,
+                screens: screens.as_deref(),
+                undo: None,
+                parts: chunks,
+            };
             replace_lab(&storage, *address, &records).map(|()| {
                 carried.iter().for_each(|handout| _ = keep_handout(handout));
                 attempts.iter().cloned().for_each(add_attempt);
@@ -175,8 +225,13 @@ pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
 /// quarantine before another one takes its place; so does a lab from the file that cannot be opened. Other unreadable
 /// records are reported when they are used.
 fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageError> {
-    let addresses: Vec<_> = records.iter().filter_map(|(key, text)| address_in_file(records, key, text)).collect();
-    records.iter().try_for_each(|(key, text)| restore_one(storage, records, &addresses, key, text))
+    let addresses: Vec<_> = records
+        .iter()
+        .filter_map(|(key, text)| address_in_file(records, key, text))
+        .collect();
+    records
+        .iter()
+        .try_for_each(|(key, text)| restore_one(storage, records, &addresses, key, text))
 }
 
 /// Returns the address of a lab in a file, if the lab can be opened there.
@@ -188,7 +243,10 @@ fn address_in_file(records: &Records, key: &str, text: &str) -> Option<LabAddres
 }
 
 fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {
-    records.iter().find(|(of, _)| of == key).map(|(_, text)| text.as_str())
+    records
+        .iter()
+        .find(|(of, _)| of == key)
+        .map(|(_, text)| text.as_str())
 }
 
 fn restore_one(
@@ -216,21 +274,27 @@ fn restore_one(
         Some(present) if present == text => Ok(()),
         _ if key == PROGRESS => match parse_progress(text) {
             Ok(more) => add_progress(storage, more),
-            Err(_) => storage.quarantine_text(key, text, QuarantineReason::Unreadable).map(drop),
+            Err(_) => storage
+                .quarantine_text(key, text, QuarantineReason::Unreadable)
+                .map(drop),
         },
         _ if key.starts_with(ATTEMPT) => match shelf::parse(text) {
             Some(attempt) => {
                 add_attempt(attempt);
                 Ok(())
             }
-            None => storage.quarantine_text(key, text, QuarantineReason::Unreadable).map(drop),
+            None => storage
+                .quarantine_text(key, text, QuarantineReason::Unreadable)
+                .map(drop),
         },
         // An examination that is over stays over.
         Some(_) if key.starts_with(SITTING) || key.starts_with(OWN) => Ok(()),
-        Some(present) if key.starts_with(DRAFT) => {
-            storage.quarantine_text(key, &present, QuarantineReason::Replaced).and_then(|_| storage.write(key, text))
-        }
-        Some(_) if is_quarantined(key) => storage.quarantine_text(key, text, QuarantineReason::Replaced).map(drop),
+        Some(present) if key.starts_with(DRAFT) => storage
+            .quarantine_text(key, &present, QuarantineReason::Replaced)
+            .and_then(|_| storage.write(key, text)),
+        Some(_) if is_quarantined(key) => storage
+            .quarantine_text(key, text, QuarantineReason::Replaced)
+            .map(drop),
         _ => storage.write(key, text),
     }
 }
@@ -243,11 +307,21 @@ fn quarantine_from_file(
     text: &str,
 ) -> Result<(), StorageError> {
     let name = lab_name(key).unwrap_or_default();
-    let prefix = if key.starts_with(SCREENS) { OUTPUT } else { LOG };
+    let prefix = if key.starts_with(SCREENS) {
+        OUTPUT
+    } else {
+        LOG
+    };
     let mut kept = parts_of(records, prefix, name);
     kept.insert(0, (key.to_owned(), text.to_owned()));
-    let text = if kept.len() == 1 { text.to_owned() } else { records_file(&kept) };
-    storage.quarantine_text(key, &text, QuarantineReason::Unreadable).map(drop)
+    let text = if kept.len() == 1 {
+        text.to_owned()
+    } else {
+        records_file(&kept)
+    };
+    storage
+        .quarantine_text(key, &text, QuarantineReason::Unreadable)
+        .map(drop)
 }
 
 /// Stores a lab and what belongs to it, unless it is there already.
@@ -268,12 +342,28 @@ fn restore_lab(
     let mut parts = parts_of(records, LOG, &address.name());
     parts.extend(parts_of(records, OUTPUT, &address.name()));
     let undo = find(records, &undo_key(address));
-    replace_lab(storage, address, &LabRecords { lab, screens, undo, parts: &parts })
+    replace_lab(
+        storage,
+        address,
+        &LabRecords {
+            lab,
+            screens,
+            undo,
+            parts: &parts,
+        },
+    )
 }
 
 /// Returns the parts of a lab in a file.
 fn parts_of(records: &Records, prefix: &str, name: &str) -> Records {
     let prefix = format!("{prefix}{name}.");
-    let is_own = |key: &str| key.strip_prefix(&prefix).is_some_and(|rest| !rest.contains('.'));
-    records.iter().filter(|(key, _)| is_own(key)).cloned().collect()
+    let is_own = |key: &str| {
+        key.strip_prefix(&prefix)
+            .is_some_and(|rest| !rest.contains('.'))
+    };
+    records
+        .iter()
+        .filter(|(key, _)| is_own(key))
+        .cloned()
+        .collect()
 }

@@ -90,7 +90,9 @@ pub fn undo_key(address: LabAddress) -> String {
 
 /// Returns the name of the lab to whose record this key belongs; `None` for the key of a part, or of no lab.
 pub fn lab_name(key: &str) -> Option<&str> {
-    [LAB, SCREENS, UNDO].iter().find_map(|prefix| key.strip_prefix(prefix))
+    [LAB, SCREENS, UNDO]
+        .iter()
+        .find_map(|prefix| key.strip_prefix(prefix))
 }
 
 /// Returns true for the key of a part of a lab's records.

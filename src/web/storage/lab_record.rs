@@ -4,7 +4,9 @@ use super::{
     BrowserStorage, QuarantineReason, StorageError,
     eviction::write_important,
     export::{lab_file, records_file},
-    keys::{LAB, LEARNER, LOG, SCREENS, SETTINGS, is_part, lab_key, lab_name, screens_key, undo_key},
+    keys::{
+        LAB, LEARNER, LOG, SCREENS, SETTINGS, is_part, lab_key, lab_name, screens_key, undo_key,
+    },
     parts::{Parts, own_parts},
     quarantine::is_quarantined,
     screens::{complete_screens, screens_text},
@@ -32,9 +34,16 @@ pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> 
 ///
 /// # Errors
 /// [`StorageError`] if the storage is full. It is then exactly as it was before.
-pub fn save_lab(address: LabAddress, lab: &Lab, chunk_writer: &mut ChunkWriter) -> Result<String, StorageError> {
+pub fn save_lab(
+    address: LabAddress,
+    lab: &Lab,
+    chunk_writer: &mut ChunkWriter,
+) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
-    let (parts, log) = (lab.save_parts(chunk_writer), Parts::of_log(&storage, &address.name()));
+    let (parts, log) = (
+        lab.save_parts(chunk_writer),
+        Parts::of_log(&storage, &address.name()),
+    );
     write_important(&storage, address, &mut || {
         log.write_missing(&parts.chunks, |key| chunk_writer.text(key))
             .and_then(|()| storage.write(&lab_key(address), &parts.head))
@@ -66,13 +75,21 @@ pub fn replace_lab(
 ) -> Result<(), StorageError> {
     quarantine_stored_lab(&address.name(), QuarantineReason::Replaced)?;
     if let Some(unsaved) = unsaved_lab(address) {
-        quarantine_lab(address, &unsaved.lab, &unsaved.screens, QuarantineReason::Replaced)?;
+        quarantine_lab(
+            address,
+            &unsaved.lab,
+            &unsaved.screens,
+            QuarantineReason::Replaced,
+        )?;
     }
     let (key, mut chunks) = (lab_key(address), records.parts.to_vec());
     chunks.retain(|(key, _)| key.starts_with(LOG));
     storage.write_all(&chunks)?;
     storage.write(&key, records.lab)?;
-    for stale in own_parts(storage, &key).iter().filter(|part| !chunks.contains(part)) {
+    for stale in own_parts(storage, &key)
+        .iter()
+        .filter(|part| !chunks.contains(part))
+    {
         storage.remove(&stale.0)?;
     }
     replace_screens_and_undo(storage, address, records)?;
@@ -88,10 +105,17 @@ fn replace_screens_and_undo(
 ) -> Result<(), StorageError> {
     remove_with_parts(storage, &screens_key(address))?;
     storage.remove(&undo_key(address))?;
-    let output: Vec<_> = records.parts.iter().filter(|(key, _)| !key.starts_with(LOG)).cloned().collect();
+    let output: Vec<_> = records
+        .parts
+        .iter()
+        .filter(|(key, _)| !key.starts_with(LOG))
+        .cloned()
+        .collect();
     if let Some(screens) = records.screens {
         // Without room for the output, the lab is complete nevertheless.
-        _ = storage.write_all(&output).and_then(|()| storage.write(&screens_key(address), screens));
+        _ = storage
+            .write_all(&output)
+            .and_then(|()| storage.write(&screens_key(address), screens));
     }
     if let Some(undo) = records.undo {
         _ = storage.write(&undo_key(address), undo);
@@ -101,7 +125,9 @@ fn replace_screens_and_undo(
 
 fn remove_with_parts(storage: &BrowserStorage, key: &str) -> Result<(), StorageError> {
     storage.remove(key)?;
-    own_parts(storage, key).iter().try_for_each(|(key, _)| storage.remove(key))
+    own_parts(storage, key)
+        .iter()
+        .try_for_each(|(key, _)| storage.remove(key))
 }
 
 /// Puts a copy of the stored lab with this name into quarantine, as the file of that lab. Returns its new name; `None`
@@ -109,18 +135,29 @@ fn remove_with_parts(storage: &BrowserStorage, key: &str) -> Result<(), StorageE
 ///
 /// # Errors
 /// [`StorageError`] where there is no room.
-pub fn quarantine_stored_lab(name: &str, reason: QuarantineReason) -> Result<Option<String>, StorageError> {
+pub fn quarantine_stored_lab(
+    name: &str,
+    reason: QuarantineReason,
+) -> Result<Option<String>, StorageError> {
     let (storage, key) = (BrowserStorage::open()?, LAB.to_owned() + name);
-    let Some(head) = storage.read(&key)? else { return Ok(None) };
+    let Some(head) = storage.read(&key)? else {
+        return Ok(None);
+    };
     let file = stored_lab_file(&storage, name, &head)?;
     storage.quarantine_text(&key, &file, reason).map(Some)
 }
 
 /// Returns the file of a stored lab. Where the records cannot be put together, the file has all of them as they are.
-fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<String, StorageError> {
+fn stored_lab_file(
+    storage: &BrowserStorage,
+    name: &str,
+    head: &str,
+) -> Result<String, StorageError> {
     let screens_key = SCREENS.to_owned() + name;
     let screens = storage.read(&screens_key)?;
-    let complete = |saved_labs: &SavedLabs| (saved_labs.complete_file)(storage, name, head, screens.as_deref());
+    let complete = |saved_labs: &SavedLabs| {
+        (saved_labs.complete_file)(storage, name, head, screens.as_deref())
+    };
     if let Some(file) = deferred::saved_labs().and_then(complete) {
         return Ok(file);
     }
@@ -132,10 +169,18 @@ fn stored_lab_file(storage: &BrowserStorage, name: &str, head: &str) -> Result<S
 }
 
 /// Returns the file of a stored lab from its name, its head and its screens.
-pub fn complete_file(storage: &BrowserStorage, name: &str, head: &str, screens: Option<&str>) -> Option<String> {
+pub fn complete_file(
+    storage: &BrowserStorage,
+    name: &str,
+    head: &str,
+    screens: Option<&str>,
+) -> Option<String> {
     let lab = complete_lab(storage, name, head)?;
     match screens {
-        Some(screens) => Some(lab_file(&lab, Some(&complete_screens(storage, name, screens)?))),
+        Some(screens) => Some(lab_file(
+            &lab,
+            Some(&complete_screens(storage, name, screens)?),
+        )),
         None => Some(lab_file(&lab, None)),
     }
 }
@@ -147,7 +192,9 @@ fn complete_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<Stri
     if !is_in_parts(head) && log.records().is_empty() {
         return Some(head.to_owned());
     }
-    SavedLab::read_parts(head, &mut ChunkReader::new(|key| log.read(key))).ok().map(|lab| lab.save())
+    SavedLab::read_parts(head, &mut ChunkReader::new(|key| log.read(key)))
+        .ok()
+        .map(|lab| lab.save())
 }
 
 /// Puts a lab that is not stored into quarantine, as a file.
@@ -160,8 +207,13 @@ pub fn quarantine_lab(
     screens: &[(TerminalId, Screen)],
     reason: QuarantineReason,
 ) -> Result<(), StorageError> {
-    let file = lab_file(&lab.save(), Some(&screens_text(screens, ScreenHistory::default())));
-    BrowserStorage::open()?.quarantine_text(&lab_key(address), &file, reason).map(drop)
+    let file = lab_file(
+        &lab.save(),
+        Some(&screens_text(screens, ScreenHistory::default())),
+    );
+    BrowserStorage::open()?
+        .quarantine_text(&lab_key(address), &file, reason)
+        .map(drop)
 }
 
 /// Puts the stored lab of an address into quarantine and removes its records, so that a new lab begins there.
@@ -181,7 +233,8 @@ pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
     drop_unsaved_lab(address);
     let storage = BrowserStorage::open()?;
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
-    keys.iter().try_for_each(|key| remove_with_parts(&storage, key))
+    keys.iter()
+        .try_for_each(|key| remove_with_parts(&storage, key))
 }
 
 /// Puts everything but the settings into quarantine and removes it, so that another learner begins.
@@ -191,17 +244,24 @@ pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
 pub fn clear_all(reason: QuarantineReason) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     // If there is not enough room, the rest still belongs to the learner before.
-    let is_own = |key: &&String| !is_quarantined(key) && ![SETTINGS, LEARNER].contains(&key.as_str());
+    let is_own =
+        |key: &&String| !is_quarantined(key) && ![SETTINGS, LEARNER].contains(&key.as_str());
     for key in storage.keys().iter().filter(is_own) {
         match key.strip_prefix(LAB) {
             Some(name) => _ = quarantine_stored_lab(name, reason)?,
             // These belong to a lab.
             None if lab_name(key).is_some() || is_part(key) => continue,
-            None => _ = storage.quarantine_text(key, &storage.read(key)?.unwrap_or_default(), reason)?,
+            None => {
+                _ = storage.quarantine_text(key, &storage.read(key)?.unwrap_or_default(), reason)?
+            }
         }
         remove_with_parts(&storage, key)?;
     }
-    storage.keys().iter().filter(is_own).try_for_each(|key| storage.remove(key))
+    storage
+        .keys()
+        .iter()
+        .filter(is_own)
+        .try_for_each(|key| storage.remove(key))
 }
 
 /// Removes the chunks that neither a lab nor its undo record names. `undo_chunks` are those of the undo record.

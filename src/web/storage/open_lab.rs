@@ -81,16 +81,23 @@ pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
 }
 
 fn start(address: LabAddress) -> Start {
-    address.start(browser::seed()).on(browser::now_millis() / 1_000)
+    address
+        .start(browser::seed())
+        .on(browser::now_millis() / 1_000)
 }
 
 /// Returns a new lab.
 fn at_start(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
     let start = start(address);
     match own(address) {
-        Some(own) => {
-            Lab::of_own(Start { exam: start.exam, ..own.start(start.seed) }.on(browser::now_millis() / 1_000), own)
-        }
+        Some(own) => Lab::of_own(
+            Start {
+                exam: start.exam,
+                ..own.start(start.seed)
+            }
+            .on(browser::now_millis() / 1_000),
+            own,
+        ),
         None => Lab::new(start, lesson),
     }
 }
@@ -98,7 +105,12 @@ fn at_start(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
 /// Opens a saved lab, and goes on with the attempt that has led to it.
 fn resumed(lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
     let mut lab = lab.open(lesson);
-    lab.record_after(attempts_in(&lab).into_iter().map(|dated| dated.attempt).collect());
+    lab.record_after(
+        attempts_in(&lab)
+            .into_iter()
+            .map(|dated| dated.attempt)
+            .collect(),
+    );
     lab
 }
 
@@ -110,26 +122,36 @@ impl OpenedLab {
             screens: Vec::new(),
             left: ScreenHistory::default(),
             warnings: read_progress().1.into_iter().collect(),
-            record: OpenedRecord { may_save: address.is_stored(), ..OpenedRecord::default() },
+            record: OpenedRecord {
+                may_save: address.is_stored(),
+                ..OpenedRecord::default()
+            },
         }
     }
 
     /// Opens the lab of an address as it was left.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
         let mut opened = Self::new(address, at_start(address, lesson.clone()));
-        let screens = opened.lab.own().and_then(|own| screens_of(own.screens()?, |_| None).ok());
+        let screens = opened
+            .lab
+            .own()
+            .and_then(|own| screens_of(own.screens()?, |_| None).ok());
         opened.screens = screens.map(|(screens, _)| screens).unwrap_or_default();
         // Otherwise a reload would begin another attempt.
         opened.record.is_outdated = address.exam().is_some() && !is_stored(address);
         opened.read(address, lesson.clone());
-        if let Some((_, lab)) = NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address)) {
-            (opened.lab, opened.screens, opened.left) = (resumed(lab, lesson), Vec::new(), ScreenHistory::default());
+        if let Some((_, lab)) =
+            NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address))
+        {
+            (opened.lab, opened.screens, opened.left) =
+                (resumed(lab, lesson), Vec::new(), ScreenHistory::default());
             // There was no room for a copy of the stored lab.
             opened.record.may_save &= !is_stored(address);
         }
         let mut known = stored_head(address).ok().flatten();
         if let Some(unsaved) = unsaved_lab(address) {
-            (opened.lab, opened.screens, opened.left) = (unsaved.lab, unsaved.screens, ScreenHistory::default());
+            (opened.lab, opened.screens, opened.left) =
+                (unsaved.lab, unsaved.screens, ScreenHistory::default());
             known = unsaved.known;
         }
         if let Some(notice) = opened.lab.take_mask_notice() {
@@ -141,7 +163,9 @@ impl OpenedLab {
     }
 
     fn read(&mut self, address: LabAddress, lesson: Option<Rc<Lesson>>) {
-        let Ok(storage) = BrowserStorage::open() else { return };
+        let Ok(storage) = BrowserStorage::open() else {
+            return;
+        };
         let log = Parts::of_log(&storage, &address.name());
         let mut chunks = ChunkReader::new(|key| log.read(key));
         self.read_lab(&storage, address, lesson, &mut chunks);
@@ -157,10 +181,19 @@ impl OpenedLab {
         chunks: &mut ChunkReader<'_>,
     ) {
         let key = lab_key(address);
-        let Ok(Some(text)) = storage.read(&key) else { return };
+        let Ok(Some(text)) = storage.read(&key) else {
+            return;
+        };
         match SavedLab::read_parts(&text, chunks) {
-            Ok(lab) if address.owns(lab.start()) => (self.lab, self.screens) = (resumed(lab, lesson), Vec::new()),
-            Ok(_) => self.quarantine(storage, &key, "the saved lab", "it belongs to a different lesson or scenario"),
+            Ok(lab) if address.owns(lab.start()) => {
+                (self.lab, self.screens) = (resumed(lab, lesson), Vec::new())
+            }
+            Ok(_) => self.quarantine(
+                storage,
+                &key,
+                "the saved lab",
+                "it belongs to a different lesson or scenario",
+            ),
             Err(error) => self.quarantine(storage, &key, "the saved lab", &error.to_string()),
         }
     }
@@ -168,18 +201,38 @@ impl OpenedLab {
     /// Output without its lab would show what never happened in the new lab, so it goes into quarantine, too.
     fn read_screens(&mut self, storage: &BrowserStorage, address: LabAddress) {
         let key = screens_key(address);
-        let Ok(Some(text)) = storage.read(&key) else { return };
-        let has_lab = || storage.read(&lab_key(address)).is_ok_and(|lab| lab.is_some());
+        let Ok(Some(text)) = storage.read(&key) else {
+            return;
+        };
+        let has_lab = || {
+            storage
+                .read(&lab_key(address))
+                .is_ok_and(|lab| lab.is_some())
+        };
         match read_screens(storage, &address.name(), &text) {
-            Ok((screens, left)) if has_lab() && self.record.may_save => (self.screens, self.left) = (screens, left),
-            Ok(_) => self.quarantine(storage, &key, "the saved terminal output", "the lab it belongs to is missing"),
+            Ok((screens, left)) if has_lab() && self.record.may_save => {
+                (self.screens, self.left) = (screens, left)
+            }
+            Ok(_) => self.quarantine(
+                storage,
+                &key,
+                "the saved terminal output",
+                "the lab it belongs to is missing",
+            ),
             Err(why) => self.quarantine(storage, &key, "the saved terminal output", &why),
         }
     }
 
-    fn read_undo(&mut self, storage: &BrowserStorage, address: LabAddress, chunks: &mut ChunkReader<'_>) {
+    fn read_undo(
+        &mut self,
+        storage: &BrowserStorage,
+        address: LabAddress,
+        chunks: &mut ChunkReader<'_>,
+    ) {
         let key = undo_key(address);
-        let Ok(Some(text)) = storage.read(&key) else { return };
+        let Ok(Some(text)) = storage.read(&key) else {
+            return;
+        };
         if let Err(error) = self.lab.load_undo_parts(&text, chunks) {
             self.quarantine(storage, &key, "this lab's undo history", &error.to_string());
         }

@@ -16,15 +16,20 @@ pub fn address_of(own: &Own) -> LabAddress {
 }
 
 fn read(address: LabAddress) -> Option<Handout> {
-    let id = address.id().filter(|_| matches!(address, LabAddress::Own { .. }))?;
+    let id = address
+        .id()
+        .filter(|_| matches!(address, LabAddress::Own { .. }))?;
     let (own, exam): (Rc<Own>, _) = shelf::read(&format!("{OWN}{id}"))?;
     (own.id() == id).then_some(Handout { own, exam })
 }
 
 /// Returns the task or the lesson of an address, if this browser has it.
 pub fn own(address: LabAddress) -> Option<Rc<Own>> {
-    let last = LAST.with_borrow(Clone::clone).filter(|last| address.id().as_deref() == Some(last.id()));
-    last.or_else(|| read(address).map(|handout| handout.own)).inspect(|own| LAST.set(Some(Rc::clone(own))))
+    let last = LAST
+        .with_borrow(Clone::clone)
+        .filter(|last| address.id().as_deref() == Some(last.id()));
+    last.or_else(|| read(address).map(|handout| handout.own))
+        .inspect(|own| LAST.set(Some(Rc::clone(own))))
 }
 
 /// Returns the minutes, if it was last given as an examination.
@@ -34,7 +39,10 @@ pub fn exam_of(address: LabAddress) -> Option<u32> {
 
 /// Returns all that this browser has.
 pub fn all_own() -> Vec<Rc<Own>> {
-    shelf::keys(OWN).iter().filter_map(|key| Some(read(LabAddress::lesson(&key[OWN.len()..])?)?.own)).collect()
+    shelf::keys(OWN)
+        .iter()
+        .filter_map(|key| Some(read(LabAddress::lesson(&key[OWN.len()..])?)?.own))
+        .collect()
 }
 
 /// Keeps what was handed out, and returns the address of its lab.

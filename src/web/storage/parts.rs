@@ -21,12 +21,18 @@ pub struct Parts<'a> {
 impl<'a> Parts<'a> {
     /// Returns the sealed chunks of the audit logs of a lab.
     pub fn of_log(storage: &'a BrowserStorage, name: &str) -> Self {
-        Self { storage, prefix: format!("{LOG}{name}.") }
+        Self {
+            storage,
+            prefix: format!("{LOG}{name}."),
+        }
     }
 
     /// Returns the sealed pieces of the output of a lab.
     pub fn of_output(storage: &'a BrowserStorage, name: &str) -> Self {
-        Self { storage, prefix: format!("{OUTPUT}{name}.") }
+        Self {
+            storage,
+            prefix: format!("{OUTPUT}{name}."),
+        }
     }
 
     /// Returns the storage key of a part.
@@ -36,13 +42,19 @@ impl<'a> Parts<'a> {
 
     /// Returns true for the storage key of one of these parts.
     fn is_own(&self, key: &str) -> bool {
-        key.strip_prefix(&self.prefix).is_some_and(|rest| !rest.contains('.'))
+        key.strip_prefix(&self.prefix)
+            .is_some_and(|rest| !rest.contains('.'))
     }
 
     /// Returns the storage keys of all parts with their texts.
     pub fn records(&self) -> Vec<(String, String)> {
-        let keys = self.storage.keys().into_iter().filter(|key| self.is_own(key));
-        keys.filter_map(|key| Some((key.clone(), self.storage.read(&key).ok()??))).collect()
+        let keys = self
+            .storage
+            .keys()
+            .into_iter()
+            .filter(|key| self.is_own(key));
+        keys.filter_map(|key| Some((key.clone(), self.storage.read(&key).ok()??)))
+            .collect()
     }
 
     /// Returns the text of a part.
@@ -62,7 +74,8 @@ impl<'a> Parts<'a> {
         for part in parts {
             let key = self.key(part);
             if !self.storage.listed().contains(&key) {
-                self.storage.write(&key, &text(part).ok_or(StorageError::Full)?)?;
+                self.storage
+                    .write(&key, &text(part).ok_or(StorageError::Full)?)?;
             }
         }
         Ok(())
@@ -70,7 +83,11 @@ impl<'a> Parts<'a> {
 
     /// Undoes [`Parts::write_missing`], so that a failed save doesn't use up the little room that is left.
     pub fn remove_new(&self, parts: &[ChunkKey]) {
-        for key in parts.iter().map(|part| self.key(part)).filter(|key| !self.storage.listed().contains(key)) {
+        for key in parts
+            .iter()
+            .map(|part| self.key(part))
+            .filter(|key| !self.storage.listed().contains(key))
+        {
             _ = self.storage.remove(&key);
         }
     }
@@ -79,7 +96,12 @@ impl<'a> Parts<'a> {
     pub fn keep_only(&self, parts: &[ChunkKey]) {
         let mut named = BTreeSet::new();
         named.extend(parts.iter().map(|part| self.key(part)));
-        for key in self.storage.listed().iter().filter(|key| self.is_own(key) && !named.contains(*key)) {
+        for key in self
+            .storage
+            .listed()
+            .iter()
+            .filter(|key| self.is_own(key) && !named.contains(*key))
+        {
             // A part that stays costs room and nothing else.
             _ = self.storage.remove(key);
         }
@@ -92,5 +114,6 @@ pub fn own_parts(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
     if let Some(name) = key.strip_prefix(LAB) {
         return Parts::of_log(storage, name).records();
     }
-    key.strip_prefix(SCREENS).map_or_else(Vec::new, |name| Parts::of_output(storage, name).records())
+    key.strip_prefix(SCREENS)
+        .map_or_else(Vec::new, |name| Parts::of_output(storage, name).records())
 }

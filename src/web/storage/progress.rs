@@ -55,9 +55,22 @@ impl Attempt {
     /// Returns the attempt that a complete lab holds.
     fn of(lab: &Lab, number: usize) -> Self {
         let of = |counter| lab.tally().of(counter);
-        let shown = lab.steps().iter().any(|(step, _)| of(Counter::Shown(&step.id)) > 0);
-        let (millis, commands, hints) = (of(Counter::Millis), of(Counter::Commands), of(Counter::Hints));
-        Self { number, millis, commands, hints, shown }
+        let shown = lab
+            .steps()
+            .iter()
+            .any(|(step, _)| of(Counter::Shown(&step.id)) > 0);
+        let (millis, commands, hints) = (
+            of(Counter::Millis),
+            of(Counter::Commands),
+            of(Counter::Hints),
+        );
+        Self {
+            number,
+            millis,
+            commands,
+            hints,
+            shown,
+        }
     }
 }
 
@@ -69,8 +82,13 @@ impl ProgressBook {
 
     /// Adds what was reached in a lab. Returns true when that was new.
     fn add_lab(&mut self, lab: &Lab) -> bool {
-        let (Some(lesson), Some(progress)) = (lab.lesson(), lab.progress()) else { return false };
-        let last = self.results().next().map_or(0, |(_, attempt)| attempt.number);
+        let (Some(lesson), Some(progress)) = (lab.lesson(), lab.progress()) else {
+            return false;
+        };
+        let last = self
+            .results()
+            .next()
+            .map_or(0, |(_, attempt)| attempt.number);
         let record = self.lessons.entry(lesson.id.clone()).or_default();
         let before = record.clone();
         record.done.extend(progress.done().iter().cloned());
@@ -86,7 +104,11 @@ impl ProgressBook {
 
     /// Returns the complete attempts with the ids of their lessons and drills, the latest first.
     pub fn results(&self) -> impl Iterator<Item = (&str, &Attempt)> {
-        let all = || self.lessons.iter().filter_map(|(id, record)| Some((id.as_str(), record.result.as_ref()?)));
+        let all = || {
+            self.lessons
+                .iter()
+                .filter_map(|(id, record)| Some((id.as_str(), record.result.as_ref()?)))
+        };
         let mut before = usize::MAX;
         // There are few, so no sort is worth its code.
         iter::from_fn(move || {
@@ -111,14 +133,23 @@ impl ProgressBook {
 /// Reads the progress in all lessons, with a warning where that went wrong.
 pub fn read_progress() -> (ProgressBook, Option<String>) {
     let Ok(storage) = BrowserStorage::open() else {
-        return (ProgressBook::default(), Some(StorageError::Blocked.warning()));
+        return (
+            ProgressBook::default(),
+            Some(StorageError::Blocked.warning()),
+        );
     };
-    match storage.read(PROGRESS).map(|text| text.map(|text| parse_progress(&text))) {
+    match storage
+        .read(PROGRESS)
+        .map(|text| text.map(|text| parse_progress(&text)))
+    {
         Ok(None) => (ProgressBook::default(), None),
         Ok(Some(Ok(book))) => (book, None),
         Ok(Some(Err(why))) => {
             let what = "your lesson progress";
-            (ProgressBook::default(), Some(quarantine_record(&storage, PROGRESS, what, &why).0))
+            (
+                ProgressBook::default(),
+                Some(quarantine_record(&storage, PROGRESS, what, &why).0),
+            )
         }
         Err(error) => (ProgressBook::default(), Some(error.warning())),
     }
@@ -134,7 +165,9 @@ pub fn save_progress(address: LabAddress, lab: &Lab) -> Result<(), StorageError>
     if !book.add_lab(lab) {
         return Ok(());
     }
-    write_important(&storage, address, &mut || write_progress(&storage, book.clone(), warning.is_some()))
+    write_important(&storage, address, &mut || {
+        write_progress(&storage, book.clone(), warning.is_some())
+    })
 }
 
 /// Adds progress from a file to the record.
@@ -148,7 +181,11 @@ pub fn add_progress(storage: &BrowserStorage, more: ProgressBook) -> Result<(), 
 }
 
 /// Writes the record. With a warning, the old record was unreadable; if it is still there, it is not overwritten.
-fn write_progress(storage: &BrowserStorage, mut book: ProgressBook, has_warning: bool) -> Result<(), StorageError> {
+fn write_progress(
+    storage: &BrowserStorage,
+    mut book: ProgressBook,
+    has_warning: bool,
+) -> Result<(), StorageError> {
     if has_warning && storage.read(PROGRESS)?.is_some() {
         return Err(StorageError::Full);
     }

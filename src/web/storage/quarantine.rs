@@ -44,7 +44,13 @@ pub struct Quarantined {
 
 impl QuarantineReason {
     /// The empty suffix is last, because every name ends in it.
-    const ALL: [Self; 5] = [Self::Replaced, Self::Tabs, Self::Failure, Self::Platform, Self::Unreadable];
+    const ALL: [Self; 5] = [
+        Self::Replaced,
+        Self::Tabs,
+        Self::Failure,
+        Self::Platform,
+        Self::Unreadable,
+    ];
 
     const fn suffix(self) -> &'static str {
         match self {
@@ -86,9 +92,18 @@ impl BrowserStorage {
     pub fn quarantined(&self) -> Vec<Quarantined> {
         let names = self.keys().into_iter().filter(|key| is_quarantined(key));
         let of_name = |name: String| {
-            let reason = QuarantineReason::ALL.into_iter().find(|reason| name.ends_with(reason.suffix()));
-            let (reason, length) = (reason.unwrap_or(QuarantineReason::Unreadable), self.length(&name));
-            Quarantined { name, reason, length }
+            let reason = QuarantineReason::ALL
+                .into_iter()
+                .find(|reason| name.ends_with(reason.suffix()));
+            let (reason, length) = (
+                reason.unwrap_or(QuarantineReason::Unreadable),
+                self.length(&name),
+            );
+            Quarantined {
+                name,
+                reason,
+                length,
+            }
         };
         names.map(of_name).collect()
     }
@@ -97,8 +112,16 @@ impl BrowserStorage {
     ///
     /// # Errors
     /// [`StorageError`] where there is no room for it.
-    pub fn quarantine_text(&self, key: &str, text: &str, reason: QuarantineReason) -> Result<String, StorageError> {
-        let (prefix, suffix) = (if is_quarantined(key) { "" } else { QUARANTINE }, reason.suffix());
+    pub fn quarantine_text(
+        &self,
+        key: &str,
+        text: &str,
+        reason: QuarantineReason,
+    ) -> Result<String, StorageError> {
+        let (prefix, suffix) = (
+            if is_quarantined(key) { "" } else { QUARANTINE },
+            reason.suffix(),
+        );
         let mut number = 1_u32;
         loop {
             let name = format!("{prefix}{key}.{number}{suffix}");
@@ -120,7 +143,11 @@ impl BrowserStorage {
         let text = self.read(key)?.unwrap_or_default();
         let mut records = own_parts(self, key);
         records.insert(0, (key.to_owned(), text.clone()));
-        let kept = if records.len() == 1 { text } else { records_file(&records) };
+        let kept = if records.len() == 1 {
+            text
+        } else {
+            records_file(&records)
+        };
         let name = self.quarantine_text(key, &kept, QuarantineReason::Unreadable)?;
         self.remove(key)?;
         for (part, _) in &records[1..] {
@@ -132,7 +159,12 @@ impl BrowserStorage {
 }
 
 /// Moves an unreadable record into quarantine. Returns what to tell the learner, and whether its key is free now.
-pub fn quarantine_record(storage: &BrowserStorage, key: &str, what: &str, why: &str) -> (String, bool) {
+pub fn quarantine_record(
+    storage: &BrowserStorage,
+    key: &str,
+    what: &str,
+    why: &str,
+) -> (String, bool) {
     match storage.quarantine_unreadable(key) {
         Ok(name) => (
             format!(

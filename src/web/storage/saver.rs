@@ -15,7 +15,9 @@ use super::{
     BrowserStorage, OpenedRecord, QuarantineReason, StorageError,
     attempts::save_attempts,
     browser_storage::ask_to_persist,
-    lab_record::{quarantine_lab, quarantine_stored_lab, remove_other_chunks, save_lab, stored_head},
+    lab_record::{
+        quarantine_lab, quarantine_stored_lab, remove_other_chunks, save_lab, stored_head,
+    },
     progress::save_progress,
     screens::save_screens,
     undo::{save_undo, stored_undo_chunks},
@@ -78,7 +80,11 @@ impl Saver {
         let unsaved = record.is_outdated || unsaved_lab(handle.address()).is_some();
         Self {
             handle: handle.clone(),
-            ownership: if record.may_save { TabOwnership::Own } else { TabOwnership::Unreadable },
+            ownership: if record.may_save {
+                TabOwnership::Own
+            } else {
+                TabOwnership::Unreadable
+            },
             known: record.known.as_deref().map(str::to_owned),
             chunk_writer: ChunkWriter::default(),
             attempts: Vec::new(),
@@ -106,7 +112,8 @@ impl Saver {
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
-        let takes_over = std::mem::replace(&mut self.takeovers, model.takeovers()) != model.takeovers();
+        let takes_over =
+            std::mem::replace(&mut self.takeovers, model.takeovers()) != model.takeovers();
         if model.inputs() == 0 && !takes_over {
             // Another tab may have written before this part of the program had come.
             return self.check_other_tab().into_iter().collect();
@@ -115,7 +122,13 @@ impl Saver {
         let news = self.check_other_tab();
         let erased = self.ownership == TabOwnership::Erased;
         let failed = self.write_attempts();
-        let failed = if erased { None } else { save_progress(handle.address(), model.lab()).err().or(failed) };
+        let failed = if erased {
+            None
+        } else {
+            save_progress(handle.address(), model.lab())
+                .err()
+                .or(failed)
+        };
         if let Some(news) = news {
             return vec![news];
         }
@@ -125,7 +138,10 @@ impl Saver {
         }
         let is_large = self.known.as_ref().is_some_and(|head| head.len() > LARGE);
         let warning = if is_large { None } else { self.write_lab() };
-        warning.or_else(|| self.warn_once(failed)).into_iter().collect()
+        warning
+            .or_else(|| self.warn_once(failed))
+            .into_iter()
+            .collect()
     }
 
     /// Writes the attempts that have changed. They count also where another tab has the lab.
@@ -155,7 +171,11 @@ impl Saver {
         if self.ownership != TabOwnership::Own {
             return None;
         }
-        let written = save_lab(self.handle.address(), self.handle.model().lab(), &mut self.chunk_writer);
+        let written = save_lab(
+            self.handle.address(),
+            self.handle.model().lab(),
+            &mut self.chunk_writer,
+        );
         let failed = written.as_ref().err().copied();
         if let Ok(head) = written {
             self.known = Some(head);
@@ -175,7 +195,9 @@ impl Saver {
     }
 
     fn warn_once(&mut self, failed: Option<StorageError>) -> Option<Action> {
-        failed.filter(|_| !std::mem::replace(&mut self.told, true)).map(|error| Action::Warn(error.warning()))
+        failed
+            .filter(|_| !std::mem::replace(&mut self.told, true))
+            .map(|error| Action::Warn(error.warning()))
     }
 
     /// Compares the stored head with the one that this tab knows. The browser's message about another tab may come
@@ -209,7 +231,9 @@ impl Saver {
         let mut is_current = stored.as_ref().is_ok_and(|stored| *stored == self.known);
         let mut message = None;
         if self.lab_due {
-            message = stored.ok().and_then(|stored| self.compare(stored.as_deref()));
+            message = stored
+                .ok()
+                .and_then(|stored| self.compare(stored.as_deref()));
             if message.is_none() {
                 self.write_attempts();
                 message = self.write_lab();
@@ -227,7 +251,9 @@ impl Saver {
     /// Writes output and undo, and removes chunks that nothing names any more. No warning is shown if there is no room,
     /// because these are the least important records.
     fn write_rest(&mut self) {
-        let Ok(storage) = BrowserStorage::open() else { return };
+        let Ok(storage) = BrowserStorage::open() else {
+            return;
+        };
         let (address, model) = (self.handle.address(), self.handle.model());
         _ = save_screens(&storage, address, &model.screens(), model.left());
         // Without room, the chunks of the earlier undo record stay with it. Others go, so that there is room later.
@@ -235,7 +261,13 @@ impl Saver {
             .ok()
             .or_else(|| stored_undo_chunks(&storage, address));
         if let Some(chunks) = named {
-            remove_other_chunks(&storage, address, model.lab(), chunks, &mut self.chunk_writer);
+            remove_other_chunks(
+                &storage,
+                address,
+                model.lab(),
+                chunks,
+                &mut self.chunk_writer,
+            );
         }
     }
 
@@ -252,7 +284,13 @@ impl Saver {
     /// Puts what only this tab has into quarantine. Returns true if there was room.
     fn quarantine(&self) -> bool {
         let model = self.handle.model();
-        quarantine_lab(self.handle.address(), model.lab(), &model.screens(), QuarantineReason::Tabs).is_ok()
+        quarantine_lab(
+            self.handle.address(),
+            model.lab(),
+            &model.screens(),
+            QuarantineReason::Tabs,
+        )
+        .is_ok()
     }
 
     /// Hands what no record has to an import, which treats it as any unsaved lab: it goes into quarantine where another
@@ -276,6 +314,11 @@ impl Saver {
     fn keep_in_memory(&self) {
         let (address, model) = (self.handle.address(), self.handle.model());
         let (lab, screens, known) = (model.lab().clone(), model.screens(), self.known.clone());
-        keep_unsaved(UnsavedLab { address, lab, screens, known });
+        keep_unsaved(UnsavedLab {
+            address,
+            lab,
+            screens,
+            known,
+        });
     }
 }

@@ -64,14 +64,22 @@ pub fn saving(handle: &LabHandle, record: &OpenedRecord) -> Html {
 
 #[function_component]
 fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
-    let open = use_mut_ref(|| OpenLab::new(handle, record)).borrow().clone();
+    let open = use_mut_ref(|| OpenLab::new(handle, record))
+        .borrow()
+        .clone();
     let (handle, lab) = (handle.clone(), open.clone());
-    use_effect_with((handle.model().inputs(), handle.model().takeovers()), move |_| {
-        let news = lab.saver.borrow_mut().save(&handle);
-        news.into_iter().for_each(|action| handle.act(action));
-        lab.start_timer();
-        FOLLOWER.get().into_iter().for_each(|follow| follow(&handle));
-    });
+    use_effect_with(
+        (handle.model().inputs(), handle.model().takeovers()),
+        move |_| {
+            let news = lab.saver.borrow_mut().save(&handle);
+            news.into_iter().for_each(|action| handle.act(action));
+            lab.start_timer();
+            FOLLOWER
+                .get()
+                .into_iter()
+                .for_each(|follow| follow(&handle));
+        },
+    );
     use_effect_with((), move |()| {
         OPEN.set(Some(open.clone()));
         let listeners = open.listen();
@@ -118,14 +126,20 @@ pub fn hand_over() {
 
 /// Writes what is late. Returns true when nothing would be lost now.
 fn leave() -> bool {
-    let is_saved = OPEN.with_borrow(Clone::clone).is_none_or(|open| open.saver.borrow_mut().leave());
+    let is_saved = OPEN
+        .with_borrow(Clone::clone)
+        .is_none_or(|open| open.saver.borrow_mut().leave());
     is_saved && !has_unsaved() && shelf::in_memory().is_empty() && !browser::has_draft()
 }
 
 impl OpenLab {
     fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
         let saver = Rc::new(RefCell::new(Saver::new(handle, record)));
-        Self { saver, timer: Rc::default(), is_armed: Rc::default() }
+        Self {
+            saver,
+            timer: Rc::default(),
+            is_armed: Rc::default(),
+        }
     }
 
     /// Starts the timer for late writes. More input does not delay a running timer.
@@ -152,7 +166,10 @@ impl OpenLab {
         _ = self.timer.take();
         self.saver.borrow_mut().close();
         OPEN.with_borrow_mut(|open| {
-            if open.as_ref().is_some_and(|open| Rc::ptr_eq(&open.saver, &self.saver)) {
+            if open
+                .as_ref()
+                .is_some_and(|open| Rc::ptr_eq(&open.saver, &self.saver))
+            {
                 *open = None;
             }
         });
@@ -160,17 +177,25 @@ impl OpenLab {
 
     /// Listens for the page being hidden or left, and for what other tabs write.
     fn listen(&self) -> Vec<EventListener> {
-        let Some(window) = web_sys::window() else { return Vec::new() };
+        let Some(window) = web_sys::window() else {
+            return Vec::new();
+        };
         let on = |target: &EventTarget, name: &'static str, act: fn(&Self, &Event)| {
             let open = self.clone();
             EventListener::new(target, name, move |event| act(&open, event))
         };
         let mut listeners = vec![
-            on(&window, "pagehide", |open, _| _ = open.saver.borrow_mut().leave()),
+            on(&window, "pagehide", |open, _| {
+                _ = open.saver.borrow_mut().leave()
+            }),
             on(&window, "storage", Self::on_storage_event),
         ];
         // A page on a telephone may be hidden and never come back.
-        listeners.extend(window.document().map(|document| on(&document, "visibilitychange", |open, _| open.flush())));
+        listeners.extend(
+            window
+                .document()
+                .map(|document| on(&document, "visibilitychange", |open, _| open.flush())),
+        );
         listeners
     }
 

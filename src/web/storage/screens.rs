@@ -48,7 +48,10 @@ struct SavedScreens {
 
 impl SavedScreens {
     fn new(format: u32, mut screens: Vec<(TerminalId, Screen)>) -> Self {
-        let first = screens.iter().position(|(id, _)| *id == FIRST_TERMINAL).map(|index| screens.remove(index).1);
+        let first = screens
+            .iter()
+            .position(|(id, _)| *id == FIRST_TERMINAL)
+            .map(|index| screens.remove(index).1);
         Self {
             format,
             screen: first.unwrap_or_default(),
@@ -61,15 +64,24 @@ impl SavedScreens {
 
 /// Returns the last lines of the screens, and what else is saved, in one text, as files have it.
 pub fn screens_text(screens: &[(TerminalId, Screen)], left: ScreenHistory) -> String {
-    saved::write(&SavedScreens { left: masked(left), ..SavedScreens::new(FORMAT, masked_tails(screens)) })
+    saved::write(&SavedScreens {
+        left: masked(left),
+        ..SavedScreens::new(FORMAT, masked_tails(screens))
+    })
 }
 
 fn masked(left: ScreenHistory) -> ScreenHistory {
-    ScreenHistory { undone: masked_tails(&left.undone), ..left }
+    ScreenHistory {
+        undone: masked_tails(&left.undone),
+        ..left
+    }
 }
 
 fn masked_tails(screens: &[(TerminalId, Screen)]) -> Vec<(TerminalId, Screen)> {
-    screens.iter().map(|(id, screen)| (*id, screen.masked_tail(SAVED_LINES))).collect()
+    screens
+        .iter()
+        .map(|(id, screen)| (*id, screen.masked_tail(SAVED_LINES)))
+        .collect()
 }
 
 /// Saves the last lines of the screens: first the pieces that are not stored yet, then the record. Pieces that it does
@@ -93,10 +105,23 @@ pub fn save_screens(
         }
         pieces.extend(own);
     }
-    let format = if sealed.is_empty() { FORMAT } else { PIECES_FORMAT };
-    let record = SavedScreens { sealed, left: masked(left), ..SavedScreens::new(format, tails) };
+    let format = if sealed.is_empty() {
+        FORMAT
+    } else {
+        PIECES_FORMAT
+    };
+    let record = SavedScreens {
+        sealed,
+        left: masked(left),
+        ..SavedScreens::new(format, tails)
+    };
     let keys: Vec<ChunkKey> = pieces.iter().map(|(key, _)| key.clone()).collect();
-    output.write_missing(&keys, |key| pieces.iter().find(|(own, _)| own == key).map(|(_, text)| text.clone()))?;
+    output.write_missing(&keys, |key| {
+        pieces
+            .iter()
+            .find(|(own, _)| own == key)
+            .map(|(_, text)| text.clone())
+    })?;
     storage.write(&screens_key(address), &saved::write(&record))?;
     output.keep_only(&keys);
     Ok(())
@@ -105,7 +130,8 @@ pub fn save_screens(
 /// Takes the closed pieces off the front of a screen, and returns their texts with their keys.
 fn seal(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
-    let mut groups = blocks.chunk_by(|one, other| one.id / PIECE_COMMANDS == other.id / PIECE_COMMANDS);
+    let mut groups =
+        blocks.chunk_by(|one, other| one.id / PIECE_COMMANDS == other.id / PIECE_COMMANDS);
     screen.put_front(groups.next_back().unwrap_or_default().to_vec());
     let piece = |blocks| {
         let text = saved::write(&blocks);
@@ -124,12 +150,16 @@ pub fn read_screens(
     text: &str,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
     let output = Parts::of_output(storage, name);
-    screens_of(&saved::parse(text).map_err(damaged)?, |key| output.read(key))
+    screens_of(&saved::parse(text).map_err(damaged)?, |key| {
+        output.read(key)
+    })
 }
 
 /// Returns a stored record in one text; `None` where it cannot be put together.
 pub fn complete_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
-    read_screens(storage, name, text).ok().map(|(screens, left)| screens_text(&screens, left))
+    read_screens(storage, name, text)
+        .ok()
+        .map(|(screens, left)| screens_text(&screens, left))
 }
 
 /// Returns the screens of a record, and what else it has; `piece` returns the text of a piece.
@@ -145,18 +175,27 @@ pub fn screens_of(
     let mut screens = saved.further;
     screens.insert(0, (FIRST_TERMINAL, saved.screen));
     // A small record must not grow large by naming the same piece again and again.
-    let repeats_a_piece = |keys: &Vec<ChunkKey>| has_repeats(keys.iter().map(|key| key.as_str().to_owned()));
-    if has_repeats(screens.iter().map(|(id, _)| id.to_string())) || saved.sealed.values().any(repeats_a_piece) {
+    let repeats_a_piece =
+        |keys: &Vec<ChunkKey>| has_repeats(keys.iter().map(|key| key.as_str().to_owned()));
+    if has_repeats(screens.iter().map(|(id, _)| id.to_string()))
+        || saved.sealed.values().any(repeats_a_piece)
+    {
         return Err("the data is corrupted (a section is listed twice)".to_owned());
     }
     for (id, screen) in &mut screens {
         for key in saved.sealed.get(id).into_iter().flatten().rev() {
             let missing = || "the data is corrupted (a section is missing)".to_owned();
-            let text = piece(key).filter(|text| ChunkKey::of(text) == *key).ok_or_else(missing)?;
+            let text = piece(key)
+                .filter(|text| ChunkKey::of(text) == *key)
+                .ok_or_else(missing)?;
             screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(damaged)?);
         }
     }
-    match screens.iter().chain(&saved.left.undone).all(|(_, screen)| screen.is_sound()) {
+    match screens
+        .iter()
+        .chain(&saved.left.undone)
+        .all(|(_, screen)| screen.is_sound())
+    {
         true => Ok((screens, saved.left)),
         false => Err("the data is corrupted (the output is out of order)".to_owned()),
     }

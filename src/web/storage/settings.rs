@@ -5,7 +5,10 @@ use crate::view::Settings;
 
 /// Returns the settings of the page.
 pub fn settings() -> Settings {
-    let text = BrowserStorage::open().and_then(|storage| storage.read(SETTINGS)).ok().flatten();
+    let text = BrowserStorage::open()
+        .and_then(|storage| storage.read(SETTINGS))
+        .ok()
+        .flatten();
     text.map_or_else(Settings::default, |text| Settings::read(&text))
 }
 

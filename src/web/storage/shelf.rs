@@ -25,7 +25,11 @@ struct Record<T> {
 
 /// Returns the text under a key.
 pub fn text(key: &str) -> Option<String> {
-    let in_memory = REFUSED.with_borrow(|all| all.iter().find(|(own, _)| own == key).map(|(_, text)| text.clone()));
+    let in_memory = REFUSED.with_borrow(|all| {
+        all.iter()
+            .find(|(own, _)| own == key)
+            .map(|(_, text)| text.clone())
+    });
     in_memory.or_else(|| BrowserStorage::open().ok()?.read(key).ok()?)
 }
 
@@ -33,7 +37,9 @@ pub fn text(key: &str) -> Option<String> {
 pub fn parse<T: DeserializeOwned>(text: &str) -> Option<T> {
     let tree = saved::parse(text).ok()?;
     check_format(&tree, FORMAT).ok()?;
-    saved::read_tree::<Record<T>>(&tree).ok().map(|record| record.value)
+    saved::read_tree::<Record<T>>(&tree)
+        .ok()
+        .map(|record| record.value)
 }
 
 /// Returns the value under a key.
@@ -43,8 +49,13 @@ pub fn read<T: DeserializeOwned>(key: &str) -> Option<T> {
 
 /// Writes a value.
 pub fn write<T: Serialize>(key: &str, value: &T) {
-    let text = saved::write(&Record { format: FORMAT, value });
-    let is_stored = BrowserStorage::open().and_then(|storage| storage.write(key, &text)).is_ok();
+    let text = saved::write(&Record {
+        format: FORMAT,
+        value,
+    });
+    let is_stored = BrowserStorage::open()
+        .and_then(|storage| storage.write(key, &text))
+        .is_ok();
     REFUSED.with_borrow_mut(|all| {
         all.retain(|(own, _)| own != key);
         all.extend((!is_stored).then(|| (key.to_owned(), text)));
@@ -54,9 +65,23 @@ pub fn write<T: Serialize>(key: &str, value: &T) {
 /// Writes a value in place of any other. A record that cannot be read goes into quarantine first.
 pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
     let is_unreadable = text(key).is_some_and(|text| parse::<T>(&text).is_none());
-    match is_unreadable && BrowserStorage::open().and_then(|storage| storage.quarantine_unreadable(key)).is_err() {
-        true => REFUSED
-            .with_borrow_mut(|all| all.insert(0, (key.to_owned(), saved::write(&Record { format: FORMAT, value })))),
+    match is_unreadable
+        && BrowserStorage::open()
+            .and_then(|storage| storage.quarantine_unreadable(key))
+            .is_err()
+    {
+        true => REFUSED.with_borrow_mut(|all| {
+            all.insert(
+                0,
+                (
+                    key.to_owned(),
+                    saved::write(&Record {
+                        format: FORMAT,
+                        value,
+                    }),
+                ),
+            )
+        }),
         false => write(key, value),
     }
 }
@@ -66,7 +91,10 @@ pub fn replace<T: Serialize + DeserializeOwned>(key: &str, value: &T) {
 /// # Errors
 /// [`StorageError`] at the first one that the browser refuses again.
 pub fn retry(storage: &BrowserStorage, prefix: &str) -> Result<(), StorageError> {
-    for (key, text) in in_memory().iter().filter(|(key, _)| key.starts_with(prefix)) {
+    for (key, text) in in_memory()
+        .iter()
+        .filter(|(key, _)| key.starts_with(prefix))
+    {
         storage.write(key, text)?;
         REFUSED.with_borrow_mut(|all| all.retain(|(own, _)| own != key));
     }
@@ -81,7 +109,9 @@ pub fn remove(key: &str) {
 
 /// Returns the keys that begin in this way, in their order.
 pub fn keys(prefix: &str) -> Vec<String> {
-    let mut keys = BrowserStorage::open().map(|storage| storage.keys()).unwrap_or_default();
+    let mut keys = BrowserStorage::open()
+        .map(|storage| storage.keys())
+        .unwrap_or_default();
     keys.extend(in_memory().into_iter().map(|(key, _)| key));
     keys.retain(|key| key.starts_with(prefix));
     keys.sort();

@@ -37,7 +37,9 @@ pub fn save_undo(
 
 /// Returns the chunks that the stored undo record of a lab names; `None` where it cannot be read.
 pub fn stored_undo_chunks(storage: &BrowserStorage, address: LabAddress) -> Option<Vec<ChunkKey>> {
-    let Some(head) = storage.read(&undo_key(address)).ok()? else { return Some(Vec::new()) };
+    let Some(head) = storage.read(&undo_key(address)).ok()? else {
+        return Some(Vec::new());
+    };
     let log = Parts::of_log(storage, &address.name());
     named_chunks(&head, &mut ChunkReader::new(|key| log.read(key))).ok()
 }

@@ -39,12 +39,24 @@ pub struct AuthorProps {
 pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
     let followed = use_followed();
     let download = |label, name: &'static str, text: &'static str| {
-        button(label, Callback::from(move |_| browser::download(name, text)))
+        button(
+            label,
+            Callback::from(move |_| browser::download(name, text)),
+        )
     };
-    let open = Callback::from(|files: Vec<_>| files.into_iter().take(1).map(Source::File).for_each(following::follow));
+    let open = Callback::from(|files: Vec<_>| {
+        files
+            .into_iter()
+            .take(1)
+            .map(Source::File)
+            .for_each(following::follow)
+    });
     let mut buttons = vec![file_button("Open lesson file", ".toml", false, open)];
     if following::has_handles() {
-        buttons.insert(0, primary_button("Open and watch file", Callback::from(|_| following::pick())));
+        buttons.insert(
+            0,
+            primary_button("Open and watch file", Callback::from(|_| following::pick())),
+        );
     }
     let mut parts = vec![
         group(
@@ -58,9 +70,18 @@ pub fn Author(AuthorProps { certificates }: &AuthorProps) -> Html {
         group("p", "row", buttons),
         status(&followed.as_ref().map(words).unwrap_or_default()),
     ];
-    if let Some(Followed { versions: Ok(versions), revision, .. }) = followed {
+    if let Some(Followed {
+        versions: Ok(versions),
+        revision,
+        ..
+    }) = followed
+    {
         for index in 0..versions.len() {
-            let version = Version { all: Rc::clone(&versions), index, revision };
+            let version = Version {
+                all: Rc::clone(&versions),
+                index,
+                revision,
+            };
             parts.push(html! { <VersionSection {version} certificates={certificates.clone()} /> });
         }
     }
@@ -84,8 +105,16 @@ impl Version {
     /// Returns the lesson's title, followed by its host if that's the only way to tell the versions apart.
     fn heading(&self) -> String {
         let lesson = self.written().own.lesson();
-        let same_title = self.all.iter().filter(|other| other.own.lesson().title == lesson.title).count();
-        if same_title > 1 { format!("{} ({})", lesson.title, lesson.host) } else { lesson.title.clone() }
+        let same_title = self
+            .all
+            .iter()
+            .filter(|other| other.own.lesson().title == lesson.title)
+            .count();
+        if same_title > 1 {
+            format!("{} ({})", lesson.title, lesson.host)
+        } else {
+            lesson.title.clone()
+        }
     }
 }
 
@@ -103,7 +132,12 @@ struct VersionProps {
 
 /// Controls to open, test and share one version of the lesson.
 #[function_component]
-fn VersionSection(VersionProps { version, certificates }: &VersionProps) -> Html {
+fn VersionSection(
+    VersionProps {
+        version,
+        certificates,
+    }: &VersionProps,
+) -> Html {
     // The revision that was tested, with the summary and failures of that run.
     let tested = use_state(|| None);
     let revision = version.revision;
@@ -111,26 +145,46 @@ fn VersionSection(VersionProps { version, certificates }: &VersionProps) -> Html
         let version = version.clone();
         let certificates = certificates.clone();
         let tested = tested.setter();
-        Callback::from(move |_| tested.set(Some((revision, test(version.written(), certificates.clone())))))
+        Callback::from(move |_| {
+            tested.set(Some((
+                revision,
+                test(version.written(), certificates.clone()),
+            )))
+        })
     };
     let enter = {
         let version = version.clone();
         Callback::from(move |_| browser::go(&following::enter(version.written()).hash()))
     };
     let own = Rc::clone(&version.written().own);
-    let (summary, flaws) =
-        tested.as_ref().filter(|(of, _)| *of == revision).map(|(_, outcome)| outcome.clone()).unwrap_or_default();
+    let (summary, flaws) = tested
+        .as_ref()
+        .filter(|(of, _)| *of == revision)
+        .map(|(_, outcome)| outcome.clone())
+        .unwrap_or_default();
     group(
         "section",
         "form",
         vec![
             text_element("h2", "", &version.heading()),
-            group("p", "row", vec![primary_button("Open lesson", enter), button("Run tests", run_tests)]),
+            group(
+                "p",
+                "row",
+                vec![
+                    primary_button("Open lesson", enter),
+                    button("Run tests", run_tests),
+                ],
+            ),
             status(&summary),
             if flaws.is_empty() {
                 Html::default()
             } else {
-                list("ul", "cards", "Failed tests", flaws.iter().map(flaw).collect())
+                list(
+                    "ul",
+                    "cards",
+                    "Failed tests",
+                    flaws.iter().map(flaw).collect(),
+                )
             },
             text_element("h2", "", "Share the lesson"),
             html! { <HandOut make={Callback::from(move |()| Ok(Rc::clone(&own)))} {revision} /> },
@@ -138,8 +192,19 @@ fn VersionSection(VersionProps { version, certificates }: &VersionProps) -> Html
     )
 }
 
-fn words(Followed { name, versions, is_live, .. }: &Followed) -> String {
-    let live = if *is_live { " The file reloads whenever you save it, even while you're in the lesson." } else { "" };
+fn words(
+    Followed {
+        name,
+        versions,
+        is_live,
+        ..
+    }: &Followed,
+) -> String {
+    let live = if *is_live {
+        " The file reloads whenever you save it, even while you're in the lesson."
+    } else {
+        ""
+    };
     let words = match versions {
         Ok(versions) => {
             format!(
@@ -154,13 +219,26 @@ fn words(Followed { name, versions, is_live, .. }: &Followed) -> String {
 
 fn test(written: &Written, certificates: Option<Rc<Certificates>>) -> (String, Vec<Flaw>) {
     let trial = Trial::new(written, certificates, None).all();
-    if trial.lacked_job() { (NEEDS_KEYS.to_owned(), Vec::new()) } else { (trial.summary(), trial.flaws) }
+    if trial.lacked_job() {
+        (NEEDS_KEYS.to_owned(), Vec::new())
+    } else {
+        (trial.summary(), trial.flaws)
+    }
 }
 
-fn flaw(Flaw { line, message, screen }: &Flaw) -> Html {
+fn flaw(
+    Flaw {
+        line,
+        message,
+        screen,
+    }: &Flaw,
+) -> Html {
     group(
         "li",
         "",
-        vec![text_element("p", "", &format!("Line {line}: {message}")), text_element("pre", "", &screen.join("\n"))],
+        vec![
+            text_element("p", "", &format!("Line {line}: {message}")),
+            text_element("pre", "", &screen.join("\n")),
+        ],
     )
 }

@@ -17,7 +17,10 @@ use crate::{
     web::{
         browser,
         effects::when_drawn,
-        elements::{button, file_button, group, points, quiet_button, safe_text, status, table, text_element},
+        elements::{
+            button, file_button, group, points, quiet_button, safe_text, status, table,
+            text_element,
+        },
         network,
         pages::sheet,
     },
@@ -50,21 +53,41 @@ struct Files {
 /// The page.
 #[function_component]
 pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
-    let (files, redraw, chosen) = (use_mut_ref(Files::default), use_force_update(), use_state_eq(|| None));
+    let (files, redraw, chosen) = (
+        use_mut_ref(Files::default),
+        use_force_update(),
+        use_state_eq(|| None),
+    );
     files.borrow_mut().certificates.clone_from(certificates);
     let (shared, saved) = (Rc::clone(&files), Rc::clone(&files));
-    let open = Callback::from(move |opened| spawn_local(check_all(opened, Rc::clone(&shared), redraw.clone())));
-    let Files { checked, refusals, waiting, .. } = &*files.borrow();
+    let open = Callback::from(move |opened| {
+        spawn_local(check_all(opened, Rc::clone(&shared), redraw.clone()))
+    });
+    let Files {
+        checked,
+        refusals,
+        waiting,
+        ..
+    } = &*files.borrow();
     let mut buttons = vec![file_button("Open result files", ".json", true, open)];
     if !checked.is_empty() {
-        let save =
-            Callback::from(move |_| browser::download("hsm-dojo-class.csv", &results::csv(&saved.borrow().checked)));
-        buttons.extend([button("Export CSV", save), button("Print", Callback::from(|_| browser::print()))]);
+        let save = Callback::from(move |_| {
+            browser::download("hsm-dojo-class.csv", &results::csv(&saved.borrow().checked))
+        });
+        buttons.extend([
+            button("Export CSV", save),
+            button("Print", Callback::from(|_| browser::print())),
+        ]);
     }
     let class = Class::of(checked);
-    let mut parts = vec![group("p", "row", buttons), status(&progress(checked, refusals.len(), *waiting))];
-    let doubted =
-        class.standing().map(|index| &checked[index]).filter(|one| !matches!(one.verdict, Verdict::Follows(_)));
+    let mut parts = vec![
+        group("p", "row", buttons),
+        status(&progress(checked, refusals.len(), *waiting)),
+    ];
+    let doubted = class
+        .standing()
+        .map(|index| &checked[index])
+        .filter(|one| !matches!(one.verdict, Verdict::Follows(_)));
     let doubts = doubted.map(|one| format!("{} ({}): {}", one.result.name, one.file, one.verdict));
     let warnings: Vec<_> = refusals
         .iter()
@@ -86,7 +109,12 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
         ]);
     }
     let only = (checked.len() == 1).then_some(0);
-    parts.extend(chosen.or(only).and_then(|index| checked.get(index)).map(one_result));
+    parts.extend(
+        chosen
+            .or(only)
+            .and_then(|index| checked.get(index))
+            .map(one_result),
+    );
     parts.push(text_element("p", "small-print", LIMITS));
     titled(
         "broad",
@@ -97,7 +125,11 @@ pub fn Results(ResultsProps { certificates }: &ResultsProps) -> Html {
     )
 }
 
-async fn check_all(opened: Vec<web_sys::File>, files: Rc<RefCell<Files>>, redraw: UseForceUpdateHandle) {
+async fn check_all(
+    opened: Vec<web_sys::File>,
+    files: Rc<RefCell<Files>>,
+    redraw: UseForceUpdateHandle,
+) {
     files.borrow_mut().waiting += opened.len();
     redraw.force_update();
     let certificates = || files.borrow().certificates.clone();
@@ -115,7 +147,9 @@ async fn check_all(opened: Vec<web_sys::File>, files: Rc<RefCell<Files>>, redraw
         match outcome {
             Ok(checked) if files.checked.contains(&checked) => {}
             Ok(checked) => files.checked.push(checked),
-            Err(why) => files.refusals.push(format!("Couldn't open {}: {why}.", file.name())),
+            Err(why) => files
+                .refusals
+                .push(format!("Couldn't open {}: {why}.", file.name())),
         }
         drop(files);
         redraw.force_update();
@@ -126,10 +160,12 @@ async fn check(file: &web_sys::File, runner: &mut InPage) -> Result<Checked, Str
     let opened = ResultFile::read(&browser::read_handed(file).await?)?;
     let lesson = match Exercise::find(&opened.result.exercise) {
         Some(exercise) => {
-            let lesson = network::lesson_text(exercise).await.and_then(|text| exercise.read(&text).ok());
-            Some(Rc::new(
-                lesson.ok_or("the lesson for this result couldn't be downloaded. Try opening the file again")?,
-            ))
+            let lesson = network::lesson_text(exercise)
+                .await
+                .and_then(|text| exercise.read(&text).ok());
+            Some(Rc::new(lesson.ok_or(
+                "the lesson for this result couldn't be downloaded. Try opening the file again",
+            )?))
         }
         None => None,
     };
@@ -137,7 +173,10 @@ async fn check(file: &web_sys::File, runner: &mut InPage) -> Result<Checked, Str
 }
 
 fn progress(checked: &[Checked], refused: usize, waiting: usize) -> String {
-    let good = checked.iter().filter(|one| matches!(one.verdict, Verdict::Follows(_))).count();
+    let good = checked
+        .iter()
+        .filter(|one| matches!(one.verdict, Verdict::Follows(_)))
+        .count();
     match checked.len() + refused {
         _ if waiting > 0 => format!("Verifying {}…", view::counted(waiting, "file")),
         0 => String::new(),
@@ -147,22 +186,39 @@ fn progress(checked: &[Checked], refused: usize, waiting: usize) -> String {
 
 fn mistakes(class: &Class) -> Html {
     let line = |common: &results::Common| {
-        let who = format!("{} of {}: {}", common.people.len(), class.rows.len(), common.people.join(", "));
+        let who = format!(
+            "{} of {}: {}",
+            common.people.len(),
+            class.rows.len(),
+            common.people.join(", ")
+        );
         group(
             "li",
             "",
-            vec![text_element("p", "", &visible(&common.text)), text_element("p", "audience", &visible(&who))],
+            vec![
+                text_element("p", "", &visible(&common.text)),
+                text_element("p", "audience", &visible(&who)),
+            ],
         )
     };
-    let (first, others) = class.mistakes.split_at(class.mistakes.len().min(FIRST_MISTAKES));
+    let (first, others) = class
+        .mistakes
+        .split_at(class.mistakes.len().min(FIRST_MISTAKES));
     let listed = |some: &[results::Common]| group("ul", "points", some.iter().map(line).collect());
     let mut parts = vec![text_element("h2", "", "Common mistakes")];
-    parts.push(if first.is_empty() { text_element("p", "", "No mistakes recorded.") } else { listed(first) });
+    parts.push(if first.is_empty() {
+        text_element("p", "", "No mistakes recorded.")
+    } else {
+        listed(first)
+    });
     if !others.is_empty() {
         parts.push(group(
             "details",
             "",
-            vec![text_element("summary", "", &format!("{} more", others.len())), listed(others)],
+            vec![
+                text_element("summary", "", &format!("{} more", others.len())),
+                listed(others),
+            ],
         ));
     }
     group("section", "form", parts)
@@ -170,37 +226,76 @@ fn mistakes(class: &Class) -> Html {
 
 fn people(class: &Class, all: &[Checked], choose: &UseStateSetter<Option<usize>>) -> Html {
     let cell = |index: &Option<usize>| {
-        let Some((index, one)) = index.map(|index| (index, &all[index])) else { return text_element("td", "", "–") };
+        let Some((index, one)) = index.map(|index| (index, &all[index])) else {
+            return text_element("td", "", "–");
+        };
         let ([how_far, counts], choose) = (one.words(), choose.clone());
         let show = Callback::from(move |_| {
             choose.set(Some(index));
             when_drawn(|| browser::focus(CHOSEN));
         });
-        let name = visible(&format!("Details: {}, {}", one.result.name, one.result.title)).into_owned();
-        let check = vec![text_element("span", "", one.verdict.label()), quiet_button("Details", Some(name), show)];
-        let class = if matches!(one.verdict, Verdict::Follows(_)) { "" } else { "doubted" };
+        let name = visible(&format!(
+            "Details: {}, {}",
+            one.result.name, one.result.title
+        ))
+        .into_owned();
+        let check = vec![
+            text_element("span", "", one.verdict.label()),
+            quiet_button("Details", Some(name), show),
+        ];
+        let class = if matches!(one.verdict, Verdict::Follows(_)) {
+            ""
+        } else {
+            "doubted"
+        };
         group(
             "td",
             class,
-            vec![text_element("strong", "", &how_far), text_element("p", "", &counts), group("p", "row", check)],
+            vec![
+                text_element("strong", "", &how_far),
+                text_element("p", "", &counts),
+                group("p", "row", check),
+            ],
         )
     };
     let row = |row: &results::Row| {
         let name = html! { <th scope="row">{ safe_text(&visible(&row.name)) }</th> };
-        [name].into_iter().chain(row.results.iter().map(cell)).collect()
+        [name]
+            .into_iter()
+            .chain(row.results.iter().map(cell))
+            .collect()
     };
     // Two tasks may have one title.
-    let is_twice = |title: &String| class.exercises.iter().filter(|(_, other)| other == title).count() > 1;
+    let is_twice = |title: &String| {
+        class
+            .exercises
+            .iter()
+            .filter(|(_, other)| other == title)
+            .count()
+            > 1
+    };
     let head = |(id, title): &(String, String)| {
-        visible(&if is_twice(title) { format!("{title} ({id})") } else { title.clone() }).into_owned()
+        visible(&if is_twice(title) {
+            format!("{title} ({id})")
+        } else {
+            title.clone()
+        })
+        .into_owned()
     };
     let titles: Vec<_> = class.exercises.iter().map(head).collect();
-    let heads: Vec<_> = ["Name"].into_iter().chain(titles.iter().map(String::as_str)).collect();
+    let heads: Vec<_> = ["Name"]
+        .into_iter()
+        .chain(titles.iter().map(String::as_str))
+        .collect();
     let table = table(&heads, class.rows.iter().map(row).collect());
     html! { <div class="class-table" role="region" aria-label="Results by learner" tabindex="0">{ table }</div> }
 }
 
-fn one_result(Checked { result, verdict, .. }: &Checked) -> Html {
+fn one_result(
+    Checked {
+        result, verdict, ..
+    }: &Checked,
+) -> Html {
     let title = text_element("h2", "", &visible(&format!("Result for {}", result.name)));
     html! { <section id={CHOSEN} tabindex="-1" class="form">{ title }{ text_element("p", "", &verdict.to_string()) }{ sheet(result) }</section> }
 }

@@ -71,7 +71,9 @@ thread_local! {
 pub fn use_followed() -> Option<Followed> {
     let redraw = use_force_update();
     use_effect_with((), |()| {
-        STATE.with_borrow_mut(|state| state.redraw = Some(Callback::from(move |()| redraw.force_update())));
+        STATE.with_borrow_mut(|state| {
+            state.redraw = Some(Callback::from(move |()| redraw.force_update()))
+        });
         || STATE.with_borrow_mut(|state| state.redraw = None)
     });
     STATE.with_borrow(|state| state.followed.clone())
@@ -82,7 +84,11 @@ fn function(object: &JsValue, name: &str) -> Option<Function> {
 }
 
 async fn call(object: &JsValue, name: &str) -> Option<JsValue> {
-    JsFuture::from(Promise::resolve(&function(object, name)?.call0(object).ok()?)).await.ok()
+    JsFuture::from(Promise::resolve(
+        &function(object, name)?.call0(object).ok()?,
+    ))
+    .await
+    .ok()
 }
 
 /// Returns true if this browser gives handles.
@@ -94,7 +100,10 @@ pub fn has_handles() -> bool {
 pub fn pick() {
     spawn_local(async {
         // The author may have cancelled.
-        if let Some(handle) = call(&js_sys::global(), PICKER).await.and_then(|list| Reflect::get_u32(&list, 0).ok()) {
+        if let Some(handle) = call(&js_sys::global(), PICKER)
+            .await
+            .and_then(|list| Reflect::get_u32(&list, 0).ok())
+        {
             follow(Source::Handle(handle));
         }
     });
@@ -106,7 +115,10 @@ impl Source {
             Self::File(file) => file,
             Self::Handle(handle) => handle,
         };
-        Reflect::get(object, &"name".into()).ok().and_then(|name| name.as_string()).unwrap_or_default()
+        Reflect::get(object, &"name".into())
+            .ok()
+            .and_then(|name| name.as_string())
+            .unwrap_or_default()
     }
 
     async fn text(&self) -> Result<String, String> {
@@ -114,7 +126,10 @@ impl Source {
             Self::File(file) => browser::read_handed(file).await,
             Self::Handle(handle) => {
                 browser::read_handed(
-                    &call(handle, "getFile").await.ok_or("the file is no longer available")?.unchecked_into(),
+                    &call(handle, "getFile")
+                        .await
+                        .ok_or("the file is no longer available")?
+                        .unchecked_into(),
                 )
                 .await
             }
@@ -127,7 +142,12 @@ pub fn follow(source: Source) {
     let (name, is_live) = (source.name(), matches!(source, Source::Handle(_)));
     let own = STATE.with_borrow_mut(|state| {
         state.opened += 1;
-        state.lab.take_if(|_| state.followed.as_ref().is_none_or(|before| before.name != name));
+        state.lab.take_if(|_| {
+            state
+                .followed
+                .as_ref()
+                .is_none_or(|before| before.name != name)
+        });
         state.opened
     });
     spawn_local(async move {
@@ -138,9 +158,19 @@ pub fn follow(source: Source) {
                 _ if STATE.with_borrow(|state| state.opened) != own => return,
                 Some(last) if *last == text => {}
                 Some(_) if !is_live => {
-                    return tell(&name, Err("the file has changed, so you need to open it again".to_owned()), is_live);
+                    return tell(
+                        &name,
+                        Err("the file has changed, so you need to open it again".to_owned()),
+                        is_live,
+                    );
                 }
-                _ => tell(&name, text.clone().and_then(|text| super::read(&name, &text)).map(Rc::from), is_live),
+                _ => tell(
+                    &name,
+                    text.clone()
+                        .and_then(|text| super::read(&name, &text))
+                        .map(Rc::from),
+                    is_live,
+                ),
             }
             last = Some(text);
             sleep(PAUSE).await;
@@ -151,39 +181,67 @@ pub fn follow(source: Source) {
 /// Tells the author's page, or the lab in which the author is, what the file has.
 fn tell(name: &str, versions: Result<Rc<[Written]>, String>, is_live: bool) {
     let (redraw, lab) = STATE.with_borrow_mut(|state| {
-        let revision = state.followed.as_ref().map_or(0, |before| before.revision + 1);
-        state.followed = Some(Followed { name: name.to_owned(), versions: versions.clone(), is_live, revision });
-        (state.redraw.clone(), state.lab.as_ref().map(|(address, _)| *address))
+        let revision = state
+            .followed
+            .as_ref()
+            .map_or(0, |before| before.revision + 1);
+        state.followed = Some(Followed {
+            name: name.to_owned(),
+            versions: versions.clone(),
+            is_live,
+            revision,
+        });
+        (
+            state.redraw.clone(),
+            state.lab.as_ref().map(|(address, _)| *address),
+        )
     });
     redraw.iter().for_each(|redraw| redraw.emit(()));
-    let Some(open) = storage::save_now().filter(|open| Some(open.address()) == lab) else { return };
+    let Some(open) = storage::save_now().filter(|open| Some(open.address()) == lab) else {
+        return;
+    };
     match versions {
         Ok(versions) => {
-            let host = lab.and_then(storage::own).map(|own| own.lesson().host.clone());
-            let same_host = versions.iter().find(|version| Some(&version.own.lesson().host) == host.as_ref());
+            let host = lab
+                .and_then(storage::own)
+                .map(|own| own.lesson().host.clone());
+            let same_host = versions
+                .iter()
+                .find(|version| Some(&version.own.lesson().host) == host.as_ref());
             browser::replace(&enter(same_host.unwrap_or(&versions[0])).hash());
         }
-        Err(why) => {
-            open.act(Action::Tell(format!("Couldn't reload {name}: {why}. You're still using the previous version.")))
-        }
+        Err(why) => open.act(Action::Tell(format!(
+            "Couldn't reload {name}: {why}. You're still using the previous version."
+        ))),
     }
 }
 
 /// Returns the address of the lab of a version. The author goes on there as in the version before, which is removed.
 pub fn enter(Written { own, authored }: &Written) -> LabAddress {
-    let address = storage::keep_handout(&Handout { own: Rc::clone(own), exam: None });
+    let address = storage::keep_handout(&Handout {
+        own: Rc::clone(own),
+        exam: None,
+    });
     let identity = (authored.lesson.id.clone(), authored.lesson.host.clone());
     let before = STATE.with_borrow_mut(|state| state.lab.replace((address, identity.clone())));
-    let before = before.filter(|(_, other)| *other == identity).map(|(before, _)| before);
-    let Some(before) = before.filter(|before| *before != address && storage::own(*before).is_some()) else {
+    let before = before
+        .filter(|(_, other)| *other == identity)
+        .map(|(before, _)| before);
+    let Some(before) =
+        before.filter(|before| *before != address && storage::own(*before).is_some())
+    else {
         return address;
     };
     let old = storage::open_lab(before, None);
-    let lab =
-        old.lab.with_version(Rc::clone(own)).filter(|_| storage::is_stored(before) && !storage::is_stored(address));
-    if lab.is_some_and(|lab| storage::save_lab(address, &lab, &mut ChunkWriter::default()).is_ok()) {
-        _ = BrowserStorage::open()
-            .map(|records| storage::save_screens(&records, address, &old.screens, ScreenHistory::default()));
+    let lab = old
+        .lab
+        .with_version(Rc::clone(own))
+        .filter(|_| storage::is_stored(before) && !storage::is_stored(address));
+    if lab.is_some_and(|lab| storage::save_lab(address, &lab, &mut ChunkWriter::default()).is_ok())
+    {
+        _ = BrowserStorage::open().map(|records| {
+            storage::save_screens(&records, address, &old.screens, ScreenHistory::default())
+        });
     }
     storage::remove_own(before);
     address

@@ -39,7 +39,8 @@ pub fn load_lesson(file: &str, text: &str) -> Result<Rc<Own>, String> {
 }
 
 fn read(file: &str, text: &str) -> Result<Vec<authoring::Written>, String> {
-    authoring::load_all(file, text).map_err(|error| format!("line {}: {}", error.line, error.message))
+    authoring::load_all(file, text)
+        .map_err(|error| format!("line {}: {}", error.line, error.message))
 }
 
 /// Returns the address of one of these pages.
@@ -49,12 +50,20 @@ fn hash(page: &str) -> String {
 
 /// Returns one of them, below the way back.
 fn titled(class: &str, title: &str, lead: &str, parts: Vec<Html>) -> Html {
-    let back = group("p", "help", vec![link("", addresses::INSTRUCTORS, "For instructors")]);
+    let back = group(
+        "p",
+        "help",
+        vec![link("", addresses::INSTRUCTORS, "For instructors")],
+    );
     elements::page(
         class,
-        [back, text_element("h1", "", title), text_element("p", "lead unprinted", lead)]
-            .into_iter()
-            .chain(parts)
-            .collect(),
+        [
+            back,
+            text_element("h1", "", title),
+            text_element("p", "lead unprinted", lead),
+        ]
+        .into_iter()
+        .chain(parts)
+        .collect(),
     )
 }

@@ -17,7 +17,15 @@ use crate::{
 #[function_component]
 pub fn Overview() -> Html {
     let section = |title: &str, what: &str, ways: Html| {
-        group("section", "beside", vec![text_element("h2", "", title), text_element("p", "", what), ways])
+        group(
+            "section",
+            "beside",
+            vec![
+                text_element("h2", "", title),
+                text_element("p", "", what),
+                ways,
+            ],
+        )
     };
     let way = |address: &str, label: &str| group("p", "row", vec![link("button", address, label)]);
     let sections = [
@@ -49,14 +57,21 @@ pub fn Overview() -> Html {
         ),
     ];
     let lead = "These tools run entirely in your browser and don't affect your own saved work.";
-    let back = group("p", "row", vec![link("button quiet", addresses::HOME, "All lessons")]);
+    let back = group(
+        "p",
+        "row",
+        vec![link("button quiet", addresses::HOME, "All lessons")],
+    );
     page(
         "",
-        [text_element("h1", "", "For instructors"), text_element("p", "lead", lead)]
-            .into_iter()
-            .chain(sections)
-            .chain([back])
-            .collect(),
+        [
+            text_element("h1", "", "For instructors"),
+            text_element("p", "lead", lead),
+        ]
+        .into_iter()
+        .chain(sections)
+        .chain([back])
+        .collect(),
     )
 }
 
@@ -64,16 +79,31 @@ pub fn Overview() -> Html {
 pub(super) fn levels(chosen: &str) -> impl Iterator<Item = (String, String, bool)> {
     drill::Level::ALL.into_iter().map(move |level| {
         let value = format!("{}-{}-", drill::TEMPLATE, level.word());
-        (value.clone(), format!("Drill: {}", level.word()), value == chosen)
+        (
+            value.clone(),
+            format!("Drill: {}", level.word()),
+            value == chosen,
+        )
     })
 }
 
 #[function_component]
 fn ExamLink() -> Html {
     let chosen = use_state_eq(|| course::catalogue()[0].id.to_owned());
-    let (number, minutes) = (use_state_eq(|| (browser::seed() % 10_000).to_string()), use_state_eq(|| "30".to_owned()));
-    let lessons = course::catalogue().iter().filter(|entry| !drill::is_template(entry.id));
-    let lessons = lessons.map(|entry| (entry.id.to_owned(), entry.title.to_owned(), entry.id == *chosen));
+    let (number, minutes) = (
+        use_state_eq(|| (browser::seed() % 10_000).to_string()),
+        use_state_eq(|| "30".to_owned()),
+    );
+    let lessons = course::catalogue()
+        .iter()
+        .filter(|entry| !drill::is_template(entry.id));
+    let lessons = lessons.map(|entry| {
+        (
+            entry.id.to_owned(),
+            entry.title.to_owned(),
+            entry.id == *chosen,
+        )
+    });
     let set = |state: &UseStateHandle<String>| {
         let setter = state.setter();
         Callback::from(move |text| setter.set(text))
@@ -84,9 +114,15 @@ fn ExamLink() -> Html {
         set(&chosen).reform(|event| browser::event_value(&event)),
     );
     let is_drill = chosen.ends_with('-');
-    let id = if is_drill { format!("{}{}", *chosen, number.trim()) } else { (*chosen).clone() };
+    let id = if is_drill {
+        format!("{}{}", *chosen, number.trim())
+    } else {
+        (*chosen).clone()
+    };
     let address = LabAddress::lesson(&id).ok_or_else(|| "Enter a valid drill number.".to_owned());
-    let link = address.and_then(|address| Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash()));
+    let link = address.and_then(|address| {
+        Ok(browser::page_address() + &address.with_exam(exam(&minutes)?).hash())
+    });
     let is_local = link.as_ref().is_ok_and(|link| !link.starts_with("http"));
     let local = "This link points to a file on your computer. Ask learners to open their own copy of HSM Dojo, then \
         add the last part of this link (starting with the #) to the end of the URL in their browser.";

@@ -25,7 +25,13 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
         move |_| plain::open(&handle, None)
     });
     // A list of its own, in which all elements have keys.
-    let mut choices = vec![model.terminals().iter().map(|terminal| choice(handle, terminal.id)).collect::<Html>()];
+    let mut choices = vec![
+        model
+            .terminals()
+            .iter()
+            .map(|terminal| choice(handle, terminal.id))
+            .collect::<Html>(),
+    ];
     choices.push(html! {
         <button type="button" class="quiet" title="Open another terminal on the same machine"
             aria-label="Open another terminal" onclick={act(handle, handle.terminal_id(), Action::OpenTerminal)}>
@@ -38,9 +44,27 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
         *before = handle.settings().word("view");
     }
     let views = vec![
-        view(handle, "left", "Left panel", lesson, beside_word(!lesson, cluster)),
-        view(handle, "right", "Cluster panel", cluster, beside_word(lesson, !cluster)),
-        view(handle, "top", "Projector view", projector, if projector { before } else { "projector" }),
+        view(
+            handle,
+            "left",
+            "Left panel",
+            lesson,
+            beside_word(!lesson, cluster),
+        ),
+        view(
+            handle,
+            "right",
+            "Cluster panel",
+            cluster,
+            beside_word(lesson, !cluster),
+        ),
+        view(
+            handle,
+            "top",
+            "Projector view",
+            projector,
+            if projector { before } else { "projector" },
+        ),
     ];
     let tools = vec![
         size(handle, "Smaller text", "A−", -1),
@@ -60,17 +84,32 @@ pub fn bar(handle: &LabHandle, on_find: &Callback<()>, before: &mut &'static str
 /// Returns the button that shows a terminal, and the one that closes it, unless it is the first.
 fn choice(handle: &LabHandle, terminal: TerminalId) -> Html {
     let pressed = terminal == handle.model().shown();
-    let machine = if handle.model().is_connected() { "Client instance" } else { "Local computer" };
+    let machine = if handle.model().is_connected() {
+        "Client instance"
+    } else {
+        "Local computer"
+    };
     let text = match terminal {
         FIRST_TERMINAL => machine.to_owned(),
         _ => format!("Terminal {terminal}"),
     };
-    let mut parts = vec![toggle(&text, pressed, act(handle, terminal, Action::ShowTerminal))];
+    let mut parts = vec![toggle(
+        &text,
+        pressed,
+        act(handle, terminal, Action::ShowTerminal),
+    )];
     if terminal != FIRST_TERMINAL {
         let name = format!("Close terminal {terminal}");
-        parts.push(quiet_button("×", Some(name), act(handle, terminal, Action::CloseTerminal)));
+        parts.push(quiet_button(
+            "×",
+            Some(name),
+            act(handle, terminal, Action::CloseTerminal),
+        ));
     }
-    keyed(&terminal.to_string(), group("span", "terminal-choice", parts))
+    keyed(
+        &terminal.to_string(),
+        group("span", "terminal-choice", parts),
+    )
 }
 
 /// Shows, opens or closes a terminal. The one that is shown then gets the focus, because the button may be gone.
@@ -86,7 +125,10 @@ fn act(handle: &LabHandle, terminal: TerminalId, action: Action) -> Callback<Mou
 /// Returns whether the setting shows the lesson and the cluster beside the terminal.
 fn beside(settings: Settings) -> (bool, bool) {
     let view = settings.word("view");
-    (matches!(view, "all" | "lesson"), matches!(view, "all" | "cluster"))
+    (
+        matches!(view, "all" | "lesson"),
+        matches!(view, "all" | "cluster"),
+    )
 }
 
 /// Returns the word of the setting that shows these panes.
@@ -100,7 +142,13 @@ const fn beside_word(lesson: bool, cluster: bool) -> &'static str {
 }
 
 /// Returns a button that shows or hides panes. The style sheet draws its sign.
-fn view(handle: &LabHandle, side: &'static str, name: &'static str, pressed: bool, wanted: &'static str) -> Html {
+fn view(
+    handle: &LabHandle,
+    side: &'static str,
+    name: &'static str,
+    pressed: bool,
+    wanted: &'static str,
+) -> Html {
     let handle = handle.clone();
     let onclick = Callback::from(move |_| handle.choose("view", wanted));
     html! {
@@ -131,6 +179,8 @@ fn size(handle: &LabHandle, label: &'static str, sign: &'static str, step: isize
 
 /// Returns the next size in this direction; `None` at the end.
 fn next_size(settings: Settings, step: isize) -> Option<&'static str> {
-    let now = SIZES.iter().position(|size| settings.is("terminal", size))?;
+    let now = SIZES
+        .iter()
+        .position(|size| settings.is("terminal", size))?;
     SIZES.get(now.checked_add_signed(step)?).copied()
 }

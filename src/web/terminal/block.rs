@@ -39,7 +39,11 @@ pub fn BlockView(BlockProps { block, open }: &BlockProps) -> Html {
     if lines.is_empty() {
         return Html::default();
     }
-    let (first, long) = if lines.len() > LINES_PLAIN { lines.split_at(1) } else { (lines, &[][..]) };
+    let (first, long) = if lines.len() > LINES_PLAIN {
+        lines.split_at(1)
+    } else {
+        (lines, &[][..])
+    };
     let line = |(index, text): (usize, &Text)| {
         let last = index + 1 == lines.len();
         let end = if last {
@@ -47,8 +51,11 @@ pub fn BlockView(BlockProps { block, open }: &BlockProps) -> Html {
         } else {
             html! { "\n" }
         };
-        let class =
-            classes!("line", (last && text.is_empty()).then_some("blank"), is_row(text).then_some("in-columns"));
+        let class = classes!(
+            "line",
+            (last && text.is_empty()).then_some("blank"),
+            is_row(text).then_some("in-columns")
+        );
         // Without a key, a line would reuse the element of another one when lines are added, and be announced as new.
         // Keys work only where all siblings have one, so the lines are a list of their own.
         html! { <span key={index} {class}>{ for text.0.iter().map(span) }{ end }</span> }
@@ -63,7 +70,9 @@ pub fn BlockView(BlockProps { block, open }: &BlockProps) -> Html {
 
 /// Returns true for a line in columns, which must not be wrapped.
 fn is_row(line: &Text) -> bool {
-    line.0.iter().any(|span| span.meaning == Meaning::Output && span.text.trim().contains("    "))
+    line.0
+        .iter()
+        .any(|span| span.meaning == Meaning::Output && span.text.trim().contains("    "))
 }
 
 /// Returns long output as text. It is not announced: the terminal says in one sentence how long it is, and the button

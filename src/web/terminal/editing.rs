@@ -25,7 +25,11 @@ pub enum Edit {
 /// Applies an edit.
 pub fn edit(input: &HtmlInputElement, edit: Edit) {
     let units: Vec<u16> = input.value().encode_utf16().collect();
-    let caret = input.selection_end().ok().flatten().map_or(units.len(), |caret| (caret as usize).min(units.len()));
+    let caret = input
+        .selection_end()
+        .ok()
+        .flatten()
+        .map_or(units.len(), |caret| (caret as usize).min(units.len()));
     let (before, after) = units.split_at(caret);
     let kept = match edit {
         Edit::CutToStart => &[],
@@ -55,7 +59,8 @@ pub fn fill(input: &HtmlInputElement, text: &str) {
 pub fn select_placeholder(input: &HtmlInputElement) {
     let line = input.value();
     if let Some(range) = placeholder(&line) {
-        let units = |end: usize| u32::try_from(line[..end].encode_utf16().count()).unwrap_or(u32::MAX);
+        let units =
+            |end: usize| u32::try_from(line[..end].encode_utf16().count()).unwrap_or(u32::MAX);
         // An input without a caret selects nothing.
         _ = input.set_selection_range(units(range.start), units(range.end));
     }
@@ -65,7 +70,8 @@ pub fn select_placeholder(input: &HtmlInputElement) {
 /// is in its place.
 pub fn parts(input: &HtmlInputElement) -> [String; 3] {
     let units: Vec<u16> = input.value().encode_utf16().collect();
-    let at = |index: Option<u32>| index.map_or(units.len(), |index| (index as usize).min(units.len()));
+    let at =
+        |index: Option<u32>| index.map_or(units.len(), |index| (index as usize).min(units.len()));
     let start = at(input.selection_start().ok().flatten());
     let end = at(input.selection_end().ok().flatten()).max(start);
     [&units[..start], &units[start..end], &units[end..]].map(String::from_utf16_lossy)
@@ -83,7 +89,12 @@ pub fn write(input: &HtmlInputElement, sign: &str) {
     let line = insert(input, sign);
     browser::write(input, &line);
     let end = line.encode_utf16().count();
-    place_caret(input, start.map_or(end, |start| (start as usize).saturating_add(sign.len()).min(end)));
+    place_caret(
+        input,
+        start.map_or(end, |start| {
+            (start as usize).saturating_add(sign.len()).min(end)
+        }),
+    );
 }
 
 /// Returns true when part of the line is selected.
@@ -100,8 +111,14 @@ fn place_caret(input: &HtmlInputElement, index: usize) {
 /// Returns where the last word of a text begins. Blanks after the word belong to it.
 fn word_start(text: &[u16]) -> usize {
     let is_blank = |unit: &u16| *unit == u16::from(b' ');
-    let word_end = text.iter().rposition(|unit| !is_blank(unit)).map_or(0, |last| last + 1);
-    text[..word_end].iter().rposition(is_blank).map_or(0, |blank| blank + 1)
+    let word_end = text
+        .iter()
+        .rposition(|unit| !is_blank(unit))
+        .map_or(0, |last| last + 1);
+    text[..word_end]
+        .iter()
+        .rposition(is_blank)
+        .map_or(0, |blank| blank + 1)
 }
 
 /// The result of completing a line with Tab.
@@ -120,11 +137,21 @@ pub fn complete(line: &str, candidates: Vec<String>) -> Option<Completion> {
     let common = common_start(&candidates)?;
     if let [only] = candidates.as_slice() {
         let end = if only.ends_with(['/', '\\']) { "" } else { " " };
-        return Some(Completion { line: format!("{head}{only}{end}"), choices: Vec::new() });
+        return Some(Completion {
+            line: format!("{head}{only}{end}"),
+            choices: Vec::new(),
+        });
     }
     // Candidates may differ from the word in case; then the word stays as it was typed.
-    let longer = if common.len() > word.len() { common } else { word };
-    Some(Completion { line: format!("{head}{longer}"), choices: candidates })
+    let longer = if common.len() > word.len() {
+        common
+    } else {
+        word
+    };
+    Some(Completion {
+        line: format!("{head}{longer}"),
+        choices: candidates,
+    })
 }
 
 /// Returns the characters with which all texts begin; `None` for no texts.
@@ -132,7 +159,10 @@ fn common_start(texts: &[String]) -> Option<&str> {
     let (first, rest) = texts.split_first()?;
     let shared = |length: usize, text: &String| {
         let pairs = first[..length].chars().zip(text.chars());
-        pairs.take_while(|(one, other)| one == other).map(|(one, _)| one.len_utf8()).sum()
+        pairs
+            .take_while(|(one, other)| one == other)
+            .map(|(one, _)| one.len_utf8())
+            .sum()
     };
     Some(&first[..rest.iter().fold(first.len(), shared)])
 }

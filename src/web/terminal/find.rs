@@ -85,7 +85,11 @@ fn go_to(terminal: TerminalId, at: &mut usize, step: isize) -> String {
     let found = matches(terminal, &text);
     let Some(last) = found.len().checked_sub(1) else {
         highlight_matches(&[], None);
-        return if text.is_empty() { String::new() } else { "No matches".to_owned() };
+        return if text.is_empty() {
+            String::new()
+        } else {
+            "No matches".to_owned()
+        };
     };
     *at = match step {
         0 => last,
@@ -106,22 +110,36 @@ fn matches(terminal: TerminalId, text: &str) -> Vec<Range> {
     let wanted = text.to_ascii_lowercase();
     let log = browser::element(&output_id(terminal));
     let document = web_sys::window().and_then(|window| window.document());
-    let (Some(log), Some(document), false) = (log, document, wanted.is_empty()) else { return Vec::new() };
-    let Ok(walker) = document.create_tree_walker_with_what_to_show(&log, TEXT_NODES) else { return Vec::new() };
+    let (Some(log), Some(document), false) = (log, document, wanted.is_empty()) else {
+        return Vec::new();
+    };
+    let Ok(walker) = document.create_tree_walker_with_what_to_show(&log, TEXT_NODES) else {
+        return Vec::new();
+    };
     let mut found = Vec::new();
     while let Ok(Some(node)) = walker.next_node() {
         let text = node.node_value().unwrap_or_default();
         let lower = text.to_ascii_lowercase();
         let hits = lower.match_indices(&wanted);
-        found.extend(hits.filter_map(|(start, _)| range(&document, &node, &text, start, wanted.len())));
+        found.extend(
+            hits.filter_map(|(start, _)| range(&document, &node, &text, start, wanted.len())),
+        );
     }
     let surplus = found.len().saturating_sub(MATCHES_MAX);
     found.split_off(surplus)
 }
 
 /// Returns a range of a text node. The browser counts in UTF-16 units.
-fn range(document: &web_sys::Document, node: &Node, text: &str, start: usize, length: usize) -> Option<Range> {
-    let units = |end: usize| Some(u32::try_from(text.get(..end)?.encode_utf16().count()).unwrap_or(u32::MAX));
+fn range(
+    document: &web_sys::Document,
+    node: &Node,
+    text: &str,
+    start: usize,
+    length: usize,
+) -> Option<Range> {
+    let units = |end: usize| {
+        Some(u32::try_from(text.get(..end)?.encode_utf16().count()).unwrap_or(u32::MAX))
+    };
     let range = document.create_range().ok()?;
     range.set_start(node, units(start)?).ok()?;
     range.set_end(node, units(start + length)?).ok()?;
@@ -132,13 +150,24 @@ fn range(document: &web_sys::Document, node: &Node, text: &str, start: usize, le
 fn show(found: &[Range], at: usize) {
     highlight_matches(found, found.get(at));
     let Some(current) = found.get(at) else { return };
-    let line = current.start_container().ok().and_then(|node| node.parent_element());
-    let Some(scroller) = line.as_ref().and_then(|line| line.closest(".scroller").ok().flatten()) else { return };
+    let line = current
+        .start_container()
+        .ok()
+        .and_then(|node| node.parent_element());
+    let Some(scroller) = line
+        .as_ref()
+        .and_then(|line| line.closest(".scroller").ok().flatten())
+    else {
+        return;
+    };
     // Long output is laid out when it comes near the view, so its piece is scrolled to first.
     if let Some(line) = line.filter(|line| line.class_list().contains("piece")) {
         line.scroll_into_view();
     }
-    let (rect, window) = (current.get_bounding_client_rect(), scroller.get_bounding_client_rect());
+    let (rect, window) = (
+        current.get_bounding_client_rect(),
+        scroller.get_bounding_client_rect(),
+    );
     scroll(&scroller, rect.top() - window.top() - window.height() / 2.0);
 }
 

@@ -34,15 +34,32 @@ pub fn search_key(
     let again = event.ctrl_key() && event.key() == "r";
     let Some(now) = &**search else {
         if again {
-            search.set(Some(Search { text: input.value(), skip: 0, before: input.value() }));
+            search.set(Some(Search {
+                text: input.value(),
+                skip: 0,
+                before: input.value(),
+            }));
         }
         return again;
     };
-    let found = |skip| handle.terminal().history().find(&now.text, skip).map(str::to_owned);
+    let found = |skip| {
+        handle
+            .terminal()
+            .history()
+            .find(&now.text, skip)
+            .map(str::to_owned)
+    };
     match event.key().as_str() {
         "r" if again => {
-            let skip = if found(now.skip + 1).is_some() { now.skip + 1 } else { now.skip };
-            search.set(Some(Search { skip, ..now.clone() }));
+            let skip = if found(now.skip + 1).is_some() {
+                now.skip + 1
+            } else {
+                now.skip
+            };
+            search.set(Some(Search {
+                skip,
+                ..now.clone()
+            }));
         }
         "Enter" | "Tab" => {
             if let Some(line) = found(now.skip) {
@@ -50,7 +67,9 @@ pub fn search_key(
             }
             search.set(None);
         }
-        key if matches!(key, "Escape" | "ArrowUp" | "ArrowDown") || (key == "g" && event.ctrl_key()) => {
+        key if matches!(key, "Escape" | "ArrowUp" | "ArrowDown")
+            || (key == "g" && event.ctrl_key()) =>
+        {
             editing::fill(input, &now.before);
             search.set(None);
             return !key.starts_with("Arrow");
@@ -66,7 +85,9 @@ pub fn search_key(
 
 /// Returns what is shown below the line during a search.
 pub fn search_words(handle: &LabHandle, search: &Option<Search>) -> String {
-    let Some(Search { text, skip, .. }) = search else { return String::new() };
+    let Some(Search { text, skip, .. }) = search else {
+        return String::new();
+    };
     match handle.terminal().history().find(text, *skip) {
         _ if text.is_empty() => {
             "Type part of a previous command. Press Ctrl-R for an older match, Enter to use the current match, or Esc \

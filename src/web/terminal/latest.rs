@@ -33,7 +33,10 @@ struct Follows {
 
 impl Default for Follows {
     fn default() -> Self {
-        Self { wanted: Cell::new(true), sizes: Cell::default() }
+        Self {
+            wanted: Cell::new(true),
+            sizes: Cell::default(),
+        }
     }
 }
 
@@ -55,8 +58,9 @@ pub fn use_latest(entered: u64) -> Latest {
     use_effect_with((), {
         let (scroller, follows) = (scroller.clone(), follows.clone());
         move |()| {
-            let listener = web_sys::window()
-                .map(|window| EventListener::new(&window, "resize", move |_| follow(&scroller, &follows)));
+            let listener = web_sys::window().map(|window| {
+                EventListener::new(&window, "resize", move |_| follow(&scroller, &follows))
+            });
             move || drop(listener)
         }
     });
@@ -67,7 +71,8 @@ pub fn use_latest(entered: u64) -> Latest {
                 if follows.sizes.get() != sizes(&scroller) {
                     follow_in(&scroller, &follows);
                 }
-                let below = scroller.scroll_height() - scroller.client_height() - scroller.scroll_top();
+                let below =
+                    scroller.scroll_height() - scroller.client_height() - scroller.scroll_top();
                 follows.wanted.set(below <= FAR_UP);
                 far_up.set(below > FAR_UP);
             }
@@ -80,7 +85,12 @@ pub fn use_latest(entered: u64) -> Latest {
             follow(&scroller, &follows);
         })
     };
-    Latest { scroller, far_up: *far_up, on_scroll, on_latest }
+    Latest {
+        scroller,
+        far_up: *far_up,
+        on_scroll,
+        on_latest,
+    }
 }
 
 fn follow(scroller: &NodeRef, follows: &Follows) {

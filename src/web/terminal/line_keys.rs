@@ -35,17 +35,25 @@ pub fn on_key(
 ) -> Callback<KeyboardEvent> {
     let (handle, search) = (handle.clone(), search.clone());
     Callback::from(move |event: KeyboardEvent| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
+            return;
+        };
         if search_key(&handle, &input, &event, &search) {
             return event.prevent_default();
         }
-        if let Some(key) = page_key(&event.key()).filter(|_| asks_for_key(&handle) && input.value().is_empty()) {
+        if let Some(key) =
+            page_key(&event.key()).filter(|_| asks_for_key(&handle) && input.value().is_empty())
+        {
             handle.act(Action::Submit(vec![key.to_owned()]));
             return event.prevent_default();
         }
-        let Some(key) = key(&event, &input) else { return };
+        let Some(key) = key(&event, &input) else {
+            return;
+        };
         if let Key::Complete = key {
-            let Some(completion) = completion(&handle, &input) else { return };
+            let Some(completion) = completion(&handle, &input) else {
+                return;
+            };
             editing::fill(&input, &completion.line);
             choices.set(completion.choices);
         } else {
@@ -58,7 +66,11 @@ pub fn on_key(
 
 /// Returns true where the program takes single keys.
 fn asks_for_key(handle: &LabHandle) -> bool {
-    handle.terminal().screen.prompt().is_some_and(|prompt| prompt.kind == PromptKind::Key)
+    handle
+        .terminal()
+        .screen
+        .prompt()
+        .is_some_and(|prompt| prompt.kind == PromptKind::Key)
 }
 
 /// Returns the letter that does the same as a key without a character, where text is shown page by page.
@@ -121,7 +133,9 @@ fn act(handle: &LabHandle, input: &HtmlInputElement, key: Key) {
     let masked = input.type_() == "password";
     match key {
         // The line in the input is not the learner's.
-        Key::Submit if handle.model().demonstration().is_some() => handle.act(Action::StopDemonstration),
+        Key::Submit if handle.model().demonstration().is_some() => {
+            handle.act(Action::StopDemonstration)
+        }
         Key::Submit => handle.act(Action::Submit(vec![take_line(input)])),
         Key::Interrupt => {
             browser::write(input, "");
@@ -151,5 +165,8 @@ fn completion(handle: &LabHandle, input: &HtmlInputElement) -> Option<editing::C
     if line.trim().is_empty() || handle.settings().is("assist", "off") {
         return None;
     }
-    editing::complete(&line, handle.model().lab().complete(handle.terminal_id(), &line))
+    editing::complete(
+        &line,
+        handle.model().lab().complete(handle.terminal_id(), &line),
+    )
 }

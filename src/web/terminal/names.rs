@@ -4,7 +4,11 @@ use crate::lab::{FIRST_TERMINAL, TerminalId};
 
 /// Returns the accessible name of a terminal or a part of it, such as `Terminal input` or `Terminal 2 output`.
 pub fn name(terminal: TerminalId, part: &str) -> String {
-    let number = if terminal == FIRST_TERMINAL { String::new() } else { format!(" {terminal}") };
+    let number = if terminal == FIRST_TERMINAL {
+        String::new()
+    } else {
+        format!(" {terminal}")
+    };
     format!("Terminal{number}{part}")
 }
 

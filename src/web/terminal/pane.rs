@@ -27,7 +27,11 @@ pub fn terminals(handle: &LabHandle) -> Html {
     let pane = |id: TerminalId| html! { <TerminalPane key={id} handle={handle.at(id)} hidden={id != model.shown()} /> };
     // A list of its own, in which all elements have keys: otherwise a new terminal could reuse the element of an old
     // one.
-    let all: Html = model.terminals().iter().map(|terminal| pane(terminal.id)).collect();
+    let all: Html = model
+        .terminals()
+        .iter()
+        .map(|terminal| pane(terminal.id))
+        .collect();
     html! { <>{ all }{ plain::dialog() }</> }
 }
 
@@ -45,7 +49,12 @@ struct TerminalProps {
 fn TerminalPane(TerminalProps { handle, hidden }: &TerminalProps) -> Html {
     let terminal = handle.terminal_id();
     let screen = &handle.terminal().screen;
-    let Latest { scroller, far_up, on_scroll, on_latest } = use_latest(handle.terminal().entered());
+    let Latest {
+        scroller,
+        far_up,
+        on_scroll,
+        on_latest,
+    } = use_latest(handle.terminal().entered());
     let finding = use_state_eq(|| false);
     let before = use_mut_ref(|| "all");
     let on_latest = Callback::from(move |_| {
@@ -98,7 +107,9 @@ fn TerminalPane(TerminalProps { handle, hidden }: &TerminalProps) -> Html {
 fn on_click(handle: &LabHandle) -> Callback<MouseEvent> {
     let handle = handle.clone();
     Callback::from(move |event: MouseEvent| {
-        let block = event.target_dyn_into::<Element>().and_then(|element| element.get_attribute("data-open"));
+        let block = event
+            .target_dyn_into::<Element>()
+            .and_then(|element| element.get_attribute("data-open"));
         if let Some(block) = block.and_then(|id| id.parse().ok()) {
             plain::open(&handle, Some(block));
         } else if !browser::has_selection() {
@@ -109,8 +120,12 @@ fn on_click(handle: &LabHandle) -> Callback<MouseEvent> {
 
 /// Copies the exact characters. Without this, browsers add line breaks between elements.
 fn on_copy(event: Event) {
-    let Some(event) = event.dyn_ref::<ClipboardEvent>() else { return };
-    let in_field = event.target().is_some_and(|target| target.has_type::<web_sys::HtmlInputElement>());
+    let Some(event) = event.dyn_ref::<ClipboardEvent>() else {
+        return;
+    };
+    let in_field = event
+        .target()
+        .is_some_and(|target| target.has_type::<web_sys::HtmlInputElement>());
     let text = browser::selected_text();
     if let (false, Some(data), Some(text)) = (in_field, event.clipboard_data(), text)
         && data.set_data("text/plain", &text).is_ok()
@@ -132,7 +147,11 @@ fn dropped_sentence() -> String {
 fn length_sentence(handle: &LabHandle) -> String {
     match handle.terminal().screen.last() {
         Some(last) if last.shown().len() > LINES_PLAIN => {
-            format!("Command {} printed {} lines.", last.id + 1, last.shown().len() - 1)
+            format!(
+                "Command {} printed {} lines.",
+                last.id + 1,
+                last.shown().len() - 1
+            )
         }
         _ => String::new(),
     }

@@ -46,7 +46,8 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
     let placeholder = match prompt.map(|prompt| prompt.kind) {
         Some(PromptKind::Key) => Some("Space: next page, q: quit"),
         // On an empty screen, nothing else says where to type.
-        kind => (screen.is_empty() && kind != Some(PromptKind::Hidden)).then_some("Type a command and press Enter"),
+        kind => (screen.is_empty() && kind != Some(PromptKind::Hidden))
+            .then_some("Type a command and press Enter"),
     };
     let onkeydown = on_key(handle, choices.setter(), &search);
     let onpaste = on_paste(handle);
@@ -55,9 +56,15 @@ pub fn PromptLine(PromptLineProps { handle, hidden }: &PromptLineProps) -> Html 
         move |event: InputEvent| {
             choices.set(Vec::new());
             show_whole(&event);
-            let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
+            let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
+                return;
+            };
             match &*search {
-                Some(now) => search.set(Some(Search { text: input.value(), skip: 0, ..now.clone() })),
+                Some(now) => search.set(Some(Search {
+                    text: input.value(),
+                    skip: 0,
+                    ..now.clone()
+                })),
                 None => submit_character(&handle, &input),
             }
         }
@@ -101,26 +108,38 @@ fn use_input(handle: &LabHandle, input: &NodeRef, masked: bool, shown: bool) {
             browser::focus_terminal(*terminal);
         }
     });
-    use_effect_with((handle.terminal().fill().clone(), input.clone()), |(fill, input)| {
-        if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| fill.number > 0) {
-            editing::fill(&input, &fill.text);
-            if fill.select {
-                editing::select_placeholder(&input);
+    use_effect_with(
+        (handle.terminal().fill().clone(), input.clone()),
+        |(fill, input)| {
+            if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| fill.number > 0) {
+                editing::fill(&input, &fill.text);
+                if fill.select {
+                    editing::select_placeholder(&input);
+                }
             }
-        }
-    });
+        },
+    );
 }
 
 /// Shows a line that is wider than its input as text that breaks, with its caret or selection, in place of the input. A
 /// line with characters that change its direction is shown in the same way. A hidden entry is never shown.
 fn show_whole(event: &Event) {
-    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
-    let Some(whole) = input.next_element_sibling() else { return };
+    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
+        return;
+    };
+    let Some(whole) = input.next_element_sibling() else {
+        return;
+    };
     // The names are valid. Without the text, the input has its own width.
     _ = whole.set_attribute("hidden", "");
     let is_directed = matches!(undirected(&input.value()), Cow::Owned(_));
-    let is_cut = (is_directed || input.scroll_width() > input.client_width()) && input.type_() != "password";
-    let parts = if is_cut { editing::parts(&input) } else { Default::default() };
+    let is_cut =
+        (is_directed || input.scroll_width() > input.client_width()) && input.type_() != "password";
+    let parts = if is_cut {
+        editing::parts(&input)
+    } else {
+        Default::default()
+    };
     for (index, part) in (0..).zip(&parts) {
         if let Some(element) = whole.children().item(index) {
             element.set_text_content(Some(&undirected(part)));
@@ -145,9 +164,15 @@ fn waiting_words(count: usize) -> String {
 fn on_paste(handle: &LabHandle) -> Callback<Event> {
     let handle = handle.clone();
     Callback::from(move |event: Event| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
-        let pasted = event.dyn_ref::<ClipboardEvent>().and_then(ClipboardEvent::clipboard_data);
-        let text = pasted.and_then(|data| data.get_data("text").ok()).unwrap_or_default();
+        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else {
+            return;
+        };
+        let pasted = event
+            .dyn_ref::<ClipboardEvent>()
+            .and_then(ClipboardEvent::clipboard_data);
+        let text = pasted
+            .and_then(|data| data.get_data("text").ok())
+            .unwrap_or_default();
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
         if !text.contains('\n') {
             return;

@@ -23,7 +23,11 @@ const ROW: [(&str, &str, Touch); 12] = [
     ("↓", "Down: next command", Touch::Key("ArrowDown")),
     ("^C", "Control C: interrupt", Touch::Control("c")),
     ("^D", "Control D: end of input", Touch::Control("d")),
-    ("^R", "Control R: search command history", Touch::Control("r")),
+    (
+        "^R",
+        "Control R: search command history",
+        Touch::Control("r"),
+    ),
     ("\\", "Backslash", Touch::Sign("\\")),
     (":", "Colon", Touch::Sign(":")),
     ("-", "Hyphen", Touch::Sign("-")),
@@ -36,11 +40,18 @@ const ROW: [(&str, &str, Touch); 12] = [
 pub fn touch_row(handle: &LabHandle) -> Html {
     let terminal = handle.terminal_id();
     let lab = handle.model().lab();
-    let is_connected = lab.session(terminal).is_some_and(|session| session.is_connected());
-    let machine = lab.world().machine(if is_connected { MachineId::Instance } else { MachineId::Laptop });
+    let is_connected = lab
+        .session(terminal)
+        .is_some_and(|session| session.is_connected());
+    let machine = lab.world().machine(if is_connected {
+        MachineId::Instance
+    } else {
+        MachineId::Laptop
+    });
     // Only paths of Windows have the first two signs.
-    let is_of_machine =
-        |(text, ..): &&(&str, &str, Touch)| machine.flavour == Flavour::Windows || !matches!(*text, "\\" | ":");
+    let is_of_machine = |(text, ..): &&(&str, &str, Touch)| {
+        machine.flavour == Flavour::Windows || !matches!(*text, "\\" | ":")
+    };
     let button = |(text, name, touch): &'static (&'static str, &'static str, Touch)| {
         let onclick = Callback::from(move |_| press(terminal, touch));
         html! { <button type="button" aria-label={*name} {onclick}>{ *text }</button> }
@@ -55,7 +66,9 @@ pub fn touch_row(handle: &LabHandle) -> Html {
 }
 
 fn press(terminal: TerminalId, touch: &Touch) {
-    let Some(input) = browser::typed::<HtmlInputElement>(&browser::terminal_input(terminal)) else { return };
+    let Some(input) = browser::typed::<HtmlInputElement>(&browser::terminal_input(terminal)) else {
+        return;
+    };
     let (key, control) = match touch {
         Touch::Key(key) => (key, false),
         Touch::Control(key) => (key, true),

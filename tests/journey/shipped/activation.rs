@@ -2,7 +2,8 @@
 
 use crate::{
     activation::{
-        activate, arrive, assert_finished, assert_keeps_no_secret, assert_transcript, prove, reload_in_place,
+        activate, arrive, assert_finished, assert_keeps_no_secret, assert_transcript, prove,
+        reload_in_place,
     },
     lesson::{CMU, CONFIRM, CONNECT, LINUX, Lesson, PASSWORD, RETRY, WINDOWS},
     shipped::offline::KEPT,
@@ -37,7 +38,11 @@ fn a_reload_between_hidden_entries_or_after_a_failure_resumes_there() {
     page.run("y", CMU);
     page.await_cluster("ACTIVE");
     page.run(&format!("loginHSM CO admin {PASSWORD}"), CMU);
-    page.wait_for("a login", || page.output().ends_with("loginHSM success on server 0(server1)").then_some(()));
+    page.wait_for("a login", || {
+        page.output()
+            .ends_with("loginHSM success on server 0(server1)")
+            .then_some(())
+    });
     assert_keeps_no_secret(&page);
     page.assert_quiet();
 }

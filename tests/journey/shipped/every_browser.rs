@@ -42,10 +42,14 @@ fn a_long_line_breaks_and_shows_its_caret() {
     page.type_text(LINUX.start);
     let whole = "(whole => whole.checkVisibility() && whole.scrollWidth <= innerWidth ? whole.textContent : '')(
         document.querySelector('.whole'))";
-    page.wait_for("the whole line", || (page.ask::<String>(whole) == LINUX.start).then_some(()));
+    page.wait_for("the whole line", || {
+        (page.ask::<String>(whole) == LINUX.start).then_some(())
+    });
     page.press(Key::Left);
     let behind = "document.querySelector('.whole > :last-child').textContent";
-    page.wait_for("the caret before the last character", || (page.ask::<String>(behind) == "g").then_some(()));
+    page.wait_for("the caret before the last character", || {
+        (page.ask::<String>(behind) == "g").then_some(())
+    });
     page.press(Key::Enter);
     page.await_prompt(CMU);
     assert_eq!(page.ask::<String>(whole), "");
@@ -63,7 +67,10 @@ fn by_keyboard(lesson: &Lesson) {
     page.await_prompt(lesson.instance);
     page.tab_to("Terminal input");
     for (line, prompt) in lesson.activation().into_iter().chain(lesson.proof()) {
-        assert!(page.entry().focused, "the keyboard stays at the prompt, also before {line:?}");
+        assert!(
+            page.entry().focused,
+            "the keyboard stays at the prompt, also before {line:?}"
+        );
         page.run_by_keys(&line, prompt);
     }
     page.await_cluster("ACTIVE");
@@ -99,5 +106,10 @@ fn by_touch(lesson: &Lesson) {
 
 #[track_caller]
 fn assert_done(page: &Page) {
-    page.wait_for("the end of the lesson", || page.steps().iter().all(|(_, state)| state == "done").then_some(()));
+    page.wait_for("the end of the lesson", || {
+        page.steps()
+            .iter()
+            .all(|(_, state)| state == "done")
+            .then_some(())
+    });
 }

@@ -69,7 +69,9 @@ fn a_damaged_page_does_not_promise_to_load_for_ever() {
         page.site().spoil(Some(("index.html", fault)));
         page.visit(LINUX.route);
         let advice = "!document.querySelector('.stuck') || document.querySelector('.stuck').checkVisibility({ visibilityProperty: true })";
-        page.wait_for("the app, or advice", || page.ask::<bool>(advice).then_some(()));
+        page.wait_for("the app, or advice", || {
+            page.ask::<bool>(advice).then_some(())
+        });
         page.site().spoil(None);
     }
 }
@@ -100,10 +102,15 @@ fn visit_with_each_fault(file: &str, part: usize) {
 fn visit_with(page: &Page, file: &str, fault: Fault) {
     let with = format!("{file} with {fault:?}");
     page.forget_app();
-    page.execute("localStorage.setItem(arguments[0], arguments[1])", vec![KEPT.into(), SETTINGS.into()]);
+    page.execute(
+        "localStorage.setItem(arguments[0], arguments[1])",
+        vec![KEPT.into(), SETTINGS.into()],
+    );
     page.site().spoil(Some((file, fault)));
     page.visit(LINUX.route);
-    let end = page.wait_for(&format!("the app or a reason, for {with}"), || page.ask::<Option<String>>(END));
+    let end = page.wait_for(&format!("the app or a reason, for {with}"), || {
+        page.ask::<Option<String>>(END)
+    });
     let is_needed = ["_bg.wasm", "hsm-dojo-", "styles-", "activate-linux-"].contains(&file);
     let is_usable = fault == Fault::WrongType && !["hsm-dojo-", "styles-"].contains(&file);
     assert_eq!(end == "works", !is_needed || is_usable, "{with}: {end}");

@@ -42,7 +42,8 @@ fn open_without_copy() -> Page {
 /// Waits until more candidates than that have been tested for a key, or until it is there.
 fn await_candidates(page: &Page, count: usize) {
     // The line that is not complete is not in the output of the terminal.
-    let dots = "named('Terminal').textContent.split('modulus').slice(1).at(-1)?.split('.').length - 1";
+    let dots =
+        "named('Terminal').textContent.split('modulus').slice(1).at(-1)?.split('.').length - 1";
     let is_there = format!("{dots} > {count} || named('Terminal').dataset.busy === 'false'");
     page.wait_for("candidates", || page.ask::<bool>(&is_there).then_some(()));
 }
@@ -53,12 +54,15 @@ fn long_tasks_beside_a_key(page: &Page) -> Option<u32> {
     page.execute("window.longTasks = 0", Vec::new());
     page.type_line("openssl genrsa -out large.key 4096");
     page.click("Open another terminal");
-    page.element("named('Terminal 2 input')", async |input| input.send_keys("pwd\n").await);
+    page.element("named('Terminal 2 input')", async |input| {
+        input.send_keys("pwd\n").await
+    });
     let has_answered = "named('Terminal 2 output').textContent.includes('/home/ec2-user')";
     page.wait_for("an answer", || page.ask::<bool>(has_answered).then_some(()));
     // The worker has answered several times by then.
     await_candidates(page, 20);
-    let (is_busy, long_tasks) = page.ask("[named('Terminal').dataset.busy === 'true', window.longTasks]");
+    let (is_busy, long_tasks) =
+        page.ask("[named('Terminal').dataset.busy === 'true', window.longTasks]");
     page.click("Close terminal 2");
     if is_busy {
         page.press_with(Key::Control, "c");
@@ -72,12 +76,18 @@ fn the_page_answers_while_a_key_is_made_and_ctrl_c_ends_that() {
     let page = Page::open_alone(SANDBOX);
     page.await_prompt(LINUX.instance);
     page.execute(COUNT_LONG_TASKS, Vec::new());
-    let tries: Vec<_> =
-        (0..TRIES).map(|_| long_tasks_beside_a_key(&page)).take_while(|count| *count != Some(0)).collect();
+    let tries: Vec<_> = (0..TRIES)
+        .map(|_| long_tasks_beside_a_key(&page))
+        .take_while(|count| *count != Some(0))
+        .collect();
     assert!(tries.len() < TRIES, "{tries:?} long tasks");
     page.run(QUICK, LINUX.instance);
     page.run("head -1 quick.key", LINUX.instance);
-    assert!(page.output().contains("-----BEGIN RSA PRIVATE KEY-----"), "{}", page.output());
+    assert!(
+        page.output().contains("-----BEGIN RSA PRIVATE KEY-----"),
+        "{}",
+        page.output()
+    );
     page.assert_quiet();
 }
 
@@ -99,9 +109,16 @@ fn the_page_answers_while_certificates_are_made_and_checked() {
         lines.iter().for_each(|line| page.run(line, LINUX.instance));
         page.ask::<u32>("window.longTasks")
     };
-    let tries: Vec<_> = (0..TRIES).map(long_tasks).take_while(|count| *count != 0).collect();
+    let tries: Vec<_> = (0..TRIES)
+        .map(long_tasks)
+        .take_while(|count| *count != 0)
+        .collect();
     assert!(tries.len() < TRIES, "{tries:?} long tasks");
-    page.wait_for("the refusal", || page.output().contains("was not issued by the trust anchor").then_some(()));
+    page.wait_for("the refusal", || {
+        page.output()
+            .contains("was not issued by the trust anchor")
+            .then_some(())
+    });
     page.assert_quiet();
 }
 
@@ -120,7 +137,12 @@ fn a_search_goes_on_after_a_reload() {
 fn the_worker_is_fetched_for_the_first_job_only() {
     let page = open_without_copy();
     page.run("pwd", LINUX.instance);
-    let fetched = || page.hits().iter().filter(|hit| hit.path.contains(WORKER)).count();
+    let fetched = || {
+        page.hits()
+            .iter()
+            .filter(|hit| hit.path.contains(WORKER))
+            .count()
+    };
     assert_eq!(fetched(), 0);
     page.run(QUICK, LINUX.instance);
     page.run(QUICK, LINUX.instance);
@@ -130,8 +152,13 @@ fn the_worker_is_fetched_for_the_first_job_only() {
 #[test]
 fn a_command_waits_for_a_worker_that_does_not_arrive_and_continues_with_it() {
     let page = open_without_copy();
-    let names = fs::read_dir(built()).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
-    let program = names.into_iter().find(|name| name.starts_with(WORKER) && name.ends_with(".wasm")).unwrap();
+    let names = fs::read_dir(built())
+        .unwrap()
+        .map(|file| file.unwrap().file_name().into_string().unwrap());
+    let program = names
+        .into_iter()
+        .find(|name| name.starts_with(WORKER) && name.ends_with(".wasm"))
+        .unwrap();
     let faults = [
         (WORKER, Fault::Status(404)),
         (WORKER, Fault::Portal),

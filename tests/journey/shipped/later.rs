@@ -38,7 +38,10 @@ fn what_is_done_before_it_has_come_is_carried_out_in_its_order() {
     page.await_prompt(LINUX.instance);
     page.await_entry("ls -");
     let output = page.output();
-    let shown: Vec<_> = output.lines().filter(|line| line.starts_with("/home/") || line.contains("dropped")).collect();
+    let shown: Vec<_> = output
+        .lines()
+        .filter(|line| line.starts_with("/home/") || line.contains("dropped"))
+        .collect();
     assert_eq!(shown, ["/home/learner", "/home/ec2-user"], "{output}");
     page.await_parts();
     assert!(!page.text().contains("Loading…") && !page.text().contains(MISSING));
@@ -55,7 +58,11 @@ fn the_download_size_stays_within_its_limits() {
         page.visit(lesson.route);
         page.await_prompt(lesson.laptop);
         let kilobytes = downloaded_kilobytes(&page, other_shell);
-        assert!((100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to the prompt", lesson.route);
+        assert!(
+            (100.0..FIRST_PROMPT_KB_MAX).contains(&kilobytes),
+            "{}: {kilobytes} KB to the prompt",
+            lesson.route
+        );
 
         page.forget_app();
         page.site().spoil(Some((REST, Fault::Hangs)));
@@ -66,7 +73,11 @@ fn the_download_size_stays_within_its_limits() {
         }
         page.run(lesson.start, CMU);
         let kilobytes = downloaded_kilobytes(&page, other_shell);
-        assert!((300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes), "{}: {kilobytes} KB to CMU", lesson.route);
+        assert!(
+            (300.0..FIRST_TOOL_OUTPUT_KB_MAX).contains(&kilobytes),
+            "{}: {kilobytes} KB to CMU",
+            lesson.route
+        );
     }
 }
 
@@ -86,7 +97,10 @@ fn a_cluster_is_activated_without_the_rest() {
     page.visit(LINUX.route);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
-    LINUX.activation().iter().for_each(|(line, prompt)| page.run(line, prompt));
+    LINUX
+        .activation()
+        .iter()
+        .for_each(|(line, prompt)| page.run(line, prompt));
     page.await_cluster("ACTIVE");
     page.site().spoil(None);
     page.visit(LINUX.route);
@@ -109,9 +123,15 @@ fn a_line_waits_for_its_program_until_ctrl_c_discards_it() {
     page.site().spoil(None);
     page.await_text("42nd");
     let output = page.output();
-    assert!(output.contains("StatuS") && !output.contains("4711"), "{output}");
+    assert!(
+        output.contains("StatuS") && !output.contains("4711"),
+        "{output}"
+    );
     await_saved(&page, "42nd");
-    assert!(!page.text().contains("another tab"), "the lab is still this tab's when the last part has come");
+    assert!(
+        !page.text().contains("another tab"),
+        "the lab is still this tab's when the last part has come"
+    );
 }
 
 #[test]
@@ -124,7 +144,9 @@ fn start_over_discards_a_line_that_is_waiting_for_its_program() {
     page.type_text("seq 4711 4713\n");
     page.await_text("1 line queued");
     page.click("Start over");
-    page.wait_for("an empty queue", || (!page.text().contains("line queued")).then_some(()));
+    page.wait_for("an empty queue", || {
+        (!page.text().contains("line queued")).then_some(())
+    });
     page.focus_terminal();
     page.type_text("echo $((6 * 7))nd\n");
     page.await_text("42nd");
@@ -143,11 +165,22 @@ fn nothing_of_a_line_is_run_or_saved_until_all_of_its_programs_have_loaded() {
     page.type_text("echo second-note >> note; seq 4711 4713; cat note\n");
     page.await_text(MISSING);
     await_saved(&page, "first-note");
-    assert!(!page.records().values().any(|record| record.contains("second-note")));
+    assert!(
+        !page
+            .records()
+            .values()
+            .any(|record| record.contains("second-note"))
+    );
     page.site().spoil(None);
     page.click("Try again");
     page.await_text("4713\nfirst-note\nsecond-note\n");
-    assert_eq!(page.output().lines().filter(|line| *line == "second-note").count(), 1);
+    assert_eq!(
+        page.output()
+            .lines()
+            .filter(|line| *line == "second-note")
+            .count(),
+        1
+    );
 }
 
 #[test]
@@ -173,13 +206,24 @@ fn a_lesson_that_stages_an_account_opens_before_any_chunk() {
 }
 
 fn await_saved(page: &Page, text: &str) {
-    page.wait_for(text, || page.records().values().any(|record| record.contains(text)).then_some(()));
+    page.wait_for(text, || {
+        page.records()
+            .values()
+            .any(|record| record.contains(text))
+            .then_some(())
+    });
 }
 
 #[test]
 fn a_part_that_does_not_arrive_can_be_fetched_again() {
     let page = Page::open_impatient();
-    for fault in [Fault::Status(404), Fault::Portal, Fault::Dropped, Fault::Cut, Fault::Flipped] {
+    for fault in [
+        Fault::Status(404),
+        Fault::Portal,
+        Fault::Dropped,
+        Fault::Cut,
+        Fault::Flipped,
+    ] {
         page.forget_app();
         page.execute("localStorage.clear()", Vec::new());
         page.site().spoil(Some((FILE, fault)));

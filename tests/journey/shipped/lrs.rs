@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 
 const REGISTRATION: &str = "760e3480-ba55-4991-94b0-01820dbd23a2";
 const ACTIVITY: &str = "https://platform.example/activity/1";
-const ACTOR: &str = r#"{"objectType":"Agent","account":{"homePage":"https://platform.example","name":"ann"}}"#;
+const ACTOR: &str =
+    r#"{"objectType":"Agent","account":{"homePage":"https://platform.example","name":"ann"}}"#;
 const EXTENSIONS: &str = "https://w3id.org/xapi/cmi5/context/extensions";
 const CATEGORIES: &str = "https://w3id.org/xapi/cmi5/context/categories";
 const VERBS: &str = "http://adlnet.gov/expapi/verbs/";
@@ -76,7 +77,10 @@ impl Lrs {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("an address");
         let return_url = format!("http://{address}/course");
-        let state = Arc::new(Mutex::new(State { return_url, ..State::default() }));
+        let state = Arc::new(Mutex::new(State {
+            return_url,
+            ..State::default()
+        }));
         let shared = Arc::clone(&state);
         thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
@@ -88,14 +92,20 @@ impl Lrs {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no thread of the platform has panicked")
+        self.state
+            .lock()
+            .expect("no thread of the platform has panicked")
     }
 
     /// Opens the next session. Returns the parameters with which the lesson is launched (8.1).
     pub fn launch(&self) -> String {
         let mut state = self.state();
         (state.last, state.has_token) = (state.last + 1, false);
-        let encode = |text: &str| text.bytes().map(|byte| format!("%{byte:02X}")).collect::<String>();
+        let encode = |text: &str| {
+            text.bytes()
+                .map(|byte| format!("%{byte:02X}"))
+                .collect::<String>()
+        };
         let host = format!("http://{}", self.address);
         [
             ("endpoint", format!("{host}/xapi")),
@@ -115,7 +125,11 @@ impl Lrs {
 
     /// The verbs of all statements.
     pub fn verbs(&self) -> Vec<String> {
-        self.state().statements.iter().map(|(_, statement)| verb(statement)).collect()
+        self.state()
+            .statements
+            .iter()
+            .map(|(_, statement)| verb(statement))
+            .collect()
     }
 
     /// Returns the verbs that had arrived when the learner came back to the course, or `None` before that.
@@ -131,16 +145,34 @@ impl Lrs {
     /// What was against the specification.
     pub fn complaints(&self) -> Vec<String> {
         let state = self.state();
-        let (order, durations) = (faults_of_order(&state.statements), faults_of_duration(&state.statements));
-        state.complaints.iter().cloned().chain(order).chain(durations).collect()
+        let (order, durations) = (
+            faults_of_order(&state.statements),
+            faults_of_duration(&state.statements),
+        );
+        state
+            .complaints
+            .iter()
+            .cloned()
+            .chain(order)
+            .chain(durations)
+            .collect()
     }
 }
 
 fn converse(mut stream: &TcpStream, state: &Mutex<State>) -> io::Result<()> {
     let mut input = BufReader::new(stream);
-    let lock = || state.lock().expect("no thread of the platform has panicked");
+    let lock = || {
+        state
+            .lock()
+            .expect("no thread of the platform has panicked")
+    };
     while let Some(request) = Request::read(&mut input)? {
-        let trouble = || lock().trouble.filter(|(part, _)| request.line.contains(part)).map(|(_, trouble)| trouble);
+        let trouble = || {
+            lock()
+                .trouble
+                .filter(|(part, _)| request.line.contains(part))
+                .map(|(_, trouble)| trouble)
+        };
         while trouble() == Some(Trouble::Hangs) {
             thread::sleep(PAUSE);
         }
@@ -165,19 +197,39 @@ impl Request {
         let mut head = String::new();
         while input.read_line(&mut head)? > 2 {}
         let mut lines = head.lines();
-        let mut words = lines.next().unwrap_or_default().split(' ').map(str::to_owned);
-        let (Some(method), Some(target)) = (words.next(), words.next()) else { return Ok(None) };
+        let mut words = lines
+            .next()
+            .unwrap_or_default()
+            .split(' ')
+            .map(str::to_owned);
+        let (Some(method), Some(target)) = (words.next(), words.next()) else {
+            return Ok(None);
+        };
         let headers = lines.filter_map(|line| line.split_once(": "));
-        let headers: BTreeMap<_, _> = headers.map(|(name, value)| (name.to_lowercase(), value.to_owned())).collect();
-        let length = headers.get("content-length").and_then(|length| length.parse().ok()).unwrap_or(0);
+        let headers: BTreeMap<_, _> = headers
+            .map(|(name, value)| (name.to_lowercase(), value.to_owned()))
+            .collect();
+        let length = headers
+            .get("content-length")
+            .and_then(|length| length.parse().ok())
+            .unwrap_or(0);
         let mut body = vec![0; length];
         input.read_exact(&mut body)?;
         let line = format!("{method} {target}");
         let (path, query) = target.split_once('?').unwrap_or((&target, ""));
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-        let query = pairs.map(|(name, value)| (name.to_owned(), decode(value))).collect();
+        let query = pairs
+            .map(|(name, value)| (name.to_owned(), decode(value)))
+            .collect();
         let body = String::from_utf8_lossy(&body).into_owned();
-        Ok(Some(Self { line, method, path: path.to_owned(), query, headers, body }))
+        Ok(Some(Self {
+            line,
+            method,
+            path: path.to_owned(),
+            query,
+            headers,
+            body,
+        }))
     }
 
     fn is(&self, name: &str, value: &str) -> bool {
@@ -207,7 +259,12 @@ impl State {
             return (204, String::new());
         }
         if request.path == "/course" {
-            self.verbs_at_return = Some(self.statements.iter().map(|(_, statement)| verb(statement)).collect());
+            self.verbs_at_return = Some(
+                self.statements
+                    .iter()
+                    .map(|(_, statement)| verb(statement))
+                    .collect(),
+            );
             return (200, "{}".to_owned());
         }
         if request.path == "/favicon.ico" {
@@ -216,15 +273,25 @@ impl State {
         if request.path == "/token" {
             return self.give_token(request);
         }
-        let token = request.headers.get("authorization").and_then(|token| token.strip_prefix("Basic token"));
+        let token = request
+            .headers
+            .get("authorization")
+            .and_then(|token| token.strip_prefix("Basic token"));
         self.session = token.and_then(|number| number.parse().ok()).unwrap_or(0);
-        self.expect((1..=self.last).contains(&self.session), "8.2.2: the token of the session");
+        self.expect(
+            (1..=self.last).contains(&self.session),
+            "8.2.2: the token of the session",
+        );
         let version = request.headers.get("x-experience-api-version");
-        self.expect(version.is_some_and(|version| version.starts_with("1.0.")), "xAPI: the version");
+        self.expect(
+            version.is_some_and(|version| version.starts_with("1.0.")),
+            "xAPI: the version",
+        );
         match (request.method.as_str(), request.path.as_str()) {
             (_, "/xapi/activities/state") => self.document(request),
             ("GET", "/xapi/agents/profile") => {
-                let is_right = request.is("profileId", "cmi5LearnerPreferences") && request.is("agent", ACTOR);
+                let is_right =
+                    request.is("profileId", "cmi5LearnerPreferences") && request.is("agent", ACTOR);
                 self.expect(is_right, "11: the preferences of the learner");
                 (404, String::new())
             }
@@ -238,23 +305,44 @@ impl State {
     }
 
     fn give_token(&mut self, request: &Request) -> (u16, String) {
-        self.expect(request.method == "POST", "8.2.1: the token is fetched with POST");
+        self.expect(
+            request.method == "POST",
+            "8.2.1: the token is fetched with POST",
+        );
         if std::mem::replace(&mut self.has_token, true) {
-            return (200, json!({ "error-code": "1", "error-text": "already returned" }).to_string());
+            return (
+                200,
+                json!({ "error-code": "1", "error-text": "already returned" }).to_string(),
+            );
         }
-        (200, json!({ "auth-token": format!("token{}", self.last) }).to_string())
+        (
+            200,
+            json!({ "auth-token": format!("token{}", self.last) }).to_string(),
+        )
     }
 
     fn document(&mut self, request: &Request) -> (u16, String) {
         let is_right = request.is("activityId", ACTIVITY)
             && request.is("agent", ACTOR)
             && request.is("registration", REGISTRATION);
-        self.expect(is_right, "10.1: activity, agent and registration are those of the launch");
-        match (request.method.as_str(), request.query.get("stateId").map(String::as_str)) {
+        self.expect(
+            is_right,
+            "10.1: activity, agent and registration are those of the launch",
+        );
+        match (
+            request.method.as_str(),
+            request.query.get("stateId").map(String::as_str),
+        ) {
             ("GET", Some("LMS.LaunchData")) => (200, self.launch_data().to_string()),
-            ("GET", Some(_)) => self.record.clone().map_or((404, String::new()), |record| (200, record)),
+            ("GET", Some(_)) => self
+                .record
+                .clone()
+                .map_or((404, String::new()), |record| (200, record)),
             ("PUT", Some(name)) => {
-                self.expect(name != "LMS.LaunchData", "10.2.1: nobody changes the launch data");
+                self.expect(
+                    name != "LMS.LaunchData",
+                    "10.2.1: nobody changes the launch data",
+                );
                 self.record = Some(request.body.clone());
                 (204, String::new())
             }
@@ -280,7 +368,10 @@ impl State {
     fn keep(&mut self, request: &Request) -> (u16, String) {
         let statement: Value = serde_json::from_str(&request.body).unwrap_or_default();
         let id = statement["id"].as_str().unwrap_or_default().to_owned();
-        self.expect(request.is("statementId", &id) && id.len() == 36, "9.1: a UUID");
+        self.expect(
+            request.is("statementId", &id) && id.len() == 36,
+            "9.1: a UUID",
+        );
         if self.statements.iter().any(|(other, _)| *other == id) {
             return (409, String::new());
         }
@@ -309,8 +400,10 @@ impl State {
     fn check(&mut self, statement: &Value) {
         let verb = verb(statement);
         let (result, context) = (&statement["result"], &statement["context"]);
-        let has =
-            |list: &Value, id: &str| list.as_array().is_some_and(|list| list.iter().any(|entry| entry["id"] == id));
+        let has = |list: &Value, id: &str| {
+            list.as_array()
+                .is_some_and(|list| list.iter().any(|entry| entry["id"] == id))
+        };
         let category = &context["contextActivities"]["category"];
         let is_end = ["completed", "passed", "failed"].contains(&verb.as_str());
         let is_judged = ["passed", "failed"].contains(&verb.as_str());
@@ -321,31 +414,72 @@ impl State {
         let score = &result["score"];
         let rules = [
             (statement["actor"] == actor, "9.2: the actor of the launch"),
-            ((statement["object"]["id"] == ACTIVITY) == is_defined, "9.4: the activity of the launch"),
-            (is_defined || statement["object"]["definition"]["interactionType"].is_string(), "xAPI: an interaction"),
-            (context["registration"] == REGISTRATION, "9.6.1: the registration of the launch"),
-            (has(category, &format!("{CATEGORIES}/cmi5")) == is_defined, "9.6.2.1: the category of cmi5"),
-            (has(category, &format!("{CATEGORIES}/moveon")) == is_end, "9.6.2.2: the category for the end"),
             (
-                context["contextActivities"]["grouping"] == template["contextActivities"]["grouping"],
+                (statement["object"]["id"] == ACTIVITY) == is_defined,
+                "9.4: the activity of the launch",
+            ),
+            (
+                is_defined || statement["object"]["definition"]["interactionType"].is_string(),
+                "xAPI: an interaction",
+            ),
+            (
+                context["registration"] == REGISTRATION,
+                "9.6.1: the registration of the launch",
+            ),
+            (
+                has(category, &format!("{CATEGORIES}/cmi5")) == is_defined,
+                "9.6.2.1: the category of cmi5",
+            ),
+            (
+                has(category, &format!("{CATEGORIES}/moveon")) == is_end,
+                "9.6.2.2: the category for the end",
+            ),
+            (
+                context["contextActivities"]["grouping"]
+                    == template["contextActivities"]["grouping"],
                 "9.6.2.3: the publisher",
             ),
             (
-                context["extensions"][format!("{EXTENSIONS}/sessionid")] == format!("session{}", self.session),
+                context["extensions"][format!("{EXTENSIONS}/sessionid")]
+                    == format!("session{}", self.session),
                 "9.6.3.1: the session",
             ),
-            (!is_judged || context["extensions"][format!("{EXTENSIONS}/masteryscore")] == 0.8, "9.6.3.2: the mastery"),
-            (score.is_null() || is_judged, "9.5.1: only a judgement has a score"),
-            (score["scaled"].as_f64().is_none_or(|score| (score >= 0.8) == (verb == "passed")), "9.3.4: the score"),
-            (!is_defined || result["success"].as_bool() == is_judged.then_some(verb == "passed"), "9.5.2: success"),
-            (result["completion"].as_bool() == (verb == "completed").then_some(true), "9.5.3: completion"),
+            (
+                !is_judged || context["extensions"][format!("{EXTENSIONS}/masteryscore")] == 0.8,
+                "9.6.3.2: the mastery",
+            ),
+            (
+                score.is_null() || is_judged,
+                "9.5.1: only a judgement has a score",
+            ),
+            (
+                score["scaled"]
+                    .as_f64()
+                    .is_none_or(|score| (score >= 0.8) == (verb == "passed")),
+                "9.3.4: the score",
+            ),
+            (
+                !is_defined || result["success"].as_bool() == is_judged.then_some(verb == "passed"),
+                "9.5.2: success",
+            ),
+            (
+                result["completion"].as_bool() == (verb == "completed").then_some(true),
+                "9.5.3: completion",
+            ),
             (
                 !is_defined
                     || verb == "initialized"
-                    || result["duration"].as_str().is_some_and(|time| time.starts_with("PT")),
+                    || result["duration"]
+                        .as_str()
+                        .is_some_and(|time| time.starts_with("PT")),
                 "9.5.4: duration",
             ),
-            (statement["timestamp"].as_str().is_some_and(|time| time.ends_with('Z')), "9.7: a time in UTC"),
+            (
+                statement["timestamp"]
+                    .as_str()
+                    .is_some_and(|time| time.ends_with('Z')),
+                "9.7: a time in UTC",
+            ),
         ];
         let ends_session = |other: &Value| {
             let session = format!("{EXTENSIONS}/sessionid");
@@ -353,7 +487,10 @@ impl State {
                 && other["context"]["extensions"][&session] == context["extensions"][&session]
         };
         let is_late = self.statements.iter().any(|(_, other)| ends_session(other));
-        self.expect(verb != "failed" || !is_late, "9.3.8: failed arrives before terminated");
+        self.expect(
+            verb != "failed" || !is_late,
+            "9.3.8: failed arrives before terminated",
+        );
         for (holds, rule) in rules {
             self.expect(holds, &format!("{rule}: {statement}"));
         }
@@ -366,8 +503,11 @@ fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
     // A session has one judgement.
     const RANKS: [&str; 4] = ["initialized", "completed", "passed or failed", "terminated"];
     let key = |(_, statement): &(String, Value)| {
-        let session = statement["context"]["extensions"][format!("{EXTENSIONS}/sessionid")].to_string();
-        let rank = RANKS.iter().position(|name| name.contains(&verb(statement)));
+        let session =
+            statement["context"]["extensions"][format!("{EXTENSIONS}/sessionid")].to_string();
+        let rank = RANKS
+            .iter()
+            .position(|name| name.contains(&verb(statement)));
         (session, statement["timestamp"].to_string(), rank)
     };
     let mut sorted: Vec<_> = statements.iter().map(key).collect();
@@ -383,7 +523,12 @@ fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
         }
     }
     for once in ["completed", "passed"] {
-        if statements.iter().filter(|(_, statement)| verb(statement) == once).count() > 1 {
+        if statements
+            .iter()
+            .filter(|(_, statement)| verb(statement) == once)
+            .count()
+            > 1
+        {
             faults.push(format!("9.3: an enrolment is {once} once"));
         }
     }
@@ -394,20 +539,37 @@ fn faults_of_order(statements: &[(String, Value)]) -> Vec<String> {
 fn faults_of_duration(statements: &[(String, Value)]) -> Vec<String> {
     let seconds = |text: &Value, range: std::ops::RangeFrom<usize>| {
         let parts = text.as_str().unwrap_or_default()[range].split([':', 'H', 'M', 'S', 'Z']);
-        parts.filter_map(|part| part.parse::<f64>().ok()).fold(0.0, |sum, part| sum * 60.0 + part)
+        parts
+            .filter_map(|part| part.parse::<f64>().ok())
+            .fold(0.0, |sum, part| sum * 60.0 + part)
     };
-    let of = |name| statements.iter().map(|(_, statement)| statement).filter(move |statement| verb(statement) == name);
+    let of = |name| {
+        statements
+            .iter()
+            .map(|(_, statement)| statement)
+            .filter(move |statement| verb(statement) == name)
+    };
     let is_wrong = |end: &&Value| {
-        of("initialized").filter(|begin| begin["context"]["extensions"] == end["context"]["extensions"]).any(|begin| {
-            let between = (seconds(&end["timestamp"], 11..) - seconds(&begin["timestamp"], 11..)).rem_euclid(86_400.0);
-            // A duration has whole seconds.
-            (between - seconds(&end["result"]["duration"], 2..)).abs() > 1.5
-        })
+        of("initialized")
+            .filter(|begin| begin["context"]["extensions"] == end["context"]["extensions"])
+            .any(|begin| {
+                let between = (seconds(&end["timestamp"], 11..)
+                    - seconds(&begin["timestamp"], 11..))
+                .rem_euclid(86_400.0);
+                // A duration has whole seconds.
+                (between - seconds(&end["result"]["duration"], 2..)).abs() > 1.5
+            })
     };
-    of("terminated").filter(is_wrong).map(|end| format!("9.5.4.1: the duration of {end}")).collect()
+    of("terminated")
+        .filter(is_wrong)
+        .map(|end| format!("9.5.4.1: the duration of {end}"))
+        .collect()
 }
 
 /// The verb of a statement.
 fn verb(statement: &Value) -> String {
-    statement["verb"]["id"].as_str().unwrap_or_default().replace(VERBS, "")
+    statement["verb"]["id"]
+        .as_str()
+        .unwrap_or_default()
+        .replace(VERBS, "")
 }

@@ -49,7 +49,10 @@ fn every_lesson_opens_without_the_host_though_none_of_them_was_opened_before() {
     page.await_text(KEPT);
     page.site().spoil(Some(("", site::Fault::DroppedButWorker)));
     for entry in course::catalogue() {
-        page.execute(&format!("location.hash = '#/lesson/{}'", entry.id), Vec::new());
+        page.execute(
+            &format!("location.hash = '#/lesson/{}'", entry.id),
+            Vec::new(),
+        );
         page.await_text(entry.title);
         page.wait_for("a prompt", || page.prompt());
         page.reload();
@@ -112,9 +115,16 @@ fn pictures_for_other_sites_exist_and_the_page_loads_none() {
     let before = page.hits().len();
     page.goto(LINUX.route);
     page.await_prompt(LINUX.laptop);
-    let asked: Vec<_> = page.hits().split_off(before).into_iter().map(|hit| hit.path).collect();
+    let asked: Vec<_> = page
+        .hits()
+        .split_off(before)
+        .into_iter()
+        .map(|hit| hit.path)
+        .collect();
     assert!(
-        !asked.iter().any(|path| path.ends_with(".png") || path.ends_with("robots.txt") || path.ends_with("sw.js")),
+        !asked.iter().any(|path| path.ends_with(".png")
+            || path.ends_with("robots.txt")
+            || path.ends_with("sw.js")),
         "{asked:?}"
     );
     let sizes: Vec<(String, u32, u32)> = page.ask(
@@ -192,7 +202,9 @@ fn an_update_in_one_tab_is_offered_in_the_other() {
     );
     page.goto(LINUX.route);
     page.await_text(KEPT);
-    page.wait_for("the timer of the news", || page.ask::<bool>("held.size > 0").then_some(()));
+    page.wait_for("the timer of the news", || {
+        page.ask::<bool>("held.size > 0").then_some(())
+    });
     let next = next_version();
     page.site().serve(next.path());
     page.in_second_tab("#/", |page| {
@@ -216,7 +228,11 @@ fn a_failed_update_changes_nothing_and_is_tried_again() {
     page.site().serve(next.path());
     refused(&page);
     // A host during an update: the worker is new, and one file is still old.
-    fs::write(next.path().join("icon.svg"), fs::read(site::built().join("icon.svg")).expect("an icon")).expect("room");
+    fs::write(
+        next.path().join("icon.svg"),
+        fs::read(site::built().join("icon.svg")).expect("an icon"),
+    )
+    .expect("room");
     page.site().lose(None);
     refused(&page);
     page.site().lose(Some(""));
@@ -247,7 +263,9 @@ fn a_browser_without_service_workers_shows_the_app() {
         page.goto(LINUX.route);
         page.await_prompt(LINUX.laptop);
         if without.contains("refused") {
-            page.wait_for("the refusal", || page.ask::<bool>("'refused' in window").then_some(()));
+            page.wait_for("the refusal", || {
+                page.ask::<bool>("'refused' in window").then_some(())
+            });
         }
         page.run("pwd", LINUX.laptop);
         page.assert_quiet();
@@ -285,7 +303,10 @@ fn refused(page: &Page) {
         "navigator.serviceWorker.getRegistration().then(registration => registration.update()).catch(() => {})",
         Vec::new(),
     );
-    page.wait_for("the end of the worker", || page.ask::<bool>("window.ended === 'redundant'").then_some(()));
+    page.wait_for("the end of the worker", || {
+        page.ask::<bool>("window.ended === 'redundant'")
+            .then_some(())
+    });
     await_one_version(page);
     page.reload();
     page.await_prompt(LINUX.instance);
@@ -296,7 +317,9 @@ fn refused(page: &Page) {
 /// Waits until only one version is stored. The browser may be in the middle of an update of its own.
 #[track_caller]
 fn await_one_version(page: &Page) {
-    page.wait_for("only one version", || (page.ask::<Vec<String>>("caches.keys()").len() == 1).then_some(()));
+    page.wait_for("only one version", || {
+        (page.ask::<Vec<String>>("caches.keys()").len() == 1).then_some(())
+    });
 }
 
 /// Waits for the next version of the page. This asks no worker, because the earlier one stays while it has work.
@@ -321,7 +344,9 @@ pub fn next_version() -> TempDir {
     let at = |name: &str| folder.path().join(name);
     let mut html = fs::read_to_string(site::built().join("index.html")).expect("a page");
     for entry in fs::read_dir(site::built()).expect("the built app") {
-        let (from, name) = entry.map(|entry| (entry.path(), entry.file_name())).expect("a file");
+        let (from, name) = entry
+            .map(|entry| (entry.path(), entry.file_name()))
+            .expect("a file");
         let name = name.to_str().expect("a plain name");
         if name.starts_with("styles-") {
             let style = fs::read_to_string(&from).expect("a style sheet") + ":root{--build:B}";
@@ -331,17 +356,26 @@ pub fn next_version() -> TempDir {
             fs::copy(&from, at(name)).expect("room");
         }
     }
-    fs::write(at("index.html"), html.replace("</title>", "</title><meta name=\"build\" content=\"B\">")).expect("room");
+    fs::write(
+        at("index.html"),
+        html.replace("</title>", "</title><meta name=\"build\" content=\"B\">"),
+    )
+    .expect("room");
     fs::write(at("icon.svg"), icon_of_b()).expect("room");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/offline");
-    let sealed = Command::new(script).arg(folder.path()).status().expect("scripts/offline");
+    let sealed = Command::new(script)
+        .arg(folder.path())
+        .status()
+        .expect("scripts/offline");
     assert!(sealed.success());
     folder
 }
 
 /// Returns the page with the style sheet of the next version, with its digest.
 fn relinked(html: &str, name: &str) -> String {
-    let (before, after) = html.split_once(&format!("./{name}")).expect("a link to the style sheet");
+    let (before, after) = html
+        .split_once(&format!("./{name}"))
+        .expect("a link to the style sheet");
     let (before, _) = before.rsplit_once("<link").expect("the start of the link");
     let (_, after) = after.split_once('>').expect("the end of the link");
     format!("{before}<link rel=\"stylesheet\" href=\"./tokens-b.css\">{after}")

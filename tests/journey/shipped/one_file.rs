@@ -28,7 +28,10 @@ impl File {
         let folder = tempfile::tempdir().expect("a folder for a while");
         let path = folder.path().join(NAME);
         fs::write(&path, change(text)).expect("room for the page");
-        Self { path, _folder: folder }
+        Self {
+            path,
+            _folder: folder,
+        }
     }
 
     fn open(&self, route: &str) -> Page {
@@ -40,8 +43,10 @@ impl File {
 fn assert_alone(page: &Page) {
     let asked_for = "performance.getEntriesByType('resource').map(({ name }) => name)";
     let asked_for: Vec<String> = page.ask(asked_for);
-    let others: Vec<_> =
-        asked_for.iter().filter(|name| !name.starts_with("data:") && !name.starts_with("blob:")).collect();
+    let others: Vec<_> = asked_for
+        .iter()
+        .filter(|name| !name.starts_with("data:") && !name.starts_with("blob:"))
+        .collect();
     assert_eq!(others, [""; 0]);
     page.assert_quiet();
 }
@@ -51,7 +56,10 @@ fn activate(lesson: &Lesson) {
     let file = File::new(|text| text);
     let page = file.open(lesson.route);
     page.await_prompt(lesson.laptop);
-    lesson.way.iter().for_each(|(line, prompt)| page.run(line, prompt));
+    lesson
+        .way
+        .iter()
+        .for_each(|(line, prompt)| page.run(line, prompt));
     for (index, (line, prompt)) in lesson.activation().into_iter().enumerate() {
         page.run(&line, prompt);
         if index == 3 {
@@ -85,15 +93,16 @@ fn makes_keys_and_signatures() {
 #[test]
 fn says_that_it_is_cut_off() {
     let file = File::new(|text| text[..text.len() / 2].to_owned());
-    file.open("").await_text("The file is incomplete. Copy or download it again.");
+    file.open("")
+        .await_text("The file is incomplete. Copy or download it again.");
 }
 
 #[test]
 fn goes_on_where_the_browser_keeps_nothing() {
     // The rule that a browser follows for files in some companies: the page has no storage.
-    let block =
-        "<script>Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked') } })</script>";
-    let file = File::new(|text| text.replacen("<meta http-equiv", &format!("{block}<meta http-equiv"), 1));
+    let block = "<script>Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked') } })</script>";
+    let file =
+        File::new(|text| text.replacen("<meta http-equiv", &format!("{block}<meta http-equiv"), 1));
     let page = file.open("#/sandbox?preset=single");
     page.await_prompt(LINUX.instance);
     page.await_text("is blocking storage for this site");

@@ -11,6 +11,10 @@ fn lighthouse_finds_nothing_on_the_first_page() {
         // The fourth category depends on time, so it is not tested. `make bench` shows it.
         let report = lighthouse::look_at(&address, &["accessibility", "best-practices", "seo"]);
         let whole = report.scores.iter().all(|(_, score)| *score == 100.0);
-        assert!(whole, "{route}: {:#?}\n{:#?}", report.scores, report.complaints);
+        assert!(
+            whole,
+            "{route}: {:#?}\n{:#?}",
+            report.scores, report.complaints
+        );
     }
 }

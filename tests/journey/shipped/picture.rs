@@ -34,12 +34,19 @@ struct Frame {
 }
 
 fn shoot(page: &Page, millis: u16) -> Frame {
-    let mut reader = Decoder::new(Cursor::new(page.screenshot())).read_info().expect("a picture of the page");
+    let mut reader = Decoder::new(Cursor::new(page.screenshot()))
+        .read_info()
+        .expect("a picture of the page");
     let mut bytes = vec![0; reader.output_buffer_size().expect("a small picture")];
     let info = reader.next_frame(&mut bytes).expect("a whole picture");
     assert_eq!((info.width, info.height), SIZE);
-    let pixels = bytes.chunks_exact(info.color_type.samples()).map(|pixel| [pixel[0], pixel[1], pixel[2]]);
-    Frame { pixels: pixels.collect(), millis }
+    let pixels = bytes
+        .chunks_exact(info.color_type.samples())
+        .map(|pixel| [pixel[0], pixel[1], pixel[2]]);
+    Frame {
+        pixels: pixels.collect(),
+        millis,
+    }
 }
 
 /// Types the activation, and takes a picture after every few characters and after every answer.
@@ -47,7 +54,10 @@ fn play() -> Vec<Frame> {
     let page = Page::open("#/");
     page.resize(SIZE.0, SIZE.1);
     page.hide_scroll_bars();
-    page.emulate(&[("prefers-reduced-motion", "reduce"), ("prefers-color-scheme", "dark")]);
+    page.emulate(&[
+        ("prefers-reduced-motion", "reduce"),
+        ("prefers-color-scheme", "dark"),
+    ]);
     page.goto(LINUX.route);
     page.click(CONNECT);
     page.await_prompt(LINUX.instance);
@@ -69,29 +79,50 @@ fn play() -> Vec<Frame> {
 /// Returns the 256 most frequent colours. Most others are between them, at the edges of letters.
 fn palette(frames: &[Frame]) -> Vec<Colour> {
     let mut counts: HashMap<Colour, u32> = HashMap::new();
-    frames.iter().flat_map(|frame| &frame.pixels).for_each(|colour| *counts.entry(*colour).or_default() += 1);
+    frames
+        .iter()
+        .flat_map(|frame| &frame.pixels)
+        .for_each(|colour| *counts.entry(*colour).or_default() += 1);
     let mut colours: Vec<_> = counts.into_iter().collect();
     colours.sort_unstable_by_key(|(colour, count)| (Reverse(*count), *colour));
-    colours.into_iter().take(256).map(|(colour, _)| colour).collect()
+    colours
+        .into_iter()
+        .take(256)
+        .map(|(colour, _)| colour)
+        .collect()
 }
 
 /// Returns the index of the most similar colour.
 fn nearest(palette: &[Colour], colour: Colour) -> u8 {
-    let distance = |other: &Colour| other.iter().zip(colour).map(|(a, b)| u32::from(a.abs_diff(b)).pow(2)).sum::<u32>();
+    let distance = |other: &Colour| {
+        other
+            .iter()
+            .zip(colour)
+            .map(|(a, b)| u32::from(a.abs_diff(b)).pow(2))
+            .sum::<u32>()
+    };
     let nearest = (0..palette.len()).min_by_key(|index| distance(&palette[*index]));
-    nearest.and_then(|index| index.try_into().ok()).expect("a palette of at most 256 colours")
+    nearest
+        .and_then(|index| index.try_into().ok())
+        .expect("a palette of at most 256 colours")
 }
 
 /// The part of a picture that differs from the one before: left, top, width and height.
 fn changed(before: &[Colour], now: &[Colour]) -> [usize; 4] {
     let width = SIZE.0 as usize;
     let differing = || (0..now.len()).filter(|index| before[*index] != now[*index]);
-    let (left, right) = (differing().map(|index| index % width).min(), differing().map(|index| index % width).max());
+    let (left, right) = (
+        differing().map(|index| index % width).min(),
+        differing().map(|index| index % width).max(),
+    );
     let (top, bottom) = (differing().next(), differing().next_back());
     match (left, right, top, bottom) {
-        (Some(left), Some(right), Some(top), Some(bottom)) => {
-            [left, top / width, right - left + 1, bottom / width - top / width + 1]
-        }
+        (Some(left), Some(right), Some(top), Some(bottom)) => [
+            left,
+            top / width,
+            right - left + 1,
+            bottom / width - top / width + 1,
+        ],
         // Every frame has a pixel.
         _ => [0, 0, 1, 1],
     }
@@ -109,23 +140,39 @@ fn write_the_moving_picture() {
     encoder.set_depth(BitDepth::Eight);
     encoder.set_palette(palette.concat());
     encoder.set_compression(Compression::High);
-    encoder.set_animated(frames.len().try_into().expect("few frames"), 0).expect("at least one frame");
+    encoder
+        .set_animated(frames.len().try_into().expect("few frames"), 0)
+        .expect("at least one frame");
     let mut writer = encoder.write_header().expect("room for the picture");
     for (index, frame) in frames.iter().enumerate() {
         let whole = [0, 0, SIZE.0 as usize, SIZE.1 as usize];
-        let [left, top, width, height] =
-            index.checked_sub(1).map_or(whole, |before| changed(&frames[before].pixels, &frame.pixels));
+        let [left, top, width, height] = index.checked_sub(1).map_or(whole, |before| {
+            changed(&frames[before].pixels, &frame.pixels)
+        });
         let pixel = |x, y| frame.pixels[y * SIZE.0 as usize + x];
         let part = (top..top + height).flat_map(|y| (left..left + width).map(move |x| pixel(x, y)));
-        let data: Vec<u8> =
-            part.map(|colour| *indices.entry(colour).or_insert_with(|| nearest(&palette, colour))).collect();
+        let data: Vec<u8> = part
+            .map(|colour| {
+                *indices
+                    .entry(colour)
+                    .or_insert_with(|| nearest(&palette, colour))
+            })
+            .collect();
         let pixels = |number: usize| u32::try_from(number).expect("a number of pixels");
-        writer.set_frame_delay(frame.millis, 1000).expect("an animation");
+        writer
+            .set_frame_delay(frame.millis, 1000)
+            .expect("an animation");
         // The part of the frame before may begin further to the right.
         writer.reset_frame_position().expect("an animation");
-        writer.set_frame_dimension(pixels(width), pixels(height)).expect("a part of the picture");
-        writer.set_frame_position(pixels(left), pixels(top)).expect("a part of the picture");
-        writer.write_image_data(&data).expect("room for the picture");
+        writer
+            .set_frame_dimension(pixels(width), pixels(height))
+            .expect("a part of the picture");
+        writer
+            .set_frame_position(pixels(left), pixels(top))
+            .expect("a part of the picture");
+        writer
+            .write_image_data(&data)
+            .expect("room for the picture");
     }
     writer.finish().expect("room for the picture");
 }

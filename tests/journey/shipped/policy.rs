@@ -21,7 +21,10 @@ fn the_policy_comes_first_and_allows_only_what_the_app_needs() {
     }
     assert!(!policy.contains("'unsafe-"), "{policy}");
     let scripts: usize = page.ask("document.scripts.length");
-    assert_eq!(scripts, 2, "the app's module, and the script that starts it");
+    assert_eq!(
+        scripts, 2,
+        "the app's module, and the script that starts it"
+    );
 }
 
 #[test]
@@ -83,7 +86,10 @@ fn the_app_writes_no_style_attribute_and_no_script() {
     let page = Page::open("#/");
     for route in ["#/", LINUX.route, "#/sandbox", "#/nowhere"] {
         page.goto(route);
-        page.wait_for("a page", || page.ask::<bool>("document.querySelector('main') !== null").then_some(()));
+        page.wait_for("a page", || {
+            page.ask::<bool>("document.querySelector('main') !== null")
+                .then_some(())
+        });
         let found: Vec<String> =
             page.ask("[...document.querySelectorAll('[style], body script')].map(element => element.outerHTML)");
         assert_eq!(found, [""; 0], "at {route}");
@@ -103,7 +109,8 @@ fn opened() -> Page {
 fn await_refusal(page: &Page, directive: &str) {
     page.wait_for(&format!("a refusal by {directive}"), || {
         let complaints = page.complaints();
-        let refused = |said: &String| said.contains("forbidden by the policy") && said.contains(directive);
+        let refused =
+            |said: &String| said.contains("forbidden by the policy") && said.contains(directive);
         complaints.iter().any(refused).then_some(())
     });
 }

@@ -19,7 +19,11 @@ fn a_lab_goes_to_another_browser_as_a_file() {
         page.download_to(folder.path());
         page.click("Settings");
         page.click("Export this lab");
-        page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with('}')).then_some(()));
+        page.wait_for("the file", || {
+            fs::read_to_string(&path)
+                .is_ok_and(|text| text.ends_with('}'))
+                .then_some(())
+        });
         page.assert_quiet();
         page.output()
     };
@@ -30,7 +34,10 @@ fn a_lab_goes_to_another_browser_as_a_file() {
     page.await_output(&output);
     page.await_cluster("INITIALIZED");
     page.await_text("File imported");
-    let in_control = || page.ask::<bool>("navigator.serviceWorker.controller !== null").then_some(());
+    let in_control = || {
+        page.ask::<bool>("navigator.serviceWorker.controller !== null")
+            .then_some(())
+    };
     page.wait_for("the app's worker", in_control);
     page.await_text("File imported");
     page.reload();
@@ -49,7 +56,11 @@ fn saved_work_leaves_an_app_that_does_not_start() {
         page.site().spoil(Some(("_bg.wasm", Fault::Status(404))));
         page.visit(LINUX.route);
         page.click("Download saved work");
-        page.wait_for("the file", || fs::read_to_string(&path).is_ok_and(|text| text.ends_with('}')).then_some(()));
+        page.wait_for("the file", || {
+            fs::read_to_string(&path)
+                .is_ok_and(|text| text.ends_with('}'))
+                .then_some(())
+        });
     }
     let page = Page::open("#/");
     page.click("Settings");
@@ -81,8 +92,18 @@ fn the_learner_chooses_which_of_two_tabs_continues() {
     });
     page.reload();
     page.await_prompt(LINUX.laptop);
-    let quarantined: Vec<_> = page.records().into_keys().filter(|key| key.contains("aside")).collect();
-    assert_eq!(quarantined, [format!("hsm-dojo.aside.{LAB}.1.tabs"), format!("hsm-dojo.aside.{LAB}.2.tabs")]);
+    let quarantined: Vec<_> = page
+        .records()
+        .into_keys()
+        .filter(|key| key.contains("aside"))
+        .collect();
+    assert_eq!(
+        quarantined,
+        [
+            format!("hsm-dojo.aside.{LAB}.1.tabs"),
+            format!("hsm-dojo.aside.{LAB}.2.tabs")
+        ]
+    );
     page.assert_quiet();
 }
 
@@ -107,8 +128,14 @@ fn a_lab_that_makes_the_app_fail_can_be_quarantined() {
     assert_eq!(page.output(), "");
     let address: String = page.ask("location.search + location.hash");
     assert_eq!(address, LINUX.route, "a reload does not ask for that again");
-    let quarantined = page.records().remove(&format!("hsm-dojo.aside.{LAB}.1.failure")).expect("the lab is set aside");
-    assert!(quarantined.contains("hsm-dojo.1.screen.activate-linux"), "{quarantined}");
+    let quarantined = page
+        .records()
+        .remove(&format!("hsm-dojo.aside.{LAB}.1.failure"))
+        .expect("the lab is set aside");
+    assert!(
+        quarantined.contains("hsm-dojo.1.screen.activate-linux"),
+        "{quarantined}"
+    );
 }
 
 fn at_the_utility() -> Page {

@@ -12,7 +12,10 @@ use crate::{
 };
 
 /// What a browser keeps from an earlier visit.
-const SETTINGS: [&str; 2] = ["hsm-dojo.1.settings", r#"{"format":1,"chosen":[["theme","dark"]]}"#];
+const SETTINGS: [&str; 2] = [
+    "hsm-dojo.1.settings",
+    r#"{"format":1,"chosen":[["theme","dark"]]}"#,
+];
 
 /// Whether a worker of this app has every file.
 const IS_WHOLE: &str = "(async () => {
@@ -177,9 +180,10 @@ fn damage(files: &[&str], first_part: usize) {
             assert!(damaged);
             page.visit(LINUX.route);
             page.await_prompt(LINUX.laptop);
-            page.wait_for(&format!("all files again, after {damage} of {file}"), || {
-                page.ask::<bool>(IS_WHOLE).then_some(())
-            });
+            page.wait_for(
+                &format!("all files again, after {damage} of {file}"),
+                || page.ask::<bool>(IS_WHOLE).then_some(()),
+            );
         }
     }
     assert_recovers(&page);
@@ -225,8 +229,12 @@ fn another_script_in_place_of_the_worker_does_not_last() {
         start_again(&page);
         install(&page);
         page.site().spoil(Some(("sw.js", script)));
-        let _: bool = page.ask("navigator.serviceWorker.ready.then(one => one.update()).then(() => true, () => true)");
-        page.wait_for("no other worker", || page.ask::<bool>(IS_OURS).then_some(()));
+        let _: bool = page.ask(
+            "navigator.serviceWorker.ready.then(one => one.update()).then(() => true, () => true)",
+        );
+        page.wait_for("no other worker", || {
+            page.ask::<bool>(IS_OURS).then_some(())
+        });
         page.site().spoil(None);
         page.visit(LINUX.route);
         page.await_prompt(LINUX.laptop);
@@ -270,7 +278,10 @@ fn the_offline_copy_can_be_removed_without_the_app() {
 /// Makes the browser forget the app, but not the saved work.
 fn start_again(page: &Page) {
     page.forget_app();
-    page.execute("localStorage.setItem(...arguments)", SETTINGS.map(Into::into).to_vec());
+    page.execute(
+        "localStorage.setItem(...arguments)",
+        SETTINGS.map(Into::into).to_vec(),
+    );
 }
 
 /// Visits the lesson, and waits until it is there for offline use.
@@ -282,7 +293,12 @@ fn install(page: &Page) {
 
 #[track_caller]
 fn await_end(page: &Page, texts: &[&str]) {
-    page.wait_for(&format!("one of {texts:?}"), || texts.iter().any(|text| page.text().contains(text)).then_some(()));
+    page.wait_for(&format!("one of {texts:?}"), || {
+        texts
+            .iter()
+            .any(|text| page.text().contains(text))
+            .then_some(())
+    });
 }
 
 /// The host is healthy again: the next visit works, and the one after it works without the host.
@@ -292,12 +308,17 @@ fn assert_recovers(page: &Page) {
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
     assert_has_settings(page);
-    page.wait_for("the offline copy", || page.ask::<bool>(IS_WHOLE).then_some(()));
+    page.wait_for("the offline copy", || {
+        page.ask::<bool>(IS_WHOLE).then_some(())
+    });
     page.site().lose(Some("-"));
     page.visit(LINUX.route);
     page.await_prompt(LINUX.laptop);
     page.await_parts();
-    assert!(!page.text().contains("Couldn't load"), "the later parts are in the offline copy");
+    assert!(
+        !page.text().contains("Couldn't load"),
+        "the later parts are in the offline copy"
+    );
     page.site().lose(None);
 }
 

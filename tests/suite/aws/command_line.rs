@@ -13,7 +13,9 @@ fn active() -> Shell {
 
 fn with_five_tags() -> Shell {
     let mut shell = active();
-    shell.ok(&format!("{TAG} --tag-list Key=a,Value=1 Key=b,Value=2 Key=c,Value=3 Key=d,Value=4 Key=e,Value=5"));
+    shell.ok(&format!(
+        "{TAG} --tag-list Key=a,Value=1 Key=b,Value=2 Key=c,Value=3 Key=d,Value=4 Key=e,Value=5"
+    ));
     shell
 }
 
@@ -28,14 +30,32 @@ fn assert_fails(shell: &mut Shell, line: &str, expected_status: i32, message: &s
 fn options_may_come_before_the_operation() {
     let mut shell = active();
     for (line, count) in [
-        ("cloudhsmv2 --filters=states=ACTIVE describe-clusters", "1\n"),
-        ("cloudhsmv2 --filters=states=DEGRADED describe-clusters", "0\n"),
-        ("--filt=states=DEGRADED cloudhsmv2 --no-paginate describe-clusters", "0\n"),
+        (
+            "cloudhsmv2 --filters=states=ACTIVE describe-clusters",
+            "1\n",
+        ),
+        (
+            "cloudhsmv2 --filters=states=DEGRADED describe-clusters",
+            "0\n",
+        ),
+        (
+            "--filt=states=DEGRADED cloudhsmv2 --no-paginate describe-clusters",
+            "0\n",
+        ),
     ] {
-        assert_eq!(shell.ok(&format!("aws --query 'length(Clusters)' {line}")), count, "{line}");
+        assert_eq!(
+            shell.ok(&format!("aws --query 'length(Clusters)' {line}")),
+            count,
+            "{line}"
+        );
     }
     let separate = "aws cloudhsmv2 --filters states=ACTIVE describe-clusters";
-    assert_fails(&mut shell, separate, 252, "argument operation: Found invalid choice 'states=ACTIVE'");
+    assert_fails(
+        &mut shell,
+        separate,
+        252,
+        "argument operation: Found invalid choice 'states=ACTIVE'",
+    );
 }
 
 #[test]
@@ -76,30 +96,111 @@ fn mistakes_get_the_status_and_message_of_the_real_program() {
     let clusters = "aws cloudhsmv2 describe-clusters";
     let backup = "--backup-id backup-aaaaaaaaaaa";
     let arn = "arn:aws:cloudhsm:us-west-2:111122223333:backup/backup-aaaaaaaaaaa";
-    let retention = "aws cloudhsmv2 modify-cluster --cluster-id {cluster} --backup-retention-policy";
+    let retention =
+        "aws cloudhsmv2 modify-cluster --cluster-id {cluster} --backup-retention-policy";
     let not_a_list = "Invalid type for parameter Filters.states, value: ACTIVE, type: <class 'str'>, \
         valid types: <class 'list'>, <class 'tuple'>";
     for (line, status, message) in [
-        (format!("{TAG} --tag-list Key=,Value=1"), 252, "parameter TagList[0].Key, value: 0, valid min length: 1"),
-        (format!("{TAG} --tag-list 'Key=a,Value=a&b!'"), 254, "Value 'a&b!' at 'tagList.1.member.value' failed"),
-        (format!("{TAG} --tag-list Key=a,Value=1,Key=b,Value=2"), 252, "Second instance of key \"Key\" encountered"),
-        (format!("{TAG} --tag-list Key=a,Value=1,2"), 252, "TagList[0].Value, value: ['1', '2'], type: <class 'list'>"),
-        (format!("{clusters} --max-results 0"), 252, "parameter MaxResults, value: 0, valid min value: 1"),
-        (format!("{clusters} --page-size 0"), 252, "parameter MaxResults, value: 0, valid min value: 1"),
-        (format!("{clusters} --max-results 26"), 254, "less than or equal to 25"),
-        (format!("{clusters} --max-items x"), 252, "argument --max-items: invalid int value: 'x'"),
-        (format!("{clusters} --filters '{{\"states\":\"ACTIVE\"}}'"), 252, not_a_list),
-        (format!("{clusters} --dry-run"), 252, "Unknown options: --dry-run"),
-        (format!("{clusters} --aa 1 --bb 2"), 252, "Unknown options: --aa, --bb, 2, 1"),
-        (format!("{clusters} --color blue"), 252, "argument --color: Found invalid choice 'blue'"),
-        (format!("{clusters} --region us_west"), 255, "region_name 'us_west' doesn't match a supported format"),
-        (format!("{clusters} --region us-west-22"), 255, "Could not connect to the endpoint URL"),
-        (format!("aws cloudhsmv2 delete-backup --backup-id {arn}"), 254, "at 'backupId' failed"),
-        (format!("aws cloudhsmv2 copy-backup-to-region {backup} --destination-region x-y-1"), 254, "destinationRegion"),
-        (format!("aws cloudhsmv2 modify-backup-attributes {backup} --never-expires=false"), 252, "ignored explicit"),
-        (format!("aws cloudhsmv2 modify-backup-attributes {backup}"), 252, "parameter in input: \"NeverExpires\""),
-        (format!("{retention} Type=DAYS,Value=+30"), 254, "at 'backupRetentionPolicy.value' failed"),
-        ("aws kms create-custom-key-store --custom-key-store-name ''".to_owned(), 252, "valid min length: 1"),
+        (
+            format!("{TAG} --tag-list Key=,Value=1"),
+            252,
+            "parameter TagList[0].Key, value: 0, valid min length: 1",
+        ),
+        (
+            format!("{TAG} --tag-list 'Key=a,Value=a&b!'"),
+            254,
+            "Value 'a&b!' at 'tagList.1.member.value' failed",
+        ),
+        (
+            format!("{TAG} --tag-list Key=a,Value=1,Key=b,Value=2"),
+            252,
+            "Second instance of key \"Key\" encountered",
+        ),
+        (
+            format!("{TAG} --tag-list Key=a,Value=1,2"),
+            252,
+            "TagList[0].Value, value: ['1', '2'], type: <class 'list'>",
+        ),
+        (
+            format!("{clusters} --max-results 0"),
+            252,
+            "parameter MaxResults, value: 0, valid min value: 1",
+        ),
+        (
+            format!("{clusters} --page-size 0"),
+            252,
+            "parameter MaxResults, value: 0, valid min value: 1",
+        ),
+        (
+            format!("{clusters} --max-results 26"),
+            254,
+            "less than or equal to 25",
+        ),
+        (
+            format!("{clusters} --max-items x"),
+            252,
+            "argument --max-items: invalid int value: 'x'",
+        ),
+        (
+            format!("{clusters} --filters '{{\"states\":\"ACTIVE\"}}'"),
+            252,
+            not_a_list,
+        ),
+        (
+            format!("{clusters} --dry-run"),
+            252,
+            "Unknown options: --dry-run",
+        ),
+        (
+            format!("{clusters} --aa 1 --bb 2"),
+            252,
+            "Unknown options: --aa, --bb, 2, 1",
+        ),
+        (
+            format!("{clusters} --color blue"),
+            252,
+            "argument --color: Found invalid choice 'blue'",
+        ),
+        (
+            format!("{clusters} --region us_west"),
+            255,
+            "region_name 'us_west' doesn't match a supported format",
+        ),
+        (
+            format!("{clusters} --region us-west-22"),
+            255,
+            "Could not connect to the endpoint URL",
+        ),
+        (
+            format!("aws cloudhsmv2 delete-backup --backup-id {arn}"),
+            254,
+            "at 'backupId' failed",
+        ),
+        (
+            format!("aws cloudhsmv2 copy-backup-to-region {backup} --destination-region x-y-1"),
+            254,
+            "destinationRegion",
+        ),
+        (
+            format!("aws cloudhsmv2 modify-backup-attributes {backup} --never-expires=false"),
+            252,
+            "ignored explicit",
+        ),
+        (
+            format!("aws cloudhsmv2 modify-backup-attributes {backup}"),
+            252,
+            "parameter in input: \"NeverExpires\"",
+        ),
+        (
+            format!("{retention} Type=DAYS,Value=+30"),
+            254,
+            "at 'backupRetentionPolicy.value' failed",
+        ),
+        (
+            "aws kms create-custom-key-store --custom-key-store-name ''".to_owned(),
+            252,
+            "valid min length: 1",
+        ),
     ] {
         assert_fails(&mut shell, &line, status, message);
     }
@@ -108,17 +209,32 @@ fn mistakes_get_the_status_and_message_of_the_real_program() {
 #[test]
 fn help_lists_the_options_that_work() {
     let mut shell = Shell::empty();
-    assert_eq!(shell.answer("aws cloudhsmv2 modify-cluster --cluster-id x help").1, 127);
+    assert_eq!(
+        shell
+            .answer("aws cloudhsmv2 modify-cluster --cluster-id x help")
+            .1,
+        127
+    );
     let notice = shell.0.notices.pop().unwrap();
-    assert!(notice.contains("modify-cluster [--backup-retention-policy] --cluster-id [--cli-input-json]."), "{notice}");
+    assert!(
+        notice.contains(
+            "modify-cluster [--backup-retention-policy] --cluster-id [--cli-input-json]."
+        ),
+        "{notice}"
+    );
 }
 
 #[test]
 fn the_service_does_not_echo_a_password() {
     let password = "p".repeat(33);
-    let update = format!("aws kms update-custom-key-store --custom-key-store-id x --key-store-password {password}");
+    let update = format!(
+        "aws kms update-custom-key-store --custom-key-store-id x --key-store-password {password}"
+    );
     let error = Shell::empty().refused(&update);
-    assert!(error.contains("detected: Value at 'keyStorePassword' failed"), "{error}");
+    assert!(
+        error.contains("detected: Value at 'keyStorePassword' failed"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -127,9 +243,14 @@ fn values_can_come_from_files_and_json_input() {
     shell.ok(
         "printf stored > value; echo '{\"ResourceId\":\"x\",\"TagList\":[{\"Key\":\"c\",\"Value\":\"3\"}]}' > input",
     );
-    shell.ok(&format!("cd /tmp; {TAG} --tag-list Key=a,Value@=file://~/value 'Key=b,Value = v'; cd"));
+    shell.ok(&format!(
+        "cd /tmp; {TAG} --tag-list Key=a,Value@=file://~/value 'Key=b,Value = v'; cd"
+    ));
     shell.ok(&format!("{TAG} --cli-input-json file://input"));
-    assert_eq!(shell.ok(&format!("{LIST_TAGS} --output text")), "TAGLIST\ta\tstored\nTAGLIST\tb\tv\nTAGLIST\tc\t3\n");
+    assert_eq!(
+        shell.ok(&format!("{LIST_TAGS} --output text")),
+        "TAGLIST\ta\tstored\nTAGLIST\tb\tv\nTAGLIST\tc\t3\n"
+    );
 }
 
 #[test]
@@ -138,10 +259,23 @@ fn a_script_has_only_the_profiles_that_it_configured() {
     let identity = "hsm-dojo aws --state w.json sts get-caller-identity --query Account --output text --profile";
     let run = native.bash(&format!("{identity} nope"));
     assert_eq!(run.status, Some(255));
-    assert!(run.words.contains("configure set region us-west-2 --profile nope"), "{}", run.words);
-    for (profile, setting) in [("a", "region us-west-2"), ("b", "aws_access_key_id AKIDEXAMPLE")] {
-        native.ok(&format!("hsm-dojo aws --state w.json configure set {setting} --profile {profile}"));
-        assert_eq!(native.ok(&format!("{identity} {profile}")), "111122223333\n");
+    assert!(
+        run.words
+            .contains("configure set region us-west-2 --profile nope"),
+        "{}",
+        run.words
+    );
+    for (profile, setting) in [
+        ("a", "region us-west-2"),
+        ("b", "aws_access_key_id AKIDEXAMPLE"),
+    ] {
+        native.ok(&format!(
+            "hsm-dojo aws --state w.json configure set {setting} --profile {profile}"
+        ));
+        assert_eq!(
+            native.ok(&format!("{identity} {profile}")),
+            "111122223333\n"
+        );
     }
     native.ok("if grep AKIDEXAMPLE w.json; then false; fi");
 }
@@ -150,13 +284,25 @@ fn a_script_has_only_the_profiles_that_it_configured() {
 fn text_output_queries_each_page_and_prints_the_token_last() {
     let mut shell = with_five_tags();
     let mut list = |options: &str| shell.ok(&format!("{LIST_TAGS} {options}"));
-    assert_eq!(list("--page-size 2 --query 'length(TagList)' --output text"), "2\n2\n1\n");
+    assert_eq!(
+        list("--page-size 2 --query 'length(TagList)' --output text"),
+        "2\n2\n1\n"
+    );
     assert_eq!(list("--page-size 2 --query 'length(TagList)'"), "5\n");
-    assert_eq!(list("--max-items 2 --query 'TagList[].Key' --output text"), "a\tb\nNone\n");
-    assert_eq!(list("--max-items 5 --query 'TagList[].Key' --output text"), "a\tb\tc\td\te\n");
+    assert_eq!(
+        list("--max-items 2 --query 'TagList[].Key' --output text"),
+        "a\tb\nNone\n"
+    );
+    assert_eq!(
+        list("--max-items 5 --query 'TagList[].Key' --output text"),
+        "a\tb\tc\td\te\n"
+    );
     // The token is the Base64 of {"NextToken": null, "boto_truncate_amount": 1}.
     let token = "eyJOZXh0VG9rZW4iOiBudWxsLCAiYm90b190cnVuY2F0ZV9hbW91bnQiOiAxfQ==";
-    assert_eq!(list("--max-items 1 --output text"), format!("TAGLIST\ta\t1\nNEXTTOKEN\t{token}\n"));
+    assert_eq!(
+        list("--max-items 1 --output text"),
+        format!("TAGLIST\ta\t1\nNEXTTOKEN\t{token}\n")
+    );
 }
 
 #[test]
@@ -172,8 +318,9 @@ fn following_the_tokens_yields_every_item_once() {
         let mut pages = Vec::new();
         let mut resume = String::new();
         for _ in 0..3 {
-            let printed =
-                shell.ok(&format!("{LIST_TAGS} {size} {resume} | jq -r '([.TagList[].Key] | add), .NextToken'"));
+            let printed = shell.ok(&format!(
+                "{LIST_TAGS} {size} {resume} | jq -r '([.TagList[].Key] | add), .NextToken'"
+            ));
             let (keys, token) = printed.trim().split_once('\n').unwrap();
             pages.push(keys.to_owned());
             resume = format!("{token_option} {token}");
@@ -186,32 +333,74 @@ fn following_the_tokens_yields_every_item_once() {
 #[test]
 fn deleting_the_items_of_a_page_does_not_skip_the_next_ones() {
     let mut shell = with_five_tags();
-    shell.ok(&format!("token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"));
+    shell.ok(&format!(
+        "token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"
+    ));
     shell.ok("aws cloudhsmv2 untag-resource --resource-id {cluster} --tag-key-list a b");
-    assert_eq!(shell.ok(&format!("{LIST_TAGS} --next-token $token --query TagList[].Key --output text")), "c\td\te\n");
+    assert_eq!(
+        shell.ok(&format!(
+            "{LIST_TAGS} --next-token $token --query TagList[].Key --output text"
+        )),
+        "c\td\te\n"
+    );
 }
 
 #[test]
 fn conflicting_page_options_and_foreign_tokens_are_rejected() {
     let mut shell = with_five_tags();
     let conflict = "Cannot specify --no-paginate along with pagination arguments: --max-items";
-    assert_fails(&mut shell, &format!("{LIST_TAGS} --no-paginate --max-items 1"), 252, conflict);
-    assert_fails(&mut shell, &format!("{LIST_TAGS} --max-results 1 --max-items 2"), 252, conflict);
-    assert_fails(&mut shell, &format!("{LIST_TAGS} --starting-token nonsense"), 254, "token is not valid");
-    shell.ok(&format!("token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"));
-    assert_fails(&mut shell, "aws cloudhsmv2 describe-backups --next-token $token", 254, "token is not valid");
-    assert_fails(&mut shell, "aws kms list-keys --marker $token", 254, "InvalidMarkerException");
-    assert_eq!(shell.ok("aws kms list-keys --no-paginate --query Truncated"), "false\n");
+    assert_fails(
+        &mut shell,
+        &format!("{LIST_TAGS} --no-paginate --max-items 1"),
+        252,
+        conflict,
+    );
+    assert_fails(
+        &mut shell,
+        &format!("{LIST_TAGS} --max-results 1 --max-items 2"),
+        252,
+        conflict,
+    );
+    assert_fails(
+        &mut shell,
+        &format!("{LIST_TAGS} --starting-token nonsense"),
+        254,
+        "token is not valid",
+    );
+    shell.ok(&format!(
+        "token=$({LIST_TAGS} --max-results 2 --query NextToken --output text)"
+    ));
+    assert_fails(
+        &mut shell,
+        "aws cloudhsmv2 describe-backups --next-token $token",
+        254,
+        "token is not valid",
+    );
+    assert_fails(
+        &mut shell,
+        "aws kms list-keys --marker $token",
+        254,
+        "InvalidMarkerException",
+    );
+    assert_eq!(
+        shell.ok("aws kms list-keys --no-paginate --query Truncated"),
+        "false\n"
+    );
     assert_eq!(shell.ok("aws kms list-keys --query Truncated"), "null\n");
 }
 
 #[test]
 fn tag_keys_cannot_have_the_reserved_prefix() {
     let mut shell = Shell::active();
-    let backup = shell.ok("sleep 600; aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text");
-    let copy = format!("aws cloudhsmv2 copy-backup-to-region --backup-id {}", backup.trim());
+    let backup = shell
+        .ok("sleep 600; aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text");
+    let copy = format!(
+        "aws cloudhsmv2 copy-backup-to-region --backup-id {}",
+        backup.trim()
+    );
     let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
-    let key = "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id cks-00000000000000000";
+    let key =
+        "aws kms create-key --origin AWS_CLOUDHSM --custom-key-store-id cks-00000000000000000";
     for line in [
         format!("{TAG} --tag-list Key=a,Value=1 Key=aws:x,Value=1"),
         format!("{TAG} --tag-list Key=AWS:x,Value=1"),
@@ -222,17 +411,27 @@ fn tag_keys_cannot_have_the_reserved_prefix() {
     ] {
         assert_fails(&mut shell, &line, 254, "reserved for AWS");
     }
-    shell.ok(&format!("{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"));
-    assert_eq!(shell.ok(&format!("{LIST_TAGS} --query TagList[].Key --output text")), "aws\tmy:aws:x\n");
+    shell.ok(&format!(
+        "{TAG} --tag-list Key=aws,Value=aws:x Key=my:aws:x,Value=1"
+    ));
+    assert_eq!(
+        shell.ok(&format!("{LIST_TAGS} --query TagList[].Key --output text")),
+        "aws\tmy:aws:x\n"
+    );
 }
 
 #[test]
 fn every_output_format_prints_floats_as_python_does() {
     let mut shell = Shell::empty();
     let mut print = |format: &str| {
-        shell.ok(&format!("aws sts get-caller-identity --query '`[1e-7, 0.00001, 1e16, 2.0]`' --output {format}"))
+        shell.ok(&format!(
+            "aws sts get-caller-identity --query '`[1e-7, 0.00001, 1e16, 2.0]`' --output {format}"
+        ))
     };
-    assert_eq!(print("json"), "[\n    1e-07,\n    1e-05,\n    1e+16,\n    2.0\n]\n");
+    assert_eq!(
+        print("json"),
+        "[\n    1e-07,\n    1e-05,\n    1e+16,\n    2.0\n]\n"
+    );
     assert_eq!(print("text"), "1e-07\t1e-05\t1e+16\t2.0\n");
     assert!(print("table").contains(" 1e-07 "));
 }
@@ -242,10 +441,17 @@ fn a_notice_names_the_option_that_was_typed() {
     let mut shell = Shell::empty();
     let rule = "ec2 authorize-security-group-ingress";
     let by_name = "referring to a security group by name instead of by ID, so it can't handle";
-    let attributes = "changes to instance attributes other than security groups, so it can't handle";
+    let attributes =
+        "changes to instance attributes other than security groups, so it can't handle";
     for (line, what) in [
-        (format!("{rule} --group-name default"), format!("{by_name} --group-name")),
-        (format!("{rule} --protocol all --source-group default"), format!("{by_name} this --source-group value")),
+        (
+            format!("{rule} --group-name default"),
+            format!("{by_name} --group-name"),
+        ),
+        (
+            format!("{rule} --protocol all --source-group default"),
+            format!("{by_name} this --source-group value"),
+        ),
         (
             format!("{rule} --cli-input-json '{{\"GroupName\":\"a\"}}'"),
             format!("{by_name} this --cli-input-json value"),
@@ -260,6 +466,9 @@ fn a_notice_names_the_option_that_was_typed() {
         ),
     ] {
         assert_eq!(shell.answer(&format!("aws {line}")).1, 127, "{line}");
-        assert_eq!(shell.0.notices.pop().unwrap(), format!("HSM Dojo doesn't simulate {what}. No request was sent."));
+        assert_eq!(
+            shell.0.notices.pop().unwrap(),
+            format!("HSM Dojo doesn't simulate {what}. No request was sent.")
+        );
     }
 }

@@ -54,24 +54,43 @@ struct Case {
 
 impl Case {
     fn for_client(value: Value, client_error: &str, service_error: &str) -> Self {
-        Self { value, client_error: Some(client_error.to_owned()), service_error: Some(service_error.to_owned()) }
+        Self {
+            value,
+            client_error: Some(client_error.to_owned()),
+            service_error: Some(service_error.to_owned()),
+        }
     }
 
     fn for_service(value: Value, service_error: &str) -> Self {
-        Self { value, client_error: None, service_error: Some(service_error.to_owned()) }
+        Self {
+            value,
+            client_error: None,
+            service_error: Some(service_error.to_owned()),
+        }
     }
 
     fn inside(self, wrap: impl FnOnce(Value) -> Value) -> Self {
-        Self { value: wrap(self.value), ..self }
+        Self {
+            value: wrap(self.value),
+            ..self
+        }
     }
 }
 
 fn valid(shape: &Shape) -> Value {
     match *shape {
-        Shape::String { length, pattern, .. } => {
+        Shape::String {
+            length, pattern, ..
+        } => {
             let allowed = length.min.unwrap_or(0)..=length.max.unwrap_or(i64::MAX);
-            let fits = |text: &&str| allowed.contains(&(text.len() as i64)) && pattern.is_none_or(|p| p.matches(text));
-            SAMPLES.into_iter().find(fits).unwrap_or_else(|| panic!("no sample fits {shape:?}")).into()
+            let fits = |text: &&str| {
+                allowed.contains(&(text.len() as i64)) && pattern.is_none_or(|p| p.matches(text))
+            };
+            SAMPLES
+                .into_iter()
+                .find(fits)
+                .unwrap_or_else(|| panic!("no sample fits {shape:?}"))
+                .into()
         }
         Shape::Enum(values) => values[0].into(),
         Shape::Integer(bounds) => bounds.min.unwrap_or(1).into(),
@@ -85,17 +104,26 @@ fn valid(shape: &Shape) -> Value {
 
 fn smallest_structure(members: &[Member]) -> Request {
     let required = members.iter().filter(|member| member.is_required);
-    required.map(|member| (member.name.to_owned(), valid(&member.shape))).collect()
+    required
+        .map(|member| (member.name.to_owned(), valid(&member.shape)))
+        .collect()
 }
 
 fn length_cases(bounds: Bounds, of_length: impl Fn(usize) -> Value) -> Vec<Case> {
     let too_short = bounds.min.filter(|min| *min > 0).map(|min| {
         let service_error = format!("length greater than or equal to {min}");
-        Case::for_client(of_length(min as usize - 1), &format!("valid min length: {min}"), &service_error)
+        Case::for_client(
+            of_length(min as usize - 1),
+            &format!("valid min length: {min}"),
+            &service_error,
+        )
     });
-    let too_long = bounds
-        .max
-        .map(|max| Case::for_service(of_length(max as usize + 1), &format!("length less than or equal to {max}")));
+    let too_long = bounds.max.map(|max| {
+        Case::for_service(
+            of_length(max as usize + 1),
+            &format!("length less than or equal to {max}"),
+        )
+    });
     too_short.into_iter().chain(too_long).collect()
 }
 
@@ -106,9 +134,15 @@ fn pattern_case(length: Bounds, pattern: Pattern) -> Case {
 
 /// Returns one case for each constraint of `shape` and of the shapes inside it.
 fn cases(shape: &Shape) -> Vec<Case> {
-    let mut found = vec![Case::for_client(json!(1.5), "Invalid type for parameter", "must have the type")];
+    let mut found = vec![Case::for_client(
+        json!(1.5),
+        "Invalid type for parameter",
+        "must have the type",
+    )];
     match *shape {
-        Shape::String { length, pattern, .. } => {
+        Shape::String {
+            length, pattern, ..
+        } => {
             found.extend(length_cases(length, |count| "a".repeat(count).into()));
             found.extend(pattern.map(|pattern| pattern_case(length, pattern)));
         }
@@ -116,22 +150,46 @@ fn cases(shape: &Shape) -> Vec<Case> {
         Shape::Integer(Bounds { min, max }) => {
             if let Some(min) = min {
                 let service_error = format!("value greater than or equal to {min}");
-                found.push(Case::for_client((min - 1).into(), &format!("valid min value: {min}"), &service_error));
+                found.push(Case::for_client(
+                    (min - 1).into(),
+                    &format!("valid min value: {min}"),
+                    &service_error,
+                ));
             }
             if let Some(max) = max {
-                found.push(Case::for_service((max + 1).into(), &format!("value less than or equal to {max}")));
+                found.push(Case::for_service(
+                    (max + 1).into(),
+                    &format!("value less than or equal to {max}"),
+                ));
             }
         }
         Shape::Boolean | Shape::Blob => {}
         Shape::List { item, length } => {
-            found.extend(length_cases(length, |count| vec![valid(item); count].into()));
-            found.extend(cases(item).into_iter().map(|case| case.inside(|value| json!([value]))));
+            found.extend(length_cases(length, |count| {
+                vec![valid(item); count].into()
+            }));
+            found.extend(
+                cases(item)
+                    .into_iter()
+                    .map(|case| case.inside(|value| json!([value]))),
+            );
         }
         Shape::Map { key, value, length } => {
-            found.extend(length_cases(length, |count| (0..count).map(|n| (format!("k{n}"), valid(value))).collect()));
+            found.extend(length_cases(length, |count| {
+                (0..count)
+                    .map(|n| (format!("k{n}"), valid(value)))
+                    .collect()
+            }));
             let key_cases = cases(key).into_iter().filter(|case| case.value.is_string());
-            found.extend(key_cases.map(|case| case.inside(|key| json!({ key.as_str().unwrap(): valid(value) }))));
-            found.extend(cases(value).into_iter().map(|case| case.inside(|value| json!({ "states": value }))));
+            found.extend(
+                key_cases
+                    .map(|case| case.inside(|key| json!({ key.as_str().unwrap(): valid(value) }))),
+            );
+            found.extend(
+                cases(value)
+                    .into_iter()
+                    .map(|case| case.inside(|value| json!({ "states": value }))),
+            );
         }
         Shape::Structure(members) => found.extend(structure_cases(members)),
     }
@@ -145,14 +203,26 @@ fn structure_cases(members: &[Member]) -> Vec<Case> {
         Value::from(structure)
     };
     let client_error = Some("\"Bogus\", must be one of".to_owned());
-    let mut found = vec![Case { value: with("Bogus", json!(1)), client_error, service_error: None }];
+    let mut found = vec![Case {
+        value: with("Bogus", json!(1)),
+        client_error,
+        service_error: None,
+    }];
     for member in members {
         if member.is_required {
             let mut structure = smallest_structure(members);
             structure.remove(member.name);
-            found.push(Case::for_client(structure.into(), &format!(": \"{}\"", member.name), "must not be null"));
+            found.push(Case::for_client(
+                structure.into(),
+                &format!(": \"{}\"", member.name),
+                "must not be null",
+            ));
         }
-        found.extend(cases(&member.shape).into_iter().map(|case| case.inside(|value| with(member.name, value))));
+        found.extend(
+            cases(&member.shape)
+                .into_iter()
+                .map(|case| case.inside(|value| with(member.name, value))),
+        );
     }
     found
 }
@@ -166,16 +236,36 @@ struct Bench {
 
 impl Bench {
     fn new() -> Self {
-        let salt = Shell::new(Preset::EmptyAccount, Flavour::Linux).0.lab.world().salt.clone();
-        Self { account: Account::empty(Era::Y2026, "10.0.0.10"), clock: Era::Y2026.beginning(), salt }
+        let salt = Shell::new(Preset::EmptyAccount, Flavour::Linux)
+            .0
+            .lab
+            .world()
+            .salt
+            .clone();
+        Self {
+            account: Account::empty(Era::Y2026, "10.0.0.10"),
+            clock: Era::Y2026.beginning(),
+            salt,
+        }
     }
 
     /// Returns the exit status and what the command wrote to standard error.
     fn cli(&mut self, operation: &Operation, options: &[String]) -> (i32, String) {
-        let command = [operation.service.name().to_owned(), operation.command(), format!("--region={REGION}")];
-        let mut home = Home { has_role: true, ..Home::default() };
+        let command = [
+            operation.service.name().to_owned(),
+            operation.command(),
+            format!("--region={REGION}"),
+        ];
+        let mut home = Home {
+            has_role: true,
+            ..Home::default()
+        };
         let mut console = Console::default();
-        let Self { account, clock, salt } = self;
+        let Self {
+            account,
+            clock,
+            salt,
+        } = self;
         let mut context = Context {
             has_windows_instance: false,
             account,
@@ -186,16 +276,27 @@ impl Bench {
             home: &mut home,
             console: &mut console,
         };
-        let end = AwsCli::default().handle(Event::Started([&command, options].concat()), &mut context).unwrap();
-        let errors = console.into_effects().into_iter().filter_map(|effect| match effect {
-            Effect::PrintError(text) => Some(text.0.into_iter().map(|span| span.text).collect::<String>()),
-            _ => None,
-        });
+        let end = AwsCli::default()
+            .handle(Event::Started([&command, options].concat()), &mut context)
+            .unwrap();
+        let errors = console
+            .into_effects()
+            .into_iter()
+            .filter_map(|effect| match effect {
+                Effect::PrintError(text) => {
+                    Some(text.0.into_iter().map(|span| span.text).collect::<String>())
+                }
+                _ => None,
+            });
         (end.status, errors.collect())
     }
 
     fn service_error(&mut self, operation: &Operation, request: &Request) -> Option<ApiError> {
-        let Self { account, clock, salt } = self;
+        let Self {
+            account,
+            clock,
+            salt,
+        } = self;
         let job = &mut |job| Err(Need::Job(job));
         match operation.invoke(&mut Call {
             account,
@@ -231,11 +332,20 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
     for operation in OPERATIONS {
         for case in structure_cases(operation.members) {
             let request = case.value.as_object().unwrap();
-            let expected = case.client_error.as_ref().or(case.service_error.as_ref()).unwrap();
+            let expected = case
+                .client_error
+                .as_ref()
+                .or(case.service_error.as_ref())
+                .unwrap();
             let label = format!("{}: {expected}", operation.name);
-            let expected_status = if case.client_error.is_some() { 252 } else { 254 };
+            let expected_status = if case.client_error.is_some() {
+                252
+            } else {
+                254
+            };
 
-            let (status, error) = bench.cli(operation, &[format!("--cli-input-json={}", case.value)]);
+            let (status, error) =
+                bench.cli(operation, &[format!("--cli-input-json={}", case.value)]);
             assert_eq!(status, expected_status, "{label}\n{error}");
             assert!(error.contains(expected), "{label}\n{error}");
 
@@ -245,8 +355,14 @@ fn each_constraint_is_enforced_by_the_client_or_the_service() {
                 assert_eq!(status, expected_status, "{label}\n{error}");
             }
             if let Some(expected) = &case.service_error {
-                let message = bench.service_error(operation, request).expect(&label).message;
-                assert!(message.starts_with("1 validation error detected"), "{label}\n{message}");
+                let message = bench
+                    .service_error(operation, request)
+                    .expect(&label)
+                    .message;
+                assert!(
+                    message.starts_with("1 validation error detected"),
+                    "{label}\n{message}"
+                );
                 assert!(message.contains(expected), "{label}\n{message}");
             }
             count += 1;
@@ -264,8 +380,15 @@ fn each_member_has_an_option_that_works_or_gets_a_notice() {
             let mut request = smallest_structure(operation.members);
             request.insert(member.name.to_owned(), valid(&member.shape));
             let (status, error) = bench.cli(operation, &as_options(&request));
-            let label = format!("{} {}: status {status}\n{error}", operation.name, member.name);
-            let allowed: &[i32] = if member.missing_feature.is_some() { &[127] } else { &[0, 127, 254] };
+            let label = format!(
+                "{} {}: status {status}\n{error}",
+                operation.name, member.name
+            );
+            let allowed: &[i32] = if member.missing_feature.is_some() {
+                &[127]
+            } else {
+                &[0, 127, 254]
+            };
             assert!(allowed.contains(&status), "{label}");
             assert!(!error.contains("Member must satisfy"), "{label}");
         }

@@ -26,28 +26,61 @@ fn filters_select_by_attribute_tag_and_wildcard() {
     let mut shell = Shell::empty();
     for (operation, filters, count) in [
         ("subnets", "'Name=tag:Name,Values=private-?'", 3),
-        ("subnets", "'Name=tag:Name,Values=private-?' Name=availabilityZone,Values=us-west-2a,us-west-2b", 2),
+        (
+            "subnets",
+            "'Name=tag:Name,Values=private-?' Name=availabilityZone,Values=us-west-2a,us-west-2b",
+            2,
+        ),
         ("subnets", "Name=tag-key,Values=Name", 4),
         ("subnets", "'Name=tag:Other,Values=*'", 0),
-        ("vpcs", "Name=owner-id,Values=111122223333 Name=state,Values=available", 1),
-        ("instances", "Name=instance.group-name,Values=default Name=instance-state-code,Values=16", 1),
+        (
+            "vpcs",
+            "Name=owner-id,Values=111122223333 Name=state,Values=available",
+            1,
+        ),
+        (
+            "instances",
+            "Name=instance.group-name,Values=default Name=instance-state-code,Values=16",
+            1,
+        ),
         ("instances", "Name=instance-type,Values=m5.large", 0),
-        ("security-groups", "Name=ip-permission.from-port,Values=3389", 1),
-        ("security-groups", "Name=ip-permission.from-port,Values=443", 0),
-        ("security-groups", "Name=egress.ip-permission.cidr,Values=0.0.0.0/0", 1),
+        (
+            "security-groups",
+            "Name=ip-permission.from-port,Values=3389",
+            1,
+        ),
+        (
+            "security-groups",
+            "Name=ip-permission.from-port,Values=443",
+            0,
+        ),
+        (
+            "security-groups",
+            "Name=egress.ip-permission.cidr,Values=0.0.0.0/0",
+            1,
+        ),
     ] {
-        let printed = shell.ok(&format!("aws ec2 describe-{operation} --filters {filters} --query 'length(*[])'"));
+        let printed = shell.ok(&format!(
+            "aws ec2 describe-{operation} --filters {filters} --query 'length(*[])'"
+        ));
         assert_eq!(printed, format!("{count}\n"), "{filters}");
     }
     let error = shell.refused("aws ec2 describe-vpcs --filters Name=color,Values=red");
-    assert_eq!(error, "InvalidParameterValue: The filter 'color' is invalid");
+    assert_eq!(
+        error,
+        "InvalidParameterValue: The filter 'color' is invalid"
+    );
 }
 
 #[test]
 fn a_dry_run_changes_nothing() {
     let mut shell = Shell::empty();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
-    assert!(shell.refused(&format!("{rule} --dry-run")).starts_with("DryRunOperation"));
+    assert!(
+        shell
+            .refused(&format!("{rule} --dry-run"))
+            .starts_with("DryRunOperation")
+    );
     shell.ok(&format!("{rule} --no-dry-run"));
     assert_eq!(added_rules(&mut shell), "tcp\t443\t443\t10.0.0.0/8\tNone\n");
 }
@@ -55,10 +88,15 @@ fn a_dry_run_changes_nothing() {
 #[test]
 fn rules_can_be_written_in_every_form() {
     let mut shell = Shell::empty();
-    shell.ok(&format!("{AUTHORIZE} --protocol icmp --port -1 --cidr 10.0.0.0/8"));
+    shell.ok(&format!(
+        "{AUTHORIZE} --protocol icmp --port -1 --cidr 10.0.0.0/8"
+    ));
     shell.ok(&format!("{AUTHORIZE} --protocol 50 --cidr 10.1.2.3/16"));
-    shell.ok(&format!("{AUTHORIZE} --ip-protocol udp --from-port 53 --to-port 54 --cidr-ip 10.0.0.0/8"));
-    let described = "IpProtocol=tcp,FromPort=80,ToPort=80,IpRanges=[{CidrIp=10.0.0.0/8,Description=web}]";
+    shell.ok(&format!(
+        "{AUTHORIZE} --ip-protocol udp --from-port 53 --to-port 54 --cidr-ip 10.0.0.0/8"
+    ));
+    let described =
+        "IpProtocol=tcp,FromPort=80,ToPort=80,IpRanges=[{CidrIp=10.0.0.0/8,Description=web}]";
     shell.ok(&format!("{AUTHORIZE} --ip-permissions '{described}'"));
     let expected = [
         "icmp\t-1\t-1\t10.0.0.0/8\tNone\n",
@@ -71,7 +109,11 @@ fn rules_can_be_written_in_every_form() {
     assert_eq!(reopened.world().account(), shell.0.lab.world().account());
 
     let without_description = "--protocol tcp --port 80 --cidr 10.0.0.0/8";
-    assert!(shell.refused(&format!("{AUTHORIZE} {without_description}")).starts_with("InvalidPermission.Duplicate"));
+    assert!(
+        shell
+            .refused(&format!("{AUTHORIZE} {without_description}"))
+            .starts_with("InvalidPermission.Duplicate")
+    );
     shell.ok(&format!("{REVOKE} {without_description}"));
     assert_eq!(added_rules(&mut shell), expected[..3].concat());
 }
@@ -80,11 +122,17 @@ fn rules_can_be_written_in_every_form() {
 fn a_rule_can_be_revoked_by_its_id() {
     let mut shell = Shell::empty();
     let query = "--query SecurityGroupRules[0].SecurityGroupRuleId --output text";
-    shell.ok(&format!("id=$({AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8 {query})"));
+    shell.ok(&format!(
+        "id=$({AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8 {query})"
+    ));
     let revoke = format!("{REVOKE} --security-group-rule-ids $id");
     shell.ok(&revoke);
     assert_eq!(added_rules(&mut shell), "");
-    assert!(shell.refused(&revoke).starts_with("InvalidSecurityGroupRuleId.NotFound"));
+    assert!(
+        shell
+            .refused(&revoke)
+            .starts_with("InvalidSecurityGroupRuleId.NotFound")
+    );
 }
 
 #[test]
@@ -99,10 +147,20 @@ fn incomplete_and_conflicting_rules_are_rejected() {
         ("--protocol tcp --port 65536 --cidr 10.0.0.0/8", 254),
         ("--protocol tcp --port 22", 254),
         ("--protocol all --cidr 10.0.0.0/8 --cidr-ip 10.0.0.0/8", 254),
-        ("--ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=10.0.0.0/8}],Ipv6Ranges=[{CidrIpv6=::/0}]'", 127),
-        ("--protocol all --source-group sg-1a7d3e58 --group-owner 444455556666", 127),
+        (
+            "--ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=10.0.0.0/8}],Ipv6Ranges=[{CidrIpv6=::/0}]'",
+            127,
+        ),
+        (
+            "--protocol all --source-group sg-1a7d3e58 --group-owner 444455556666",
+            127,
+        ),
     ] {
-        assert_eq!(shell.answer(&format!("{AUTHORIZE} {options}")).1, status, "{options}");
+        assert_eq!(
+            shell.answer(&format!("{AUTHORIZE} {options}")).1,
+            status,
+            "{options}"
+        );
     }
     assert_eq!(added_rules(&mut shell), "");
 }
@@ -117,10 +175,26 @@ fn a_rejected_rule_or_group_list_is_explained() {
             "'90-80'",
             "lower port first in a port range: 80-90",
         ),
-        (format!("{AUTHORIZE} --protocol tcp --port 22"), "specify a source", "--cidr or --source-group"),
-        (format!("{REVOKE} --protocol tcp --cidr 10.0.0.0/8"), "specify a port", "Add --port"),
-        (format!("{AUTHORIZE} --port 22 --cidr 10.0.0.0/8"), "specify a protocol", "Add --protocol"),
-        (format!("{modify} --groups"), "specify a security group", "at least one security group"),
+        (
+            format!("{AUTHORIZE} --protocol tcp --port 22"),
+            "specify a source",
+            "--cidr or --source-group",
+        ),
+        (
+            format!("{REVOKE} --protocol tcp --cidr 10.0.0.0/8"),
+            "specify a port",
+            "Add --port",
+        ),
+        (
+            format!("{AUTHORIZE} --port 22 --cidr 10.0.0.0/8"),
+            "specify a protocol",
+            "Add --protocol",
+        ),
+        (
+            format!("{modify} --groups"),
+            "specify a security group",
+            "at least one security group",
+        ),
     ] {
         let error = shell.refused(&line);
         assert!(error.contains(message), "{line}: {error}");
@@ -132,8 +206,11 @@ fn a_rejected_rule_or_group_list_is_explained() {
 #[test]
 fn the_network_of_another_region_is_not_simulated() {
     let native = Native::installed("--preset empty-account");
-    let run =
-        |line: &str| native.bash(&format!("HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line} --region us-east-1"));
+    let run = |line: &str| {
+        native.bash(&format!(
+            "HSM_DOJO_STRICT=1 hsm-dojo aws --state w.json {line} --region us-east-1"
+        ))
+    };
     let create = "cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids";
     let rule = "ec2 authorize-security-group-ingress --protocol all --cidr 10.0.0.0/8 --group-id";
     for (line, status) in [
@@ -158,33 +235,74 @@ fn the_network_of_another_region_is_not_simulated() {
     ] {
         let run = run(line);
         assert_eq!(run.status, Some(69), "{line}");
-        assert!(!run.words.contains("This request went to"), "{line}: {}", run.words);
+        assert!(
+            !run.words.contains("This request went to"),
+            "{line}: {}",
+            run.words
+        );
     }
     let checked = native.bash("hsm-dojo check w.json all-simulated");
     assert!(checked.words.contains("6 calls"), "{}", checked.words);
-    assert!(checked.words.contains("networks in other Regions."), "{}", checked.words);
+    assert!(
+        checked.words.contains("networks in other Regions."),
+        "{}",
+        checked.words
+    );
 }
 
 #[test]
 fn responses_have_the_fields_that_scripts_use() {
     let mut shell = Shell::active();
-    assert_eq!(shell.ask("Hsms[].AvailabilityZone"), "us-west-2a\tus-west-2b");
+    assert_eq!(
+        shell.ask("Hsms[].AvailabilityZone"),
+        "us-west-2a\tus-west-2b"
+    );
     let instance = "Reservations[0].Instances[0]";
     for (operation, query, expected) in [
-        ("subnets", "Subnets[].AvailableIpAddressCount", "250\t250\t251\t250"),
-        ("subnets --filters Name=availability-zone-id,Values=usw2-az2", "Subnets[].SubnetId", "subnet-49a1bc00"),
+        (
+            "subnets",
+            "Subnets[].AvailableIpAddressCount",
+            "250\t250\t251\t250",
+        ),
+        (
+            "subnets --filters Name=availability-zone-id,Values=usw2-az2",
+            "Subnets[].SubnetId",
+            "subnet-49a1bc00",
+        ),
         (
             "availability-zones --zone-ids usw2-az3",
             "AvailabilityZones[].[ZoneName, ZoneType]",
             "us-west-2c\tavailability-zone",
         ),
-        ("vpcs", "Vpcs[].CidrBlockAssociationSet[].CidrBlock", "10.0.0.0/16"),
-        ("security-groups", "length(SecurityGroups[0].IpPermissions[0].Ipv6Ranges)", "0"),
-        ("instances", &format!("{instance}.NetworkInterfaces[0].Groups[0].GroupId"), "sg-1a7d3e58"),
-        ("instances", &format!("{instance}.PrivateDnsName"), "ip-10-0-0-10.us-west-2.compute.internal"),
-        ("instances", &format!("{instance}.starts_with(LaunchTime, `\"2026-\"`)"), "True"),
+        (
+            "vpcs",
+            "Vpcs[].CidrBlockAssociationSet[].CidrBlock",
+            "10.0.0.0/16",
+        ),
+        (
+            "security-groups",
+            "length(SecurityGroups[0].IpPermissions[0].Ipv6Ranges)",
+            "0",
+        ),
+        (
+            "instances",
+            &format!("{instance}.NetworkInterfaces[0].Groups[0].GroupId"),
+            "sg-1a7d3e58",
+        ),
+        (
+            "instances",
+            &format!("{instance}.PrivateDnsName"),
+            "ip-10-0-0-10.us-west-2.compute.internal",
+        ),
+        (
+            "instances",
+            &format!("{instance}.starts_with(LaunchTime, `\"2026-\"`)"),
+            "True",
+        ),
     ] {
-        let printed = shell.ok(&format!("aws ec2 describe-{operation} --query '{query}' --output text"));
+        let printed = shell.ok(&format!(
+            "aws ec2 describe-{operation} --query '{query}' --output text"
+        ));
         assert_eq!(printed.trim_end(), expected, "{query}");
     }
 }
@@ -194,33 +312,61 @@ fn a_query_for_an_omitted_field_gets_a_notice_before_anything_is_sent() {
     let mut shell = Shell::empty();
     let rule = format!("{AUTHORIZE} --protocol tcp --port 443 --cidr 10.0.0.0/8");
     for (line, field) in [
-        ("aws ec2 describe-instances --query Reservations[].Instances[].ImageId", "ImageId"),
-        ("aws ec2 describe-security-groups --query 'SecurityGroups[?Description].GroupId'", "Description"),
-        (&format!("{rule} --query SecurityGroupRules[0].SecurityGroupRuleArn"), "SecurityGroupRuleArn"),
+        (
+            "aws ec2 describe-instances --query Reservations[].Instances[].ImageId",
+            "ImageId",
+        ),
+        (
+            "aws ec2 describe-security-groups --query 'SecurityGroups[?Description].GroupId'",
+            "Description",
+        ),
+        (
+            &format!("{rule} --query SecurityGroupRules[0].SecurityGroupRuleArn"),
+            "SecurityGroupRuleArn",
+        ),
     ] {
         assert_eq!(shell.answer(line), (String::new(), 127), "{line}");
         let notice = shell.0.notices.pop().unwrap();
-        assert!(notice.contains(&format!("doesn't simulate the {field} field")), "{notice}");
+        assert!(
+            notice.contains(&format!("doesn't simulate the {field} field")),
+            "{notice}"
+        );
     }
     assert_eq!(added_rules(&mut shell), "");
-    for query in ["Subnets[0].OutpostArn", "Subnets[0].Nonsense", "Subnets[0].ImageId"] {
-        assert_eq!(shell.ok(&format!("aws ec2 describe-subnets --query {query}")), "null\n", "{query}");
+    for query in [
+        "Subnets[0].OutpostArn",
+        "Subnets[0].Nonsense",
+        "Subnets[0].ImageId",
+    ] {
+        assert_eq!(
+            shell.ok(&format!("aws ec2 describe-subnets --query {query}")),
+            "null\n",
+            "{query}"
+        );
     }
     let mut old = Shell::new(Preset::EmptyAccount2023, Flavour::Linux);
-    assert_eq!(old.ok("aws ec2 describe-vpcs --query Vpcs[0].BlockPublicAccessStates"), "null\n");
+    assert_eq!(
+        old.ok("aws ec2 describe-vpcs --query Vpcs[0].BlockPublicAccessStates"),
+        "null\n"
+    );
 }
 
 #[test]
 fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
     let mut shell = Shell::empty();
-    let describes = OPERATIONS.iter().filter(|operation| operation.name.starts_with("Describe"));
+    let describes = OPERATIONS
+        .iter()
+        .filter(|operation| operation.name.starts_with("Describe"));
     for operation in describes.filter(|operation| operation.service == Service::Ec2) {
-        let response: Value = serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
+        let response: Value =
+            serde_json::from_str(&shell.ok(&format!("aws ec2 {}", operation.command()))).unwrap();
         let paths = operation.omitted_fields(Era::Y2026, true);
         assert!(!paths.is_empty(), "{}", operation.name);
         for path in paths {
             let (field, parents) = path.split_last().unwrap();
-            let parent = parents.iter().fold(&response, |value, name| value[name].get(0).unwrap_or(&value[name]));
+            let parent = parents.iter().fold(&response, |value, name| {
+                value[name].get(0).unwrap_or(&value[name])
+            });
             assert!(parent.is_object(), "{path:?}");
             assert!(parent.get(field).is_none(), "{path:?}");
         }
@@ -231,5 +377,10 @@ fn omitted_fields_belong_to_structures_in_the_response_that_lack_them() {
 fn platform_is_null_for_linux_and_not_simulated_for_windows() {
     let line = "aws ec2 describe-instances --region us-west-2 --query Reservations[0].Instances[0].Platform";
     assert_eq!(Shell::empty().ok(line), "null\n");
-    assert_eq!(Shell::new(Preset::EmptyAccount, Flavour::Windows).answer(line).1, 127);
+    assert_eq!(
+        Shell::new(Preset::EmptyAccount, Flavour::Windows)
+            .answer(line)
+            .1,
+        127
+    );
 }

@@ -39,7 +39,10 @@ fn two_clusters() -> (World, [String; 2]) {
     let subnet = SUBNETS[0].id;
     let request = json!({"HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": [subnet]});
     let response = invoke(&mut world, "CreateCluster", &request).unwrap();
-    let created = response["Cluster"]["ClusterId"].as_str().unwrap().to_owned();
+    let created = response["Cluster"]["ClusterId"]
+        .as_str()
+        .unwrap()
+        .to_owned();
     (world, [active, created])
 }
 
@@ -47,7 +50,9 @@ fn two_clusters() -> (World, [String; 2]) {
 fn a_new_cluster_becomes_uninitialized_as_time_passes() {
     let (mut world, [_, created]) = two_clusters();
     let request = json!({"Filters": {"clusterIds": [created]}});
-    let state = |world: &mut World| invoke(world, "DescribeClusters", &request).unwrap()["Clusters"][0]["State"].take();
+    let state = |world: &mut World| {
+        invoke(world, "DescribeClusters", &request).unwrap()["Clusters"][0]["State"].take()
+    };
     assert_eq!(state(&mut world), "CREATE_IN_PROGRESS");
 
     world.clock = world.clock.plus_micros(HOUR);
@@ -80,7 +85,10 @@ fn selecting_a_cluster_changes_no_cluster_and_survives_saving() {
     for id in &ids {
         world.cluster.select_id(id);
         assert_eq!(world.cluster.id(), id);
-        assert_eq!(invoke(&mut world, "DescribeClusters", &json!({})).unwrap(), described);
+        assert_eq!(
+            invoke(&mut world, "DescribeClusters", &json!({})).unwrap(),
+            described
+        );
 
         let (selected, account) = world.cluster.to_saved();
         assert_eq!(selected.id(), id);

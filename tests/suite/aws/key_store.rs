@@ -29,18 +29,26 @@ fn with_key() -> Shell {
     shell.ok(&format!("old={{cluster}}; {CREATE_KMS_USER}"));
     shell.ok(&create_store("payments", "$old"));
     shell.ok(&store("connect"));
-    shell.ok(&format!("key=$({CREATE_KEY} --output text --query KeyMetadata.KeyId)"));
+    shell.ok(&format!(
+        "key=$({CREATE_KEY} --output text --query KeyMetadata.KeyId)"
+    ));
     shell
 }
 
 /// Creates the cluster `$new` from a backup of `$old`, with HSMs in two Availability Zones.
 fn restore_cluster(shell: &mut Shell) {
-    shell.ok("aws cloudhsmv2 create-hsm --cluster-id $old --availability-zone us-west-2a; sleep 600");
+    shell.ok(
+        "aws cloudhsmv2 create-hsm --cluster-id $old --availability-zone us-west-2a; sleep 600",
+    );
     shell.ok("backup=$(aws cloudhsmv2 describe-backups --output text --query Backups[0].BackupId)");
-    let create = format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}");
+    let create = format!(
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
+    );
     shell.ok(&format!("new=$({create} --source-backup-id $backup --output text --query Cluster.ClusterId); sleep 600"));
     for zone in ["us-west-2a", "us-west-2b"] {
-        shell.ok(&format!("aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone {zone}; sleep 600"));
+        shell.ok(&format!(
+            "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone {zone}; sleep 600"
+        ));
     }
 }
 
@@ -51,12 +59,22 @@ fn assert_rejected(shell: &mut Shell, line: &str, class: &str) {
 }
 
 fn key_state(shell: &mut Shell) -> String {
-    shell.ok("aws kms describe-key --key-id $key --output text --query KeyMetadata.[KeyState,Enabled]")
+    shell.ok(
+        "aws kms describe-key --key-id $key --output text --query KeyMetadata.[KeyState,Enabled]",
+    )
 }
 
 fn backing_keys(shell: &Shell) -> Vec<usize> {
     let nodes = shell.0.lab.world().cluster.nodes().iter();
-    nodes.map(|node| node.hsm().keys().iter().filter(|key| key.label.starts_with("arn:aws:kms")).count()).collect()
+    nodes
+        .map(|node| {
+            node.hsm()
+                .keys()
+                .iter()
+                .filter(|key| key.label.starts_with("arn:aws:kms"))
+                .count()
+        })
+        .collect()
 }
 
 #[test]
@@ -66,7 +84,11 @@ fn connecting_twice_is_valid_but_disconnecting_twice_is_not() {
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
     shell.ok(&store("disconnect"));
     assert_eq!(key_state(&mut shell), "Unavailable\tFalse\n");
-    assert_rejected(&mut shell, &store("disconnect"), "CustomKeyStoreInvalidStateException");
+    assert_rejected(
+        &mut shell,
+        &store("disconnect"),
+        "CustomKeyStoreInvalidStateException",
+    );
 }
 
 #[test]
@@ -79,12 +101,23 @@ fn a_key_store_is_described_by_id_or_by_name() {
 fn an_update_needs_a_disconnected_key_store_and_two_hsms() {
     let mut shell = with_key();
     let set_password = format!("{} --key-store-password password2", store("update"));
-    assert_rejected(&mut shell, &set_password, "CustomKeyStoreInvalidStateException");
-    shell.ok(&format!("{} --new-custom-key-store-name cards", store("update")));
+    assert_rejected(
+        &mut shell,
+        &set_password,
+        "CustomKeyStoreInvalidStateException",
+    );
+    shell.ok(&format!(
+        "{} --new-custom-key-store-name cards",
+        store("update")
+    ));
     shell.ok("aws kms describe-custom-key-stores --custom-key-store-name cards");
     shell.ok(&store("disconnect"));
     shell.ok("aws cloudhsmv2 delete-hsm --cluster-id $old --eni-ip {address}");
-    assert_rejected(&mut shell, &set_password, "CloudHsmClusterInvalidConfigurationException");
+    assert_rejected(
+        &mut shell,
+        &set_password,
+        "CloudHsmClusterInvalidConfigurationException",
+    );
 }
 
 #[test]
@@ -92,17 +125,24 @@ fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
     let mut shell = with_key();
     shell.ok(&store("disconnect"));
     restore_cluster(&mut shell);
-    assert_rejected(&mut shell, &create_store("second", "$new"), "CloudHsmClusterInUseException");
+    assert_rejected(
+        &mut shell,
+        &create_store("second", "$new"),
+        "CloudHsmClusterInUseException",
+    );
 
-    let hsms =
-        "aws cloudhsmv2 describe-clusters --filters clusterIds=$old --output text --query Clusters[].Hsms[].HsmId";
-    shell.ok(&format!("for id in $({hsms}); do aws cloudhsmv2 delete-hsm --cluster-id $old --hsm-id $id; done"));
+    let hsms = "aws cloudhsmv2 describe-clusters --filters clusterIds=$old --output text --query Clusters[].Hsms[].HsmId";
+    shell.ok(&format!(
+        "for id in $({hsms}); do aws cloudhsmv2 delete-hsm --cluster-id $old --hsm-id $id; done"
+    ));
     shell.ok("sleep 600; aws cloudhsmv2 delete-cluster --cluster-id $old; sleep 600");
     shell.ok(&format!("{} --cloud-hsm-cluster-id $new", store("update")));
     shell.ok(&store("connect"));
     assert_eq!(key_state(&mut shell), "Enabled\tTrue\n");
     assert_eq!(
-        shell.ok(&format!("{CREATE_KEY} --output text --query KeyMetadata.CloudHsmClusterId")),
+        shell.ok(&format!(
+            "{CREATE_KEY} --output text --query KeyMetadata.CloudHsmClusterId"
+        )),
         shell.ok("echo $new")
     );
 }
@@ -111,12 +151,18 @@ fn a_key_store_moves_to_a_restored_cluster_after_its_own_is_deleted() {
 fn a_key_store_does_not_move_to_an_unrelated_cluster() {
     let mut shell = with_key();
     shell.ok(&store("disconnect"));
-    let create = format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}");
-    shell.ok(&format!("new=$({create} --output text --query Cluster.ClusterId); sleep 600"));
+    let create = format!(
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
+    );
+    shell.ok(&format!(
+        "new=$({create} --output text --query Cluster.ClusterId); sleep 600"
+    ));
     let update = format!("{} --cloud-hsm-cluster-id $new", store("update"));
     assert_rejected(&mut shell, &update, "CloudHsmClusterNotActiveException");
 
-    shell.ok("aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600");
+    shell.ok(
+        "aws cloudhsmv2 create-hsm --cluster-id $new --availability-zone us-west-2a; sleep 600",
+    );
     shell.ok("aws cloudhsmv2 describe-clusters --output text --query Clusters[].Certificates.ClusterCsr >cluster.csr");
     shell.ok(SIGN);
     shell.ok(INITIALIZE);
@@ -132,9 +178,16 @@ fn a_key_and_its_material_are_deleted_when_the_waiting_period_is_over() {
     let mut shell = with_key();
     let schedule = "aws kms schedule-key-deletion --key-id $key --output text --query [KeyState,PendingWindowInDays]";
     for days in [6, 31] {
-        assert_rejected(&mut shell, &format!("{schedule} --pending-window-in-days {days}"), "ValidationException");
+        assert_rejected(
+            &mut shell,
+            &format!("{schedule} --pending-window-in-days {days}"),
+            "ValidationException",
+        );
     }
-    assert_eq!(shell.ok(&format!("{schedule} --pending-window-in-days 7")), "PendingDeletion\t7\n");
+    assert_eq!(
+        shell.ok(&format!("{schedule} --pending-window-in-days 7")),
+        "PendingDeletion\t7\n"
+    );
     assert_rejected(&mut shell, schedule, "KMSInvalidStateException");
 
     shell.ok("sleep 167h");
@@ -143,27 +196,54 @@ fn a_key_and_its_material_are_deleted_when_the_waiting_period_is_over() {
     shell.ok("sleep 1h");
     assert_eq!(shell.ok("aws kms list-keys --query Keys"), "[]\n");
     assert_eq!(backing_keys(&shell), [0, 0]);
-    assert_rejected(&mut shell, "aws kms describe-key --key-id $key", "NotFoundException");
-    assert_ne!(shell.ok(&format!("{CREATE_KEY} --output text --query KeyMetadata.KeyId")), shell.ok("echo $key"));
+    assert_rejected(
+        &mut shell,
+        "aws kms describe-key --key-id $key",
+        "NotFoundException",
+    );
+    assert_ne!(
+        shell.ok(&format!(
+            "{CREATE_KEY} --output text --query KeyMetadata.KeyId"
+        )),
+        shell.ok("echo $key")
+    );
 }
 
 #[test]
 fn a_disconnected_key_store_leaves_its_key_material_behind() {
     let mut shell = with_key();
     shell.ok(&store("disconnect"));
-    assert_eq!(shell.ok("aws kms schedule-key-deletion --key-id $key --query PendingWindowInDays"), "30\n");
-    assert_rejected(&mut shell, &store("delete"), "CustomKeyStoreHasCMKsException");
+    assert_eq!(
+        shell.ok("aws kms schedule-key-deletion --key-id $key --query PendingWindowInDays"),
+        "30\n"
+    );
+    assert_rejected(
+        &mut shell,
+        &store("delete"),
+        "CustomKeyStoreHasCMKsException",
+    );
     shell.ok(&format!("sleep 30d; {}", store("delete")));
-    assert_eq!(shell.ok("aws kms describe-custom-key-stores --query CustomKeyStores"), "[]\n");
+    assert_eq!(
+        shell.ok("aws kms describe-custom-key-stores --query CustomKeyStores"),
+        "[]\n"
+    );
     assert_eq!(backing_keys(&shell), [1, 1]);
 }
 
 #[test]
 fn a_canceled_deletion_leaves_the_key_disabled() {
     let mut shell = with_key();
-    assert_rejected(&mut shell, "aws kms cancel-key-deletion --key-id $key", "KMSInvalidStateException");
+    assert_rejected(
+        &mut shell,
+        "aws kms cancel-key-deletion --key-id $key",
+        "KMSInvalidStateException",
+    );
     shell.ok("arn=$(aws kms schedule-key-deletion --key-id $key --output text --query KeyId)");
-    assert_rejected(&mut shell, "aws kms enable-key --key-id $key", "KMSInvalidStateException");
+    assert_rejected(
+        &mut shell,
+        "aws kms enable-key --key-id $key",
+        "KMSInvalidStateException",
+    );
     shell.ok("aws kms cancel-key-deletion --key-id $arn; sleep 31d");
     assert_eq!(key_state(&mut shell), "Disabled\tFalse\n");
     shell.ok("aws kms enable-key --key-id $key");
@@ -175,10 +255,17 @@ fn a_canceled_deletion_leaves_the_key_disabled() {
 #[test]
 fn a_key_store_holds_only_symmetric_encryption_keys() {
     let mut shell = with_key();
-    for option in
-        ["--key-spec RSA_2048", "--customer-master-key-spec HMAC_256", "--key-usage SIGN_VERIFY", "--multi-region"]
-    {
-        assert_rejected(&mut shell, &format!("{CREATE_KEY} {option}"), "UnsupportedOperationException");
+    for option in [
+        "--key-spec RSA_2048",
+        "--customer-master-key-spec HMAC_256",
+        "--key-usage SIGN_VERIFY",
+        "--multi-region",
+    ] {
+        assert_rejected(
+            &mut shell,
+            &format!("{CREATE_KEY} {option}"),
+            "UnsupportedOperationException",
+        );
     }
     assert_rejected(
         &mut shell,
@@ -186,24 +273,41 @@ fn a_key_store_holds_only_symmetric_encryption_keys() {
         "TagException",
     );
     let options = "--key-spec SYMMETRIC_DEFAULT --no-multi-region --description cards --tags TagKey=team,TagValue=pay";
-    shell.ok(&format!("key=$({CREATE_KEY} {options} --output text --query KeyMetadata.KeyId)"));
-    assert_eq!(shell.ok("aws kms list-resource-tags --key-id $key --output text"), "TAGS\tteam\tpay\n");
-    assert_eq!(shell.ok("aws kms describe-key --key-id $key --output text --query KeyMetadata.Description"), "cards\n");
+    shell.ok(&format!(
+        "key=$({CREATE_KEY} {options} --output text --query KeyMetadata.KeyId)"
+    ));
+    assert_eq!(
+        shell.ok("aws kms list-resource-tags --key-id $key --output text"),
+        "TAGS\tteam\tpay\n"
+    );
+    assert_eq!(
+        shell
+            .ok("aws kms describe-key --key-id $key --output text --query KeyMetadata.Description"),
+        "cards\n"
+    );
 }
 
 #[test]
 fn the_keys_of_a_state_file_without_a_key_list_can_be_deleted() {
     let native = Native::new();
-    native.put("w.json", include_str!("../../samples/key_store_without_key_list.json"));
+    native.put(
+        "w.json",
+        include_str!("../../samples/key_store_without_key_list.json"),
+    );
     let kms = "hsm-dojo aws --state w.json kms --output text";
     // These are the IDs that `create-key` printed when the file was written.
     let ids = "a48c4d65-25db-2823-419c-9266d74f0cdd\t234ae993-096a-720e-d4e5-f2ced3aad800\n";
-    assert_eq!(native.ok(&format!("{kms} list-keys --query Keys[].KeyId")), ids);
+    assert_eq!(
+        native.ok(&format!("{kms} list-keys --query Keys[].KeyId")),
+        ids
+    );
     for id in ids.split_whitespace() {
         native.ok(&format!("{kms} schedule-key-deletion --key-id {id}"));
     }
     native.ok("echo 'sleep 30d' | hsm-dojo --state w.json");
     for verb in ["disconnect", "update", "delete"] {
-        native.ok(&format!("{kms} {verb}-custom-key-store --custom-key-store-id cks-029226c699f819d51"));
+        native.ok(&format!(
+            "{kms} {verb}-custom-key-store --custom-key-store-id cks-029226c699f819d51"
+        ));
     }
 }

@@ -9,12 +9,18 @@ const AWS: &str = "aws cloudhsmv2";
 /// Returns the states of the backups, oldest first.
 fn states(shell: &mut Shell) -> String {
     let query = "--sort-ascending --query 'Backups[].BackupState' --output text";
-    shell.ok(&format!("{AWS} describe-backups {query}")).trim().replace('\t', " ")
+    shell
+        .ok(&format!("{AWS} describe-backups {query}"))
+        .trim()
+        .replace('\t', " ")
 }
 
 fn backup_id(shell: &mut Shell, position: usize) -> String {
     let query = format!("--sort-ascending --query 'Backups[{position}].BackupId' --output text");
-    shell.ok(&format!("{AWS} describe-backups {query}")).trim().to_owned()
+    shell
+        .ok(&format!("{AWS} describe-backups {query}"))
+        .trim()
+        .to_owned()
 }
 
 fn set_retention(shell: &mut Shell, days: u16) {
@@ -26,7 +32,9 @@ fn set_retention(shell: &mut Shell, days: u16) {
 fn with_three_backups() -> Shell {
     let mut shell = Shell::new(Preset::ActiveCluster, Flavour::Linux);
     for _ in 0..2 {
-        shell.ok(&format!("{AWS} create-hsm --cluster-id {{cluster}} --availability-zone us-west-2a"));
+        shell.ok(&format!(
+            "{AWS} create-hsm --cluster-id {{cluster}} --availability-zone us-west-2a"
+        ));
         shell.ok("sleep 900");
     }
     assert_eq!(states(&mut shell), "READY READY READY");
@@ -40,7 +48,10 @@ fn expired_backups_can_be_restored_for_a_week_and_the_last_one_stays() {
     shell.ok("sleep 6d");
     assert_eq!(states(&mut shell), "READY READY READY");
     shell.ok("sleep 3d");
-    assert_eq!(states(&mut shell), "PENDING_DELETION PENDING_DELETION READY");
+    assert_eq!(
+        states(&mut shell),
+        "PENDING_DELETION PENDING_DELETION READY"
+    );
     let last = backup_id(&mut shell, 2);
     shell.ok("sleep 7d");
     assert_eq!(states(&mut shell), "READY");
@@ -62,14 +73,20 @@ fn a_shorter_policy_does_not_skip_the_week_for_restoring() {
     shell.ok("sleep 60d");
     set_retention(&mut shell, 7);
     shell.ok("sleep 2d");
-    assert_eq!(states(&mut shell), "PENDING_DELETION PENDING_DELETION READY");
+    assert_eq!(
+        states(&mut shell),
+        "PENDING_DELETION PENDING_DELETION READY"
+    );
 
     // A restored backup expires again unless it's exempted.
     let ids = [0, 1].map(|position| backup_id(&mut shell, position));
     for id in &ids {
         shell.ok(&format!("{AWS} restore-backup --backup-id {id}"));
     }
-    shell.ok(&format!("{AWS} modify-backup-attributes --backup-id {} --never-expires", ids[0]));
+    shell.ok(&format!(
+        "{AWS} modify-backup-attributes --backup-id {} --never-expires",
+        ids[0]
+    ));
     shell.ok("sleep 2d");
     assert_eq!(states(&mut shell), "READY PENDING_DELETION READY");
 }
@@ -79,11 +96,22 @@ fn copies_in_another_region_never_expire() {
     let mut shell = with_three_backups();
     for position in [0, 1] {
         let id = backup_id(&mut shell, position);
-        shell.ok(&format!("{AWS} copy-backup-to-region --backup-id {id} --destination-region us-east-1"));
+        shell.ok(&format!(
+            "{AWS} copy-backup-to-region --backup-id {id} --destination-region us-east-1"
+        ));
     }
     shell.ok("sleep 400d");
-    assert_eq!(states(&mut shell), "READY", "a copy doesn't count as the cluster's last backup");
-    assert_eq!(shell.ok(&format!("{AWS} describe-backups --region us-east-1 --query 'length(Backups)'")), "2\n");
+    assert_eq!(
+        states(&mut shell),
+        "READY",
+        "a copy doesn't count as the cluster's last backup"
+    );
+    assert_eq!(
+        shell.ok(&format!(
+            "{AWS} describe-backups --region us-east-1 --query 'length(Backups)'"
+        )),
+        "2\n"
+    );
 }
 
 #[test]
@@ -91,7 +119,9 @@ fn a_deleted_cluster_is_listed_as_deleted_and_then_not_at_all() {
     let mut shell = Shell::empty().with_cluster();
     let id = shell.ask("ClusterId");
     shell.ok(&format!("{AWS} delete-cluster --cluster-id {id}"));
-    let poll = format!("{AWS} describe-clusters --filters clusterIds={id} --query 'Clusters[0].State' --output text");
+    let poll = format!(
+        "{AWS} describe-clusters --filters clusterIds={id} --query 'Clusters[0].State' --output text"
+    );
     let mut seen: Vec<String> = (0..15).map(|_| shell.ok(&poll)).collect();
     seen.dedup();
     assert_eq!(seen, ["DELETE_IN_PROGRESS\n", "DELETED\n", "None\n"]);
@@ -101,15 +131,24 @@ fn a_deleted_cluster_is_listed_as_deleted_and_then_not_at_all() {
 fn a_deleted_cluster_comes_last_and_can_no_longer_be_used() {
     let mut shell = Shell::empty().with_cluster();
     let id = shell.ask("ClusterId");
-    shell.ok(&format!("{AWS} delete-cluster --cluster-id {id}; sleep 200"));
-    shell.ok(&format!("{AWS} create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b"));
+    shell.ok(&format!(
+        "{AWS} delete-cluster --cluster-id {id}; sleep 200"
+    ));
+    shell.ok(&format!(
+        "{AWS} create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b"
+    ));
     let list = |shell: &mut Shell, words: &str| {
-        shell.ok(&format!("{AWS} describe-clusters {words} --query 'Clusters[].State' --output text"))
+        shell.ok(&format!(
+            "{AWS} describe-clusters {words} --query 'Clusters[].State' --output text"
+        ))
     };
     assert_eq!(list(&mut shell, ""), "CREATE_IN_PROGRESS\tDELETED\n");
     assert_eq!(list(&mut shell, "--filters states=DELETED"), "DELETED\n");
     assert_eq!(list(&mut shell, "--region us-east-1"), "");
     let (output, status) = shell.answer(&format!("{AWS} delete-cluster --cluster-id {id}"));
-    assert!(output.contains("CloudHsmResourceNotFoundException"), "{output}");
+    assert!(
+        output.contains("CloudHsmResourceNotFoundException"),
+        "{output}"
+    );
     assert_eq!(status, 254);
 }

@@ -10,7 +10,9 @@ const COUNT: &str = "cloudhsmv2 describe-clusters --query 'length(Clusters)'";
 /// Returns a world whose profile `dr` is in another Region, and whose profile `plain` has no Region.
 fn with_profiles() -> Native {
     let native = Native::installed("--preset active-cluster");
-    native.ok(&format!("{AWS} configure set region us-east-1 --profile dr"));
+    native.ok(&format!(
+        "{AWS} configure set region us-east-1 --profile dr"
+    ));
     native.ok(&format!("{AWS} configure set output text --profile plain"));
     native
 }
@@ -35,7 +37,11 @@ fn the_region_comes_from_the_option_the_variables_the_profile_or_the_lab() {
             ("", "--profile dr", 0),
             ("AWS_DEFAULT_REGION=us-west-2", "--profile dr", 1),
             ("AWS_DEFAULT_REGION=us-west-2 AWS_REGION=eu-west-1", "", 0),
-            ("AWS_REGION=eu-west-1", "--cli-input-json file://input.json", 0),
+            (
+                "AWS_REGION=eu-west-1",
+                "--cli-input-json file://input.json",
+                0,
+            ),
             ("AWS_REGION=eu-west-1", "--profile dr --region us-west-2", 1),
         ],
     );
@@ -54,7 +60,10 @@ fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
             ("AWS_PROFILE=ci HSM_DOJO_STRICT=1", "", 1),
         ],
     );
-    assert_eq!(native.ok(&format!("AWS_PROFILE=dr {AWS} configure get region")), "us-east-1\n");
+    assert_eq!(
+        native.ok(&format!("AWS_PROFILE=dr {AWS} configure get region")),
+        "us-east-1\n"
+    );
     native.ok("hsm-dojo check w.json all-simulated");
 }
 
@@ -62,11 +71,17 @@ fn aws_profile_applies_only_if_the_state_file_has_that_profile() {
 fn a_profile_outside_the_state_file_is_an_unsupported_call() {
     for (strict, status) in [(0, 255), (1, 69)] {
         let native = Native::installed("--preset active-cluster");
-        let run = native.bash(&format!("HSM_DOJO_STRICT={strict} {AWS} {COUNT} --profile prod"));
+        let run = native.bash(&format!(
+            "HSM_DOJO_STRICT={strict} {AWS} {COUNT} --profile prod"
+        ));
         assert_eq!(run.status, Some(status), "{}", run.words);
         let checked = native.bash("hsm-dojo check w.json all-simulated");
         assert_eq!(checked.status, Some(1));
-        assert!(checked.words.contains("profiles on this computer."), "{}", checked.words);
+        assert!(
+            checked.words.contains("profiles on this computer."),
+            "{}",
+            checked.words
+        );
     }
 }
 
@@ -75,9 +90,18 @@ fn an_empty_profile_is_ignored_but_an_empty_region_is_not() {
     let native = with_profiles();
     assert_counts(
         &native,
-        &[("", "--profile ''", 1), ("AWS_PROFILE=dr", "--profile ''", 0), ("", "--profile dr --profile ''", 1)],
+        &[
+            ("", "--profile ''", 1),
+            ("AWS_PROFILE=dr", "--profile ''", 0),
+            ("", "--profile dr --profile ''", 1),
+        ],
     );
     let run = native.bash(&format!("{AWS} {COUNT} --region ''"));
     assert_eq!(run.status, Some(255));
-    assert!(run.words.contains("Invalid endpoint: https://cloudhsmv2..amazonaws.com"), "{}", run.words);
+    assert!(
+        run.words
+            .contains("Invalid endpoint: https://cloudhsmv2..amazonaws.com"),
+        "{}",
+        run.words
+    );
 }

@@ -4,8 +4,8 @@ use dojo_base::replay::{Given, Need, Replay, Stop};
 use hsm_dojo::{
     bytes::Bytes,
     client::{
-        ClientError, ClientOptions, ClusterClient, ConnectError, Connections, Factors, FoundKey, KeyOrder, Login,
-        LoginError, Network,
+        ClientError, ClientOptions, ClusterClient, ConnectError, Connections, Factors, FoundKey,
+        KeyOrder, Login, LoginError, Network,
     },
     console::Console,
     crypto::keys::{Algorithm, Curve, Hash, Message, Scheme},
@@ -19,7 +19,9 @@ use crate::support::{key_tools::HSMS, run_job, world_builder::WorldBuilder};
 const SEED: [u8; 32] = [7; 32];
 
 /// Repeats `call` until it has the result of every job that it needs.
-fn with_jobs<T>(mut call: impl FnMut(&mut Replay<Given>) -> Result<T, Stop<ClientError>>) -> Result<T, ClientError> {
+fn with_jobs<T>(
+    mut call: impl FnMut(&mut Replay<Given>) -> Result<T, Stop<ClientError>>,
+) -> Result<T, ClientError> {
     let mut answers = Vec::new();
     loop {
         match call(&mut Replay::new(&answers)) {
@@ -32,7 +34,11 @@ fn with_jobs<T>(mut call: impl FnMut(&mut Replay<Given>) -> Result<T, Stop<Clien
 }
 
 fn message(hash: Hash, data: &str) -> Message {
-    Message { scheme: Scheme::Ecdsa(hash), data: Bytes(data.into()), is_digest: false }
+    Message {
+        scheme: Scheme::Ecdsa(hash),
+        data: Bytes(data.into()),
+        is_digest: false,
+    }
 }
 
 /// An application configured for a cluster of two `hsm2m.medium` HSMs.
@@ -47,13 +53,21 @@ impl Application {
     fn new() -> Self {
         let world = WorldBuilder::preset(Preset::ActiveCluster).world();
         let connections = Connections::to_every_hsm(&world.cluster);
-        Self { world, connections, options: ClientOptions::default(), console: Console::default() }
+        Self {
+            world,
+            connections,
+            options: ClientOptions::default(),
+            console: Console::default(),
+        }
     }
 
     fn connected() -> Self {
         let mut application = Self::new();
         let trust_anchor = application.world.cluster.trust_anchor().to_owned();
-        application.client().connect(trust_anchor.as_bytes(), &[]).unwrap();
+        application
+            .client()
+            .connect(trust_anchor.as_bytes(), &[])
+            .unwrap();
         application
     }
 
@@ -66,7 +80,11 @@ impl Application {
     fn client(&mut self) -> ClusterClient<'_> {
         ClusterClient {
             connections: &mut self.connections,
-            network: Network { cluster: &mut self.world.cluster, clock: &mut self.world.clock, client: Client(1) },
+            network: Network {
+                cluster: &mut self.world.cluster,
+                clock: &mut self.world.clock,
+                client: Client(1),
+            },
             options: self.options,
             program: "application",
             single: false,
@@ -76,19 +94,36 @@ impl Application {
 
     fn log_in(&mut self, name: &str, password: &str) -> Result<(), LoginError> {
         let password = &Secret::new(&self.world.salt, password);
-        self.client().log_in(&Login { user_type: UserType::Cu, name, password, factors: &Factors::new() }, &mut 0)
+        self.client().log_in(
+            &Login {
+                user_type: UserType::Cu,
+                name,
+                password,
+                factors: &Factors::new(),
+            },
+            &mut 0,
+        )
     }
 
     /// Generates a P-384 key pair, and returns the public key and then the private key.
     fn generate_pair(&mut self) -> [FoundKey; 2] {
         let mut client = self.client();
-        let order = KeyOrder { algorithm: Algorithm::Ec(Curve::P384), size: 0, exponent: 0 };
+        let order = KeyOrder {
+            algorithm: Algorithm::Ec(Curve::P384),
+            size: 0,
+            exponent: 0,
+        };
         let material = with_jobs(|replay| client.generate(order, SEED, replay)).unwrap();
         let mut public = Key::new(Class::Public, material.clone(), "public");
         public.flags.set(Flag::Verify, true);
         let mut private = Key::new(Class::Private, material, "private");
         private.flags.set(Flag::Sign, true);
-        client.store(vec![public, private], Source::Generated).unwrap().try_into().ok().unwrap()
+        client
+            .store(vec![public, private], Source::Generated)
+            .unwrap()
+            .try_into()
+            .ok()
+            .unwrap()
     }
 
     fn sign(&mut self, key: &FoundKey, message: &Message) -> Result<Bytes, ClientError> {
@@ -102,7 +137,10 @@ impl Application {
 #[test]
 fn the_wrong_trust_anchor_leaves_no_session_open() {
     let mut application = Application::new();
-    assert_eq!(application.client().connect(b"not a certificate", &[]), Err(ConnectError::WrongTrustAnchor));
+    assert_eq!(
+        application.client().connect(b"not a certificate", &[]),
+        Err(ConnectError::WrongTrustAnchor)
+    );
     assert_eq!(application.world.cluster.clients(), []);
 }
 
@@ -113,7 +151,10 @@ fn a_login_error_does_not_reveal_whether_the_user_exists() {
     assert_eq!(application.log_in("alice", "wrong-password"), rejected);
     assert_eq!(application.log_in("nobody", "password1"), rejected);
     assert_eq!(application.log_in("alice", "password1"), Ok(()));
-    assert_eq!(application.log_in("bob", "password1"), Err(LoginError::AlreadyLoggedIn));
+    assert_eq!(
+        application.log_in("bob", "password1"),
+        Err(LoginError::AlreadyLoggedIn)
+    );
 }
 
 #[test]
@@ -122,12 +163,25 @@ fn a_new_key_pair_reaches_both_hsms_and_verifies_only_what_it_signed() {
     let [public, private] = application.generate_pair();
     assert_eq!(private.servers(), [0, 1]);
 
-    let signature = application.sign(&private, &message(Hash::Sha384, "signed")).unwrap();
+    let signature = application
+        .sign(&private, &message(Hash::Sha384, "signed"))
+        .unwrap();
     let mut client = application.client();
-    let mut verify =
-        |data| with_jobs(|replay| client.verify(&public, message(Hash::Sha384, data), signature.clone(), replay));
+    let mut verify = |data| {
+        with_jobs(|replay| {
+            client.verify(
+                &public,
+                message(Hash::Sha384, data),
+                signature.clone(),
+                replay,
+            )
+        })
+    };
     assert_eq!(verify("signed"), Ok(()));
-    assert_eq!(verify("altered"), Err(ClientError::Hsm(HsmError::BadSignature)));
+    assert_eq!(
+        verify("altered"),
+        Err(ClientError::Hsm(HsmError::BadSignature))
+    );
 }
 
 #[test]
@@ -135,7 +189,10 @@ fn a_weak_hash_is_rejected_unless_the_configuration_allows_it() {
     let mut application = Application::logged_in();
     let [_, private] = application.generate_pair();
     let weak = message(Hash::Sha256, "data");
-    assert_eq!(application.sign(&private, &weak), Err(ClientError::WeakHash));
+    assert_eq!(
+        application.sign(&private, &weak),
+        Err(ClientError::WeakHash)
+    );
 
     application.options.takes_weak_hashes = true;
     assert!(application.sign(&private, &weak).is_ok());
@@ -149,8 +206,14 @@ fn token_keys_need_two_hsms_unless_the_availability_check_is_off() {
 
     let private = application.client().key(private.key().handle).unwrap();
     let message = message(Hash::Sha384, "data");
-    assert_eq!(application.sign(&private, &message), Err(ClientError::KeyUnavailable));
-    assert_eq!(application.client().check_new_key(true), Err(ClientError::KeyUnavailable));
+    assert_eq!(
+        application.sign(&private, &message),
+        Err(ClientError::KeyUnavailable)
+    );
+    assert_eq!(
+        application.client().check_new_key(true),
+        Err(ClientError::KeyUnavailable)
+    );
     assert_eq!(application.client().check_new_key(false), Ok(()));
 
     application.options.skips_availability = true;

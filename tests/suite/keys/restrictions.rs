@@ -10,8 +10,10 @@ use crate::{keys::commands::set, support::aws_shell::Shell};
 
 const POLICY: &str = "This operation violates the current configured/FIPS policies";
 const NEW_YEAR_2024: u64 = 1_704_067_200;
-const WRAP: &str = "key wrap rsa-pkcs --payload-filter attr.label=payload --wrapping-filter attr.label=public";
-const UNWRAP: &str = "key unwrap rsa-pkcs --filter attr.label=private --key-type-class aes --label unwrapped";
+const WRAP: &str =
+    "key wrap rsa-pkcs --payload-filter attr.label=payload --wrapping-filter attr.label=public";
+const UNWRAP: &str =
+    "key unwrap rsa-pkcs --filter attr.label=private --key-type-class aes --label unwrapped";
 
 fn generate_wrapping_keys(shell: &mut Shell) {
     shell.data("key generate-symmetric aes --label payload --key-length-bytes 32");
@@ -22,7 +24,9 @@ fn generate_wrapping_keys(shell: &mut Shell) {
 }
 
 fn wait_until(shell: &mut Shell, unix_seconds: u64) {
-    shell.0.apply(Input::WaitUntil(LabTime::from_unix_seconds(unix_seconds)));
+    shell
+        .0
+        .apply(Input::WaitUntil(LabTime::from_unix_seconds(unix_seconds)));
 }
 
 #[test]
@@ -32,9 +36,16 @@ fn fips_mode_rejects_rsa_pkcs_wrapping() {
     for line in [WRAP, &format!("{UNWRAP} --data AAAA")] {
         shell.0.notices.clear();
         assert_eq!(shell.error(line), POLICY);
-        assert!(shell.0.notices[0].contains("Use rsa-oaep or rsa-aes"), "{:?}", shell.0.notices);
+        assert!(
+            shell.0.notices[0].contains("Use rsa-oaep or rsa-aes"),
+            "{:?}",
+            shell.0.notices
+        );
     }
-    shell.data(&WRAP.replace("rsa-pkcs", "rsa-oaep --hash-function sha256 --mgf mgf1-sha256"));
+    shell.data(&WRAP.replace(
+        "rsa-pkcs",
+        "rsa-oaep --hash-function sha256 --mgf mgf1-sha256",
+    ));
 }
 
 #[test]
@@ -54,7 +65,10 @@ fn rsa_pkcs_wrapping_ends_with_2023() {
     shell.data(&format!("{UNWRAP} --data-path wrapped"));
     wait_until(&mut shell, NEW_YEAR_2024);
     assert_eq!(shell.error(WRAP), POLICY);
-    assert_eq!(shell.error(&format!("{UNWRAP} --data-path wrapped")), POLICY);
+    assert_eq!(
+        shell.error(&format!("{UNWRAP} --data-path wrapped")),
+        POLICY
+    );
 }
 
 #[test]
@@ -75,7 +89,9 @@ fn a_public_key_cannot_derive() {
     let mut shell = Shell::cli(Preset::ActiveCluster, "alice");
     let generate = "key generate-asymmetric-pair ec --curve secp256r1 --public-label public --private-label private";
     shell.error(&format!("{generate} --public-attributes derive=true"));
-    shell.data(&format!("{generate} --public-attributes derive=false --private-attributes derive=true"));
+    shell.data(&format!(
+        "{generate} --public-attributes derive=false --private-attributes derive=true"
+    ));
     shell.error(&set("public", "derive", "true"));
     shell.data(&set("public", "derive", "false"));
     shell.data("key generate-file --encoding pem --path public.pem --filter attr.label=public");
@@ -84,7 +100,11 @@ fn a_public_key_cannot_derive() {
     let mut cmu = Shell::new(Preset::Keys, Flavour::Linux);
     cmu.start_cmu("alice");
     let before = cmu.keys();
-    let public = before[0].iter().find(|key| key.label == "statements-public").unwrap().handle;
+    let public = before[0]
+        .iter()
+        .find(|key| key.label == "statements-public")
+        .unwrap()
+        .handle;
     cmu.run(&format!("setAttribute {public} 268 1"));
     assert!(cmu.run("y").contains("failed"));
     assert_eq!(cmu.keys(), before);
@@ -104,12 +124,19 @@ fn hsm1_sets_derive_on_every_key_but_rsa() {
 #[test]
 fn a_key_reference_file_comes_with_a_warning() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
-    shell.data("key generate-file --encoding pem --path public.pem --filter attr.label=statements-public");
+    shell.data(
+        "key generate-file --encoding pem --path public.pem --filter attr.label=statements-public",
+    );
     assert_eq!(shell.0.notices, [""; 0]);
     for encoding in ["reference-pem", "cloudhsm-reference-pem"] {
-        shell.data(&format!("key generate-file --encoding {encoding} --path key.pem --filter attr.label=statements"));
+        shell.data(&format!(
+            "key generate-file --encoding {encoding} --path key.pem --filter attr.label=statements"
+        ));
         let notices = std::mem::take(&mut shell.0.notices);
         assert_eq!(notices.len(), 1);
-        assert!(notices[0].starts_with("key.pem contains a reference to the key in the HSM"), "{notices:?}");
+        assert!(
+            notices[0].starts_with("key.pem contains a reference to the key in the HSM"),
+            "{notices:?}"
+        );
     }
 }

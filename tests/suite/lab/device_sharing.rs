@@ -12,12 +12,18 @@ use crate::support::Terminal;
 
 /// Returns for each device of the cluster whether it is still shared with the earlier state.
 fn shared(before: &Cluster, terminal: &Terminal) -> Vec<bool> {
-    let nodes = before.nodes().iter().zip(terminal.lab.world().cluster.nodes());
+    let nodes = before
+        .nodes()
+        .iter()
+        .zip(terminal.lab.world().cluster.nodes());
     nodes.map(|(old, new)| old.shares_device(new)).collect()
 }
 
 fn set_fault(terminal: &mut Terminal, address: &str, fault: Fault) {
-    terminal.apply(Input::Fault { address: address.to_owned(), change: NodeChange::Faults(vec![fault]) });
+    terminal.apply(Input::Fault {
+        address: address.to_owned(),
+        change: NodeChange::Faults(vec![fault]),
+    });
 }
 
 #[test]
@@ -42,17 +48,28 @@ fn reading_copies_no_device() {
         terminal.play(&[line]);
         assert_eq!(shared(&before, &terminal), [true; 3], "{line}");
     }
-    assert!(terminal.screen.contains("getCert Success"), "{}", terminal.screen);
+    assert!(
+        terminal.screen.contains("getCert Success"),
+        "{}",
+        terminal.screen
+    );
 }
 
 #[test]
 fn a_fault_during_a_read_does_not_copy_the_device() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
     let before = terminal.lab.world().cluster.clone();
-    set_fault(&mut terminal, "10.0.3.11", Fault::fails(2, HsmError::InvalidInput));
+    set_fault(
+        &mut terminal,
+        "10.0.3.11",
+        Fault::fails(2, HsmError::InvalidInput),
+    );
     terminal.play(&["listUsers"]);
     let left = Fault::fails(1, HsmError::InvalidInput);
-    assert_eq!(terminal.lab.world().cluster.faults("10.0.3.11"), Some(&Faults::from(vec![left])));
+    assert_eq!(
+        terminal.lab.world().cluster.faults("10.0.3.11"),
+        Some(&Faults::from(vec![left]))
+    );
     assert_eq!(shared(&before, &terminal), [true; 3]);
 }
 
@@ -70,7 +87,12 @@ fn a_change_copies_only_its_device() {
 fn a_change_copies_little_of_a_large_cluster() {
     let mut terminal = Terminal::cmu(Preset::Big);
     let size = terminal.lab.save().len();
-    for line in ["loginHSM CO admin co12345", "deleteUser CU user_9", "listUsers", "logoutHSM"] {
+    for line in [
+        "loginHSM CO admin co12345",
+        "deleteUser CU user_9",
+        "listUsers",
+        "logoutHSM",
+    ] {
         let before = terminal.lab.world().clone();
         terminal.play(&[line]);
         let apart = terminal.lab.world().bytes_apart(&before);

@@ -6,7 +6,10 @@ use hsm_dojo::{
     clock::LabTime,
     course::{self, Exercise},
     host::{Flavour, MachineId, Preset},
-    lab::{Effect, FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, LoadError, PromptKind, SavedLab, Start},
+    lab::{
+        Effect, FILE_MAX, FIRST_TERMINAL, Input, LINE_MAX, Lab, LoadError, PromptKind, SavedLab,
+        Start,
+    },
     saved,
 };
 
@@ -29,7 +32,10 @@ fn undo_takes_a_command_back_with_its_answers_and_its_time() {
     let before = terminal.lab.world().clone();
     terminal.play(&["changePswd PRECO admin NewPassword1", "y"]);
     assert_eq!(terminal.state(), "ACTIVE");
-    assert_eq!(terminal.lab.undo_labels().next(), Some("changePswd PRECO admin ********"));
+    assert_eq!(
+        terminal.lab.undo_labels().next(),
+        Some("changePswd PRECO admin ********")
+    );
     terminal.apply(Input::Undo);
     assert_eq!(*terminal.lab.world(), before);
     assert!(!terminal.done().contains(&"change-password".to_owned()));
@@ -41,7 +47,11 @@ fn undo_takes_a_command_back_with_its_answers_and_its_time() {
 #[test]
 fn undo_in_the_middle_of_a_prompt_leads_back_before_the_command() {
     let mut terminal = Terminal::cmu(Preset::Activation);
-    terminal.play(&["loginHSM PRECO admin password", "changePswd PRECO admin -hpswd", "NewPassword1"]);
+    terminal.play(&[
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin -hpswd",
+        "NewPassword1",
+    ]);
     assert_eq!(terminal.prompt_kind(), Some(PromptKind::Hidden));
     terminal.apply(Input::Undo);
     assert_eq!(terminal.prompt(), "aws-cloudhsm>");
@@ -57,10 +67,16 @@ fn undo_and_redo_without_snapshots_say_so_and_a_reset_can_be_undone() {
     assert_eq!(terminal.notices.len(), 2);
     terminal.play(&["^connect", "^start", "^activate"]);
     terminal.apply(Input::Reset);
-    assert_eq!((terminal.state(), terminal.prompt().as_str()), ("INITIALIZED", "learner@laptop:~$ "));
+    assert_eq!(
+        (terminal.state(), terminal.prompt().as_str()),
+        ("INITIALIZED", "learner@laptop:~$ ")
+    );
     assert!(terminal.done().is_empty());
     terminal.apply(Input::Undo);
-    assert_eq!((terminal.state(), terminal.prompt().as_str()), ("ACTIVE", "aws-cloudhsm>"));
+    assert_eq!(
+        (terminal.state(), terminal.prompt().as_str()),
+        ("ACTIVE", "aws-cloudhsm>")
+    );
 }
 
 #[test]
@@ -78,14 +94,20 @@ fn an_interrupt_and_a_skipped_step_can_be_undone() {
     terminal.apply(Input::Skip("list-users".into()));
     terminal.play(&["help"]);
     terminal.apply(Input::Undo);
-    assert_eq!(terminal.lab.undo_labels().next(), Some("Skip: List the users"));
+    assert_eq!(
+        terminal.lab.undo_labels().next(),
+        Some("Skip: List the users")
+    );
 }
 
 #[test]
 fn resuming_at_a_dead_end_repeats_its_note() {
     let mut terminal = Terminal::lesson("activate-linux");
     terminal.play(&["^connect", "^start"]);
-    let coach = |lab: &Lab| lab.resume(FIRST_TERMINAL).contains(&Effect::Coach("locked".into()));
+    let coach = |lab: &Lab| {
+        lab.resume(FIRST_TERMINAL)
+            .contains(&Effect::Coach("locked".into()))
+    };
     assert!(!coach(&load(&terminal.lab.save()).unwrap()));
     terminal.play(&["loginHSM PRECO admin wrong"; 6]);
     assert!(coach(&load(&terminal.lab.save()).unwrap()));
@@ -111,18 +133,36 @@ fn a_lab_resumes_at_every_prompt_where_it_was_saved() {
         &["^connect", "^start"],
         &["^connect", "^start", "loginHSM PRECO admin -hpswd"],
         &["^connect", "^start", "changePswd PRECO admin NewPassword1"],
-        &["^connect", "^start", "changePswd PRECO admin -hpswd", "NewPassword1"],
-        &["^connect", "^start", "changePswd PRECO admin NewPassword1", "y"],
+        &[
+            "^connect",
+            "^start",
+            "changePswd PRECO admin -hpswd",
+            "NewPassword1",
+        ],
+        &[
+            "^connect",
+            "^start",
+            "changePswd PRECO admin NewPassword1",
+            "y",
+        ],
     ] {
         let mut terminal = Terminal::lesson("activate-linux");
         terminal.play(lines);
         let saved = terminal.lab.save();
         let mut loaded = load(&saved).unwrap();
-        assert_eq!(loaded.prompt(FIRST_TERMINAL), terminal.lab.prompt(FIRST_TERMINAL), "{lines:?}");
+        assert_eq!(
+            loaded.prompt(FIRST_TERMINAL),
+            terminal.lab.prompt(FIRST_TERMINAL),
+            "{lines:?}"
+        );
         assert_eq!(loaded.save(), saved);
         let input = || Input::Line("NewPassword1".into());
         let (here, there) = (loaded.world().clock, FIRST_TERMINAL);
-        assert_eq!(loaded.apply(here, there, input()), terminal.lab.apply(here, there, input()), "{lines:?}");
+        assert_eq!(
+            loaded.apply(here, there, input()),
+            terminal.lab.apply(here, there, input()),
+            "{lines:?}"
+        );
     }
 }
 
@@ -130,12 +170,22 @@ fn a_lab_resumes_at_every_prompt_where_it_was_saved() {
 fn a_lab_saved_while_it_connects_continues_to_connect() {
     let mut lab = Lab::new(Start::sandbox(Preset::ThreeHsms, Flavour::Linux, 1), None);
     let start = "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg";
-    lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line(start.into()));
+    lab.apply(
+        LabTime::default(),
+        FIRST_TERMINAL,
+        Input::Line(start.into()),
+    );
     let mut lab = load(&lab.save()).unwrap();
     for _ in 0..3 {
-        let [Effect::WakeAt(at)] = lab.resume(FIRST_TERMINAL)[..] else { panic!("not connecting") };
+        let [Effect::WakeAt(at)] = lab.resume(FIRST_TERMINAL)[..] else {
+            panic!("not connecting")
+        };
         let early = lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Tick);
-        assert_eq!(early, [Effect::WakeAt(at)], "a tick too early changes nothing");
+        assert_eq!(
+            early,
+            [Effect::WakeAt(at)],
+            "a tick too early changes nothing"
+        );
         lab.apply(at, FIRST_TERMINAL, Input::Tick);
     }
     assert_eq!(lab.prompt(FIRST_TERMINAL).unwrap().text, "aws-cloudhsm>");
@@ -160,18 +210,38 @@ fn nothing_saved_holds_a_password() {
     for text in [terminal.lab.save(), labels, stored] {
         assert!(!text.contains("Sesame"), "{text}");
     }
-    assert!(terminal.lab.save().len() < 256 * 1024, "the budget of a saved lab");
+    assert!(
+        terminal.lab.save().len() < 256 * 1024,
+        "the budget of a saved lab"
+    );
 }
 
 #[test]
 fn foreign_newer_and_damaged_texts_are_distinguished() {
     let saved = Terminal::lesson("activate-linux").lab.save();
     let world = r#"{"program":"hsm-dojo","kind":"world","format":1}"#;
-    for foreign in ["null", "{}", "[1]", "{\"program\": \"other\", \"format\": 1}", "{\"format\": 1}", world] {
-        assert_eq!(load(foreign).unwrap_err(), LoadError::Foreign, "{foreign:?}");
+    for foreign in [
+        "null",
+        "{}",
+        "[1]",
+        "{\"program\": \"other\", \"format\": 1}",
+        "{\"format\": 1}",
+        world,
+    ] {
+        assert_eq!(
+            load(foreign).unwrap_err(),
+            LoadError::Foreign,
+            "{foreign:?}"
+        );
     }
     for not_json in ["", "\u{0}", &saved[..saved.len() - 9]] {
-        assert!(matches!(load(not_json), Err(LoadError::Unreadable(saved::Error::NotJson(_)))), "{not_json:?}");
+        assert!(
+            matches!(
+                load(not_json),
+                Err(LoadError::Unreadable(saved::Error::NotJson(_)))
+            ),
+            "{not_json:?}"
+        );
     }
     let newer = saved.replacen("\"format\":1", "\"format\":99", 1);
     assert_eq!(load(&newer).unwrap_err(), LoadError::Newer(99));
@@ -184,14 +254,18 @@ fn foreign_newer_and_damaged_texts_are_distinguished() {
     ] {
         let damaged = saved.replacen(from, to, 1);
         assert_ne!(damaged, saved, "{from}");
-        assert!(matches!(load(&damaged), Err(LoadError::Damaged(_))), "{from}");
+        assert!(
+            matches!(load(&damaged), Err(LoadError::Damaged(_))),
+            "{from}"
+        );
     }
 }
 
 #[test]
 fn the_file_of_a_lab_may_contain_its_screens() {
     let saved = Terminal::lesson("activate-linux").lab.save();
-    let file = saved.strip_suffix('}').unwrap().to_owned() + ",\"screens\":{\"format\":1,\"screen\":[]}}";
+    let file =
+        saved.strip_suffix('}').unwrap().to_owned() + ",\"screens\":{\"format\":1,\"screen\":[]}}";
     assert_eq!(load(&file).unwrap().save(), saved);
 }
 
@@ -199,11 +273,18 @@ fn the_file_of_a_lab_may_contain_its_screens() {
 fn a_line_that_cannot_be_passed_on_whole_is_not_run() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let padded = |length: usize| format!("{:<length$}", "echo ran");
-    for (line, cause) in [(padded(LINE_MAX + 1), "4096 characters"), ("echo ran\0 more".to_owned(), "NUL")] {
+    for (line, cause) in [
+        (padded(LINE_MAX + 1), "4096 characters"),
+        ("echo ran\0 more".to_owned(), "NUL"),
+    ] {
         terminal.screen.clear();
         terminal.apply(Input::Line(line));
         assert!(!terminal.screen.contains("ran"), "{}", terminal.screen);
-        assert!(terminal.notices.last().unwrap().contains(cause), "{:?}", terminal.notices);
+        assert!(
+            terminal.notices.last().unwrap().contains(cause),
+            "{:?}",
+            terminal.notices
+        );
     }
     terminal.apply(Input::Line(padded(LINE_MAX)));
     assert!(terminal.screen.contains("\nran\n"), "{}", terminal.screen);
@@ -214,21 +295,35 @@ fn a_line_ends_at_its_first_line_break() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.screen.clear();
     terminal.play(&["pwd\nexit"]);
-    assert_eq!(terminal.screen, "pwd\n/home/ec2-user\n[ec2-user@ip-10-0-0-10 ~]$ ");
+    assert_eq!(
+        terminal.screen,
+        "pwd\n/home/ec2-user\n[ec2-user@ip-10-0-0-10 ~]$ "
+    );
 }
 
 #[test]
 fn a_clock_that_goes_backwards_stands_still() {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
-    lab.apply(LabTime::from_micros(5_000_000), FIRST_TERMINAL, Input::Line("pwd".into()));
-    lab.apply(LabTime::from_micros(1), FIRST_TERMINAL, Input::Line("pwd".into()));
+    lab.apply(
+        LabTime::from_micros(5_000_000),
+        FIRST_TERMINAL,
+        Input::Line("pwd".into()),
+    );
+    lab.apply(
+        LabTime::from_micros(1),
+        FIRST_TERMINAL,
+        Input::Line("pwd".into()),
+    );
     assert_eq!(lab.world().clock, LabTime::from_micros(5_000_000));
 }
 
 #[test]
 fn a_terminal_that_does_not_exist_answers_nothing() {
     let mut lab = Lab::new(Start::sandbox(Preset::Activation, Flavour::Linux, 1), None);
-    assert_eq!(lab.apply(LabTime::default(), 99, Input::Line("pwd".into())), []);
+    assert_eq!(
+        lab.apply(LabTime::default(), 99, Input::Line("pwd".into())),
+        []
+    );
 }
 
 #[test]
@@ -237,16 +332,42 @@ fn quit_and_a_lost_process_leave_different_events() {
     let opcodes = |lines: &[&str]| {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);
-        let log = terminal.lab.world().cluster.nodes()[0].hsm().audit_log().clone();
-        assert!(log.iter().enumerate().all(|(index, event)| event.sequence == index as u64));
-        log.since(4).map(|event| event.opcode.name()).collect::<Vec<_>>()
+        let log = terminal.lab.world().cluster.nodes()[0]
+            .hsm()
+            .audit_log()
+            .clone();
+        assert!(
+            log.iter()
+                .enumerate()
+                .all(|(index, event)| event.sequence == index as u64)
+        );
+        log.since(4)
+            .map(|event| event.opcode.name())
+            .collect::<Vec<_>>()
     };
-    let session = &["loginHSM PRECO admin password", "changePswd PRECO admin NewPassword1", "y"][..];
+    let session = &[
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin NewPassword1",
+        "y",
+    ][..];
     let events = ["CN_ENCRYPT_SESSION_V2", "CN_LOGIN", "CN_CHANGE_PSWD"];
-    assert_eq!(opcodes(&[session, &["quit"]].concat()), [&events[..], &["CN_CLOSE_SESSION"]].concat());
-    assert_eq!(opcodes(&[session, &["^C"]].concat()), [&events[..], &["CN_APP_FINALIZE"]].concat());
-    assert_eq!(opcodes(&[session, &["logoutHSM", "quit"]].concat()), [&events[..], &["CN_LOGOUT"]].concat());
-    assert_eq!(opcodes(&["listUsers", "quit"]), ["CN_ENCRYPT_SESSION_V2"], "reading leaves nothing");
+    assert_eq!(
+        opcodes(&[session, &["quit"]].concat()),
+        [&events[..], &["CN_CLOSE_SESSION"]].concat()
+    );
+    assert_eq!(
+        opcodes(&[session, &["^C"]].concat()),
+        [&events[..], &["CN_APP_FINALIZE"]].concat()
+    );
+    assert_eq!(
+        opcodes(&[session, &["logoutHSM", "quit"]].concat()),
+        [&events[..], &["CN_LOGOUT"]].concat()
+    );
+    assert_eq!(
+        opcodes(&["listUsers", "quit"]),
+        ["CN_ENCRYPT_SESSION_V2"],
+        "reading leaves nothing"
+    );
 }
 
 #[test]
@@ -262,13 +383,23 @@ fn an_answer_of_n_changes_no_device() {
 fn completion_follows_the_program() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let complete = |terminal: &Terminal, line: &str| terminal.lab.complete(FIRST_TERMINAL, line);
-    assert_eq!(complete(&terminal, "cat /opt/cloudhsm/etc/cust"), ["/opt/cloudhsm/etc/customerCA.crt"]);
-    assert_eq!(complete(&terminal, "/opt/cloudhsm/bin/cloudhsm_m"), ["/opt/cloudhsm/bin/cloudhsm_mgmt_util"]);
+    assert_eq!(
+        complete(&terminal, "cat /opt/cloudhsm/etc/cust"),
+        ["/opt/cloudhsm/etc/customerCA.crt"]
+    );
+    assert_eq!(
+        complete(&terminal, "/opt/cloudhsm/bin/cloudhsm_m"),
+        ["/opt/cloudhsm/bin/cloudhsm_mgmt_util"]
+    );
     assert_eq!(complete(&terminal, "cl"), ["clear"]);
-    terminal.play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
+    terminal
+        .play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
     assert_eq!(complete(&terminal, "listU"), ["listUsers"]);
     terminal.play(&["loginHSM PRECO admin -hpswd"]);
-    assert!(complete(&terminal, "l").is_empty(), "nothing to complete at a hidden prompt");
+    assert!(
+        complete(&terminal, "l").is_empty(),
+        "nothing to complete at a hidden prompt"
+    );
 }
 
 #[test]
@@ -281,9 +412,19 @@ fn programs_read_a_file_edited_from_outside_until_undo() {
         text: text.map(str::to_owned),
     };
     terminal.apply(put(MachineId::Instance, config, Some("{ broken")));
-    assert_eq!(terminal.lab.undo_labels().next(), Some("Edit /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"));
-    terminal.play(&[&format!("cat {config}"), &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {config}")]);
-    assert!(terminal.screen.contains("{ broken") && !terminal.prompt().contains("aws"), "{}", terminal.screen);
+    assert_eq!(
+        terminal.lab.undo_labels().next(),
+        Some("Edit /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg")
+    );
+    terminal.play(&[
+        &format!("cat {config}"),
+        &format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {config}"),
+    ]);
+    assert!(
+        terminal.screen.contains("{ broken") && !terminal.prompt().contains("aws"),
+        "{}",
+        terminal.screen
+    );
     terminal.apply(put(MachineId::Instance, "notes.txt", Some("mine\n")));
     terminal.play(&["cat notes.txt"]);
     assert!(terminal.screen.contains("mine\n"));
@@ -309,16 +450,34 @@ fn a_file_that_cannot_be_written_stays_and_a_notice_says_why() {
         ("/home/\u{0}", "name isn't allowed"),
     ] {
         let text = Some("x".to_owned());
-        terminal.apply(Input::PutFile { machine: MachineId::Instance, path: path.into(), text });
-        assert!(terminal.notices.last().unwrap().contains(why), "{path}: {:?}", terminal.notices.last());
+        terminal.apply(Input::PutFile {
+            machine: MachineId::Instance,
+            path: path.into(),
+            text,
+        });
+        assert!(
+            terminal.notices.last().unwrap().contains(why),
+            "{path}: {:?}",
+            terminal.notices.last()
+        );
     }
     terminal.apply(Input::PutFile {
         machine: MachineId::Laptop,
         path: "big".into(),
         text: Some("x".repeat(FILE_MAX + 1)),
     });
-    assert!(terminal.notices.last().unwrap().contains("65536-byte limit"));
-    terminal.apply(Input::PutFile { machine: MachineId::Laptop, path: "gone".into(), text: None });
+    assert!(
+        terminal
+            .notices
+            .last()
+            .unwrap()
+            .contains("65536-byte limit")
+    );
+    terminal.apply(Input::PutFile {
+        machine: MachineId::Laptop,
+        path: "gone".into(),
+        text: None,
+    });
     assert!(terminal.notices.last().unwrap().contains("doesn't exist"));
     assert_eq!(terminal.lab.save(), before);
     assert_eq!(terminal.lab.undo_labels().count(), 0);
@@ -329,31 +488,56 @@ fn a_lab_is_not_made_or_opened_with_another_lesson_or_without_its_own() {
     let start = |id: &str| Start::lesson(Exercise::find(id).unwrap(), 1).unwrap();
     let lesson = |id: &str| course::built_in(id).map(Rc::new);
     let sandbox = Start::sandbox(Preset::Single, Flavour::Linux, 1);
-    for (start, other) in
-        [(start("users"), "lockout"), (start("users"), ""), (start("drill-7"), "drill-8"), (sandbox, "users")]
-    {
+    for (start, other) in [
+        (start("users"), "lockout"),
+        (start("users"), ""),
+        (start("drill-7"), "drill-8"),
+        (sandbox, "users"),
+    ] {
         let own = start.lesson.as_deref().and_then(lesson);
         let saved = Lab::new(start.clone(), own).save();
-        assert!(catch_unwind(|| Lab::new(start, lesson(other))).is_err(), "{other}");
-        assert!(catch_unwind(|| SavedLab::read(&saved).unwrap().open(lesson(other))).is_err(), "{other}");
+        assert!(
+            catch_unwind(|| Lab::new(start, lesson(other))).is_err(),
+            "{other}"
+        );
+        assert!(
+            catch_unwind(|| SavedLab::read(&saved).unwrap().open(lesson(other))).is_err(),
+            "{other}"
+        );
     }
 }
 
 #[test]
 fn a_line_for_a_shell_goes_to_another_terminal_while_a_tool_has_this_one() {
     let mut terminal = Terminal::sandbox(Preset::Single);
-    let place = |terminal: &mut Terminal, line: &'static str| terminal.lab.place_line(FIRST_TERMINAL, line).unwrap();
+    let place = |terminal: &mut Terminal, line: &'static str| {
+        terminal.lab.place_line(FIRST_TERMINAL, line).unwrap()
+    };
     assert_eq!(place(&mut terminal, "$ ls"), (FIRST_TERMINAL, "ls"));
-    assert_eq!(terminal.lab.place_line(FIRST_TERMINAL, "> an answer"), None, "no program waits for it");
+    assert_eq!(
+        terminal.lab.place_line(FIRST_TERMINAL, "> an answer"),
+        None,
+        "no program waits for it"
+    );
     terminal.play(&["cat"]);
-    assert_eq!(place(&mut terminal, "> an answer"), (FIRST_TERMINAL, "an answer"));
+    assert_eq!(
+        place(&mut terminal, "> an answer"),
+        (FIRST_TERMINAL, "an answer")
+    );
     terminal.play(&["^D", "^start"]);
-    assert_eq!(place(&mut terminal, "listUsers"), (FIRST_TERMINAL, "listUsers"));
+    assert_eq!(
+        place(&mut terminal, "listUsers"),
+        (FIRST_TERMINAL, "listUsers")
+    );
     assert_eq!(place(&mut terminal, "$ ls"), (2, "ls"));
     assert_eq!(place(&mut terminal, "$ ls"), (2, "ls"), "one is enough");
     terminal.play(&["$ cat"]);
     assert_eq!(place(&mut terminal, "> an answer"), (2, "an answer"));
-    assert_eq!(place(&mut terminal, "$ ls"), (3, "ls"), "the other one is busy");
+    assert_eq!(
+        place(&mut terminal, "$ ls"),
+        (3, "ls"),
+        "the other one is busy"
+    );
 }
 
 #[test]
@@ -365,11 +549,19 @@ fn terminals_and_the_world_change_through_inputs_that_take_no_time() {
     let before = lab.save();
     lab.apply(later, 2, Input::OpenTerminal);
     lab.apply(later, FIRST_TERMINAL, Input::CloseTerminal);
-    assert_eq!(lab.save(), before, "an open terminal isn't reopened, and the first one can't be closed");
+    assert_eq!(
+        lab.save(),
+        before,
+        "an open terminal isn't reopened, and the first one can't be closed"
+    );
 
     lab.apply(later, 2, Input::CloseTerminal);
     assert_eq!(lab.terminals().collect::<Vec<_>>(), [FIRST_TERMINAL]);
     let three = Preset::ThreeHsms.world(Flavour::Linux, 1);
-    lab.apply(later, FIRST_TERMINAL, Input::ReplaceWorld(Box::new(three.clone())));
+    lab.apply(
+        later,
+        FIRST_TERMINAL,
+        Input::ReplaceWorld(Box::new(three.clone())),
+    );
     assert_eq!(*lab.world(), three);
 }

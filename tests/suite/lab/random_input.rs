@@ -79,13 +79,21 @@ proptest! {
 /// Returns a seed with its key in DER, so that a change of it does not end at the letters of PEM.
 fn decoded(seed: &[u8]) -> Vec<u8> {
     let start = seed.iter().rposition(|byte| *byte == 0).unwrap() + 1;
-    [&seed[..start], pem::parse(&seed[start..]).unwrap().contents()].concat()
+    [
+        &seed[..start],
+        pem::parse(&seed[start..]).unwrap().contents(),
+    ]
+    .concat()
 }
 
 #[test]
 fn the_seeds_of_the_fuzzer_cover_their_cases() {
-    seeds("lines").iter().for_each(|bytes| entries::lines(bytes));
-    seeds("files").iter().for_each(|bytes| entries::files(bytes));
+    seeds("lines")
+        .iter()
+        .for_each(|bytes| entries::lines(bytes));
+    seeds("files")
+        .iter()
+        .for_each(|bytes| entries::files(bytes));
     for bytes in seeds("lab") {
         assert!(load(std::str::from_utf8(&bytes).unwrap()).is_ok());
         entries::lab(&bytes);
@@ -100,9 +108,15 @@ fn the_seeds_of_the_fuzzer_cover_their_cases() {
 /// The seeds of `make fuzz`.
 fn seeds(target: &str) -> Vec<Vec<u8>> {
     let folder = format!("{}/fuzz/seeds/{target}", env!("CARGO_MANIFEST_DIR"));
-    let mut paths: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut paths: Vec<_> = fs::read_dir(folder)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect();
     paths.sort();
-    paths.into_iter().map(|path| fs::read(path).unwrap()).collect()
+    paths
+        .into_iter()
+        .map(|path| fs::read(path).unwrap())
+        .collect()
 }
 
 /// A change of a text. The position is a fraction of its length.
@@ -117,7 +131,14 @@ enum Change {
 
 fn change() -> impl Strategy<Value = Change> {
     let position = || 0.0..1.0;
-    let number = prop_oneof![Just(0), Just(1), Just(28), Just(u64::from(u32::MAX)), Just(u64::MAX), any::<u64>()];
+    let number = prop_oneof![
+        Just(0),
+        Just(1),
+        Just(28),
+        Just(u64::from(u32::MAX)),
+        Just(u64::MAX),
+        any::<u64>()
+    ];
     prop_oneof![
         (position(), any::<u8>()).prop_map(|(position, byte)| Change::Byte(position, byte)),
         (position(), number).prop_map(|(position, number)| Change::Number(position, number)),
@@ -138,7 +159,9 @@ impl Change {
                 let from = at(position);
                 let digit = |position: &usize| bytes.get(*position).is_some_and(u8::is_ascii_digit);
                 let start = (from..bytes.len()).find(digit).unwrap_or(from);
-                let end = (start..bytes.len()).find(|position| !digit(position)).unwrap_or(start);
+                let end = (start..bytes.len())
+                    .find(|position| !digit(position))
+                    .unwrap_or(start);
                 bytes.splice(start..end, number.to_string().into_bytes());
             }
             Self::Cut(position, length) => {

@@ -29,25 +29,54 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
             (true, &["Own-Passw0rd"], "password-in-sight"),
             (true, &["^tool", "Own-Passw0rd"], "password-in-sight"),
             (has_tool, &["^tool", "ls -l"], "shell-in-tool"),
-            (has_tool, &["^tool", "/opt/cloudhsm/bin/configure"], "shell-in-tool"),
-            (is_linux, &["exit", "ssh -i cloudhsm-client.pem"], "ssh-usage"),
+            (
+                has_tool,
+                &["^tool", "/opt/cloudhsm/bin/configure"],
+                "shell-in-tool",
+            ),
+            (
+                is_linux,
+                &["exit", "ssh -i cloudhsm-client.pem"],
+                "ssh-usage",
+            ),
             (is_linux, &["cat <<EOF", "eof"], "document-end"),
             (is_linux, &["cat <<'END'", "a", "b", "END "], "document-end"),
-            (is_linux && has_tool, &["/opt/cloudhsm/bin/ configure"], "not-a-program"),
-            (is_linux && has_cmu, &[&script, "createUser CU a password1", "quit", "EOF"], "script-lacks-answer"),
+            (
+                is_linux && has_tool,
+                &["/opt/cloudhsm/bin/ configure"],
+                "not-a-program",
+            ),
+            (
+                is_linux && has_cmu,
+                &[&script, "createUser CU a password1", "quit", "EOF"],
+                "script-lacks-answer",
+            ),
             // The lesson on users has a step for this.
             (
                 has_cmu && lesson.id != "users",
                 &["^tool", "^as-admin", "createUser CU a-b secret12", "y"],
                 "bad-user-name",
             ),
-            (has_tool && !has_cmu, &["^tool", "^as-admin", create, "password1", "password1"], "cli-bad-user-name"),
+            (
+                has_tool && !has_cmu,
+                &["^tool", "^as-admin", create, "password1", "password1"],
+                "cli-bad-user-name",
+            ),
         ];
         for (_, lines, note) in slips.into_iter().filter(|(applies, ..)| *applies) {
             let mut terminal = Terminal::lesson(&lesson.id);
             terminal.play(&["^connect"]);
             let mut said = notes_after(&mut terminal, lines);
-            said.retain(|id| terminal.lab.lesson().unwrap().note(id).unwrap().teaches.is_some());
+            said.retain(|id| {
+                terminal
+                    .lab
+                    .lesson()
+                    .unwrap()
+                    .note(id)
+                    .unwrap()
+                    .teaches
+                    .is_some()
+            });
             if said != [note] {
                 wrong.push(format!("{}: {lines:?}: {said:?}", lesson.id));
             }
@@ -58,12 +87,21 @@ fn every_lesson_answers_a_common_slip_with_one_note() {
 
 #[test]
 fn the_tries_that_are_said_to_be_left_lead_to_the_lock() {
-    for id in ["activate-linux", "activate-cloudhsm-cli-linux", "automation"] {
+    for id in [
+        "activate-linux",
+        "activate-cloudhsm-cli-linux",
+        "automation",
+    ] {
         let mut terminal = Terminal::lesson(id);
         terminal.play(&["^connect", "^tool"]);
         for left in (0..6).rev() {
-            let said = notes_after(&mut terminal, &["^wrong-password"]).contains(&"tries-left".to_owned());
-            assert_eq!((said, terminal.filled("{refused} {tries}")), (left > 0, format!("admin {left}")), "{id}");
+            let said =
+                notes_after(&mut terminal, &["^wrong-password"]).contains(&"tries-left".to_owned());
+            assert_eq!(
+                (said, terminal.filled("{refused} {tries}")),
+                (left > 0, format!("admin {left}")),
+                "{id}"
+            );
         }
     }
     let mut terminal = Terminal::lesson("activate-linux");
@@ -91,15 +129,34 @@ fn no_step_ticks_before_the_last_line_of_its_solution() {
 #[test]
 fn a_step_that_is_reached_early_ticks_in_its_turn_and_shows_its_text() {
     let mut terminal = Terminal::before("users", "list-users");
-    let state = |terminal: &Terminal| terminal.lab.steps().into_iter().find(|(step, _)| step.id == "log-in").unwrap().1;
+    let state = |terminal: &Terminal| {
+        terminal
+            .lab
+            .steps()
+            .into_iter()
+            .find(|(step, _)| step.id == "log-in")
+            .unwrap()
+            .1
+    };
     let ahead = |terminal: &Terminal| -> Vec<String> {
-        terminal.lab.steps_done_ahead().iter().map(|step| step.id.clone()).collect()
+        terminal
+            .lab
+            .steps_done_ahead()
+            .iter()
+            .map(|step| step.id.clone())
+            .collect()
     };
     terminal.play(&["^log-in"]);
-    assert_eq!((state(&terminal), ahead(&terminal)), (StepState::Todo, vec![]));
+    assert_eq!(
+        (state(&terminal), ahead(&terminal)),
+        (StepState::Todo, vec![])
+    );
     terminal = Terminal::of(crate::support::load(&terminal.lab.save()).unwrap());
     terminal.play(&["^list-users"]);
-    assert_eq!((state(&terminal), ahead(&terminal)), (StepState::Done, vec!["log-in".to_owned()]));
+    assert_eq!(
+        (state(&terminal), ahead(&terminal)),
+        (StepState::Done, vec!["log-in".to_owned()])
+    );
     terminal.play(&["^create"]);
     assert!(ahead(&terminal).is_empty());
 }
@@ -116,8 +173,15 @@ fn an_optional_step_lacks_nothing_until_the_learner_asks() {
 fn only_a_passphrase_that_the_lesson_does_not_know_is_left_to_the_learner() {
     for (passphrase, is_own) in [("harbor-lamp", false), ("my-own-one", true)] {
         let mut terminal = Terminal::before("quorum-first-time", "make-key");
-        terminal.play(&["openssl genrsa -aes256 -out officer1.key 2048", passphrase, passphrase]);
-        assert!(!terminal.lab.asks_own_passphrase(FIRST_TERMINAL), "the shell asks for none");
+        terminal.play(&[
+            "openssl genrsa -aes256 -out officer1.key 2048",
+            passphrase,
+            passphrase,
+        ]);
+        assert!(
+            !terminal.lab.asks_own_passphrase(FIRST_TERMINAL),
+            "the shell asks for none"
+        );
         terminal.play(&["openssl rsa -in officer1.key -pubout"]);
         assert_eq!(terminal.lab.asks_own_passphrase(FIRST_TERMINAL), is_own);
     }

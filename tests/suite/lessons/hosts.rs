@@ -56,28 +56,59 @@ fn check(text: &str) -> (Option<i32>, String) {
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("x.toml"), text).unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_hsm-dojo"));
-    let output = command.current_dir(&directory).args(["lesson", "check", "x.toml"]).output().unwrap();
-    (output.status.code(), String::from_utf8(output.stdout).unwrap())
+    let output = command
+        .current_dir(&directory)
+        .args(["lesson", "check", "x.toml"])
+        .output()
+        .unwrap();
+    (
+        output.status.code(),
+        String::from_utf8(output.stdout).unwrap(),
+    )
 }
 
 #[test]
 fn each_host_gets_its_own_overrides_entries_and_variables() {
-    let [linux, windows] = &load(LESSON).unwrap()[..] else { panic!("expected two versions") };
-    assert_eq!((linux.lesson.id.as_str(), linux.lesson.host.as_str()), ("hello-linux", "linux"));
-    assert_eq!((windows.lesson.id.as_str(), windows.lesson.host.as_str()), ("hello-windows", "windows"));
+    let [linux, windows] = &load(LESSON).unwrap()[..] else {
+        panic!("expected two versions")
+    };
+    assert_eq!(
+        (linux.lesson.id.as_str(), linux.lesson.host.as_str()),
+        ("hello-linux", "linux")
+    );
+    assert_eq!(
+        (windows.lesson.id.as_str(), windows.lesson.host.as_str()),
+        ("hello-windows", "windows")
+    );
 
-    let titles = |version: &Authored| version.lesson.steps.iter().map(|step| step.title.clone()).collect::<Vec<_>>();
+    let titles = |version: &Authored| {
+        version
+            .lesson
+            .steps
+            .iter()
+            .map(|step| step.title.clone())
+            .collect::<Vec<_>>()
+    };
     assert_eq!(titles(linux), ["Connect with ssh"]);
     assert_eq!(titles(windows), ["Connect with mstsc", "Disconnect"]);
-    assert_eq!(linux.lesson.steps[0].solution, ["ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", "yes"]);
+    assert_eq!(
+        linux.lesson.steps[0].solution,
+        ["ssh -i cloudhsm-client.pem ec2-user@10.0.0.10", "yes"]
+    );
     assert_eq!(windows.lesson.steps[0].solution, ["mstsc /v:10.0.0.11"]);
     assert_eq!(windows.lines.steps[1], line_of(LESSON, "id = \"leave\""));
 }
 
 #[test]
 fn the_host_field_picks_the_default_version() {
-    let text = LESSON.replace("host = \"linux\"", "host = \"windows\"").replace("[windows]\n", "[linux]\n");
-    let hosts: Vec<_> = load(&text).unwrap().into_iter().map(|version| version.lesson.host).collect();
+    let text = LESSON
+        .replace("host = \"linux\"", "host = \"windows\"")
+        .replace("[windows]\n", "[linux]\n");
+    let hosts: Vec<_> = load(&text)
+        .unwrap()
+        .into_iter()
+        .map(|version| version.lesson.host)
+        .collect();
     assert_eq!(hosts, ["windows", "linux"]);
 }
 
@@ -88,7 +119,9 @@ fn format_1_has_no_overrides_and_keeps_double_braces_as_text() {
 
     let (head, rest) = text.split_once("[windows]").unwrap();
     let step = &rest[rest.find("[[steps]]").unwrap()..rest.find("[steps.windows]").unwrap()];
-    let [only] = &load(&format!("{head}{step}")).unwrap()[..] else { panic!("expected one version") };
+    let [only] = &load(&format!("{head}{step}")).unwrap()[..] else {
+        panic!("expected one version")
+    };
     assert_eq!(only.lesson.steps[0].title, "Connect with {{program}}");
 }
 
@@ -102,7 +135,12 @@ fn braces_that_are_not_a_variable_stay_as_they_are() {
 #[test]
 fn errors_name_the_line_and_the_host() {
     for (from, to, at, message) in [
-        ("use {{program}}", "use {{progam}}", "You'll use", "no variable named \"progam\""),
+        (
+            "use {{program}}",
+            "use {{progam}}",
+            "You'll use",
+            "no variable named \"progam\"",
+        ),
         (
             "program.windows = \"mstsc\"",
             "",
@@ -115,13 +153,48 @@ fn errors_name_the_line_and_the_host() {
             "program.linux",
             "vars.program: the variable must have a string for each host",
         ),
-        ("only = \"windows\"", "only = \"macos\"", "only =", "only: the value must be \"linux\" or \"windows\""),
-        ("[windows]\nid = \"hello-windows\"", "", "[steps.windows]", "add a top-level [windows] table"),
-        ("id = \"hello-windows\"", "host = 'linux'", "host = 'linux'", "windows.host: this field can't be overridden"),
-        ("solution = [\"mstsc", "soluton = [\"mstsc", "soluton", "unknown field `soluton`"),
-        ("[\"mstsc /v:10.0.0.11\"]", "[]", "solution = []", "(in the windows version of the lesson)"),
-        ("only = \"windows\"", "only = \"windows\"\nlinux.title = 'x'", "linux.title", "can't have overrides"),
-        ("[steps.windows]", "windows = 1\n[[steps]]", "windows = 1", "windows: the value must be a table"),
+        (
+            "only = \"windows\"",
+            "only = \"macos\"",
+            "only =",
+            "only: the value must be \"linux\" or \"windows\"",
+        ),
+        (
+            "[windows]\nid = \"hello-windows\"",
+            "",
+            "[steps.windows]",
+            "add a top-level [windows] table",
+        ),
+        (
+            "id = \"hello-windows\"",
+            "host = 'linux'",
+            "host = 'linux'",
+            "windows.host: this field can't be overridden",
+        ),
+        (
+            "solution = [\"mstsc",
+            "soluton = [\"mstsc",
+            "soluton",
+            "unknown field `soluton`",
+        ),
+        (
+            "[\"mstsc /v:10.0.0.11\"]",
+            "[]",
+            "solution = []",
+            "(in the windows version of the lesson)",
+        ),
+        (
+            "only = \"windows\"",
+            "only = \"windows\"\nlinux.title = 'x'",
+            "linux.title",
+            "can't have overrides",
+        ),
+        (
+            "[steps.windows]",
+            "windows = 1\n[[steps]]",
+            "windows = 1",
+            "windows: the value must be a table",
+        ),
     ] {
         let text = LESSON.replace(from, to);
         let error = load(&text).unwrap_err();
@@ -132,7 +205,10 @@ fn errors_name_the_line_and_the_host() {
 
 #[test]
 fn an_unknown_next_lesson_is_reported_at_the_override() {
-    let text = LESSON.replace("[windows]\n", "next = \"users\"\n[windows]\nnext = \"nothing\"\n");
+    let text = LESSON.replace(
+        "[windows]\n",
+        "next = \"users\"\n[windows]\nnext = \"nothing\"\n",
+    );
     let error = authoring::load_all("x.toml", &text).unwrap_err();
     assert_eq!(error.line, line_of(&text, "nothing"), "{error}");
 }
@@ -140,18 +216,33 @@ fn an_unknown_next_lesson_is_reported_at_the_override() {
 #[test]
 fn a_shared_situation_that_does_not_fit_is_reported_at_the_override() {
     // `admin-gone` applies to a step that this lesson doesn't have.
-    let text = LESSON.replace("[windows]\n", "shared = []\n[windows]\nshared = [\"admin-gone\"]\n");
+    let text = LESSON.replace(
+        "[windows]\n",
+        "shared = []\n[windows]\nshared = [\"admin-gone\"]\n",
+    );
     let error = authoring::load_all("x.toml", &text).unwrap_err();
-    assert_eq!((error.file.as_str(), error.line), ("x.toml", line_of(&text, "admin-gone")), "{error}");
+    assert_eq!(
+        (error.file.as_str(), error.line),
+        ("x.toml", line_of(&text, "admin-gone")),
+        "{error}"
+    );
     assert!(error.message.starts_with("shared: "), "{error}");
-    assert!(error.message.ends_with("(in the windows version of the lesson)"), "{error}");
+    assert!(
+        error
+            .message
+            .ends_with("(in the windows version of the lesson)"),
+        "{error}"
+    );
 }
 
 #[test]
 fn variables_cannot_expand_without_limit() {
     let text = LESSON.replace("\"ssh\"", &format!("\"{}\"", "x".repeat(100_000)));
     let error = load(&text.replace("You'll use", &"{{program}}".repeat(30_000))).unwrap_err();
-    assert_eq!(error.message, "vars: expanding the variables adds too much text (the limit is 500 KB)");
+    assert_eq!(
+        error.message,
+        "vars: expanding the variables adds too much text (the limit is 500 KB)"
+    );
 }
 
 #[test]

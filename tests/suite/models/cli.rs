@@ -31,7 +31,12 @@ type Who = (UserType, &'static str);
 type Answer = String;
 
 pub fn command() -> impl Strategy<Value = Command> {
-    let who = || (select(vec![UserType::Co, UserType::Cu]), select(NAMES.to_vec()));
+    let who = || {
+        (
+            select(vec![UserType::Co, UserType::Cu]),
+            select(NAMES.to_vec()),
+        )
+    };
     let password = || prop_oneof![8 => 0..3usize, 1 => 3..PASSWORDS.len()];
     prop_oneof![
         1 => password().prop_map(Command::Activate),
@@ -48,17 +53,33 @@ pub fn command() -> impl Strategy<Value = Command> {
 impl Command {
     pub fn line(&self) -> String {
         let user = |(user_type, name): Who| {
-            let role = if user_type == UserType::Co { "admin" } else { "crypto-user" };
+            let role = if user_type == UserType::Co {
+                "admin"
+            } else {
+                "crypto-user"
+            };
             format!("--username {name} --role {role}")
         };
         match *self {
-            Self::Activate(password) => format!("cluster activate --password {}", PASSWORDS[password]),
-            Self::Login(who, password) => format!("login {} --password {}", user(who), PASSWORDS[password]),
+            Self::Activate(password) => {
+                format!("cluster activate --password {}", PASSWORDS[password])
+            }
+            Self::Login(who, password) => {
+                format!("login {} --password {}", user(who), PASSWORDS[password])
+            }
             Self::Logout => "logout".to_owned(),
             Self::List => "user list".to_owned(),
-            Self::Create(who, password) => format!("user create {} --password {}", user(who), PASSWORDS[password]),
+            Self::Create(who, password) => format!(
+                "user create {} --password {}",
+                user(who),
+                PASSWORDS[password]
+            ),
             Self::Change(who, password) => {
-                format!("user change-password {} --password {}", user(who), PASSWORDS[password])
+                format!(
+                    "user change-password {} --password {}",
+                    user(who),
+                    PASSWORDS[password]
+                )
             }
             Self::Delete(who) => format!("user delete {}", user(who)),
         }
@@ -74,7 +95,8 @@ pub fn answer(printed: &str) -> Answer {
         (Some(1), _) => data.as_str().unwrap().to_owned(),
         (_, Some(users)) => {
             let row = |user: &Value| {
-                let words = ["username", "role", "locked", "cluster-coverage"].map(|key| user[key].as_str().unwrap());
+                let words = ["username", "role", "locked", "cluster-coverage"]
+                    .map(|key| user[key].as_str().unwrap());
                 words.join(" ")
             };
             users.iter().map(row).collect::<Vec<_>>().join("\n")
@@ -107,7 +129,11 @@ impl Model {
     /// Connects to every HSM that answers.
     pub fn start_cli(&mut self) {
         self.logins = 0;
-        self.held[PEOPLE] = self.devices.iter().map(|device| !device.faults.is_unreachable()).collect();
+        self.held[PEOPLE] = self
+            .devices
+            .iter()
+            .map(|device| !device.faults.is_unreachable())
+            .collect();
         self.is_cli_up = self.held[PEOPLE].contains(&true);
         for index in self.connected() {
             self.devices[index].sessions[PEOPLE] = Some(None);
@@ -116,7 +142,9 @@ impl Model {
     }
 
     fn connected(&self) -> Vec<usize> {
-        (0..self.devices.len()).filter(|index| self.held[PEOPLE][*index]).collect()
+        (0..self.devices.len())
+            .filter(|index| self.held[PEOPLE][*index])
+            .collect()
     }
 
     /// Carries a command out, and returns the expected answer.
@@ -131,15 +159,17 @@ impl Model {
             }
             Command::Change(who, _) if self.is_inconsistent(who) => return INCONSISTENT.to_owned(),
             Command::Logout => all(&self.everywhere(&Operation::Logout)),
-            Command::Create((user_type, name), password) => {
-                news(self.everywhere(&Operation::Create(user_type, name, password)), HsmError::UserExists)
-            }
+            Command::Create((user_type, name), password) => news(
+                self.everywhere(&Operation::Create(user_type, name, password)),
+                HsmError::UserExists,
+            ),
             Command::Change((user_type, name), password) => {
                 all(&self.everywhere(&Operation::Change(user_type, name, password)))
             }
-            Command::Delete((user_type, name)) => {
-                news(self.everywhere(&Operation::Delete(user_type, name)), HsmError::NoSuchUser)
-            }
+            Command::Delete((user_type, name)) => news(
+                self.everywhere(&Operation::Delete(user_type, name)),
+                HsmError::NoSuchUser,
+            ),
         };
         outcome.map_or_else(text, |()| "ok".to_owned())
     }
@@ -149,21 +179,30 @@ impl Model {
         if let Err(error) = self.read("") {
             return text(error);
         }
-        let has_preco = |index: &usize| self.devices[*index].users.iter().any(|user| user.user_type == UserType::Preco);
+        let has_preco = |index: &usize| {
+            self.devices[*index]
+                .users
+                .iter()
+                .any(|user| user.user_type == UserType::Preco)
+        };
         let new: Vec<_> = self.connected().into_iter().filter(has_preco).collect();
         match new.is_empty() {
             true => "Cluster has already been activated".to_owned(),
             false if !fits => text(HsmError::PasswordLength),
             false => {
                 let login = Operation::Login(UserType::Preco, "admin", usize::MAX);
-                all(&self.on(&new, &login)).map_or_else(text, |()| panic!("the password is not that one"))
+                all(&self.on(&new, &login))
+                    .map_or_else(text, |()| panic!("the password is not that one"))
             }
         }
     }
 
     fn log_in(&mut self, (user_type, name): Who, password: usize) -> Answer {
         let servers = self.connected();
-        if servers.iter().any(|index| self.devices[*index].actor(PEOPLE).is_some()) {
+        if servers
+            .iter()
+            .any(|index| self.devices[*index].actor(PEOPLE).is_some())
+        {
             return ALREADY_LOGGED_IN.to_owned();
         }
         if self.is_inconsistent((user_type, name)) {
@@ -175,7 +214,10 @@ impl Model {
         let login = Operation::Login(user_type, name, password);
         let first = servers[self.logins % servers.len()];
         self.logins += 1;
-        let others: Vec<_> = servers.into_iter().filter(|index| *index != first).collect();
+        let others: Vec<_> = servers
+            .into_iter()
+            .filter(|index| *index != first)
+            .collect();
         let mut outcome = all(&self.on(&[first], &login));
         if outcome.is_ok() && !others.is_empty() {
             outcome = all(&self.on(&others, &login));
@@ -192,13 +234,19 @@ impl Model {
 
     fn is_inconsistent(&mut self, (user_type, name): Who) -> bool {
         let servers = self.connected();
-        let found = servers.iter().filter(|index| self.devices[**index].find(user_type, name).is_some()).count();
+        let found = servers
+            .iter()
+            .filter(|index| self.devices[**index].find(user_type, name).is_some())
+            .count();
         found != 0 && found != servers.len()
     }
 
     fn read(&mut self, command: &'static str) -> Result<(), HsmError> {
         let answers = self.everywhere(&Operation::Read(command));
-        let refused = answers.into_iter().filter_map(Result::err).find(|error| *error != HsmError::SessionLost);
+        let refused = answers
+            .into_iter()
+            .filter_map(Result::err)
+            .find(|error| *error != HsmError::SessionLost);
         match refused {
             Some(error) => Err(error),
             None if self.connected().is_empty() => Err(HsmError::SessionLost),
@@ -218,14 +266,31 @@ impl Model {
                 UserType::Cu => (1, "crypto-user"),
                 UserType::Au => (2, "internal(APPLIANCE_USER)"),
             };
-            rows.entry((rank, user.name.to_lowercase())).or_default().push((role, user.failures > 5));
+            rows.entry((rank, user.name.to_lowercase()))
+                .or_default()
+                .push((role, user.failures > 5));
         }
         let row = |((_, name), found): ((usize, String), Vec<(&str, bool)>)| {
-            let same = |is: bool, word: &str| if is { word.to_owned() } else { "inconsistent".to_owned() };
+            let same = |is: bool, word: &str| {
+                if is {
+                    word.to_owned()
+                } else {
+                    "inconsistent".to_owned()
+                }
+            };
             let (role, locked) = found[0];
             let role = same(found.iter().all(|(other, _)| *other == role), role);
-            let locked = same(found.iter().all(|(_, other)| *other == locked), &locked.to_string());
-            [name, role, locked, same(found.len() == servers.len(), "full")].join(" ")
+            let locked = same(
+                found.iter().all(|(_, other)| *other == locked),
+                &locked.to_string(),
+            );
+            [
+                name,
+                role,
+                locked,
+                same(found.len() == servers.len(), "full"),
+            ]
+            .join(" ")
         };
         Ok(rows.into_iter().map(row).collect::<Vec<_>>().join("\n"))
     }
@@ -238,7 +303,9 @@ impl Model {
         let mut answers = Vec::new();
         for index in servers {
             let outcome = self.ask(PEOPLE, *index, operation);
-            if outcome == Err(HsmError::SessionLost) && std::mem::take(&mut self.held[PEOPLE][*index]) {
+            if outcome == Err(HsmError::SessionLost)
+                && std::mem::take(&mut self.held[PEOPLE][*index])
+            {
                 self.devices[*index].close(PEOPLE, "CN_APP_FINALIZE");
             }
             answers.push(outcome);
@@ -250,12 +317,20 @@ impl Model {
 /// The outcome of what every HSM must do.
 fn all(answers: &[Result<(), HsmError>]) -> Result<(), HsmError> {
     let first = answers.iter().find(|answer| answer.is_err());
-    first.copied().unwrap_or(if answers.is_empty() { Err(HsmError::SessionLost) } else { Ok(()) })
+    first.copied().unwrap_or(if answers.is_empty() {
+        Err(HsmError::SessionLost)
+    } else {
+        Ok(())
+    })
 }
 
 /// The outcome of what some HSMs may have done before. They refuse it with `done`.
 fn news(mut answers: Vec<Result<(), HsmError>>, done: HsmError) -> Result<(), HsmError> {
     let asked = answers.len();
     answers.retain(|answer| *answer != Err(done));
-    if answers.is_empty() && asked > 0 { Err(done) } else { all(&answers) }
+    if answers.is_empty() && asked > 0 {
+        Err(done)
+    } else {
+        all(&answers)
+    }
 }

@@ -48,7 +48,13 @@ impl Operation<'_> {
     }
 
     pub fn opcode(&self) -> Option<&'static str> {
-        let creation = |user_type| if user_type == UserType::Cu { "CN_CREATE_USER" } else { "CN_CREATE_CO" };
+        let creation = |user_type| {
+            if user_type == UserType::Cu {
+                "CN_CREATE_USER"
+            } else {
+                "CN_CREATE_CO"
+            }
+        };
         Some(match self {
             Self::Login(..) => "CN_LOGIN",
             Self::Logout => "CN_LOGOUT",
@@ -83,7 +89,11 @@ pub enum Kind {
 impl Planned {
     /// The fault, by its words.
     pub fn fault(&self) -> Fault {
-        let on: String = [self.command, self.user].iter().flatten().map(|word| format!(" {word}")).collect();
+        let on: String = [self.command, self.user]
+            .iter()
+            .flatten()
+            .map(|word| format!(" {word}"))
+            .collect();
         let words = match self.kind {
             Kind::Healthy => "healthy".to_owned(),
             Kind::Slow => "slow".to_owned(),
@@ -97,8 +107,12 @@ impl Planned {
 }
 
 pub fn fault() -> impl Strategy<Value = Planned> {
-    let error =
-        select(vec![HsmError::InvalidInput, HsmError::NoSuchUser, HsmError::UserExists, HsmError::LoginFailure]);
+    let error = select(vec![
+        HsmError::InvalidInput,
+        HsmError::NoSuchUser,
+        HsmError::UserExists,
+        HsmError::LoginFailure,
+    ]);
     let kind = prop_oneof![
         5 => Just(Kind::Healthy),
         1 => Just(Kind::Slow),
@@ -117,12 +131,23 @@ pub fn fault() -> impl Strategy<Value = Planned> {
         "getHSMInfo",
     ]));
     (kind, command, prop::option::of(select(NAMES.to_vec()))).prop_map(|(kind, command, user)| {
-        let is_about_user = command.is_some_and(|command| !matches!(command, "listUsers" | "getHSMInfo"));
+        let is_about_user =
+            command.is_some_and(|command| !matches!(command, "listUsers" | "getHSMInfo"));
         // A fault names a user without regard to capitals.
-        let user = user.filter(|_| is_about_user).map(|name| if name == "ALICE" { "alice" } else { name });
+        let user = user
+            .filter(|_| is_about_user)
+            .map(|name| if name == "ALICE" { "alice" } else { name });
         match kind {
-            Kind::Drops { .. } | Kind::Fails { .. } => Planned { kind, command, user },
-            _ => Planned { kind, command: None, user: None },
+            Kind::Drops { .. } | Kind::Fails { .. } => Planned {
+                kind,
+                command,
+                user,
+            },
+            _ => Planned {
+                kind,
+                command: None,
+                user: None,
+            },
         }
     })
 }
@@ -138,16 +163,27 @@ impl FaultList {
     }
 
     pub fn is_unreachable(&self) -> bool {
-        self.0.iter().any(|planned| planned.kind == Kind::Unreachable)
+        self.0
+            .iter()
+            .any(|planned| planned.kind == Kind::Unreachable)
     }
 
     /// Takes the first planned fault that fits, by one.
     pub fn take(&mut self, fits: impl Fn(&Planned) -> bool) -> Option<Kind> {
-        let is_planned = |planned: &Planned| matches!(planned.kind, Kind::Drops { .. } | Kind::Fails { .. });
-        let index = self.0.iter().position(|planned| is_planned(planned) && fits(planned))?;
+        let is_planned =
+            |planned: &Planned| matches!(planned.kind, Kind::Drops { .. } | Kind::Fails { .. });
+        let index = self
+            .0
+            .iter()
+            .position(|planned| is_planned(planned) && fits(planned))?;
         let kind = self.0[index].kind;
         match kind {
-            Kind::Fails { times, error } if times > 1 => self.0[index].kind = Kind::Fails { times: times - 1, error },
+            Kind::Fails { times, error } if times > 1 => {
+                self.0[index].kind = Kind::Fails {
+                    times: times - 1,
+                    error,
+                }
+            }
             _ => {
                 self.0.remove(index);
             }

@@ -60,8 +60,20 @@ fn any_step() -> impl Strategy<Value = Step> {
         1 => Just(Act::Wait),
     ];
     let user = prop_oneof![4 => Just(0), 1 => 1..3_usize];
-    (act, any::<bool>(), user, 0..8_usize, prop::option::weighted(0.4, (0..3_usize, any::<bool>())))
-        .prop_map(|(act, with_cli, user, key, fault)| Step { act, with_cli, user, key, fault })
+    (
+        act,
+        any::<bool>(),
+        user,
+        0..8_usize,
+        prop::option::weighted(0.4, (0..3_usize, any::<bool>())),
+    )
+        .prop_map(|(act, with_cli, user, key, fault)| Step {
+            act,
+            with_cli,
+            user,
+            key,
+            fault,
+        })
 }
 
 struct Model {
@@ -78,16 +90,29 @@ impl Model {
     }
 
     fn apply(&mut self, step: Step, by: By, handle: u32) {
-        let Step { act, user, fault, .. } = step;
-        let (failing, away) = (fault.map(|(hsm, _)| hsm), fault.filter(|(_, is_away)| *is_away).map(|(hsm, _)| hsm));
-        let reached: Vec<_> = (0..self.hsms.len()).filter(|hsm| Some(*hsm) != away).collect();
+        let Step {
+            act, user, fault, ..
+        } = step;
+        let (failing, away) = (
+            fault.map(|(hsm, _)| hsm),
+            fault.filter(|(_, is_away)| *is_away).map(|(hsm, _)| hsm),
+        );
+        let reached: Vec<_> = (0..self.hsms.len())
+            .filter(|hsm| Some(*hsm) != away)
+            .collect();
         let least = if by == By::Cli && self.checks { 2 } else { 1 };
         match act {
             // The first HSM has the highest node id. It makes the key, and sends it.
             Act::Generate if self.hsms.len() >= least && !reached.is_empty() => {
-                let has = |hsm: &usize| *hsm == reached[0] || ![Some(*hsm), Some(reached[0])].contains(&failing);
+                let has = |hsm: &usize| {
+                    *hsm == reached[0] || ![Some(*hsm), Some(reached[0])].contains(&failing)
+                };
                 let having: Vec<_> = reached.iter().copied().filter(has).collect();
-                let key = Key { owner: user, shared: BTreeSet::new(), decrypts: by == By::Kmu };
+                let key = Key {
+                    owner: user,
+                    shared: BTreeSet::new(),
+                    decrypts: by == By::Kmu,
+                };
                 having
                     .iter()
                     .filter(|_| having.len() >= least)
@@ -96,23 +121,35 @@ impl Model {
             }
             Act::Generate => {}
             Act::Sync(from, to) => {
-                let key = self.hsms[from].get(&handle).filter(|key| key.owner == user).cloned();
+                let key = self.hsms[from]
+                    .get(&handle)
+                    .filter(|key| key.owner == user)
+                    .cloned();
                 if let Some(key) = key.filter(|_| ![Some(from), Some(to)].contains(&failing)) {
                     self.hsms[to].entry(handle).or_insert(key);
                 }
             }
             Act::Wait => {
                 let mut all = BTreeMap::new();
-                self.hsms.iter().flatten().for_each(|(handle, key)| _ = all.entry(*handle).or_insert(key.clone()));
+                self.hsms
+                    .iter()
+                    .flatten()
+                    .for_each(|(handle, key)| _ = all.entry(*handle).or_insert(key.clone()));
                 all.retain(|handle, _| !self.deleted.contains(handle));
                 self.hsms.iter_mut().for_each(|keys| {
-                    all.iter().for_each(|(handle, key)| _ = keys.entry(*handle).or_insert(key.clone()))
+                    all.iter()
+                        .for_each(|(handle, key)| _ = keys.entry(*handle).or_insert(key.clone()))
                 });
             }
             _ if reached.len() < least => {}
             _ => {
                 for hsm in reached.into_iter().filter(|hsm| Some(*hsm) != failing) {
-                    let Some(key) = self.hsms[hsm].get_mut(&handle).filter(|key| key.owner == user) else { continue };
+                    let Some(key) = self.hsms[hsm]
+                        .get_mut(&handle)
+                        .filter(|key| key.owner == user)
+                    else {
+                        continue;
+                    };
                     match act {
                         Act::Share(other, true) if other != user => _ = key.shared.insert(other),
                         Act::Share(other, _) => _ = key.shared.remove(&other),
@@ -136,7 +173,14 @@ fn start(by: By, world: &mut World) -> Utility {
         By::Cmu => Utility::start(client, world),
         By::Kmu => {
             let mut console = Console::default();
-            let session = Session::alone(Tool::Kmu, client, &[], Environment::default(), world, &mut console);
+            let session = Session::alone(
+                Tool::Kmu,
+                client,
+                &[],
+                Environment::default(),
+                world,
+                &mut console,
+            );
             Utility::opened(session, world, console)
         }
     }
@@ -146,24 +190,39 @@ fn start(by: By, world: &mut World) -> Utility {
 fn lines(step: Step, by: By, handle: u32) -> (Vec<String>, &'static str) {
     let filter = format!("--filter key-reference={handle}");
     let (lines, operation) = match (step.act, by) {
-        (Act::Generate, By::Cli) => {
-            ("key generate-symmetric aes --label k --key-length-bytes 16".to_owned(), "syncKey")
-        }
+        (Act::Generate, By::Cli) => (
+            "key generate-symmetric aes --label k --key-length-bytes 16".to_owned(),
+            "syncKey",
+        ),
         (Act::Generate, _) => ("genSymKey -t 31 -s 16 -l k".to_owned(), "syncKey"),
         (Act::Delete, By::Cli) => (format!("key delete {filter}"), "deleteKey"),
         (Act::Delete, _) => (format!("deleteKey -k {handle}"), "deleteKey"),
         (Act::Share(user, begins), By::Cli) => {
             let word = if begins { "share" } else { "unshare" };
-            (format!("key {word} {filter} --username {} --role crypto-user", USERS[user]), "shareKey")
+            (
+                format!(
+                    "key {word} {filter} --username {} --role crypto-user",
+                    USERS[user]
+                ),
+                "shareKey",
+            )
         }
-        (Act::Share(user, begins), _) => {
-            (format!("shareKey {handle} {} {}\ny", user + 3, u8::from(begins)), "shareKey")
-        }
-        (Act::Decrypts(is_on), By::Cli) => {
-            (format!("key set-attribute {filter} --name decrypt --value {is_on}"), "setAttribute")
-        }
-        (Act::Decrypts(is_on), _) => (format!("setAttribute {handle} 261 {}\ny", u8::from(is_on)), "setAttribute"),
-        (Act::Sync(from, to), _) => (format!("server {from}\nsyncKey {handle} {to}\nexit"), "syncKey"),
+        (Act::Share(user, begins), _) => (
+            format!("shareKey {handle} {} {}\ny", user + 3, u8::from(begins)),
+            "shareKey",
+        ),
+        (Act::Decrypts(is_on), By::Cli) => (
+            format!("key set-attribute {filter} --name decrypt --value {is_on}"),
+            "setAttribute",
+        ),
+        (Act::Decrypts(is_on), _) => (
+            format!("setAttribute {handle} 261 {}\ny", u8::from(is_on)),
+            "setAttribute",
+        ),
+        (Act::Sync(from, to), _) => (
+            format!("server {from}\nsyncKey {handle} {to}\nexit"),
+            "syncKey",
+        ),
         (Act::Wait, _) => ("findKey".to_owned(), ""),
     };
     (lines.lines().map(str::to_owned).collect(), operation)
@@ -181,14 +240,29 @@ fn log_in(by: By, user: usize, tool: &mut Utility, world: &mut World) {
 }
 
 fn run(count: usize, checks: bool, steps: &[Step]) -> Result<(), TestCaseError> {
-    let addresses: Vec<_> = ADDRESSES[..count].iter().map(|address| (*address).to_owned()).collect();
+    let addresses: Vec<_> = ADDRESSES[..count]
+        .iter()
+        .map(|address| (*address).to_owned())
+        .collect();
     let world = &mut Preset::Keys.world_at(Flavour::Linux, 1, &addresses);
-    world.cluster.devices_mut().for_each(|hsm| hsm.remove_keys(|_| true));
+    world
+        .cluster
+        .devices_mut()
+        .for_each(|hsm| hsm.remove_keys(|_| true));
     let path = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
-    let mut config: serde_json::Value = serde_json::from_slice(world.instance.bytes(path).unwrap()).unwrap();
-    config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] = (!checks).into();
-    world.put_file(MachineId::Instance, path, Some(config.to_string())).unwrap();
-    let mut model = Model { hsms: vec![BTreeMap::new(); count], next: 16, checks, deleted: BTreeSet::new() };
+    let mut config: serde_json::Value =
+        serde_json::from_slice(world.instance.bytes(path).unwrap()).unwrap();
+    config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] =
+        (!checks).into();
+    world
+        .put_file(MachineId::Instance, path, Some(config.to_string()))
+        .unwrap();
+    let mut model = Model {
+        hsms: vec![BTreeMap::new(); count],
+        next: 16,
+        checks,
+        deleted: BTreeSet::new(),
+    };
     let mut tools = [By::Cli, By::Cmu, By::Kmu].map(|by| start(by, world));
     for step in steps {
         let (act, by) = match step.act {
@@ -198,21 +272,44 @@ fn run(count: usize, checks: bool, steps: &[Step]) -> Result<(), TestCaseError> 
             act @ (Act::Generate | Act::Delete) => (act, By::Kmu),
             act => (act, By::Cmu),
         };
-        let fault = step.fault.filter(|_| !matches!(act, Act::Wait)).map(|(hsm, is_away)| (hsm % count, is_away));
-        let step = Step { act, fault, ..*step };
-        let (handle, tool) = (16 + step.key as u32 % (model.next - 15), &mut tools[by as usize]);
+        let fault = step
+            .fault
+            .filter(|_| !matches!(act, Act::Wait))
+            .map(|(hsm, is_away)| (hsm % count, is_away));
+        let step = Step {
+            act,
+            fault,
+            ..*step
+        };
+        let (handle, tool) = (
+            16 + step.key as u32 % (model.next - 15),
+            &mut tools[by as usize],
+        );
         log_in(by, step.user, tool, world);
         let (lines, operation) = lines(step, by, handle);
         if let Some((hsm, is_away)) = fault {
-            let words = if is_away { "unreachable".to_owned() } else { format!("fails {operation} 9 max-keys") };
-            world.cluster.set_fault(ADDRESSES[hsm], Fault::find(&words).unwrap());
+            let words = if is_away {
+                "unreachable".to_owned()
+            } else {
+                format!("fails {operation} 9 max-keys")
+            };
+            world
+                .cluster
+                .set_fault(ADDRESSES[hsm], Fault::find(&words).unwrap());
         }
-        world.clock = world.clock.plus_micros(if matches!(act, Act::Wait) { 20 * 60_000_000 } else { 0 });
+        world.clock = world.clock.plus_micros(if matches!(act, Act::Wait) {
+            20 * 60_000_000
+        } else {
+            0
+        });
         lines.iter().for_each(|line| tool.enter(world, line));
         let printed = tool.take_printed();
         if by == By::Cli {
             prop_assert!(
-                serde_json::from_str::<serde_json::Value>(printed.trim_end_matches("aws-cloudhsm > ")).is_ok(),
+                serde_json::from_str::<serde_json::Value>(
+                    printed.trim_end_matches("aws-cloudhsm > ")
+                )
+                .is_ok(),
                 "{printed}"
             );
         }
@@ -232,11 +329,20 @@ fn run(count: usize, checks: bool, steps: &[Step]) -> Result<(), TestCaseError> 
             .filter(|(_, key)| Model::finds(key, step.user))
             .map(|(handle, _)| handle)
             .collect();
-        for (by, line, words) in [(By::Kmu, "findKey", "keys present"), (By::Cli, "key list", "\"total_key_count\":")] {
+        for (by, line, words) in [
+            (By::Kmu, "findKey", "keys present"),
+            (By::Cli, "key list", "\"total_key_count\":"),
+        ] {
             log_in(by, step.user, &mut tools[by as usize], world);
             tools[by as usize].enter(world, line);
-            let (printed, is_refused) = (tools[by as usize].take_printed(), by == By::Cli && checks && count == 1);
-            prop_assert!(printed.contains(&format!("{words} {}", found.len())) != is_refused, "{step:?}\n{printed}");
+            let (printed, is_refused) = (
+                tools[by as usize].take_printed(),
+                by == By::Cli && checks && count == 1,
+            );
+            prop_assert!(
+                printed.contains(&format!("{words} {}", found.len())) != is_refused,
+                "{step:?}\n{printed}"
+            );
         }
     }
     Ok(())
@@ -245,7 +351,12 @@ fn run(count: usize, checks: bool, steps: &[Step]) -> Result<(), TestCaseError> 
 /// Compares the keys of each HSM with the model, and their hashes with each other.
 fn compare(model: &Model, world: &World, after: &str) -> Result<(), TestCaseError> {
     let place = |name: &String| USERS.iter().position(|user| user == name).unwrap();
-    let devices: Vec<_> = world.cluster.nodes().iter().map(|node| node.hsm()).collect();
+    let devices: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.hsm())
+        .collect();
     for (hsm, expected) in devices.iter().zip(&model.hsms) {
         let keys = hsm.keys().iter().map(|key| {
             (
@@ -259,9 +370,14 @@ fn compare(model: &Model, world: &World, after: &str) -> Result<(), TestCaseErro
         });
         prop_assert_eq!(&keys.collect::<BTreeMap<_, _>>(), expected, "{}", after);
         let users = |keys: &BTreeMap<u32, Key>| {
-            keys.iter().map(|(handle, key)| (*handle, key.owner, key.shared.clone())).collect::<Vec<_>>()
+            keys.iter()
+                .map(|(handle, key)| (*handle, key.owner, key.shared.clone()))
+                .collect::<Vec<_>>()
         };
-        prop_assert_eq!(hsm.key_hash() == devices[0].key_hash(), users(expected) == users(&model.hsms[0]));
+        prop_assert_eq!(
+            hsm.key_hash() == devices[0].key_hash(),
+            users(expected) == users(&model.hsms[0])
+        );
     }
     Ok(())
 }

@@ -26,8 +26,16 @@ const ADDRESSES: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 /// The people who use CMU. The next one uses CloudHSM CLI.
 pub const PEOPLE: usize = 2;
 /// The first is the initial password. The last two are too short and too long.
-pub const PASSWORDS: [&str; 5] = ["Sesame-0", "Sesame-1", "Sesame-2", "Sesam3", "Sesame-Sesame-Sesame-Sesame-Sesame"];
-const TYPES: [&str; 11] = ["CO", "CU", "CO", "CU", "CU", "CU", "CU", "CU", "PRECO", "PCO", "AU"];
+pub const PASSWORDS: [&str; 5] = [
+    "Sesame-0",
+    "Sesame-1",
+    "Sesame-2",
+    "Sesam3",
+    "Sesame-Sesame-Sesame-Sesame-Sesame",
+];
+const TYPES: [&str; 11] = [
+    "CO", "CU", "CO", "CU", "CU", "CU", "CU", "CU", "PRECO", "PCO", "AU",
+];
 pub const NAMES: [&str; 11] = [
     "alice",
     "alice",
@@ -76,7 +84,9 @@ type Who = (&'static str, &'static str);
 
 fn step() -> impl Strategy<Value = Step> {
     let person = || 0..PEOPLE;
-    let answer = select(vec!["y", "y", "y", "y", "y", "n", "R", "I", "I", "I", "A", "B", "B", "x", ""]);
+    let answer = select(vec![
+        "y", "y", "y", "y", "y", "n", "R", "I", "I", "I", "A", "B", "B", "x", "",
+    ]);
     prop_oneof![
         25 => (person(), command(), answer, 0..100usize).prop_map(|(person, command, answer, luck)| Step::Type(person, command, answer, luck)),
         10 => cli::command().prop_map(Step::Cli),
@@ -132,7 +142,9 @@ impl Command {
                 }
                 let entries = if word == "loginHSM" { 1 } else { 2 };
                 let line = format!("{word} {user_type} {name} -hpswd");
-                std::iter::once(line).chain(vec![password.to_owned(); entries]).collect()
+                std::iter::once(line)
+                    .chain(vec![password.to_owned(); entries])
+                    .collect()
             }
             Self::Delete((user_type, name)) => vec![format!("{word} {user_type} {name}")],
             Self::Server(index) => vec![format!("{word} {index}")],
@@ -161,9 +173,23 @@ pub struct Device {
 
 impl Device {
     fn new(officer: UserType, index: usize) -> Self {
-        let user = |id, user_type, name, password| User { id, user_type, name, password, failures: 0 };
-        let (officer, app_user) = (user(1, officer, "admin", Some(0)), user(2, UserType::Au, "app_user", None));
-        let setup = ["CN_INIT_TOKEN", "CN_GEN_PSWD_ENC_KEY", "CN_CREATE_APPLIANCE_USER", "CN_INIT_DONE"];
+        let user = |id, user_type, name, password| User {
+            id,
+            user_type,
+            name,
+            password,
+            failures: 0,
+        };
+        let (officer, app_user) = (
+            user(1, officer, "admin", Some(0)),
+            user(2, UserType::Au, "app_user", None),
+        );
+        let setup = [
+            "CN_INIT_TOKEN",
+            "CN_GEN_PSWD_ENC_KEY",
+            "CN_CREATE_APPLIANCE_USER",
+            "CN_INIT_DONE",
+        ];
         let mut device = Self {
             users: match (index, officer.user_type) {
                 (0, UserType::Co | UserType::Pco) => vec![
@@ -196,7 +222,9 @@ impl Device {
         let permitted = trial.decide(person, operation).is_ok();
         let fits = |planned: &Planned| {
             let is_user = |name: &str| user.is_some_and(|user| user.eq_ignore_ascii_case(name));
-            let is_command = |command| permitted && command == operation.command() && planned.user.is_none_or(is_user);
+            let is_command = |command| {
+                permitted && command == operation.command() && planned.user.is_none_or(is_user)
+            };
             planned.command.is_none_or(is_command)
         };
         match self.faults.take(fits) {
@@ -219,11 +247,17 @@ impl Device {
     fn user_of<'a>(&self, person: usize, operation: &Operation<'a>) -> Option<&'a str> {
         match operation {
             Operation::Read(_) => None,
-            Operation::Login(_, name, _) | Operation::Change(_, name, _) | Operation::Delete(_, name) => Some(name),
+            Operation::Login(_, name, _)
+            | Operation::Change(_, name, _)
+            | Operation::Delete(_, name) => Some(name),
             Operation::Create(_, name, _) => Some(name),
             Operation::Logout => self.actor(person).map(|user| user.name),
             Operation::Restore(user) | Operation::Insert(user) => Some(user.name),
-            Operation::Extract(id) => self.users.iter().find(|user| user.id == *id).map(|user| user.name),
+            Operation::Extract(id) => self
+                .users
+                .iter()
+                .find(|user| user.id == *id)
+                .map(|user| user.name),
         }
     }
 
@@ -231,8 +265,12 @@ impl Device {
         let outcome = self.decide(person, operation);
         let code = outcome.map_or_else(HsmError::code, |()| Some(0));
         // A logout without a login leaves no record.
-        let silent = matches!((operation, outcome), (Operation::Logout, Err(HsmError::NotLoggedIn)));
-        self.log.extend(operation.opcode().zip(code).filter(|_| !silent));
+        let silent = matches!(
+            (operation, outcome),
+            (Operation::Logout, Err(HsmError::NotLoggedIn))
+        );
+        self.log
+            .extend(operation.opcode().zip(code).filter(|_| !silent));
         outcome
     }
 
@@ -258,14 +296,23 @@ impl Device {
                     return Err(HsmError::BadUserName);
                 }
                 check(*password)?;
-                let user = User { id: 0, user_type: *user_type, name, password: Some(*password), failures: 0 };
+                let user = User {
+                    id: 0,
+                    user_type: *user_type,
+                    name,
+                    password: Some(*password),
+                    failures: 0,
+                };
                 self.add(user)?;
             }
             Operation::Change(user_type, name, password) => {
                 let actor = self.actor(person).ok_or(HsmError::NotLoggedIn)?;
                 let (own, busy) = {
                     let target = self.find(*user_type, name).ok_or(HsmError::NoSuchUser)?.id;
-                    (actor.id == target, self.sessions.contains(&Some(Some(target))))
+                    (
+                        actor.id == target,
+                        self.sessions.contains(&Some(Some(target))),
+                    )
                 };
                 if !own && !actor.user_type.is_officer() {
                     return Err(HsmError::NotPermitted);
@@ -297,11 +344,17 @@ impl Device {
             }
             Operation::Insert(user) => {
                 self.officer(person)?;
-                self.add(User { failures: 0, ..user.clone() })?;
+                self.add(User {
+                    failures: 0,
+                    ..user.clone()
+                })?;
             }
             Operation::Extract(id) => {
                 self.officer(person)?;
-                self.users.iter().find(|user| user.id == *id).ok_or(HsmError::NoSuchUser)?;
+                self.users
+                    .iter()
+                    .find(|user| user.id == *id)
+                    .ok_or(HsmError::NoSuchUser)?;
             }
         }
         Ok(())
@@ -309,7 +362,9 @@ impl Device {
 
     pub fn find(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
         let same = |one: UserType| one == user_type || (one.is_officer() && user_type.is_officer());
-        self.users.iter_mut().find(|user| same(user.user_type) && user.name.eq_ignore_ascii_case(name))
+        self.users
+            .iter_mut()
+            .find(|user| same(user.user_type) && user.name.eq_ignore_ascii_case(name))
     }
 
     /// Adds a user under its own id, or under the next id if that is taken or unknown.
@@ -333,7 +388,11 @@ impl Device {
 
     fn officer(&self, person: usize) -> Result<(), HsmError> {
         let actor = self.actor(person).ok_or(HsmError::NotLoggedIn)?;
-        if actor.user_type.is_officer() { Ok(()) } else { Err(HsmError::NotPermitted) }
+        if actor.user_type.is_officer() {
+            Ok(())
+        } else {
+            Err(HsmError::NotPermitted)
+        }
     }
 
     pub fn close(&mut self, person: usize, opcode: &'static str) {
@@ -345,7 +404,11 @@ impl Device {
 }
 
 fn check(password: usize) -> Result<(), HsmError> {
-    if (7..=32).contains(&PASSWORDS[password].len()) { Ok(()) } else { Err(HsmError::PasswordLength) }
+    if (7..=32).contains(&PASSWORDS[password].len()) {
+        Ok(())
+    } else {
+        Err(HsmError::PasswordLength)
+    }
 }
 
 /// The expected state of a utility.
@@ -354,7 +417,11 @@ enum Waiting {
     Ended,
     Command,
     Confirm(Command),
-    Retry { command: Command, server: usize, removed: Vec<(usize, User)> },
+    Retry {
+        command: Command,
+        server: usize,
+        removed: Vec<(usize, User)>,
+    },
 }
 
 /// The expected state of the world and its two utilities.
@@ -376,7 +443,9 @@ pub struct Model {
 impl Model {
     fn new(count: usize, officer: UserType) -> Self {
         let mut model = Self {
-            devices: (0..count).map(|index| Device::new(officer, index)).collect(),
+            devices: (0..count)
+                .map(|index| Device::new(officer, index))
+                .collect(),
             waiting: [Waiting::Ended, Waiting::Ended],
             server_mode: [None; PEOPLE],
             held: [vec![], vec![], vec![]],
@@ -408,7 +477,11 @@ impl Model {
             None => self.is_cli_up = false,
         }
         for (device, held) in self.devices.iter_mut().zip(&self.held[person]) {
-            let opcode = if device.faults.is_unreachable() { "CN_APP_FINALIZE" } else { opcode };
+            let opcode = if device.faults.is_unreachable() {
+                "CN_APP_FINALIZE"
+            } else {
+                opcode
+            };
             if *held {
                 device.close(person, opcode);
             }
@@ -423,16 +496,31 @@ impl Model {
         let who = (user_type_word(user.user_type), user.name);
         match command {
             command if luck < 30 => command,
-            Command::Login(_, password, hidden) => Command::Login(who, user.password.unwrap_or(password), hidden),
+            Command::Login(_, password, hidden) => {
+                Command::Login(who, user.password.unwrap_or(password), hidden)
+            }
             Command::Logout | Command::Read(_) | Command::Server(_) | Command::Exit => command,
-            _ if self.targets(person).any(|index| self.devices[index].officer(person).is_err()) && luck < 80 => {
-                Command::Login((user_type_word(users[0].user_type), "admin"), users[0].password.unwrap_or(0), false)
+            _ if self
+                .targets(person)
+                .any(|index| self.devices[index].officer(person).is_err())
+                && luck < 80 =>
+            {
+                Command::Login(
+                    (user_type_word(users[0].user_type), "admin"),
+                    users[0].password.unwrap_or(0),
+                    false,
+                )
             }
             Command::Change(_, password, hidden) => Command::Change(who, password, hidden),
             Command::Delete(_) => Command::Delete(who),
-            Command::Sync(_, to) if self.server_mode[person].is_some() => {
-                Command::Sync(user.id, if to == index { (index + 1) % self.devices.len() } else { to })
-            }
+            Command::Sync(_, to) if self.server_mode[person].is_some() => Command::Sync(
+                user.id,
+                if to == index {
+                    (index + 1) % self.devices.len()
+                } else {
+                    to
+                },
+            ),
             Command::Sync(_, to) => Command::Server(to % self.devices.len()),
             Command::Create(..) => command,
         }
@@ -450,7 +538,8 @@ impl Model {
             Command::Server(_) | Command::Read("info server 0") => {}
             Command::Read("enable_e2e") => self.encrypt(person),
             Command::Sync(id, to) => {
-                if let Some(from) = self.server_mode[person].filter(|from| known(*to) && from != to) {
+                if let Some(from) = self.server_mode[person].filter(|from| known(*to) && from != to)
+                {
                     self.sync(person, *id, from, *to);
                 }
             }
@@ -471,12 +560,35 @@ impl Model {
 
     fn answer(&mut self, person: usize, answer: &str) {
         match (self.waiting[person].clone(), answer) {
-            (Waiting::Confirm(command), "y") => self.run(person, command, self.targets(person).start, Vec::new()),
+            (Waiting::Confirm(command), "y") => {
+                self.run(person, command, self.targets(person).start, Vec::new())
+            }
             (Waiting::Confirm(_), "n") => self.waiting[person] = Waiting::Command,
-            (Waiting::Retry { command, server, removed }, "R") => self.run(person, command, server, removed),
-            (Waiting::Retry { command, server, removed }, "I") => self.run(person, command, server + 1, removed),
-            (Waiting::Retry { command, .. }, "A") if command.confirms() => self.waiting[person] = Waiting::Command,
-            (Waiting::Retry { command, removed, .. }, "B") if !command.confirms() => {
+            (
+                Waiting::Retry {
+                    command,
+                    server,
+                    removed,
+                },
+                "R",
+            ) => self.run(person, command, server, removed),
+            (
+                Waiting::Retry {
+                    command,
+                    server,
+                    removed,
+                },
+                "I",
+            ) => self.run(person, command, server + 1, removed),
+            (Waiting::Retry { command, .. }, "A") if command.confirms() => {
+                self.waiting[person] = Waiting::Command
+            }
+            (
+                Waiting::Retry {
+                    command, removed, ..
+                },
+                "B",
+            ) if !command.confirms() => {
                 self.waiting[person] = Waiting::Command;
                 for (index, user) in removed {
                     let outcome = self.ask(person, index, &Operation::Restore(user));
@@ -487,13 +599,18 @@ impl Model {
         }
     }
 
-    fn run(&mut self, person: usize, command: Command, first: usize, mut removed: Vec<(usize, User)>) {
+    fn run(
+        &mut self,
+        person: usize,
+        command: Command,
+        first: usize,
+        mut removed: Vec<(usize, User)>,
+    ) {
         self.waiting[person] = Waiting::Command;
         for server in first..self.targets(person).end {
             let before = match &command {
-                Command::Delete((user_type, name)) => {
-                    parse_user_type(user_type).and_then(|user_type| self.devices[server].find(user_type, name).cloned())
-                }
+                Command::Delete((user_type, name)) => parse_user_type(user_type)
+                    .and_then(|user_type| self.devices[server].find(user_type, name).cloned()),
                 _ => None,
             };
             match self.one(person, &command, server) {
@@ -509,7 +626,11 @@ impl Model {
                         None => self.said.push("invalid user type".to_owned()),
                     }
                     if command.confirms() || matches!(command, Command::Delete(_)) {
-                        self.waiting[person] = Waiting::Retry { command, server, removed };
+                        self.waiting[person] = Waiting::Retry {
+                            command,
+                            server,
+                            removed,
+                        };
                         return;
                     }
                 }
@@ -517,10 +638,17 @@ impl Model {
         }
     }
 
-    fn one(&mut self, person: usize, command: &Command, server: usize) -> Result<(), Option<HsmError>> {
+    fn one(
+        &mut self,
+        person: usize,
+        command: &Command,
+        server: usize,
+    ) -> Result<(), Option<HsmError>> {
         let (operation, officer) = match *command {
             Command::Login((word, name), password, _) => {
-                let user_type = parse_user_type(word).filter(|user_type| *user_type != UserType::Au).ok_or(None)?;
+                let user_type = parse_user_type(word)
+                    .filter(|user_type| *user_type != UserType::Au)
+                    .ok_or(None)?;
                 (Some(Operation::Login(user_type, name, password)), false)
             }
             Command::Create((word, name), password, _) => {
@@ -529,15 +657,23 @@ impl Model {
                     "CU" => Some(UserType::Cu),
                     _ => None,
                 };
-                (user_type.map(|user_type| Operation::Create(user_type, name, password)), true)
+                (
+                    user_type.map(|user_type| Operation::Create(user_type, name, password)),
+                    true,
+                )
             }
             Command::Change((word, name), password, _) => {
-                let user_type = parse_user_type(word).filter(|user_type| *user_type != UserType::Au);
-                (user_type.map(|user_type| Operation::Change(user_type, name, password)), false)
+                let user_type =
+                    parse_user_type(word).filter(|user_type| *user_type != UserType::Au);
+                (
+                    user_type.map(|user_type| Operation::Change(user_type, name, password)),
+                    false,
+                )
             }
-            Command::Delete((word, name)) => {
-                (parse_user_type(word).map(|user_type| Operation::Delete(user_type, name)), true)
-            }
+            Command::Delete((word, name)) => (
+                parse_user_type(word).map(|user_type| Operation::Delete(user_type, name)),
+                true,
+            ),
             Command::Logout => (Some(Operation::Logout), false),
             _ => (Some(Operation::Read(command.word())), false),
         };
@@ -545,7 +681,8 @@ impl Model {
             Some(operation) => self.ask(person, server, &operation).map_err(Some),
             None => {
                 // What any command asks: not what a fault can name.
-                self.ask(person, server, &Operation::Read("")).map_err(Some)?;
+                self.ask(person, server, &Operation::Read(""))
+                    .map_err(Some)?;
                 self.needs_login(person, server, officer).map_err(Some)?;
                 Err(None)
             }
@@ -561,7 +698,12 @@ impl Model {
             }
             at = from;
             self.ask(person, from, &Operation::Extract(id))?;
-            let user = self.devices[from].users.iter().find(|user| user.id == id).cloned().unwrap();
+            let user = self.devices[from]
+                .users
+                .iter()
+                .find(|user| user.id == id)
+                .cloned()
+                .unwrap();
             at = to;
             self.ask(person, to, &Operation::Insert(user))
         };
@@ -571,7 +713,11 @@ impl Model {
                 // A user who exists already has another message.
                 let words = self.said.len();
                 self.say_failure(person, at, Err(error));
-                self.said.truncate(if error == HsmError::UserExists { words } else { words + 1 });
+                self.said.truncate(if error == HsmError::UserExists {
+                    words
+                } else {
+                    words + 1
+                });
             }
         }
     }
@@ -581,10 +727,22 @@ impl Model {
         if !self.held[person][index] || device.sessions[person].is_none() {
             return Err(HsmError::SessionLost);
         }
-        if officer { device.officer(person) } else { device.actor(person).map(|_| ()).ok_or(HsmError::NotLoggedIn) }
+        if officer {
+            device.officer(person)
+        } else {
+            device
+                .actor(person)
+                .map(|_| ())
+                .ok_or(HsmError::NotLoggedIn)
+        }
     }
 
-    pub fn ask(&mut self, person: usize, index: usize, operation: &Operation) -> Result<(), HsmError> {
+    pub fn ask(
+        &mut self,
+        person: usize,
+        index: usize,
+        operation: &Operation,
+    ) -> Result<(), HsmError> {
         if !self.held[person][index] {
             return Err(HsmError::SessionLost);
         }
@@ -594,7 +752,11 @@ impl Model {
     fn say_failure(&mut self, person: usize, index: usize, outcome: Result<(), HsmError>) {
         let Err(error) = outcome else { return };
         let too_short_or_long = error == HsmError::PasswordLength;
-        let reason = if too_short_or_long { "min pswd len 7 and max pswd len 32" } else { error_text(error) };
+        let reason = if too_short_or_long {
+            "min pswd len 7 and max pswd len 32"
+        } else {
+            error_text(error)
+        };
         self.said.push(reason.to_owned());
         if error == HsmError::SessionLost && std::mem::take(&mut self.held[person][index]) {
             self.devices[index].close(person, "CN_APP_FINALIZE");
@@ -604,11 +766,14 @@ impl Model {
     fn prompt(&self, person: usize) -> String {
         match &self.waiting[person] {
             Waiting::Ended => String::new(),
-            Waiting::Command => {
-                self.server_mode[person].map_or("aws-cloudhsm>".to_owned(), |index| format!("server{index}>"))
-            }
+            Waiting::Command => self.server_mode[person]
+                .map_or("aws-cloudhsm>".to_owned(), |index| {
+                    format!("server{index}>")
+                }),
             Waiting::Confirm(_) => "Do you want to continue(y/n)?".to_owned(),
-            Waiting::Retry { command, .. } if command.confirms() => "Retry/Ignore/Abort?(R/I/A):".to_owned(),
+            Waiting::Retry { command, .. } if command.confirms() => {
+                "Retry/Ignore/Abort?(R/I/A):".to_owned()
+            }
             Waiting::Retry { .. } => "Retry/rollBack/Ignore?(R/B/I):".to_owned(),
         }
     }
@@ -618,10 +783,21 @@ impl Model {
 fn world(devices: &[Device]) -> World {
     let account = |user: &User| {
         let password = user.password.map(|password| PASSWORDS[password]);
-        Account { user_type: user_type_word(user.user_type), name: user.name, password, quorum_key: false }
+        Account {
+            user_type: user_type_word(user.user_type),
+            name: user.name,
+            password,
+            quorum_key: false,
+        }
     };
-    let users = devices.iter().map(|device| device.users.iter().map(account).collect());
-    WorldBuilder::hsms(Flavour::Linux, &ADDRESSES.into_iter().zip(users).collect::<Vec<_>>()).world()
+    let users = devices
+        .iter()
+        .map(|device| device.users.iter().map(account).collect());
+    WorldBuilder::hsms(
+        Flavour::Linux,
+        &ADDRESSES.into_iter().zip(users).collect::<Vec<_>>(),
+    )
+    .world()
 }
 
 fn client(person: usize) -> Client {
@@ -632,8 +808,16 @@ fn client(person: usize) -> Client {
 fn results(printed: &str) -> Vec<String> {
     let result = |line: &str| {
         let (command, rest) = line.split_once(' ')?;
-        let known =
-            ["loginHSM", "logoutHSM", "listUsers", "createUser", "deleteUser", "changePswd", "getHSMInfo", "syncUser"];
+        let known = [
+            "loginHSM",
+            "logoutHSM",
+            "listUsers",
+            "createUser",
+            "deleteUser",
+            "changePswd",
+            "getHSMInfo",
+            "syncUser",
+        ];
         let rest = known.contains(&command).then_some(rest)?;
         if rest == "success" || rest.starts_with("success on server ") {
             return Some("success".to_owned());
@@ -645,20 +829,40 @@ fn results(printed: &str) -> Vec<String> {
 
 fn agree(hsm: &Hsm, device: &Device, secrets: &[Secret]) {
     let shown = |user: &std::rc::Rc<hsm_dojo::hsm::User>| {
-        (user.id(), user.user_type(), user.name().to_owned(), user.login_failures())
+        (
+            user.id(),
+            user.user_type(),
+            user.name().to_owned(),
+            user.login_failures(),
+        )
     };
     let real: Vec<_> = hsm.users().iter().map(shown).collect();
-    let model = device.users.iter().map(|user| (user.id, user.user_type, user.name.to_owned(), user.failures));
+    let model = device
+        .users
+        .iter()
+        .map(|user| (user.id, user.user_type, user.name.to_owned(), user.failures));
     assert_eq!(real, model.collect::<Vec<_>>());
     for (user, known) in hsm.users().iter().zip(&device.users) {
-        assert!(known.password.is_none_or(|password| user.has_password(&secrets[password])), "{}", user.name());
+        assert!(
+            known
+                .password
+                .is_none_or(|password| user.has_password(&secrets[password])),
+            "{}",
+            user.name()
+        );
     }
     for person in 0..=PEOPLE {
         let mut sessions = hsm.sessions().filter(|(other, _)| *other == client(person));
-        let session = sessions.next().map(|(_, user)| user.map(hsm_dojo::hsm::User::id));
+        let session = sessions
+            .next()
+            .map(|(_, user)| user.map(hsm_dojo::hsm::User::id));
         assert_eq!((session, sessions.count()), (device.sessions[person], 0));
     }
-    let log: Vec<_> = hsm.audit_log().iter().map(|event| (event.opcode.name(), event.response.code)).collect();
+    let log: Vec<_> = hsm
+        .audit_log()
+        .iter()
+        .map(|event| (event.opcode.name(), event.response.code))
+        .collect();
     assert_eq!(log, device.log);
 }
 

@@ -41,17 +41,36 @@ loginHSM CO carol password1\nquit\n";
 fn record(text: &str) -> BTreeMap<&str, &str> {
     let mut lines = text.lines();
     let time = lines.next().unwrap();
-    let (date, usecs) = time.strip_prefix("Time: ").and_then(|time| time.split_once(", usecs:")).expect(time);
-    let pattern: String = date.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
+    let (date, usecs) = time
+        .strip_prefix("Time: ")
+        .and_then(|time| time.split_once(", usecs:"))
+        .expect(time);
+    let pattern: String = date
+        .chars()
+        .map(|c| if c.is_ascii_digit() { '0' } else { c })
+        .collect();
     assert_eq!(pattern, "00/00/00 00:00:00.000000");
-    assert_eq!(&date[18..], &usecs[usecs.len() - 6..], "both are the same instant");
+    assert_eq!(
+        &date[18..],
+        &usecs[usecs.len() - 6..],
+        "both are the same instant"
+    );
     let mut fields = BTreeMap::from([("usecs", usecs)]);
     for (line, (name, tabs)) in lines.zip(FIELDS) {
-        let value = line.strip_prefix(&format!("{name}{tabs}: ")).unwrap_or_else(|| panic!("{name} in {line:?}"));
+        let value = line
+            .strip_prefix(&format!("{name}{tabs}: "))
+            .unwrap_or_else(|| panic!("{name} in {line:?}"));
         fields.insert(name, value);
     }
-    let log_type = if fields.contains_key("User Type") { "MGMT_USER_DETAILS_LOG (2)" } else { "MINIMAL_LOG_ENTRY (0)" };
-    assert_eq!((fields["Log type"], fields["Command Type(hex)"]), (log_type, "CN_MGMT_CMD (0x0)"));
+    let log_type = if fields.contains_key("User Type") {
+        "MGMT_USER_DETAILS_LOG (2)"
+    } else {
+        "MINIMAL_LOG_ENTRY (0)"
+    };
+    assert_eq!(
+        (fields["Log type"], fields["Command Type(hex)"]),
+        (log_type, "CN_MGMT_CMD (0x0)")
+    );
     fields
 }
 
@@ -66,17 +85,30 @@ fn raw_records_and_json_agree() {
     let mut seen = Vec::new();
     for node in world.cluster.nodes() {
         let of = |more: &[&str]| {
-            let args: Vec<&str> = ["audit", "world", &node.eni_ip].iter().chain(more).copied().collect();
+            let args: Vec<&str> = ["audit", "world", &node.eni_ip]
+                .iter()
+                .chain(more)
+                .copied()
+                .collect();
             let run = run(native.dojo(&args), "");
             assert_eq!((run.words.as_str(), run.status), ("", Some(0)));
             run.out
         };
         let (text, data) = (of(&[]), of(&["--json"]));
         let head = format!("{}\n", node.hsm().id());
-        let records: Vec<_> =
-            text.trim_end().split("\n\n").map(|text| record(text.strip_prefix(&head).unwrap())).collect();
-        let objects: Vec<Value> = data.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-        assert_eq!((records.len(), objects.len()), (node.hsm().audit_log().len(), records.len()));
+        let records: Vec<_> = text
+            .trim_end()
+            .split("\n\n")
+            .map(|text| record(text.strip_prefix(&head).unwrap()))
+            .collect();
+        let objects: Vec<Value> = data
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect();
+        assert_eq!(
+            (records.len(), objects.len()),
+            (node.hsm().audit_log().len(), records.len())
+        );
         for (index, (fields, object)) in records.iter().zip(&objects).enumerate() {
             assert_eq!(
                 (number(fields["Sequence No"]), object["sequence"].as_u64()),
@@ -84,18 +116,38 @@ fn raw_records_and_json_agree() {
             );
             assert_eq!(object["hsm"], node.hsm().id());
             assert_eq!(object["usecs"].to_string(), fields["usecs"]);
-            assert_eq!(object["reboot_counter"].as_u64(), Some(number(fields["Reboot counter"])));
-            assert_eq!(object["session"].as_u64(), Some(number(fields["Session Handle"])));
+            assert_eq!(
+                object["reboot_counter"].as_u64(),
+                Some(number(fields["Reboot counter"]))
+            );
+            assert_eq!(
+                object["session"].as_u64(),
+                Some(number(fields["Session Handle"]))
+            );
             let opcode = match object["opcode_number"].as_u64() {
                 Some(number) => format!("{} ({number:#x})", object["opcode"].as_str().unwrap()),
                 None => object["opcode"].as_str().unwrap().to_owned(),
             };
             assert_eq!(opcode, fields["Opcode"]);
-            let response = format!("{}:{}", object["response"], object["response_text"].as_str().unwrap());
+            let response = format!(
+                "{}:{}",
+                object["response"],
+                object["response_text"].as_str().unwrap()
+            );
             assert_eq!(response, fields["Response"]);
-            assert_eq!(object["user_name"].as_str(), fields.get("User Name").copied());
-            assert_eq!(object["user_type"].as_str(), fields.get("User Type").copied());
-            seen.push(format!("{} {}", object["opcode"].as_str().unwrap(), object["response"]));
+            assert_eq!(
+                object["user_name"].as_str(),
+                fields.get("User Name").copied()
+            );
+            assert_eq!(
+                object["user_type"].as_str(),
+                fields.get("User Type").copied()
+            );
+            seen.push(format!(
+                "{} {}",
+                object["opcode"].as_str().unwrap(),
+                object["response"]
+            ));
         }
     }
     for record in [
@@ -120,7 +172,10 @@ fn raw_records_and_json_agree() {
         "CN_LOGOUT 0",
         "CN_CLOSE_SESSION 0",
     ] {
-        assert!(seen.iter().any(|other| other == record), "{record} is missing: {seen:?}");
+        assert!(
+            seen.iter().any(|other| other == record),
+            "{record} is missing: {seen:?}"
+        );
     }
 }
 
@@ -128,22 +183,45 @@ fn raw_records_and_json_agree() {
 fn logs_are_sorted_by_time_for_both_kinds_of_state_files() {
     let native = eventful();
     let all = run(native.dojo(&["audit", "world", "--json"]), "").out;
-    let times: Vec<u64> =
-        all.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()["usecs"].as_u64().unwrap()).collect();
-    let total: usize = native.world().cluster.nodes().iter().map(|node| node.hsm().audit_log().len()).sum();
-    assert!(times.is_sorted() && times.len() == total, "{} of {total}", times.len());
+    let times: Vec<u64> = all
+        .lines()
+        .map(|line| {
+            serde_json::from_str::<Value>(line).unwrap()["usecs"]
+                .as_u64()
+                .unwrap()
+        })
+        .collect();
+    let total: usize = native
+        .world()
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.hsm().audit_log().len())
+        .sum();
+    assert!(
+        times.is_sorted() && times.len() == total,
+        "{} of {total}",
+        times.len()
+    );
 
     let start = format!(
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util {}\nloginHSM PRECO admin <b>\u{202e}\nquit\n",
         crate::support::native::CONFIG
     );
-    let typed = run(native.dojo(&["--state", "lab"]), start + "listUsers\n:audit full\n");
+    let typed = run(
+        native.dojo(&["--state", "lab"]),
+        start + "listUsers\n:audit full\n",
+    );
     let text = run(native.dojo(&["audit", "lab"]), "").out;
     assert!(
         text.starts_with("Time: ") && text.contains("Opcode\t\t\t: CN_LOGIN (0xd)\n"),
         "one HSM needs no name: {text}"
     );
-    assert!(typed.words.contains("Opcode: CN_LOGIN (0xd)"), "{}", typed.words);
+    assert!(
+        typed.words.contains("Opcode: CN_LOGIN (0xd)"),
+        "{}",
+        typed.words
+    );
 }
 
 #[test]
@@ -163,9 +241,16 @@ fn wrong_arguments_and_files_are_reported() {
         (&["audit", "world", "--xml"], 2, "--xml"),
     ] {
         let run = run(native.dojo(args), "");
-        assert_eq!((run.out.as_str(), run.status), ("", Some(status)), "{args:?}");
+        assert_eq!(
+            (run.out.as_str(), run.status),
+            ("", Some(status)),
+            "{args:?}"
+        );
         assert!(run.words.contains(words), "{args:?}: {}", run.words);
     }
     let help = run(native.dojo(&["help", "all"]), "").out;
-    assert!(help.contains("hsm-dojo audit FILE [ADDRESS] [--json]") && help.contains(":audit"), "{help}");
+    assert!(
+        help.contains("hsm-dojo audit FILE [ADDRESS] [--json]") && help.contains(":audit"),
+        "{help}"
+    );
 }

@@ -16,7 +16,9 @@ const CONFIRM: &str = "Confirm password:";
 /// The tool on the world in the file `world`, with some variables and input.
 fn cli_with(native: &Native, variables: &[(&str, &str)], input: &str, args: &[&str]) -> Run {
     let mut command = native.command(native.path("cloudhsm-cli"), args);
-    command.env("HSM_DOJO_STATE", "world").envs(variables.iter().copied());
+    command
+        .env("HSM_DOJO_STATE", "world")
+        .envs(variables.iter().copied());
     run(command, input)
 }
 
@@ -31,15 +33,27 @@ fn words(line: &str) -> Vec<&str> {
 
 /// Returns the data of a command that has succeeded.
 fn data(run: &Run) -> Value {
-    let answer: Value = serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
-    assert_eq!((&answer["error_code"], run.status), (&json!(0), Some(0)), "{}", run.out);
+    let answer: Value =
+        serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
+    assert_eq!(
+        (&answer["error_code"], run.status),
+        (&json!(0), Some(0)),
+        "{}",
+        run.out
+    );
     answer["data"].clone()
 }
 
 /// Returns the reason of a command that was refused.
 fn refusal(run: &Run) -> String {
-    let answer: Value = serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
-    assert_eq!((&answer["error_code"], run.status), (&json!(1), Some(1)), "{}", run.out);
+    let answer: Value =
+        serde_json::from_str(&run.out).unwrap_or_else(|error| panic!("{error}: {}", run.out));
+    assert_eq!(
+        (&answer["error_code"], run.status),
+        (&json!(1), Some(1)),
+        "{}",
+        run.out
+    );
     answer["data"].as_str().unwrap().to_owned()
 }
 
@@ -47,7 +61,12 @@ fn refusal(run: &Run) -> String {
 fn users(native: &Native, member: &str) -> Vec<(String, String)> {
     let listed = data(&cli(native, &["user", "list"]));
     let text = |user: &Value, name: &str| user[name].as_str().unwrap().to_owned();
-    listed["users"].as_array().unwrap().iter().map(|user| (text(user, "username"), text(user, member))).collect()
+    listed["users"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|user| (text(user, "username"), text(user, member)))
+        .collect()
 }
 
 fn pair(name: &str, value: &str) -> (String, String) {
@@ -63,12 +82,18 @@ fn the_activation_by_hand_matches_the_page_exactly() {
                  \"mfa\": [],\n        \"cluster-coverage\": \"full\"\n      }}"
             )
         };
-        let users = [user("admin", role), user("app_user", "internal(APPLIANCE_USER)")].join(",\n");
-        let text =
-            format!("{{\n  \"error_code\": 0,\n  \"data\": {{\n    \"users\": [\n{users}\n    ]\n  }}\n}}\n{PROMPT}");
+        let users = [
+            user("admin", role),
+            user("app_user", "internal(APPLIANCE_USER)"),
+        ]
+        .join(",\n");
+        let text = format!(
+            "{{\n  \"error_code\": 0,\n  \"data\": {{\n    \"users\": [\n{users}\n    ]\n  }}\n}}\n{PROMPT}"
+        );
         text.replace('\n', "\r\n")
     };
-    let activated = "{\r\n  \"error_code\": 0,\r\n  \"data\": \"Cluster activation successful\"\r\n}\r\n";
+    let activated =
+        "{\r\n  \"error_code\": 0,\r\n  \"data\": \"Cluster activation successful\"\r\n}\r\n";
     let mut terminal = Terminal::new("cloudhsm-cli", &["interactive"]);
     terminal.expect(PROMPT);
     terminal.type_line("user list", &listed("unactivated-admin"));
@@ -87,7 +112,13 @@ fn an_interrupt_and_the_end_of_input_are_answered_at_every_prompt() {
     for (args, lines, echo, after, status) in [
         (&["interactive"][..], &[][..], "^C", "", 0),
         (&["interactive"], &["cluster activate"], "", PROMPT, 0),
-        (&["interactive"], &["cluster activate", "Kiyomizu7"], "", PROMPT, 0),
+        (
+            &["interactive"],
+            &["cluster activate", "Kiyomizu7"],
+            "",
+            PROMPT,
+            0,
+        ),
         (&activate, &[], "", "", 1),
         (&activate, &["Kiyomizu7"], "", "", 1),
     ] {
@@ -107,7 +138,10 @@ fn an_interrupt_and_the_end_of_input_are_answered_at_every_prompt() {
         interrupted.ended(130);
         let mut ended = at_prompt();
         let is_hidden = echo.is_empty();
-        ended.press('d', &format!("{}{after}", if is_hidden { "\r\n" } else { "" }));
+        ended.press(
+            'd',
+            &format!("{}{after}", if is_hidden { "\r\n" } else { "" }),
+        );
         if !after.is_empty() {
             ended.press('d', "");
         }
@@ -118,15 +152,27 @@ fn an_interrupt_and_the_end_of_input_are_answered_at_every_prompt() {
 #[test]
 fn standard_output_has_only_json_where_passwords_are_asked_for() {
     let native = Native::new();
-    let activated = cli_with(&native, &[], "Kiyomizu7\nKiyomizu7\n", &["cluster", "activate"]);
-    assert_eq!(activated.out, "{\n  \"error_code\": 0,\n  \"data\": \"Cluster activation successful\"\n}\n");
+    let activated = cli_with(
+        &native,
+        &[],
+        "Kiyomizu7\nKiyomizu7\n",
+        &["cluster", "activate"],
+    );
+    assert_eq!(
+        activated.out,
+        "{\n  \"error_code\": 0,\n  \"data\": \"Cluster activation successful\"\n}\n"
+    );
     assert_eq!(activated.words, format!("{ENTER}\n{CONFIRM}\n"));
     let lines = "login --username admin --role admin\nKiyomizu7\nnonsense\nquit\n";
     let interactive = cli_with(&native, &[], lines, &["interactive"]);
-    let logged_in =
-        "{\n  \"error_code\": 0,\n  \"data\": {\n    \"username\": \"admin\",\n    \"role\": \"admin\"\n  }\n}\n";
-    assert_eq!(interactive.out, format!("{PROMPT}{logged_in}{PROMPT}{PROMPT}"));
-    assert!(interactive.words.starts_with(&format!("{ENTER}\nerror: unrecognized subcommand 'nonsense'\n")));
+    let logged_in = "{\n  \"error_code\": 0,\n  \"data\": {\n    \"username\": \"admin\",\n    \"role\": \"admin\"\n  }\n}\n";
+    assert_eq!(
+        interactive.out,
+        format!("{PROMPT}{logged_in}{PROMPT}{PROMPT}")
+    );
+    assert!(interactive.words.starts_with(&format!(
+        "{ENTER}\nerror: unrecognized subcommand 'nonsense'\n"
+    )));
 }
 
 #[test]
@@ -135,14 +181,29 @@ fn errors_of_the_command_line_go_to_standard_error() {
     for (line, text) in [
         ("nonsense", "error: unrecognized subcommand 'nonsense'"),
         ("user", "Usage: cloudhsm-cli user <COMMAND>"),
-        ("login --role admin", "error: the following required arguments were not provided:"),
-        ("user list --nonsense", "error: unexpected argument '--nonsense' found"),
+        (
+            "login --role admin",
+            "error: the following required arguments were not provided:",
+        ),
+        (
+            "user list --nonsense",
+            "error: unexpected argument '--nonsense' found",
+        ),
     ] {
         let wrong = cli(&native, &words(line));
         assert_eq!((wrong.out.as_str(), wrong.status), ("", Some(2)), "{line}");
-        assert!(wrong.words.contains(text) && !wrong.words.contains("hsm-dojo"), "{line}: {}", wrong.words);
+        assert!(
+            wrong.words.contains(text) && !wrong.words.contains("hsm-dojo"),
+            "{line}: {}",
+            wrong.words
+        );
     }
-    for line in ["--help", "help user create", "user list --help", "--version"] {
+    for line in [
+        "--help",
+        "help user create",
+        "user list --help",
+        "--version",
+    ] {
         let help = cli(&native, &words(line));
         assert_eq!((help.words.as_str(), help.status), ("", Some(0)), "{line}");
         assert!(!help.out.is_empty(), "{line}");
@@ -150,61 +211,139 @@ fn errors_of_the_command_line_go_to_standard_error() {
     let configure = |args: &[&str]| run(native.command(native.path("configure-cli"), args), "");
     let wrong = configure(&["update", "-a", "10.0.1.12"]);
     assert_eq!((wrong.out.as_str(), wrong.status), ("", Some(2)));
-    assert!(wrong.words.starts_with("error: unrecognized subcommand 'update'"), "{}", wrong.words);
+    assert!(
+        wrong
+            .words
+            .starts_with("error: unrecognized subcommand 'update'"),
+        "{}",
+        wrong.words
+    );
     let cluster = configure(&["--cluster-id", "cluster-1"]);
     assert_eq!((cluster.out.as_str(), cluster.status), ("", Some(1)));
-    assert!(cluster.words.starts_with("hsm-dojo: This lab has only one cluster, cluster-"), "{}", cluster.words);
+    assert!(
+        cluster
+            .words
+            .starts_with("hsm-dojo: This lab has only one cluster, cluster-"),
+        "{}",
+        cluster.words
+    );
 }
 
 #[test]
 fn a_cluster_is_activated_with_one_tool_and_used_with_the_other() {
     let native = Native::new();
-    data(&cli(&native, &words("cluster activate --password Kiyomizu7")));
+    data(&cli(
+        &native,
+        &words("cluster activate --password Kiyomizu7"),
+    ));
     let create = "loginHSM CO admin Kiyomizu7\ncreateUser CU alice password1\ny\nquit\n";
-    assert!(run(native.shared(), create).out.contains("createUser success on server 0(server1)"));
-    let roles = [pair("admin", "admin"), pair("alice", "crypto-user"), pair("app_user", "internal(APPLIANCE_USER)")];
+    assert!(
+        run(native.shared(), create)
+            .out
+            .contains("createUser success on server 0(server1)")
+    );
+    let roles = [
+        pair("admin", "admin"),
+        pair("alice", "crypto-user"),
+        pair("app_user", "internal(APPLIANCE_USER)"),
+    ];
     assert_eq!(users(&native, "role"), roles);
 
     let native = Native::new();
     let activate = "loginHSM PRECO admin password\nchangePswd PRECO admin Kiyomizu7\ny\nquit\n";
-    assert!(run(native.shared(), activate).out.contains("changePswd success"));
+    assert!(
+        run(native.shared(), activate)
+            .out
+            .contains("changePswd success")
+    );
     let again = cli(&native, &words("cluster activate --password Kiyomizu8"));
     assert_eq!(refusal(&again), "Cluster has already been activated");
-    let admin = [("CLOUDHSM_ROLE", "admin"), ("CLOUDHSM_PIN", "admin:Kiyomizu7")];
+    let admin = [
+        ("CLOUDHSM_ROLE", "admin"),
+        ("CLOUDHSM_PIN", "admin:Kiyomizu7"),
+    ];
     let create = words("user create --username bob --role crypto-user --password password1");
-    assert_eq!(data(&cli_with(&native, &admin, "", &create)), json!({"username": "bob", "role": "crypto-user"}));
-    assert!(run(native.shared(), "loginHSM CU bob password1\nquit\n").out.contains("loginHSM success"));
-    assert!(native.world().cluster.clients().is_empty(), "nobody is left");
+    assert_eq!(
+        data(&cli_with(&native, &admin, "", &create)),
+        json!({"username": "bob", "role": "crypto-user"})
+    );
+    assert!(
+        run(native.shared(), "loginHSM CU bob password1\nquit\n")
+            .out
+            .contains("loginHSM success")
+    );
+    assert!(
+        native.world().cluster.clients().is_empty(),
+        "nobody is left"
+    );
 }
 
 #[test]
 fn users_that_one_tool_has_locked_are_locked_for_the_other() {
     let native = Native::new();
-    data(&cli(&native, &words("cluster activate --password Kiyomizu7")));
-    let admin = [("CLOUDHSM_ROLE", "admin"), ("CLOUDHSM_PIN", "admin:Kiyomizu7")];
+    data(&cli(
+        &native,
+        &words("cluster activate --password Kiyomizu7"),
+    ));
+    let admin = [
+        ("CLOUDHSM_ROLE", "admin"),
+        ("CLOUDHSM_PIN", "admin:Kiyomizu7"),
+    ];
     for name in ["alice", "bob"] {
-        let create = ["user", "create", "--username", name, "--role", "crypto-user", "--password", "password1"];
+        let create = [
+            "user",
+            "create",
+            "--username",
+            name,
+            "--role",
+            "crypto-user",
+            "--password",
+            "password1",
+        ];
         data(&cli_with(&native, &admin, "", &create));
     }
     run(native.shared(), "loginHSM CU alice wrong12\n".repeat(6));
     let wrong = words("login --username bob --role crypto-user --password wrong123");
     for _ in 0..6 {
-        assert_eq!(refusal(&cli(&native, &wrong)), "Incorrect authentication credentials.");
+        assert_eq!(
+            refusal(&cli(&native, &wrong)),
+            "Incorrect authentication credentials."
+        );
     }
-    let locked = [pair("admin", "false"), pair("alice", "true"), pair("bob", "true"), pair("app_user", "false")];
+    let locked = [
+        pair("admin", "false"),
+        pair("alice", "true"),
+        pair("bob", "true"),
+        pair("app_user", "false"),
+    ];
     assert_eq!(users(&native, "locked"), locked);
     let lines = "loginHSM CU bob password1\nloginHSM CU alice password1\nquit\n";
     let out = run(native.shared(), lines).out;
-    assert_eq!((out.matches("loginHSM failed: ").count(), out.matches("success").count()), (2, 0), "{out}");
-    let change = words("user change-password --username alice --role crypto-user --password password2");
+    assert_eq!(
+        (
+            out.matches("loginHSM failed: ").count(),
+            out.matches("success").count()
+        ),
+        (2, 0),
+        "{out}"
+    );
+    let change =
+        words("user change-password --username alice --role crypto-user --password password2");
     data(&cli_with(&native, &admin, "", &change));
-    assert!(run(native.shared(), "loginHSM CU alice password2\nquit\n").out.contains("loginHSM success"));
+    assert!(
+        run(native.shared(), "loginHSM CU alice password2\nquit\n")
+            .out
+            .contains("loginHSM success")
+    );
 }
 
 #[test]
 fn a_single_command_needs_whole_and_right_variables() {
     let native = Native::new();
-    data(&cli(&native, &words("cluster activate --password Kiyomizu7")));
+    data(&cli(
+        &native,
+        &words("cluster activate --password Kiyomizu7"),
+    ));
     let create = words("user create --username bob --role crypto-user --password password1");
     let (role, pin) = ("CLOUDHSM_ROLE", "CLOUDHSM_PIN");
     let missing = |name: &str| format!("Environment variable {name} is missing or invalid");
@@ -215,14 +354,27 @@ fn a_single_command_needs_whole_and_right_variables() {
         (&[(pin, "admin:Kiyomizu7")], missing(role)),
         (&[(role, "CO"), (pin, "admin:Kiyomizu7")], missing(role)),
         (&[(role, "admin"), (pin, "Kiyomizu7")], missing(pin)),
-        (&[(role, "admin"), (pin, "admin:wrong123")], "Incorrect authentication credentials.".to_owned()),
-        (&[(role, "crypto-user"), (pin, "admin:Kiyomizu7")], "Incorrect authentication credentials.".to_owned()),
+        (
+            &[(role, "admin"), (pin, "admin:wrong123")],
+            "Incorrect authentication credentials.".to_owned(),
+        ),
+        (
+            &[(role, "crypto-user"), (pin, "admin:Kiyomizu7")],
+            "Incorrect authentication credentials.".to_owned(),
+        ),
     ] {
         let refused = cli_with(&native, variables, "", &create);
         assert_eq!(refusal(&refused), reason, "{variables:?}");
     }
     let user = |hsm: &Hsm| hsm.user(UserType::Cu, "bob").is_some();
-    assert!(!native.world().cluster.nodes().iter().any(|node| user(node.hsm())));
+    assert!(
+        !native
+            .world()
+            .cluster
+            .nodes()
+            .iter()
+            .any(|node| user(node.hsm()))
+    );
 }
 
 #[test]
@@ -232,7 +384,10 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
         let mut command = native.command(native.path("configure-cli"), args);
         command.env("HSM_DOJO_STATE", "world");
         let done = run(command, "");
-        assert_eq!((done.out.as_str(), done.words.as_str(), done.status), ("", "", Some(0)));
+        assert_eq!(
+            (done.out.as_str(), done.words.as_str(), done.status),
+            ("", "", Some(0))
+        );
     };
     configure(&["-a", "10.0.9.9"]);
     let failed = cli(&native, &["user", "list"]);
@@ -245,7 +400,10 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
     configure(&["-a", "10.0.9.9", "10.0.1.12"]);
     assert_eq!(users(&native, "role").len(), 2);
     let refused = cli(&native, &words("cluster activate --password short"));
-    assert_eq!(refusal(&refused), "Password must be between 8 and 32 characters");
+    assert_eq!(
+        refusal(&refused),
+        "Password must be between 8 and 32 characters"
+    );
     assert_eq!(refused.words, "", "one HSM is enough");
 }
 
@@ -253,8 +411,19 @@ fn a_configuration_without_an_hsm_of_the_world_is_explained() {
 fn what_is_not_simulated_ends_a_strict_run() {
     let native = Native::new();
     for (variables, status) in [(&[][..], 1), (&[("HSM_DOJO_STRICT", "1")], 69)] {
-        let later = cli_with(&native, variables, "", &words("quorum token-sign set-timeout --generated 5"));
+        let later = cli_with(
+            &native,
+            variables,
+            "",
+            &words("quorum token-sign set-timeout --generated 5"),
+        );
         assert_eq!((later.out.as_str(), later.status), ("", Some(status)));
-        assert!(later.words.starts_with("hsm-dojo: HSM Dojo doesn't simulate quorum"), "{}", later.words);
+        assert!(
+            later
+                .words
+                .starts_with("hsm-dojo: HSM Dojo doesn't simulate quorum"),
+            "{}",
+            later.words
+        );
     }
 }

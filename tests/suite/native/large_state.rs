@@ -24,7 +24,11 @@ const CLUSTER: &str = "cluster-al5vqoyqeiv";
 
 fn dojo(native: &Native, line: &str) -> Run {
     let mut command = native.dojo(&line.split(' ').collect::<Vec<_>>());
-    command.envs([("HSM_DOJO_STATE", "world"), ("CLOUDHSM_ROLE", "crypto-user"), ("CLOUDHSM_PIN", "alice:password1")]);
+    command.envs([
+        ("HSM_DOJO_STATE", "world"),
+        ("CLOUDHSM_ROLE", "crypto-user"),
+        ("CLOUDHSM_PIN", "alice:password1"),
+    ]);
     run(command, "")
 }
 
@@ -36,17 +40,31 @@ fn ok(native: &Native, line: &str) -> String {
 }
 
 fn wait(native: &Native) {
-    assert_eq!(run(native.dojo(&["--state", "world"]), "sleep 900\n").status, Some(0));
+    assert_eq!(
+        run(native.dojo(&["--state", "world"]), "sleep 900\n").status,
+        Some(0)
+    );
 }
 
 fn key_count(native: &Native) -> u64 {
-    saved::parse(&ok(native, "cli key list")).unwrap()["data"]["total_key_count"].as_u64().unwrap()
+    saved::parse(&ok(native, "cli key list")).unwrap()["data"]["total_key_count"]
+        .as_u64()
+        .unwrap()
 }
 
 fn restore_newest_backup(native: &Native) -> Run {
-    let backup = ok(native, "aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text");
+    let backup = ok(
+        native,
+        "aws cloudhsmv2 describe-backups --query Backups[0].BackupId --output text",
+    );
     let create = "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids subnet-fd54af9b";
-    dojo(native, &format!("{create} --source-backup-id {} --query Cluster.ClusterId --output text", backup.trim()))
+    dojo(
+        native,
+        &format!(
+            "{create} --source-backup-id {} --query Cluster.ClusterId --output text",
+            backup.trim()
+        ),
+    )
 }
 
 fn contents(native: &Native) -> String {
@@ -64,7 +82,13 @@ fn migrated() -> Native {
 #[test]
 fn a_backup_from_format_3_restores_keys_that_have_since_been_deleted() {
     let native = migrated();
-    assert_eq!(ok(&native, "aws cloudhsmv2 describe-clusters --query length(Clusters[0].Hsms)"), "3\n");
+    assert_eq!(
+        ok(
+            &native,
+            "aws cloudhsmv2 describe-clusters --query length(Clusters[0].Hsms)"
+        ),
+        "3\n"
+    );
     assert_eq!(key_count(&native), 65);
     ok(&native, "cli key delete --filter attr.label=k7");
     let has_key = || run(native.dojo(&["check", "world", "key label=k7"]), "").status == Some(0);
@@ -74,7 +98,10 @@ fn a_backup_from_format_3_restores_keys_that_have_since_been_deleted() {
     assert_eq!(restored.status, Some(0), "{}", restored.words);
     wait(&native);
     let id = restored.out.trim();
-    ok(&native, &format!("aws cloudhsmv2 create-hsm --availability-zone us-west-2a --cluster-id {id}"));
+    ok(
+        &native,
+        &format!("aws cloudhsmv2 create-hsm --availability-zone us-west-2a --cluster-id {id}"),
+    );
     wait(&native);
     assert!(has_key());
 }
@@ -86,12 +113,28 @@ fn a_saved_journal_of_format_4_opens_with_everything_in_it() {
     let states = "aws cloudhsmv2 describe-clusters --query Clusters[].State --output text";
     assert_eq!(ok(&native, states), "UPDATE_IN_PROGRESS\tDELETED\n");
     wait(&native);
-    assert_eq!(ok(&native, "aws cloudhsmv2 describe-clusters --query length(Clusters[0].Hsms)"), "4\n");
+    assert_eq!(
+        ok(
+            &native,
+            "aws cloudhsmv2 describe-clusters --query length(Clusters[0].Hsms)"
+        ),
+        "4\n"
+    );
     assert_eq!(key_count(&native), 65);
-    let key = ok(&native, "aws kms list-keys --query Keys[0].KeyId --output text");
-    let describe = format!("aws kms describe-key --key-id {} --query KeyMetadata.KeyState --output text", key.trim());
+    let key = ok(
+        &native,
+        "aws kms list-keys --query Keys[0].KeyId --output text",
+    );
+    let describe = format!(
+        "aws kms describe-key --key-id {} --query KeyMetadata.KeyState --output text",
+        key.trim()
+    );
     assert_eq!(ok(&native, &describe), "PendingDeletion\n");
-    assert!(dojo(&native, "check world all-simulated").words.contains("aws s3"));
+    assert!(
+        dojo(&native, "check world all-simulated")
+            .words
+            .contains("aws s3")
+    );
     assert_eq!(restore_newest_backup(&native).status, Some(0));
 }
 
@@ -109,20 +152,41 @@ fn a_saved_bundle_opens_whole_and_as_the_parts_that_a_browser_keeps() {
     assert!(SavedLab::read_parts(&head, &mut reader).unwrap().save() == whole.save());
 
     let damaged = SavedLab::read(&BUNDLE.replace("k64", "x64"));
-    assert!(matches!(damaged, Err(LoadError::Damaged(_))), "{:?}", damaged.err());
+    assert!(
+        matches!(damaged, Err(LoadError::Damaged(_))),
+        "{:?}",
+        damaged.err()
+    );
 }
 
 #[test]
 fn replacing_hsms_does_not_store_the_keys_again() {
     let native = migrated();
     for _ in 0..3 {
-        let create = format!("aws cloudhsmv2 create-hsm --cluster-id {CLUSTER} --availability-zone us-west-2a");
-        let hsm = ok(&native, &format!("{create} --query Hsm.HsmId --output text"));
+        let create = format!(
+            "aws cloudhsmv2 create-hsm --cluster-id {CLUSTER} --availability-zone us-west-2a"
+        );
+        let hsm = ok(
+            &native,
+            &format!("{create} --query Hsm.HsmId --output text"),
+        );
         wait(&native);
-        ok(&native, &format!("aws cloudhsmv2 delete-hsm --cluster-id {CLUSTER} --hsm-id {}", hsm.trim()));
+        ok(
+            &native,
+            &format!(
+                "aws cloudhsmv2 delete-hsm --cluster-id {CLUSTER} --hsm-id {}",
+                hsm.trim()
+            ),
+        );
         wait(&native);
     }
-    assert_eq!(ok(&native, "aws cloudhsmv2 describe-backups --query length(Backups)"), "8\n");
+    assert_eq!(
+        ok(
+            &native,
+            "aws cloudhsmv2 describe-backups --query length(Backups)"
+        ),
+        "8\n"
+    );
     assert_eq!(contents(&native).matches(r#""label":"k7""#).count(), 1);
     assert_eq!(key_count(&native), 65);
 }
@@ -139,7 +203,14 @@ fn files_that_an_earlier_version_saved_over_its_own_limit_open() {
     let native = Native::new();
     ok(&native, "init world --preset keys");
     let one_text = pad(&contents(&native));
-    assert_eq!(run(native.dojo(&["--lesson", "users", "--state", "lab"]), "pwd\n").status, Some(0));
+    assert_eq!(
+        run(
+            native.dojo(&["--lesson", "users", "--state", "lab"]),
+            "pwd\n"
+        )
+        .status,
+        Some(0)
+    );
     let lab = pad(&fs::read_to_string(native.path("lab")).unwrap());
 
     for text in [journal, one_text, lab] {
@@ -160,12 +231,16 @@ fn a_tool_keeps_working_when_its_file_changes_format() {
         shell.ok("sleep 900");
     }
     let mut world = shell.0.lab.world().clone();
-    let one_text =
-        |world: &World| json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string();
+    let one_text = |world: &World| {
+        json!({ "program": "hsm-dojo", "kind": "world", "format": 1, "world": world }).to_string()
+    };
     let native = Native::new();
     native.put("world", one_text(&world));
     ok(&native, "fault world 10.0.1.10 slow");
-    assert!(contents(&native).lines().count() > 1, "the file is now a journal");
+    assert!(
+        contents(&native).lines().count() > 1,
+        "the file is now a journal"
+    );
     world.cluster.set_fault("10.0.1.10", Fault::Slow);
 
     let mut command = native.dojo(&["aws", "configure"]);
@@ -181,7 +256,11 @@ fn assert_reports_damage(native: &Native, run: impl FnOnce() -> Run) {
     let run = run();
     assert_eq!(run.status, Some(1), "{}", run.words);
     assert_eq!(run.out, "");
-    assert!(run.words.contains("this state file is corrupted"), "{}", run.words);
+    assert!(
+        run.words.contains("this state file is corrupted"),
+        "{}",
+        run.words
+    );
     assert!(ok(native, "users world").contains("alice"));
 }
 
@@ -190,23 +269,40 @@ fn damaged_keys_stop_exactly_the_commands_that_use_keys() {
     let native = migrated();
     let damaged = contents(&native).replace(r#""label":"k7""#, r#""label":"x7""#);
     native.put("world", &damaged);
-    for line in ["cli key list", "cli key generate-symmetric aes --key-length-bytes 32 --label new"] {
+    for line in [
+        "cli key list",
+        "cli key generate-symmetric aes --key-length-bytes 32 --label new",
+    ] {
         assert_reports_damage(&native, || dojo(&native, line));
     }
-    assert_reports_damage(&native, || run(native.dojo(&["check", "world", "key label=k1"]), ""));
+    assert_reports_damage(&native, || {
+        run(native.dojo(&["check", "world", "key label=k1"]), "")
+    });
     ok(&native, "cli user list");
     ok(&native, "aws cloudhsmv2 describe-clusters");
 
     // Nothing was built on the damaged page, so repairing it brings every key back.
-    native.put("world", contents(&native).replace(r#""label":"x7""#, r#""label":"k7""#));
+    native.put(
+        "world",
+        contents(&native).replace(r#""label":"x7""#, r#""label":"k7""#),
+    );
     assert_eq!(key_count(&native), 65);
 }
 
 #[test]
 fn a_damaged_backup_stops_only_its_restore() {
     let native = migrated();
-    native.put("world", contents(&native).replace(r#""chunk":{"devices":[{"#, r#""chunk":{"devices":[["#));
+    native.put(
+        "world",
+        contents(&native).replace(r#""chunk":{"devices":[{"#, r#""chunk":{"devices":[["#),
+    );
     assert_eq!(key_count(&native), 65);
     assert_reports_damage(&native, || restore_newest_backup(&native));
-    assert_eq!(ok(&native, "aws cloudhsmv2 describe-clusters --query length(Clusters)"), "1\n");
+    assert_eq!(
+        ok(
+            &native,
+            "aws cloudhsmv2 describe-clusters --query length(Clusters)"
+        ),
+        "1\n"
+    );
 }

@@ -25,7 +25,9 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
     native.ok("cmp etc/customerCA.crt ours.crt; hsm-dojo fault w.json add; cloudhsm-cli user list");
     native.ok("if grep PRIVATE w.json; then false; fi; hsm-dojo init lab.json; hsm-dojo certificate lab.json >lab.crt");
     let certificates = "server 0\ngetCert own.pem 4\ngetCert cluster.pem 8\nquit\nquit";
-    let fetched = native.bash(&format!("cloudhsm_mgmt_util {CONFIG} <<<'{certificates}'; cmp own.pem ours.crt"));
+    let fetched = native.bash(&format!(
+        "cloudhsm_mgmt_util {CONFIG} <<<'{certificates}'; cmp own.pem ours.crt"
+    ));
     assert!(
         fetched.status == Some(0)
             && fetched.words.contains(
@@ -38,19 +40,45 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
     native.ok("cat theirs.crt ours.crt >two.crt
         openssl req -config ca.cnf -x509 -key theirs.key -subj /O=ours -out same.crt");
     for (file, cause) in [
-        ("two.crt", "contains several certificates, but only the first one (subject: O=theirs) is used"),
-        ("same.crt", "has the same subject as the cluster's CA certificate, but it's a different certificate"),
+        (
+            "two.crt",
+            "contains several certificates, but only the first one (subject: O=theirs) is used",
+        ),
+        (
+            "same.crt",
+            "has the same subject as the cluster's CA certificate, but it's a different certificate",
+        ),
         ("theirs.crt", "contains a certificate for O=theirs"),
         ("lab.crt", "contains a certificate for"),
         ("ours.key", "is a private key"),
     ] {
-        let cli = native.bash(&format!("cp {file} etc/customerCA.crt; cloudhsm-cli user list"));
-        assert!(cli.status == Some(1) && cli.words.starts_with("Failed to initialize hsm1 context\n"), "{}", cli.words);
+        let cli = native.bash(&format!(
+            "cp {file} etc/customerCA.crt; cloudhsm-cli user list"
+        ));
+        assert!(
+            cli.status == Some(1) && cli.words.starts_with("Failed to initialize hsm1 context\n"),
+            "{}",
+            cli.words
+        );
         let cmu = native.bash(&format!("cloudhsm_mgmt_util {CONFIG} <<<quit"));
-        assert!(!cmu.out.contains("E2E enabled") && !cmu.out.contains("dojo"), "{}", cmu.out);
-        for said in [cli.words, cmu.words, native.bash("configure --cmu 10.0.2.9").words] {
-            assert!(said.contains(&format!("etc/customerCA.crt {cause}")), "{said}");
-            assert!(said.contains("trusts only its own CA certificate (subject: O=ours)."), "{said}");
+        assert!(
+            !cmu.out.contains("E2E enabled") && !cmu.out.contains("dojo"),
+            "{}",
+            cmu.out
+        );
+        for said in [
+            cli.words,
+            cmu.words,
+            native.bash("configure --cmu 10.0.2.9").words,
+        ] {
+            assert!(
+                said.contains(&format!("etc/customerCA.crt {cause}")),
+                "{said}"
+            );
+            assert!(
+                said.contains("trusts only its own CA certificate (subject: O=ours)."),
+                "{said}"
+            );
         }
     }
 }
@@ -59,7 +87,9 @@ fn the_cluster_trusts_that_certificate_and_no_other() {
 fn a_private_key_in_the_client_directory_stays_out_of_the_state_file() {
     let native = with_certificates();
     native.ok("hsm-dojo init w.json --preset three-hsms --trust-anchor ours.crt; hsm-dojo install bin --state w.json");
-    native.ok("cat ours.crt ours.key | tee both.pem >etc/customerCA.crt; cp theirs.key etc/other.crt");
+    native.ok(
+        "cat ours.crt ours.key | tee both.pem >etc/customerCA.crt; cp theirs.key etc/other.crt",
+    );
     native.ok("cloudhsm-cli user list; cmp etc/customerCA.crt both.pem");
     let state = std::fs::read_to_string(native.path("w.json")).unwrap();
     for key in ["ours.key", "theirs.key"] {
@@ -82,7 +112,11 @@ fn a_file_without_a_certificate_is_refused_with_its_cause() {
         (".", "can't be read"),
     ] {
         let refused = native.bash(&format!("hsm-dojo init w.json --trust-anchor {file}"));
-        assert!(refused.status == Some(2) && refused.words.contains(&format!("{file} {cause}")), "{}", refused.words);
+        assert!(
+            refused.status == Some(2) && refused.words.contains(&format!("{file} {cause}")),
+            "{}",
+            refused.words
+        );
         assert!(!native.path("w.json").exists());
     }
 }

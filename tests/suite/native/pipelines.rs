@@ -8,6 +8,14 @@ use crate::support::real_programs;
 fn a_pipeline_gets_what_the_readme_promises() {
     real_programs::need("pexpect");
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/suite/native/pipelines.py");
-    let done = real_programs::program("python3").arg(script).arg(env!("CARGO_BIN_EXE_hsm-dojo")).output().unwrap();
-    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    let done = real_programs::program("python3")
+        .arg(script)
+        .arg(env!("CARGO_BIN_EXE_hsm-dojo"))
+        .output()
+        .unwrap();
+    assert!(
+        done.status.success(),
+        "{}",
+        String::from_utf8_lossy(&done.stderr)
+    );
 }

@@ -28,7 +28,8 @@ ensure this operation is executed on all nodes in the cluster.\r
 ****************************************************************\r
 \r
 ";
-const CHANGED: &str = "Changing password for admin(PRECO) on 1 nodes\r\nchangePswd success on server 0(server1)\r\n";
+const CHANGED: &str =
+    "Changing password for admin(PRECO) on 1 nodes\r\nchangePswd success on server 0(server1)\r\n";
 
 const CONFIRM: &str = "Do you want to continue(y/n)?";
 
@@ -44,8 +45,14 @@ fn the_activation_by_hand_matches_the_page_exactly() {
     };
     let mut terminal = Terminal::utility();
     terminal.type_line("listUsers", &table("PRECO"));
-    terminal.type_line("loginHSM PRECO admin password", &format!("{LOGGED_IN}{MAIN}"));
-    terminal.type_line("changePswd PRECO admin NewPassword1", &format!("{CAUTION}{CONFIRM}"));
+    terminal.type_line(
+        "loginHSM PRECO admin password",
+        &format!("{LOGGED_IN}{MAIN}"),
+    );
+    terminal.type_line(
+        "changePswd PRECO admin NewPassword1",
+        &format!("{CAUTION}{CONFIRM}"),
+    );
     terminal.type_line("y", &format!("{CHANGED}{MAIN}"));
     terminal.type_line("listUsers", &table("CO"));
     terminal.type_line("quit", QUIT);
@@ -60,7 +67,10 @@ fn hidden_entries_are_not_echoed_and_later_input_is() {
     terminal.type_line("changePswd PRECO admin -hpswd", "Enter new password: ");
     terminal.type_hidden("NewPassword1", "Re-enter new password: ");
     terminal.type_hidden("NewPassword1", &format!("{CAUTION}{CONFIRM}"));
-    terminal.type_line("x", &format!("Invalid option, please type 'y' or 'n'\r\n\r\n{CONFIRM}"));
+    terminal.type_line(
+        "x",
+        &format!("Invalid option, please type 'y' or 'n'\r\n\r\n{CONFIRM}"),
+    );
     terminal.type_line("y", &format!("{CHANGED}{MAIN}"));
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
@@ -73,7 +83,10 @@ fn an_interrupt_ends_it_with_130_at_every_prompt_and_echo_comes_back() {
     main.ended(130);
 
     let mut confirm = Terminal::logged_in();
-    confirm.type_line("changePswd PRECO admin NewPassword1", &format!("{CAUTION}{CONFIRM}"));
+    confirm.type_line(
+        "changePswd PRECO admin NewPassword1",
+        &format!("{CAUTION}{CONFIRM}"),
+    );
     confirm.press('c', "^C\r\n");
     confirm.ended(130);
 
@@ -94,8 +107,14 @@ fn the_end_of_input_is_answered_at_every_prompt() {
     let mut terminal = Terminal::utility();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.press('d', &format!("\r\n{MAIN}"));
-    terminal.type_line("loginHSM PRECO admin password", &format!("{LOGGED_IN}{MAIN}"));
-    terminal.type_line("changePswd PRECO admin NewPassword1", &format!("{CAUTION}{CONFIRM}"));
+    terminal.type_line(
+        "loginHSM PRECO admin password",
+        &format!("{LOGGED_IN}{MAIN}"),
+    );
+    terminal.type_line(
+        "changePswd PRECO admin NewPassword1",
+        &format!("{CAUTION}{CONFIRM}"),
+    );
     terminal.press('d', &format!("\r\n{MAIN}"));
     terminal.press('d', QUIT);
     terminal.ended(0);
@@ -136,8 +155,12 @@ fn what_is_typed_ahead_in_the_shell_is_run_line_by_line() {
     terminal.session.send("pwd\rls\rexit\r").unwrap();
     terminal.session.flush().unwrap();
     let prompt = drawn(INSTANCE);
-    terminal.expect(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{prompt}"));
-    terminal.expect(&format!("ls\r\n{PASTES_UNMARKED}{prompt}exit\r\n{PASTES_UNMARKED}logout\r\n"));
+    terminal.expect(&format!(
+        "pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{prompt}"
+    ));
+    terminal.expect(&format!(
+        "ls\r\n{PASTES_UNMARKED}{prompt}exit\r\n{PASTES_UNMARKED}logout\r\n"
+    ));
     terminal.ended(0);
 
     let mut early = Terminal::new(PROGRAM, &[]);
@@ -160,9 +183,20 @@ fn what_is_typed_ahead_answers_the_programs_that_the_shell_starts() {
     );
     terminal.session.send(&lines).unwrap();
     terminal.session.flush().unwrap();
-    terminal.session.exp_string("[fingerprint])? yes\r\nWarning: ").unwrap();
-    terminal.session.exp_string(&format!("{START}{MAIN}listU\r\n")).unwrap();
-    terminal.session.exp_string(&format!("{MAIN}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n")).unwrap();
+    terminal
+        .session
+        .exp_string("[fingerprint])? yes\r\nWarning: ")
+        .unwrap();
+    terminal
+        .session
+        .exp_string(&format!("{START}{MAIN}listU\r\n"))
+        .unwrap();
+    terminal
+        .session
+        .exp_string(&format!(
+            "{MAIN}loginHSM PRECO admin -hpswd\r\nEnter password: \r\n"
+        ))
+        .unwrap();
     terminal.expect(&format!("{LOGGED_IN}{MAIN}{QUIT}{}", drawn(INSTANCE)));
     terminal.expect(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"));
     terminal.session.exp_string(LAPTOP).unwrap();
@@ -185,10 +219,19 @@ fn what_is_typed_behind_the_end_of_the_shell_is_for_whoever_started_it() {
 #[test]
 fn an_interrupt_that_is_typed_ahead_leaves_the_program_that_it_reaches() {
     let mut terminal = Terminal::shell();
-    terminal.session.send(&format!("{}\rlistUsers\x03pwd\r\x04", start_command())).unwrap();
+    terminal
+        .session
+        .send(&format!("{}\rlistUsers\x03pwd\r\x04", start_command()))
+        .unwrap();
     terminal.session.flush().unwrap();
-    terminal.session.exp_string(&format!("{START}{MAIN}listUsers^C\r\n")).unwrap();
-    terminal.expect(&format!("{}pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n", drawn(INSTANCE)));
+    terminal
+        .session
+        .exp_string(&format!("{START}{MAIN}listUsers^C\r\n"))
+        .unwrap();
+    terminal.expect(&format!(
+        "{}pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n",
+        drawn(INSTANCE)
+    ));
     terminal.expect(&format!("{}{PASTES_UNMARKED}logout\r\n", drawn(INSTANCE)));
     terminal.ended(0);
 }
@@ -203,7 +246,12 @@ fn output_that_nobody_reads_can_be_interrupted() {
     let mut terminal = process.get_file_handle().unwrap();
     let wait_for_signals = |on: bool| {
         let end = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
-        while tcgetattr(&terminal).unwrap().local_modes.contains(LocalModes::ISIG) != on {
+        while tcgetattr(&terminal)
+            .unwrap()
+            .local_modes
+            .contains(LocalModes::ISIG)
+            != on
+        {
             assert!(Instant::now() < end, "signals are not {on}");
             yield_now();
         }
@@ -228,7 +276,10 @@ fn a_stopped_program_has_the_usual_terminal_and_hides_entries_again_when_it_cont
         terminal.stop_and_continue();
         terminal.wait_for_no_echo();
         terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
-        terminal.type_line("logoutHSM", &format!("\r\nlogoutHSM success on server 0(server1)\r\n{MAIN}"));
+        terminal.type_line(
+            "logoutHSM",
+            &format!("\r\nlogoutHSM success on server 0(server1)\r\n{MAIN}"),
+        );
     }
     terminal.type_line("quit", QUIT);
     terminal.ended(0);
@@ -241,7 +292,10 @@ fn a_stopped_program_has_the_usual_terminal_and_hides_entries_again_when_it_cont
     shell.stop_and_continue();
     shell.expect(&format!("{}pw", drawn(INSTANCE)));
     shell.session.send_line("d").unwrap();
-    shell.expect(&format!("d\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{}", drawn(INSTANCE)));
+    shell.expect(&format!(
+        "d\r\n{PASTES_UNMARKED}/home/ec2-user\r\n{}",
+        drawn(INSTANCE)
+    ));
     shell.type_command(&start_command(), &format!("{START}{MAIN}"));
     shell.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     shell.stop_and_continue();
@@ -265,7 +319,10 @@ fn nothing_stops_where_no_shell_could_continue_it() {
 #[test]
 fn an_interrupt_in_the_utility_leads_back_to_a_shell_that_edits_lines() {
     let mut terminal = Terminal::shell();
-    for (line, prompt, echo) in [("", MAIN, "^C"), ("loginHSM PRECO admin -hpswd", "Enter password: ", "")] {
+    for (line, prompt, echo) in [
+        ("", MAIN, "^C"),
+        ("loginHSM PRECO admin -hpswd", "Enter password: ", ""),
+    ] {
         terminal.type_command(&start_command(), &format!("{START}{MAIN}"));
         if !line.is_empty() {
             terminal.type_line(line, prompt);
@@ -274,7 +331,10 @@ fn an_interrupt_in_the_utility_leads_back_to_a_shell_that_edits_lines() {
         // The cursor is moved to the left, before the letter is inserted.
         terminal.session.send("wd\x01p\r").unwrap();
         terminal.session.flush().unwrap();
-        terminal.session.exp_string(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n")).unwrap();
+        terminal
+            .session
+            .exp_string(&format!("pwd\r\n{PASTES_UNMARKED}/home/ec2-user\r\n"))
+            .unwrap();
         terminal.expect(&drawn(INSTANCE));
     }
     terminal.type_command("exit", "logout\r\n");
@@ -285,15 +345,33 @@ fn an_interrupt_in_the_utility_leads_back_to_a_shell_that_edits_lines() {
 fn the_line_editor_completes_words_and_finds_earlier_lines() {
     let mut terminal = Terminal::shell();
     for (keys, line, output) in [
-        ("ls /opt/clou\t\r", "ls /opt/cloudhsm/", "bin  daemon  data  etc  lib  run\r\n"),
-        ("\x1b[A\x17pwd\x15\x19\x01pwd #\r", "pwd #ls pwd", "/home/ec2-user\r\n"),
-        ("\x12opt\r", "ls /opt/cloudhsm/", "bin  daemon  data  etc  lib  run\r\n"),
+        (
+            "ls /opt/clou\t\r",
+            "ls /opt/cloudhsm/",
+            "bin  daemon  data  etc  lib  run\r\n",
+        ),
+        (
+            "\x1b[A\x17pwd\x15\x19\x01pwd #\r",
+            "pwd #ls pwd",
+            "/home/ec2-user\r\n",
+        ),
+        (
+            "\x12opt\r",
+            "ls /opt/cloudhsm/",
+            "bin  daemon  data  etc  lib  run\r\n",
+        ),
         ("ech\x1b[D\x1b[D\x0b\x7fpwd\r", "pwd", "/home/ec2-user\r\n"),
         ("\x10\x10\x0e\r", "pwd", "/home/ec2-user\r\n"),
     ] {
         terminal.session.send(keys).unwrap();
         terminal.session.flush().unwrap();
-        terminal.session.exp_string(&format!("{line}\r\n{PASTES_UNMARKED}{output}{}", drawn(INSTANCE))).unwrap();
+        terminal
+            .session
+            .exp_string(&format!(
+                "{line}\r\n{PASTES_UNMARKED}{output}{}",
+                drawn(INSTANCE)
+            ))
+            .unwrap();
     }
     terminal.session.send("c\t").unwrap();
     terminal.session.flush().unwrap();
@@ -335,7 +413,10 @@ fn the_shell_has_a_line_editor_and_the_utility_has_none() {
     let start = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}");
     terminal.session.exp_string("[ec2-user@").unwrap();
     terminal.session.send_line(&start).unwrap();
-    terminal.session.exp_string(&format!("{START}{MAIN}")).unwrap();
+    terminal
+        .session
+        .exp_string(&format!("{START}{MAIN}"))
+        .unwrap();
     terminal.type_line("loginHSM PRECO admin -hpswd", "Enter password: ");
     terminal.type_hidden("password", &format!("{LOGGED_IN}{MAIN}"));
     terminal.press('c', "^C\r\n");
@@ -349,10 +430,20 @@ fn the_shell_has_a_line_editor_and_the_utility_has_none() {
 fn pasted_lines_answer_one_prompt_after_the_other() {
     let mut terminal = Terminal::new(PROGRAM, &[]);
     terminal.session.exp_string("$ ").unwrap();
-    let lines = format!("/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin -hpswd\npassword\nquit");
-    terminal.session.send_line(&format!("\x1b[200~{lines}\x1b[201~")).unwrap();
-    terminal.session.exp_string(&format!("{START}{MAIN}")).unwrap();
-    terminal.expect(&format!("loginHSM PRECO admin -hpswd\r\nEnter password: \r\n{LOGGED_IN}{MAIN}quit\r\n{QUIT}"));
+    let lines = format!(
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util {CONFIG}\nloginHSM PRECO admin -hpswd\npassword\nquit"
+    );
+    terminal
+        .session
+        .send_line(&format!("\x1b[200~{lines}\x1b[201~"))
+        .unwrap();
+    terminal
+        .session
+        .exp_string(&format!("{START}{MAIN}"))
+        .unwrap();
+    terminal.expect(&format!(
+        "loginHSM PRECO admin -hpswd\r\nEnter password: \r\n{LOGGED_IN}{MAIN}quit\r\n{QUIT}"
+    ));
     terminal.session.exp_string("$ ").unwrap();
     terminal.session.send_control('d').unwrap();
     terminal.session.exp_string("logout\r\n").unwrap();
@@ -361,7 +452,10 @@ fn pasted_lines_answer_one_prompt_after_the_other() {
 
 /// Returns the words of messages, without their marks and line breaks.
 fn words(messages: &str) -> Vec<&str> {
-    messages.lines().flat_map(|line| line.trim_start_matches("hsm-dojo:").split_whitespace()).collect()
+    messages
+        .lines()
+        .flat_map(|line| line.trim_start_matches("hsm-dojo:").split_whitespace())
+        .collect()
 }
 
 #[test]
@@ -371,8 +465,11 @@ fn messages_are_broken_between_words_where_the_terminal_ends() {
     for lesson in ["drill-7", "activate-linux", "automation"] {
         let args = ["--lesson", lesson];
         let whole = run(native.dojo(&args), ":help\nscp x y\n").words;
-        let mut terminal =
-            Terminal::on(Rc::clone(&native), "/bin/sh", &["-c", in_80_columns, PROGRAM, args[0], args[1]]);
+        let mut terminal = Terminal::on(
+            Rc::clone(&native),
+            "/bin/sh",
+            &["-c", in_80_columns, PROGRAM, args[0], args[1]],
+        );
         let mut shown = terminal.session.exp_string("\x1b[?2004h").unwrap();
         for line in [":help", "scp x y"] {
             terminal.session.send_line(line).unwrap();
@@ -382,15 +479,33 @@ fn messages_are_broken_between_words_where_the_terminal_ends() {
         // A line of a listing stays whole, so that a copy of it can be run.
         let is_listing = |line: &str| line.starts_with("hsm-dojo:     ");
         let fits = |line: &str| line.chars().count() < 80 || is_listing(line);
-        assert!(shown.lines().all(|line| line.starts_with("hsm-dojo:") && fits(line)), "{shown}");
+        assert!(
+            shown
+                .lines()
+                .all(|line| line.starts_with("hsm-dojo:") && fits(line)),
+            "{shown}"
+        );
         assert_eq!(words(&shown), words(&whole));
-        let listings = |text: &str| text.lines().filter(|line| is_listing(line)).map(str::to_owned).collect::<Vec<_>>();
-        assert!(listings(&whole).iter().all(|line| listings(&shown).contains(line)), "{shown}");
+        let listings = |text: &str| {
+            text.lines()
+                .filter(|line| is_listing(line))
+                .map(str::to_owned)
+                .collect::<Vec<_>>()
+        };
+        assert!(
+            listings(&whole)
+                .iter()
+                .all(|line| listings(&shown).contains(line)),
+            "{shown}"
+        );
     }
     let whole = run(native.dojo(&["--list"]), "").out;
     let mut terminal = Terminal::on(native, "/bin/sh", &["-c", in_80_columns, PROGRAM, "--list"]);
     let shown = terminal.session.exp_string("status 0").unwrap();
-    assert!(shown.lines().all(|line| line.chars().count() <= 80), "{shown}");
+    assert!(
+        shown.lines().all(|line| line.chars().count() <= 80),
+        "{shown}"
+    );
     assert_eq!(words(&shown), words(&whole));
 }
 

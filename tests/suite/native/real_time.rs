@@ -18,7 +18,10 @@ fn three(fault: &str) -> Native {
     let mut command = native.shared();
     command.env("HSM_DOJO_PRESET", "three-hsms");
     assert_eq!(run(command, "quit\n").status, Some(0));
-    assert_eq!(run(native.dojo(&["fault", "world", "10.0.3.11", fault]), "").status, Some(0));
+    assert_eq!(
+        run(native.dojo(&["fault", "world", "10.0.3.11", fault]), "").status,
+        Some(0)
+    );
     native
 }
 
@@ -29,13 +32,26 @@ fn at_speed(mut command: Command, speed: &str) -> Command {
 
 /// Starts a program, types a line, and reads the output until the program connects to the first server.
 fn until_it_connects(mut command: Command, line: &str) -> (Child, BufReader<impl Read>) {
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    child.stdin.as_mut().unwrap().write_all(line.as_bytes()).unwrap();
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    child
+        .stdin
+        .as_mut()
+        .unwrap()
+        .write_all(line.as_bytes())
+        .unwrap();
     let mut out = BufReader::new(child.stdout.take().unwrap());
     let mut line = String::new();
     while line != CONNECTING {
         line.clear();
-        assert!(out.read_line(&mut line).unwrap() > 0, "the output ends before the program connects");
+        assert!(
+            out.read_line(&mut line).unwrap() > 0,
+            "the output ends before the program connects"
+        );
     }
     (child, out)
 }
@@ -49,9 +65,15 @@ fn a_speed_changes_neither_output_nor_lab_time() {
         let natives = [three(fault), three(fault)];
         let skipped = run(natives[0].shared(), lines);
         let paced = run(at_speed(natives[1].shared(), "1e9"), lines);
-        assert_eq!((skipped.out, skipped.words, skipped.status), (paced.out, paced.words, paced.status));
+        assert_eq!(
+            (skipped.out, skipped.words, skipped.status),
+            (paced.out, paced.words, paced.status)
+        );
         let seconds = natives.map(|native| native.world().clock.micros() / 1_000_000);
-        assert!(fault != "slow" || seconds[0] >= 12 && seconds[1] >= 12, "{seconds:?}");
+        assert!(
+            fault != "slow" || seconds[0] >= 12 && seconds[1] >= 12,
+            "{seconds:?}"
+        );
     }
 }
 
@@ -59,9 +81,18 @@ fn a_speed_changes_neither_output_nor_lab_time() {
 fn the_utility_waits_without_its_lock_and_can_be_interrupted() {
     let native = three("slow");
     let (mut child, mut out) = until_it_connects(at_speed(native.shared(), "1e-9"), "");
-    let fault = run(native.dojo(&["fault", "world", "10.0.1.12", "unreachable"]), "");
+    let fault = run(
+        native.dojo(&["fault", "world", "10.0.1.12", "unreachable"]),
+        "",
+    );
     assert_eq!(fault.status, Some(0), "{}", fault.words);
-    let faults = native.world().cluster.faults("10.0.1.12").unwrap().list().to_vec();
+    let faults = native
+        .world()
+        .cluster
+        .faults("10.0.1.12")
+        .unwrap()
+        .list()
+        .to_vec();
     assert_eq!(faults, [Fault::Unreachable]);
     kill_process(Pid::from_child(&child), Signal::INT).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130));
@@ -75,15 +106,26 @@ fn configure_waits_for_an_hsm_that_does_not_answer_in_time() {
     for fault in ["slow", "unreachable"] {
         let native = three(fault);
         let before = native.world().clock;
-        let mut configure = at_speed(native.dojo(&["configure", "--state", "world", "--cmu", "10.0.3.11"]), "1e-9");
-        let mut child = configure.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut configure = at_speed(
+            native.dojo(&["configure", "--state", "world", "--cmu", "10.0.3.11"]),
+            "1e-9",
+        );
+        let mut child = configure
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
         while native.world().clock == before {
             assert_eq!(child.try_wait().unwrap(), None, "{fault}");
             yield_now();
         }
         child.kill().unwrap();
         let output = child.wait_with_output().unwrap();
-        assert_eq!((output.status.code(), output.stdout, output.stderr), (None, vec![], vec![]), "{fault}");
+        assert_eq!(
+            (output.status.code(), output.stdout, output.stderr),
+            (None, vec![], vec![]),
+            "{fault}"
+        );
     }
 }
 
@@ -106,8 +148,15 @@ fn a_wrong_speed_is_an_error_and_real_time_needs_none() {
     let native = Native::new();
     for speed in ["0", "-1", "fast", "inf"] {
         let refused = run(at_speed(native.shared(), speed), "quit\n");
-        assert!(refused.status == Some(2) && refused.words.contains("HSM_DOJO_SPEED"), "{speed}: {}", refused.words);
+        assert!(
+            refused.status == Some(2) && refused.words.contains("HSM_DOJO_SPEED"),
+            "{speed}: {}",
+            refused.words
+        );
     }
-    let real = run(at_speed(native.dojo(&["--real-time", "cmu", CONFIG]), "no number"), "quit\n");
+    let real = run(
+        at_speed(native.dojo(&["--real-time", "cmu", CONFIG]), "no number"),
+        "quit\n",
+    );
     assert_eq!(real.status, Some(0), "{}", real.words);
 }

@@ -33,7 +33,10 @@ fn output_that_cannot_be_written_is_named() {
         assert_eq!((run.words.as_str(), run.status), (said, Some(1)));
     }
     assert_eq!(native.names(), ["lab", "lab.lock", "world", "world.lock"]);
-    assert!(native.world().cluster.clients().is_empty(), "the sessions of the utility are closed");
+    assert!(
+        native.world().cluster.clients().is_empty(),
+        "the sessions of the utility are closed"
+    );
 }
 
 #[test]
@@ -41,7 +44,10 @@ fn a_device_and_a_link_to_nothing_are_no_state_files() {
     let native = Native::new();
     symlink("nowhere/lab", native.path("link")).unwrap();
     for (file, words) in [
-        ("/dev/full", "hsm-dojo: /dev/full: this isn't a regular file. Specify the path to a state file.\n"),
+        (
+            "/dev/full",
+            "hsm-dojo: /dev/full: this isn't a regular file. Specify the path to a state file.\n",
+        ),
         (
             "link",
             "link: this is a symbolic link to nowhere/lab, which doesn't exist. Create \
@@ -50,14 +56,21 @@ fn a_device_and_a_link_to_nothing_are_no_state_files() {
     ] {
         let mut utility = native.utility(CONFIG);
         utility.env("HSM_DOJO_STATE", file);
-        for command in [utility, native.dojo(&["--state", file]), native.dojo(&["audit", file])] {
+        for command in [
+            utility,
+            native.dojo(&["--state", file]),
+            native.dojo(&["audit", file]),
+        ] {
             let run = run(command, "quit\n");
             assert_eq!((run.out.as_str(), run.status), ("", Some(1)));
             assert!(run.words.ends_with(words), "{}", run.words);
         }
     }
     assert_eq!(native.names(), ["link"]);
-    assert_eq!(fs::read_link(native.path("link")).unwrap(), Path::new("nowhere/lab"));
+    assert_eq!(
+        fs::read_link(native.path("link")).unwrap(),
+        Path::new("nowhere/lab")
+    );
 }
 
 #[test]
@@ -66,37 +79,74 @@ fn a_file_size_limit_leaves_the_state_as_it_was() {
     let limited = |program: &str, args: &[&str]| after(&native, "ulimit -f 1", program, args);
     let said = "can't write to this file: File too large (os error 27). The previously saved state is unchanged. \
         Raise the file size limit (ulimit -f).\n";
-    let fresh = run(limited(PROGRAM, &["--lesson", "users", "--state", "lab"]), "pwd\n");
+    let fresh = run(
+        limited(PROGRAM, &["--lesson", "users", "--state", "lab"]),
+        "pwd\n",
+    );
     assert_eq!((fresh.out.as_str(), fresh.status), ("", Some(1)));
     assert!(fresh.words.ends_with(said), "{}", fresh.words);
     assert!(native.names().is_empty());
-    run(native.dojo(&["--lesson", "users", "--state", "lab"]), "pwd\n");
+    run(
+        native.dojo(&["--lesson", "users", "--state", "lab"]),
+        "pwd\n",
+    );
     run(native.shared(), "loginHSM PRECO admin wrong12\n");
     let saved = ["lab", "world"].map(|name| fs::read(native.path(name)).unwrap());
     let mut utility = limited("cloudhsm_mgmt_util", &[CONFIG]);
     utility.env("HSM_DOJO_STATE", "world");
-    for command in
-        [utility, limited(PROGRAM, &["--state", "lab"]), limited(PROGRAM, &["fault", "world", "10.0.1.12", "slow"])]
-    {
+    for command in [
+        utility,
+        limited(PROGRAM, &["--state", "lab"]),
+        limited(PROGRAM, &["fault", "world", "10.0.1.12", "slow"]),
+    ] {
         let run = run(command, "listUsers\n");
         assert_eq!(run.status, Some(1), "{}", run.words);
-        assert!(run.words.ends_with(said) && !run.words.contains("is slow"), "{}", run.words);
+        assert!(
+            run.words.ends_with(said) && !run.words.contains("is slow"),
+            "{}",
+            run.words
+        );
     }
-    assert_eq!(["lab", "world"].map(|name| fs::read(native.path(name)).unwrap()), saved);
+    assert_eq!(
+        ["lab", "world"].map(|name| fs::read(native.path(name)).unwrap()),
+        saved
+    );
     assert_eq!(native.names(), ["lab", "lab.lock", "world", "world.lock"]);
 }
 
 #[test]
 fn new_files_have_the_rights_that_the_umask_leaves_and_everybody_may_lock_them() {
     let native = Native::new();
-    let rights = |name: &str| fs::metadata(native.path(name)).unwrap().permissions().mode() & 0o777;
+    let rights = |name: &str| {
+        fs::metadata(native.path(name))
+            .unwrap()
+            .permissions()
+            .mode()
+            & 0o777
+    };
     for (umask, state) in [("022", 0o644), ("007", 0o660), ("077", 0o600)] {
         let init = ["init", umask];
-        assert_eq!(run(after(&native, &format!("umask {umask}"), PROGRAM, &init), "").status, Some(0));
-        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (state, 0o666));
+        assert_eq!(
+            run(
+                after(&native, &format!("umask {umask}"), PROGRAM, &init),
+                ""
+            )
+            .status,
+            Some(0)
+        );
+        assert_eq!(
+            (rights(umask), rights(&format!("{umask}.lock"))),
+            (state, 0o666)
+        );
         fs::set_permissions(native.path(umask), fs::Permissions::from_mode(0o666)).unwrap();
-        assert_eq!(run(native.dojo(&["fault", umask, "10.0.1.12", "slow"]), "").status, Some(0));
-        assert_eq!((rights(umask), rights(&format!("{umask}.lock"))), (0o666, 0o666));
+        assert_eq!(
+            run(native.dojo(&["fault", umask, "10.0.1.12", "slow"]), "").status,
+            Some(0)
+        );
+        assert_eq!(
+            (rights(umask), rights(&format!("{umask}.lock"))),
+            (0o666, 0o666)
+        );
     }
 }
 
@@ -107,7 +157,10 @@ fn what_a_killed_process_had_not_saved_yet_is_removed() {
     let saved = native.world();
     // Killed between writing the new state and replacing the old one.
     native.put(".world.hsm-dojo-new", "{\"program\":\"hsm-");
-    assert_eq!(run(native.shared(), "loginHSM PRECO admin password\nquit\n").status, Some(0));
+    assert_eq!(
+        run(native.shared(), "loginHSM PRECO admin password\nquit\n").status,
+        Some(0)
+    );
     assert_eq!(native.names(), ["world", "world.lock"]);
     assert_ne!(native.world(), saved);
 }

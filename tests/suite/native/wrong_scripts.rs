@@ -16,26 +16,58 @@ const VARIABLES: &str = "export AWS=$PWD/bin/aws CMU=$PWD/bin/cloudhsm_mgmt_util
 /// Runs a script and its twin, each in a new world of these options. `call` has `$RUN` in place of the script.
 /// Returns what the twin has printed on standard error.
 #[track_caller]
-fn pair(name: &str, options: &str, call: &str, facts: &str, (right, wrong): (&str, &str)) -> String {
+fn pair(
+    name: &str,
+    options: &str,
+    call: &str,
+    facts: &str,
+    (right, wrong): (&str, &str),
+) -> String {
     let (program, need) = match name.rsplit('.').next() {
         Some("expect") => ("expect -nN -f", "expect"),
         Some("py") => ("python3", "pexpect"),
         _ => ("bash", "jq"),
     };
     real_programs::need(need);
-    let script = fs::read_to_string(format!("{}/examples/scripts/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let script = fs::read_to_string(format!(
+        "{}/examples/scripts/{name}",
+        env!("CARGO_MANIFEST_DIR")
+    ))
+    .unwrap();
     assert!(script.contains(right), "{name} lacks {right}");
-    let [_, words] = [(script.clone(), true), (script.replacen(right, wrong, 1), false)].map(|(text, passes)| {
+    let [_, words] = [
+        (script.clone(), true),
+        (script.replacen(right, wrong, 1), false),
+    ]
+    .map(|(text, passes)| {
         let native = with_certificates();
         native.put("script", text);
-        native.ok(&format!("hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json --strict --aws"));
-        let run =
-            native.bash(&format!("set -e; {VARIABLES}; RUN='{program} script'; {call}; hsm-dojo check w.json {facts}"));
-        assert_eq!(run.status == Some(0), passes, "{name}, right: {passes}\n{}{}", run.out, run.words);
-        let is_broken = ["SyntaxError", "NameError", "syntax error", "command not found"]
-            .iter()
-            .any(|words| run.words.contains(words));
-        assert!(!is_broken, "{name} fails for the wrong reason: {}", run.words);
+        native.ok(&format!(
+            "hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json --strict --aws"
+        ));
+        let run = native.bash(&format!(
+            "set -e; {VARIABLES}; RUN='{program} script'; {call}; hsm-dojo check w.json {facts}"
+        ));
+        assert_eq!(
+            run.status == Some(0),
+            passes,
+            "{name}, right: {passes}\n{}{}",
+            run.out,
+            run.words
+        );
+        let is_broken = [
+            "SyntaxError",
+            "NameError",
+            "syntax error",
+            "command not found",
+        ]
+        .iter()
+        .any(|words| run.words.contains(words));
+        assert!(
+            !is_broken,
+            "{name} fails for the wrong reason: {}",
+            run.words
+        );
         run.words
     });
     words
@@ -52,7 +84,13 @@ fn a_new_client_needs_each_of_its_steps() {
         ("cp \"$certificate\"", "cp theirs.crt"),
         ("-a \"$address\" ", ""),
     ] {
-        pair("cli-new-client.sh", NEW, call, "'state ACTIVE' 'password admin is Kiyomizu7'", slip);
+        pair(
+            "cli-new-client.sh",
+            NEW,
+            call,
+            "'state ACTIVE' 'password admin is Kiyomizu7'",
+            slip,
+        );
     }
 }
 
@@ -60,34 +98,76 @@ fn a_new_client_needs_each_of_its_steps() {
 fn a_play_may_run_twice() {
     let call = "export ADMIN_PASSWORD=co12345; $RUN example_user; $RUN example_user | grep -x 'changed: 0'";
     let slip = (" and .\"cluster-coverage\" == \"full\"", "");
-    pair("cli-play.sh", "--preset out-of-sync", call, "'user example_user on all'", slip);
+    pair(
+        "cli-play.sh",
+        "--preset out-of-sync",
+        call,
+        "'user example_user on all'",
+        slip,
+    );
     let call = "$RUN alice; $RUN alice | grep -x 'changed: 0'";
-    pair("cli-play.sh", "", call, "'state ACTIVE' 'user alice'", ("\"unactivated-admin\"", "\"admin\""));
+    pair(
+        "cli-play.sh",
+        "",
+        call,
+        "'state ACTIVE' 'user alice'",
+        ("\"unactivated-admin\"", "\"admin\""),
+    );
 }
 
 #[test]
 fn a_list_of_users_may_end_without_a_line_break() {
     let facts = "'user alice type crypto-user' 'password alice is password1' 'user bob type admin'";
     for slip in [(" || [ -n \"$name\" ]", ""), ("tr -d '\\r'", "cat")] {
-        pair("cli-users-csv.sh", THREE, "ADMIN_PASSWORD=co12345 $RUN users.csv", facts, slip);
+        pair(
+            "cli-users-csv.sh",
+            THREE,
+            "ADMIN_PASSWORD=co12345 $RUN users.csv",
+            facts,
+            slip,
+        );
     }
 }
 
 #[test]
 fn here_documents_answer_each_question() {
     let facts = "'state ACTIVE' 'officers 2'";
-    pair("activate.sh", "", "$RUN", facts, ("admin $CO_PASSWORD\ny\n", "admin $CO_PASSWORD\n"));
-    pair("create-users.sh", THREE, "$RUN alice", "'user alice on all'", ("$USER_PASSWORD\ny\"", "$USER_PASSWORD\""));
+    pair(
+        "activate.sh",
+        "",
+        "$RUN",
+        facts,
+        ("admin $CO_PASSWORD\ny\n", "admin $CO_PASSWORD\n"),
+    );
+    pair(
+        "create-users.sh",
+        THREE,
+        "$RUN alice",
+        "'user alice on all'",
+        ("$USER_PASSWORD\ny\"", "$USER_PASSWORD\""),
+    );
 }
 
 #[test]
 fn single_commands_need_their_login() {
-    pair("cli-activate.sh", "", "$RUN alice", "'user alice'", ("export CLOUDHSM_ROLE", "CLOUDHSM_ROLE"));
+    pair(
+        "cli-activate.sh",
+        "",
+        "$RUN alice",
+        "'user alice'",
+        ("export CLOUDHSM_ROLE", "CLOUDHSM_ROLE"),
+    );
 }
 
 #[test]
 fn expect_sends_the_right_lines() {
-    pair("users.expect", THREE, "$RUN alice", "'user alice type CU on all'", (r#"send -- "y\r""#, r#"send -- "n\r""#));
+    pair(
+        "users.expect",
+        THREE,
+        "$RUN alice",
+        "'user alice type CU on all'",
+        (r#"send -- "y\r""#, r#"send -- "n\r""#),
+    );
     let call = "CO_PASSWORD=co12345 USER_PASSWORD=password1 TRIES=5 $RUN example_user";
     let one = "hsm-dojo fault w.json 10.0.3.11 remove; configure -a 10.0.2.9";
     let facts = "'password example_user is password2 on 10.0.2.9'";
@@ -102,16 +182,26 @@ fn expect_sends_the_right_lines() {
 
 #[test]
 fn pexpect_sends_the_right_lines() {
-    pair("cli-activate.py", "", "$RUN", "'officers 2'", ("--role admin", "--role crypto-user"));
+    pair(
+        "cli-activate.py",
+        "",
+        "$RUN",
+        "'officers 2'",
+        ("--role admin", "--role crypto-user"),
+    );
     let facts = "'servers-agree users'";
     pair(
         "repair.py",
         "--preset out-of-sync",
         "$RUN",
         facts,
-        ("syncUser {user} {destination}", "syncUser {destination} {user}"),
+        (
+            "syncUser {user} {destination}",
+            "syncUser {destination} {user}",
+        ),
     );
-    let call = "hsm-dojo fault w.json 10.0.3.11 remove; configure --cmu 10.0.2.9; $RUN example_user";
+    let call =
+        "hsm-dojo fault w.json 10.0.3.11 remove; configure --cmu 10.0.2.9; $RUN example_user";
     pair(
         "rotate.py",
         "--preset out-of-sync",
@@ -134,9 +224,21 @@ fn road(name: &str, options: &str, call: &str, slip: (&str, &str), words: &str) 
 #[test]
 fn the_road_of_the_guide_needs_the_csr_and_the_security_group() {
     let early = ("wait_for 'Clusters[].Hsms[].State' ACTIVE", "");
-    road("cli-road.sh", EMPTY, "$RUN alice", early, "Expecting: CERTIFICATE REQUEST");
+    road(
+        "cli-road.sh",
+        EMPTY,
+        "$RUN alice",
+        early,
+        "Expecting: CERTIFICATE REQUEST",
+    );
     let closed = (" \"$(ask 'Clusters[0].SecurityGroup')\"", "");
-    road("cli-road.sh", EMPTY, "$RUN alice", closed, "Failed to initialize hsm1 context");
+    road(
+        "cli-road.sh",
+        EMPTY,
+        "$RUN alice",
+        closed,
+        "Failed to initialize hsm1 context",
+    );
 }
 
 #[test]
@@ -144,24 +246,54 @@ fn a_second_hsm_comes_after_the_activation() {
     let call = "$RUN alice subnet-fd54af9b subnet-49a1bc00; test $(hsm-dojo aws --state w.json cloudhsmv2 \
         describe-clusters --query 'length(Clusters[0].Hsms)') = 2";
     let early = ("ask .Certificates", "add_hsm us-west-2b; ask .Certificates");
-    road("cli-road-jq.sh", EMPTY, call, early, "already contains an HSM but has not yet been fully activated");
+    road(
+        "cli-road-jq.sh",
+        EMPTY,
+        call,
+        early,
+        "already contains an HSM but has not yet been fully activated",
+    );
 }
 
 #[test]
 fn a_road_that_stops_goes_on_and_needs_both_certificates() {
     let call = "set -- alice subnet-6f950334 us-west-2c; if ROUNDS=6 $RUN $@; then false; fi; $RUN $@; $RUN $@";
-    let same = ("--signed-cert file://cluster.crt", "--signed-cert file://ca.crt");
-    road("cli-road-resume.sh", EMPTY, call, same, "does not match the cluster's certificate signing request");
+    let same = (
+        "--signed-cert file://cluster.crt",
+        "--signed-cert file://ca.crt",
+    );
+    road(
+        "cli-road-resume.sh",
+        EMPTY,
+        call,
+        same,
+        "does not match the cluster's certificate signing request",
+    );
 }
 
 #[test]
 fn the_road_with_cmu_needs_its_zone() {
     let call = "$RUN alice subnet-fd54af9b us-west-2a";
-    let region = ("--availability-zone \"$zone\"", "--availability-zone us-west-2");
-    road("road.sh", "--preset empty-account-2023", call, region, "at 'availabilityZone' failed to satisfy constraint");
+    let region = (
+        "--availability-zone \"$zone\"",
+        "--availability-zone us-west-2",
+    );
+    road(
+        "road.sh",
+        "--preset empty-account-2023",
+        call,
+        region,
+        "at 'availabilityZone' failed to satisfy constraint",
+    );
 }
 
 #[test]
 fn the_road_in_python_needs_a_mode() {
-    road("cli-road.py", EMPTY, "$RUN alice", (" --mode FIPS", ""), "Mode is a required argument for this hsm type.");
+    road(
+        "cli-road.py",
+        EMPTY,
+        "$RUN alice",
+        (" --mode FIPS", ""),
+        "Mode is a required argument for this hsm type.",
+    );
 }

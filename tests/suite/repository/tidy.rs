@@ -24,12 +24,17 @@ fn comments(text: &str) -> Vec<(usize, String)> {
     for (index, line) in text.lines().enumerate() {
         match comment(line) {
             Some(words) if continues => {
-                let (_, text) = found.last_mut().expect("a comment that continues has begun");
+                let (_, text) = found
+                    .last_mut()
+                    .expect("a comment that continues has begun");
                 *text += " ";
                 *text += words;
             }
             Some(words) => found.push((index + 1, words.to_owned())),
-            None => found.extend(line.split_once(" // ").map(|(_, words)| (index + 1, words.to_owned()))),
+            None => found.extend(
+                line.split_once(" // ")
+                    .map(|(_, words)| (index + 1, words.to_owned())),
+            ),
         }
         continues = comment(line).is_some();
     }
@@ -57,7 +62,9 @@ enum Section<'a> {
 fn citations(text: &str) -> Vec<Citation<'_>> {
     let mut found = Vec::new();
     for after in text.split(REFERENCE).skip(1) {
-        let Some((file, after)) = after.split_once(".md") else { continue };
+        let Some((file, after)) = after.split_once(".md") else {
+            continue;
+        };
         let sections = sections(after.trim_start_matches('`'));
         let cites = |section| Citation { file, section };
         match sections.is_empty() {
@@ -70,10 +77,22 @@ fn citations(text: &str) -> Vec<Citation<'_>> {
 
 /// Returns the sections after the name of a file, such as `6.4, 7.5 and 9`, `"Data"`, or `4, user-busy`.
 fn sections(mut text: &str) -> Vec<Section<'_>> {
-    const LINKS: [&str; 8] = [", sections ", ", section ", " sections ", " section ", ", ", " and ", " to ", " "];
+    const LINKS: [&str; 8] = [
+        ", sections ",
+        ", section ",
+        " sections ",
+        " section ",
+        ", ",
+        " and ",
+        " to ",
+        " ",
+    ];
     let mut found = Vec::new();
     loop {
-        let link = LINKS.into_iter().find(|link| text.starts_with(link)).unwrap_or_default();
+        let link = LINKS
+            .into_iter()
+            .find(|link| text.starts_with(link))
+            .unwrap_or_default();
         let next = &text[link.len()..];
         let (section, after) = match (number(next), heading(next), found.last()) {
             _ if link.is_empty() => return found,
@@ -92,14 +111,20 @@ fn sections(mut text: &str) -> Vec<Section<'_>> {
 
 /// Returns the text after a remark in brackets.
 fn without_remark(text: &str) -> &str {
-    text.strip_prefix(" (").and_then(|remark| remark.split_once(')')).map_or(text, |(_, after)| after)
+    text.strip_prefix(" (")
+        .and_then(|remark| remark.split_once(')'))
+        .map_or(text, |(_, after)| after)
 }
 
 /// Returns the section number at the beginning of a text. A full stop after it belongs to the sentence.
 fn number(text: &str) -> Option<&str> {
-    let end = text.find(|letter: char| !letter.is_ascii_digit() && letter != '.').unwrap_or(text.len());
+    let end = text
+        .find(|letter: char| !letter.is_ascii_digit() && letter != '.')
+        .unwrap_or(text.len());
     let number = text[..end].trim_end_matches('.');
-    number.starts_with(|letter: char| letter.is_ascii_digit()).then_some(number)
+    number
+        .starts_with(|letter: char| letter.is_ascii_digit())
+        .then_some(number)
 }
 
 fn heading(text: &str) -> Option<&str> {
@@ -108,8 +133,13 @@ fn heading(text: &str) -> Option<&str> {
 
 /// Returns the id at the beginning of a text: one word that only punctuation follows.
 fn id(text: &str) -> Option<&str> {
-    let end = text.find(|letter: char| !letter.is_ascii_lowercase() && letter != '-').unwrap_or(text.len());
-    let ends = text[end..].chars().next().is_none_or(|letter| ".,:;)".contains(letter));
+    let end = text
+        .find(|letter: char| !letter.is_ascii_lowercase() && letter != '-')
+        .unwrap_or(text.len());
+    let ends = text[end..]
+        .chars()
+        .next()
+        .is_none_or(|letter| ".,:;)".contains(letter));
     (end > 0 && ends).then_some(&text[..end])
 }
 
@@ -131,25 +161,43 @@ impl Page {
                 section = number(heading).unwrap_or(heading).to_owned();
                 page.headings.push(heading.to_owned());
                 page.rows.entry(section.clone()).or_default();
-            } else if let Some((item, _)) = line.split_once(". ").filter(|(item, _)| number(item) == Some(item)) {
-                page.rows.entry(section.clone()).or_default().push(item.to_owned());
-            } else if let Some((first, _)) = line.strip_prefix('|').and_then(|row| row.split_once('|')) {
+            } else if let Some((item, _)) = line
+                .split_once(". ")
+                .filter(|(item, _)| number(item) == Some(item))
+            {
+                page.rows
+                    .entry(section.clone())
+                    .or_default()
+                    .push(item.to_owned());
+            } else if let Some((first, _)) =
+                line.strip_prefix('|').and_then(|row| row.split_once('|'))
+            {
                 let rows = page.rows.entry(section.clone()).or_default();
-                rows.extend(first.split('`').map(|part| part.trim().to_owned()).filter(|part| !part.is_empty()));
+                rows.extend(
+                    first
+                        .split('`')
+                        .map(|part| part.trim().to_owned())
+                        .filter(|part| !part.is_empty()),
+                );
             }
         }
         page
     }
 
     fn has(&self, section: Section) -> bool {
-        let has_row =
-            |section: &str, row: &str| self.rows.get(section).is_some_and(|rows| rows.iter().any(|other| other == row));
+        let has_row = |section: &str, row: &str| {
+            self.rows
+                .get(section)
+                .is_some_and(|rows| rows.iter().any(|other| other == row))
+        };
         match section {
             Section::Heading(heading) => self.headings.iter().any(|other| other == heading),
             Section::Row(section, id) => has_row(section, id),
             Section::Number(number) => {
                 self.rows.contains_key(number)
-                    || number.rsplit_once('.').is_some_and(|(section, row)| has_row(section, row))
+                    || number
+                        .rsplit_once('.')
+                        .is_some_and(|(section, row)| has_row(section, row))
             }
         }
     }
@@ -162,9 +210,14 @@ fn root() -> PathBuf {
 /// Returns the Rust files of the program, its tests and its benchmarks, with their text.
 fn sources() -> Vec<(PathBuf, String)> {
     let mut found = vec![root().join("build.rs")];
-    ["src", "crates", "tests", "benches"].into_iter().for_each(|folder| collect(&root().join(folder), &mut found));
+    ["src", "crates", "tests", "benches"]
+        .into_iter()
+        .for_each(|folder| collect(&root().join(folder), &mut found));
     found.sort();
-    found.into_iter().map(|path| (path.clone(), fs::read_to_string(path).unwrap())).collect()
+    found
+        .into_iter()
+        .map(|path| (path.clone(), fs::read_to_string(path).unwrap()))
+        .collect()
 }
 
 fn collect(folder: &Path, found: &mut Vec<PathBuf>) {
@@ -181,24 +234,51 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) {
 /// Returns the transcripts of the tests and the scripts, with `//` for the `#` that begins each of their comments.
 fn transcripts_and_scripts() -> Vec<(PathBuf, String)> {
     let slashed = |text: String| text.replacen('#', "//", 1).replace("\n#", "\n//");
-    let folders = ["tests/transcripts", "scripts"].map(|folder| fs::read_dir(root().join(folder)).unwrap());
-    let paths = folders.into_iter().flatten().map(|entry| entry.unwrap().path()).filter(|path| path.is_file());
-    paths.map(|path| (path.clone(), slashed(fs::read_to_string(path).unwrap()))).collect()
+    let folders =
+        ["tests/transcripts", "scripts"].map(|folder| fs::read_dir(root().join(folder)).unwrap());
+    let paths = folders
+        .into_iter()
+        .flatten()
+        .map(|entry| entry.unwrap().path())
+        .filter(|path| path.is_file());
+    paths
+        .map(|path| (path.clone(), slashed(fs::read_to_string(path).unwrap())))
+        .collect()
 }
 
 /// Fails with all flaws, each on a line.
 fn assert_none(flaws: &[String]) {
-    assert!(flaws.is_empty(), "{} flaws:\n{}", flaws.len(), flaws.join("\n"));
+    assert!(
+        flaws.is_empty(),
+        "{} flaws:\n{}",
+        flaws.len(),
+        flaws.join("\n")
+    );
 }
 
 /// The compiler silently ignores a file that no `mod` declares.
 #[test]
 fn no_test_file_is_forgotten() {
-    let is_test = |path: &Path| path.strip_prefix(root()).unwrap().iter().any(|part| part == "tests");
+    let is_test = |path: &Path| {
+        path.strip_prefix(root())
+            .unwrap()
+            .iter()
+            .any(|part| part == "tests")
+    };
     let mut flaws = Vec::new();
-    for (path, _) in sources().iter().filter(|(path, _)| is_test(path) && !path.ends_with("main.rs")) {
-        let module = if path.ends_with("mod.rs") { path.parent().unwrap().to_owned() } else { path.with_extension("") };
-        let (name, folder) = (module.file_name().unwrap().to_str().unwrap(), module.parent().unwrap());
+    for (path, _) in sources()
+        .iter()
+        .filter(|(path, _)| is_test(path) && !path.ends_with("main.rs"))
+    {
+        let module = if path.ends_with("mod.rs") {
+            path.parent().unwrap().to_owned()
+        } else {
+            path.with_extension("")
+        };
+        let (name, folder) = (
+            module.file_name().unwrap().to_str().unwrap(),
+            module.parent().unwrap(),
+        );
         // `tests/journey/main.rs` declares the modules of `shipped` inline.
         let parents = [
             folder.join("mod.rs"),
@@ -206,7 +286,10 @@ fn no_test_file_is_forgotten() {
             folder.with_extension("rs"),
             folder.with_file_name("main.rs"),
         ];
-        let parent = parents.iter().find_map(|parent| fs::read_to_string(parent).ok()).unwrap_or_default();
+        let parent = parents
+            .iter()
+            .find_map(|parent| fs::read_to_string(parent).ok())
+            .unwrap_or_default();
         if !parent.contains(&format!("mod {name};")) {
             flaws.push(format!("{} isn't declared as a module", path.display()));
         }
@@ -217,9 +300,15 @@ fn no_test_file_is_forgotten() {
 /// The compiler keeps the types of the cluster out. It does not see a path or a name in a text.
 #[test]
 fn the_machine_has_never_heard_of_an_hsm() {
-    let of_machine = sources().into_iter().filter(|(path, _)| path.starts_with(root().join("crates/machine")));
+    let of_machine = sources()
+        .into_iter()
+        .filter(|(path, _)| path.starts_with(root().join("crates/machine")));
     let flaws = of_machine.filter(|(_, text)| text.to_lowercase().contains("hsm"));
-    assert_none(&flaws.map(|(path, _)| path.display().to_string()).collect::<Vec<_>>());
+    assert_none(
+        &flaws
+            .map(|(path, _)| path.display().to_string())
+            .collect::<Vec<_>>(),
+    );
 }
 
 /// With such a rule the browser checks the whole page at each new line of the terminal: 150 ms below 10,000 lines.
@@ -228,7 +317,11 @@ fn no_style_counts_children_with_has() {
     for entry in fs::read_dir(root().join("static/styles")).unwrap() {
         let path = entry.unwrap().path();
         let text = fs::read_to_string(&path).unwrap();
-        assert!(!text.contains(":has(> :nth-") && !text.contains(":has(:nth-"), "{}", path.display());
+        assert!(
+            !text.contains(":has(> :nth-") && !text.contains(":has(:nth-"),
+            "{}",
+            path.display()
+        );
     }
 }
 
@@ -245,10 +338,14 @@ fn every_citation_of_the_reference_exists() {
             for Citation { file, section } in citations(&text) {
                 count += 1;
                 let page = pages.entry(file.to_owned()).or_insert_with(|| {
-                    let text = fs::read_to_string(root().join(REFERENCE).join(format!("{file}.md")));
+                    let text =
+                        fs::read_to_string(root().join(REFERENCE).join(format!("{file}.md")));
                     text.ok().map(|text| Page::read(&text))
                 });
-                if !page.as_ref().is_some_and(|page| section.is_none_or(|section| page.has(section))) {
+                if !page
+                    .as_ref()
+                    .is_some_and(|page| section.is_none_or(|section| page.has(section)))
+                {
                     let path = path.strip_prefix(root()).unwrap().display();
                     flaws.push(format!("{path}:{line}: there is no {file}.md {section:?}"));
                 }
@@ -264,8 +361,13 @@ fn every_citation_of_the_reference_exists() {
 fn every_locked_tool_has_its_digest_and_no_address() {
     let lock = fs::read_to_string(root().join("scripts/tools/package-lock.json")).unwrap();
     let lock: serde_json::Value = serde_json::from_str(&lock).unwrap();
-    let packages = lock["packages"].as_object().unwrap().iter().filter(|(name, _)| !name.is_empty());
-    let flaws = packages.filter(|(_, package)| !package["integrity"].is_string() || !package["resolved"].is_null());
+    let packages = lock["packages"]
+        .as_object()
+        .unwrap()
+        .iter()
+        .filter(|(name, _)| !name.is_empty());
+    let flaws = packages
+        .filter(|(_, package)| !package["integrity"].is_string() || !package["resolved"].is_null());
     assert_none(&flaws.map(|(name, _)| name.clone()).collect::<Vec<_>>());
 }
 
@@ -275,29 +377,66 @@ fn every_mutant_that_may_survive_has_its_reason() {
     let (_, survivors) = list.split_once("exclude_re = [").unwrap();
     let (survivors, _) = survivors.split_once("\n]").unwrap();
     let mut before = "";
-    for line in survivors.lines().map(str::trim).filter(|line| !line.is_empty()) {
-        assert!(line.starts_with('#') || before.starts_with('#'), "without a reason: {line}");
+    for line in survivors
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+    {
+        assert!(
+            line.starts_with('#') || before.starts_with('#'),
+            "without a reason: {line}"
+        );
         before = line;
     }
 }
 
 #[test]
 fn citations_are_understood() {
-    let cited = |text| citations(text).into_iter().map(|citation| citation.section).collect::<Vec<_>>();
-    let numbers = |all: &[&'static str]| all.iter().map(|number| Some(Section::Number(number))).collect::<Vec<_>>();
+    let cited = |text| {
+        citations(text)
+            .into_iter()
+            .map(|citation| citation.section)
+            .collect::<Vec<_>>()
+    };
+    let numbers = |all: &[&'static str]| {
+        all.iter()
+            .map(|number| Some(Section::Number(number)))
+            .collect::<Vec<_>>()
+    };
     for (text, sections) in [
         ("Source: `docs/reference/cmu.md`.", vec![None]),
         ("(`docs/reference/cmu.md` 6.4)", numbers(&["6.4"])),
-        ("docs/reference/cmu.md 6.4, for two reasons", numbers(&["6.4"])),
-        ("`docs/reference/cmu.md` 6.4, 7 and 9.10. 5, or 20", numbers(&["6.4", "7", "9.10"])),
-        ("`docs/reference/x.md`, sections 3 to 5, and more", numbers(&["3", "5"])),
-        ("`docs/reference/errors.md` 4 (lost) and 2 (codes)", numbers(&["4", "2"])),
-        ("`docs/reference/x.md` 1 and `docs/reference/y.md` 2", numbers(&["1", "2"])),
+        (
+            "docs/reference/cmu.md 6.4, for two reasons",
+            numbers(&["6.4"]),
+        ),
+        (
+            "`docs/reference/cmu.md` 6.4, 7 and 9.10. 5, or 20",
+            numbers(&["6.4", "7", "9.10"]),
+        ),
+        (
+            "`docs/reference/x.md`, sections 3 to 5, and more",
+            numbers(&["3", "5"]),
+        ),
+        (
+            "`docs/reference/errors.md` 4 (lost) and 2 (codes)",
+            numbers(&["4", "2"]),
+        ),
+        (
+            "`docs/reference/x.md` 1 and `docs/reference/y.md` 2",
+            numbers(&["1", "2"]),
+        ),
         (
             "`docs/reference/errors.md` 4, user-busy.",
-            vec![Some(Section::Number("4")), Some(Section::Row("4", "user-busy"))],
+            vec![
+                Some(Section::Number("4")),
+                Some(Section::Row("4", "user-busy")),
+            ],
         ),
-        ("(`docs/reference/README.md`, \"Words and checks\"); \"x\"", vec![Some(Section::Heading("Words and checks"))]),
+        (
+            "(`docs/reference/README.md`, \"Words and checks\"); \"x\"",
+            vec![Some(Section::Heading("Words and checks"))],
+        ),
         ("nothing of `cmu.md` 6", vec![]),
     ] {
         assert_eq!(cited(text), sections, "{text}");
@@ -323,6 +462,9 @@ fn sections_of_the_reference_are_found() {
 #[test]
 fn adjacent_comment_lines_are_joined() {
     let text = "//! One\n//! two.\nlet x = 1; // Three.\nlet y = 2;\n/// Four";
-    let read: Vec<_> = comments(text).into_iter().map(|(line, text)| format!("{line} {text}")).collect();
+    let read: Vec<_> = comments(text)
+        .into_iter()
+        .map(|(line, text)| format!("{line} {text}"))
+        .collect();
     assert_eq!(read, ["1 One two.", "3 Three.", "5 Four"]);
 }

@@ -31,12 +31,30 @@ const ACTIVATION_PAGE: &[(&str, &str)] = &[
     ("loginHSM success on server 0(server1)", LINUX),
     ("aws-cloudhsm>changePswd PRECO admin <NewPassword>", LINUX),
     ("", LINUX),
-    ("*************************CAUTION********************************", LINUX),
-    ("This is a CRITICAL operation, should be done on all nodes in the", LINUX),
-    ("cluster. AWS does NOT synchronize these changes automatically with the", LINUX),
-    ("nodes on which this operation is not executed or failed, please", LINUX),
-    ("ensure this operation is executed on all nodes in the cluster.", LINUX),
-    ("****************************************************************", LINUX),
+    (
+        "*************************CAUTION********************************",
+        LINUX,
+    ),
+    (
+        "This is a CRITICAL operation, should be done on all nodes in the",
+        LINUX,
+    ),
+    (
+        "cluster. AWS does NOT synchronize these changes automatically with the",
+        LINUX,
+    ),
+    (
+        "nodes on which this operation is not executed or failed, please",
+        LINUX,
+    ),
+    (
+        "ensure this operation is executed on all nodes in the cluster.",
+        LINUX,
+    ),
+    (
+        "****************************************************************",
+        LINUX,
+    ),
     ("", LINUX),
     ("Do you want to continue(y/n)?y", LINUX),
     ("Changing password for admin(PRECO) on 1 nodes", LINUX),
@@ -61,8 +79,14 @@ const ACTIVATION_PAGE: &[(&str, &str)] = &[
 
 /// The start commands in the second step of the page, for each system.
 const START_COMMANDS: &[(&str, &str)] = &[
-    ("/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg", LINUX),
-    (r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg", WINDOWS),
+    (
+        "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg",
+        LINUX,
+    ),
+    (
+        r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg",
+        WINDOWS,
+    ),
 ];
 
 const WINDOWS: &str = "the_activation_page_on_windows";
@@ -78,9 +102,17 @@ fn source(path: &str) -> String {
 #[test]
 fn every_line_of_the_activation_page_is_printed_in_order_and_no_other() {
     let mut terminal = Terminal::cmu(Preset::Activation);
-    terminal.play(&["listUsers", "loginHSM PRECO admin password", "changePswd PRECO admin <NewPassword>", "y"]);
+    terminal.play(&[
+        "listUsers",
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin <NewPassword>",
+        "y",
+    ]);
     terminal.play(&["listUsers", "quit"]);
-    let printed = terminal.screen.lines().filter(|line| !ATTESTED_ELSEWHERE.contains(line));
+    let printed = terminal
+        .screen
+        .lines()
+        .filter(|line| !ATTESTED_ELSEWHERE.contains(line));
     let page: Vec<&str> = ACTIVATION_PAGE.iter().map(|(line, _)| *line).collect();
     assert_eq!(printed.take(page.len()).collect::<Vec<_>>(), page);
 }
@@ -89,15 +121,34 @@ fn every_line_of_the_activation_page_is_printed_in_order_and_no_other() {
 fn every_line_of_the_activation_page_is_pinned_by_a_test_that_exists() {
     let tests = source("tests/suite/tools/transcripts.rs");
     // The constants that the tests share, and the lines that both of them type.
-    let shared: String = ["const BOX", "const USERS_BEFORE", "const USERS_AFTER", "fn activation("]
-        .map(|start| tests.split_once(&format!("\n{start}")).unwrap().1.split("\n\n#[test]").next().unwrap())
-        .concat();
+    let shared: String = [
+        "const BOX",
+        "const USERS_BEFORE",
+        "const USERS_AFTER",
+        "fn activation(",
+    ]
+    .map(|start| {
+        tests
+            .split_once(&format!("\n{start}"))
+            .unwrap()
+            .1
+            .split("\n\n#[test]")
+            .next()
+            .unwrap()
+    })
+    .concat();
     for (line, test) in ACTIVATION_PAGE.iter().chain(START_COMMANDS) {
-        let (_, body) = tests.split_once(&format!("\n#[test]\nfn {test}()")).expect("the test is there");
+        let (_, body) = tests
+            .split_once(&format!("\n#[test]\nfn {test}()"))
+            .expect("the test is there");
         let body = body.split("\n}\n").next().unwrap();
-        assert!(body.contains("activation(start)"), "{test} compares the whole transcript");
-        let pinned =
-            format!("{shared}{body}").replace("{BOX}y", "continue(y/n)?y").replace("NewPassword1", "<NewPassword>");
+        assert!(
+            body.contains("activation(start)"),
+            "{test} compares the whole transcript"
+        );
+        let pinned = format!("{shared}{body}")
+            .replace("{BOX}y", "continue(y/n)?y")
+            .replace("NewPassword1", "<NewPassword>");
         let line = line.replace("Do you want to continue", "continue");
         assert!(pinned.contains(&line), "{test} does not pin {line:?}");
     }
@@ -110,7 +161,10 @@ fn every_inferred_string_names_its_section_of_the_reference_and_is_used() {
     for (name, _) in inferred::ALL {
         let (before, _) = table.split_once(&format!("    {name} = ")).unwrap();
         let doc = before.lines().next_back().unwrap();
-        assert!(doc.contains(".md`"), "{name} does not name its section of the reference: {doc}");
+        assert!(
+            doc.contains(".md`"),
+            "{name} does not name its section of the reference: {doc}"
+        );
         let use_of = format!("inferred::{name}");
         let mut uses = others.match_indices(&use_of);
         let whole = |(at, found): (usize, &str)| {
@@ -127,10 +181,18 @@ fn no_inferred_string_is_repeated_outside_its_table() {
     // The AWS CLI has these from Python, and they are attested there.
     let others = others.replacen("argument --{}: expected one argument", "", 1);
     // And `key_mgmt_util` and the service have these, attested.
-    let others = others.replace("(-e) is missing or invalid", "").replace("'{id}' was not found.", "");
+    let others = others
+        .replace("(-e) is missing or invalid", "")
+        .replace("'{id}' was not found.", "");
     for (name, text) in inferred::ALL {
-        for piece in text.split(['{', '}', '\n']).filter(|piece| piece.len() >= 12) {
-            assert!(!others.contains(piece), "{name}: {piece:?} is repeated in another file");
+        for piece in text
+            .split(['{', '}', '\n'])
+            .filter(|piece| piece.len() >= 12)
+        {
+            assert!(
+                !others.contains(piece),
+                "{name}: {piece:?} is repeated in another file"
+            );
         }
     }
 }
@@ -138,14 +200,34 @@ fn no_inferred_string_is_repeated_outside_its_table() {
 /// Returns all code of all crates except the table itself and unit tests.
 fn code_without_table() -> String {
     fn below(folder: std::path::PathBuf) -> Vec<std::path::PathBuf> {
-        let entries = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-        entries.flat_map(|path| if path.is_dir() { below(path) } else { vec![path] }).collect()
+        let entries = fs::read_dir(folder)
+            .unwrap()
+            .map(|entry| entry.unwrap().path());
+        entries
+            .flat_map(|path| {
+                if path.is_dir() {
+                    below(path)
+                } else {
+                    vec![path]
+                }
+            })
+            .collect()
     }
-    let files =
-        ["src", "crates"].map(|folder| below(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))).concat();
-    let others = files.into_iter().filter(|path| !path.ends_with("inferred.rs"));
+    let files = ["src", "crates"]
+        .map(|folder| below(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)))
+        .concat();
+    let others = files
+        .into_iter()
+        .filter(|path| !path.ends_with("inferred.rs"));
     others
-        .map(|path| fs::read_to_string(path).unwrap().split("#[cfg(test)]\nmod tests").next().unwrap().to_owned())
+        .map(|path| {
+            fs::read_to_string(path)
+                .unwrap()
+                .split("#[cfg(test)]\nmod tests")
+                .next()
+                .unwrap()
+                .to_owned()
+        })
         .collect()
 }
 
@@ -156,7 +238,8 @@ fn ledger(reference: &str) -> Vec<(&str, &str)> {
         .lines()
         .take_while(|line| line.starts_with('|'))
         .filter_map(|line| line.strip_prefix("| `")?.split_once("` | "));
-    rows.map(|(text, source)| (text.trim_matches(['`', ' ']), source.trim_end_matches(" |"))).collect()
+    rows.map(|(text, source)| (text.trim_matches(['`', ' ']), source.trim_end_matches(" |")))
+        .collect()
 }
 
 #[test]
@@ -168,12 +251,19 @@ fn the_ledger_of_cloudhsm_cli_has_every_inferred_text_and_no_text_that_is_not_pr
     for (text, known) in &ledger {
         let is_inferred = inferred::ALL.iter().any(|(_, other)| other == text);
         assert_eq!(is_inferred, *known == "`[INF]`", "{text}: {known}");
-        assert!(is_inferred || code.contains(&format!("\"{text}")), "{text} is not printed");
+        assert!(
+            is_inferred || code.contains(&format!("\"{text}")),
+            "{text} is not printed"
+        );
     }
     // `keys::reference` checks the ledger of the texts about keys.
     let about_keys = source("docs/reference/cloudhsm-cli-keys.md");
-    for (name, text) in inferred::ALL.iter().filter(|(name, _)| name.starts_with("CLI_")) {
-        let is_listed = ledger.iter().any(|(other, _)| other == text) || about_keys.contains(&format!("| `{text}` |"));
+    for (name, text) in inferred::ALL
+        .iter()
+        .filter(|(name, _)| name.starts_with("CLI_"))
+    {
+        let is_listed = ledger.iter().any(|(other, _)| other == text)
+            || about_keys.contains(&format!("| `{text}` |"));
         assert!(is_listed, "the ledger lacks {name}");
     }
 }

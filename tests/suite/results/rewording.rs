@@ -37,34 +37,57 @@ fn reworded_lesson() -> Lesson {
     for step in &mut lesson.steps {
         step.title = format!("An older title for {}", step.id);
     }
-    for teaches in lesson.coach.iter_mut().filter_map(|note| note.teaches.as_mut()) {
+    for teaches in lesson
+        .coach
+        .iter_mut()
+        .filter_map(|note| note.teaches.as_mut())
+    {
         *teaches = "An older takeaway.".to_owned();
     }
     lesson
 }
 
 fn check(text: &str) -> Checked {
-    results::check_now("result.json".to_owned(), ResultFile::read(text).unwrap(), support::run_job)
+    results::check_now(
+        "result.json".to_owned(),
+        ResultFile::read(text).unwrap(),
+        support::run_job,
+    )
 }
 
 #[test]
 fn a_result_from_a_reworded_lesson_is_verified_and_shown_in_the_current_wording() {
     let old = unfinished_attempt(reworded_lesson(), 1);
-    assert_eq!(old["attempts"][0]["claim"]["stopped_at"], "An older title for log-in");
+    assert_eq!(
+        old["attempts"][0]["claim"]["stopped_at"],
+        "An older title for log-in"
+    );
 
     let checked = check(&saved::write(&old));
     let current = check(&saved::write(&unfinished_attempt(current_lesson(), 1)));
-    assert!(matches!(checked.verdict, Verdict::Follows(_)), "{}", checked.verdict);
+    assert!(
+        matches!(checked.verdict, Verdict::Follows(_)),
+        "{}",
+        checked.verdict
+    );
     assert_eq!(checked, current);
 }
 
 #[test]
 fn a_class_groups_a_mistake_across_wordings() {
-    let results = [unfinished_attempt(reworded_lesson(), 1), unfinished_attempt(current_lesson(), 2)];
+    let results = [
+        unfinished_attempt(reworded_lesson(), 1),
+        unfinished_attempt(current_lesson(), 2),
+    ];
     let class = Class::of(&results.map(|result| check(&saved::write(&result))));
     assert!(!class.mistakes.is_empty());
     for mistake in class.mistakes {
-        assert_eq!(mistake.people, ["Learner 1", "Learner 2"], "{}", mistake.text);
+        assert_eq!(
+            mistake.people,
+            ["Learner 1", "Learner 2"],
+            "{}",
+            mistake.text
+        );
     }
 }
 
@@ -74,11 +97,18 @@ fn a_resealed_result_with_the_wrong_ids_fails_verification() {
     let ids = json!({ "stopped_at": "log-in", "shown": ["list-users"], "mistakes": { "wrong-password": 1 } });
     assert_eq!(result["attempts"][0]["claim"]["ids"], ids);
 
-    for (field, value) in [("stopped_at", json!("quit")), ("shown", json!(["connect"])), ("mistakes", json!({}))] {
+    for (field, value) in [
+        ("stopped_at", json!("quit")),
+        ("shown", json!(["connect"])),
+        ("mistakes", json!({})),
+    ] {
         let mut forged = result.clone();
         forged["attempts"][0]["claim"]["ids"][field] = value;
         let verdict = verdict(&results::sealed(forged));
-        assert!(matches!(&verdict, Verdict::DoesNotFollow(how) if how.starts_with("attempt 1, ids")), "{verdict}");
+        assert!(
+            matches!(&verdict, Verdict::DoesNotFollow(how) if how.starts_with("attempt 1, ids")),
+            "{verdict}"
+        );
     }
 }
 
@@ -88,7 +118,12 @@ fn results_from_the_first_release_are_verified() {
     for text in FIRST_RELEASE.lines() {
         let stored = ResultFile::read(text).unwrap().result;
         let checked = check(text);
-        assert!(matches!(checked.verdict, Verdict::Follows(_)), "{}: {}", stored.exercise, checked.verdict);
+        assert!(
+            matches!(checked.verdict, Verdict::Follows(_)),
+            "{}: {}",
+            stored.exercise,
+            checked.verdict
+        );
         for (stored, replayed) in stored.attempts.iter().zip(&checked.result.attempts) {
             assert_eq!(stored.claim.ids, None);
             assert_eq!(stored.claim.counts(), replayed.claim.counts());
@@ -99,13 +134,22 @@ fn results_from_the_first_release_are_verified() {
 #[test]
 fn completion_and_counts_are_still_compared_without_ids() {
     let result = saved::parse(FIRST_RELEASE.lines().next().unwrap()).unwrap();
-    for (field, value) in
-        [("complete", json!(true)), ("hints", json!(0)), ("shown", json!([])), ("mistakes", json!([]))]
-    {
+    for (field, value) in [
+        ("complete", json!(true)),
+        ("hints", json!(0)),
+        ("shown", json!([])),
+        ("mistakes", json!([])),
+    ] {
         let mut forged = result.clone();
         forged["attempts"][0]["claim"][field] = value;
-        assert_eq!(verdict(&saved::write(&forged)), Verdict::Edited(format!("attempt 1, {field}")));
+        assert_eq!(
+            verdict(&saved::write(&forged)),
+            Verdict::Edited(format!("attempt 1, {field}"))
+        );
         // Another version may simulate differently, so this mismatch isn't reported as a forgery.
-        assert!(matches!(verdict(&results::sealed(forged)), Verdict::OtherVersion(_)), "{field}");
+        assert!(
+            matches!(verdict(&results::sealed(forged)), Verdict::OtherVersion(_)),
+            "{field}"
+        );
     }
 }

@@ -56,10 +56,15 @@ fn pointers(tree: &Value, here: &str, found: &mut Vec<String>) {
     let escape = |name: &str| name.replace('~', "~0").replace('/', "~1");
     match tree {
         Value::Array(items) => {
-            items.iter().enumerate().for_each(|(index, item)| pointers(item, &format!("{here}/{index}"), found));
+            items
+                .iter()
+                .enumerate()
+                .for_each(|(index, item)| pointers(item, &format!("{here}/{index}"), found));
         }
         Value::Object(map) => {
-            map.iter().for_each(|(name, value)| pointers(value, &format!("{here}/{}", escape(name)), found));
+            map.iter().for_each(|(name, value)| {
+                pointers(value, &format!("{here}/{}", escape(name)), found)
+            });
         }
         _ => {}
     }
@@ -78,25 +83,37 @@ fn assert_part_survives(text: &str, part: &str, stride: usize, open: fn(&[u8])) 
     let mut found = Vec::new();
     pointers(tree.pointer(part).unwrap(), part, &mut found);
     let mut broken = Vec::new();
-    let changes = found
-        .iter()
-        .step_by(stride)
-        .flat_map(|pointer| others(tree.pointer(pointer).unwrap()).into_iter().map(move |other| (pointer, other)));
+    let changes = found.iter().step_by(stride).flat_map(|pointer| {
+        others(tree.pointer(pointer).unwrap())
+            .into_iter()
+            .map(move |other| (pointer, other))
+    });
     for (pointer, other) in changes.step_by(effort::stride(1, 7)) {
         let mut changed = tree.clone();
         *changed.pointer_mut(pointer).unwrap() = other.clone();
         let text = changed.to_string();
         if catch_unwind(AssertUnwindSafe(|| open(text.as_bytes()))).is_err() {
-            broken.push(format!("{pointer} = {}", other.to_string().chars().take(60).collect::<String>()));
+            broken.push(format!(
+                "{pointer} = {}",
+                other.to_string().chars().take(60).collect::<String>()
+            ));
         }
     }
-    assert!(broken.is_empty(), "{} changes break it:\n{}", broken.len(), broken.join("\n"));
+    assert!(
+        broken.is_empty(),
+        "{} changes break it:\n{}",
+        broken.len(),
+        broken.join("\n")
+    );
 }
 
 /// Changes every value of a saved lab in turn.
 fn assert_lab_survives(text: &str) {
     let rewritten = serde_json::from_str::<Value>(text).unwrap().to_string();
-    assert!(load(&rewritten).is_ok(), "an unchanged text that is only rewritten opens");
+    assert!(
+        load(&rewritten).is_ok(),
+        "an unchanged text that is only rewritten opens"
+    );
     assert_survives(text, entries::lab);
 }
 
@@ -104,7 +121,10 @@ fn assert_lab_survives(text: &str) {
 fn a_modified_lab_is_refused_or_works() {
     assert_lab_survives(&Terminal::lesson("activate-linux").lab.save());
     let mut terminal = Terminal::cmu(Preset::Activation);
-    terminal.play(&["loginHSM PRECO admin password", "changePswd PRECO admin -hpswd"]);
+    terminal.play(&[
+        "loginHSM PRECO admin password",
+        "changePswd PRECO admin -hpswd",
+    ]);
     assert_lab_survives(&terminal.lab.save());
 }
 
@@ -123,7 +143,11 @@ fn in_the_middle(fault: Fault, before: &[&str]) -> String {
     world.cluster.set_fault("10.0.2.9", fault);
     terminal.lab.set_world(world);
     let at = terminal.lab.world().clock;
-    terminal.lab.apply(at, FIRST_TERMINAL, Input::Line("deleteUser CU nobody".to_owned()));
+    terminal.lab.apply(
+        at,
+        FIRST_TERMINAL,
+        Input::Line("deleteUser CU nobody".to_owned()),
+    );
     terminal.lab.save()
 }
 
@@ -137,11 +161,17 @@ fn a_command_with_wrong_answers_comes_to_an_end() {
     let saved = terminal.lab.save();
     for (command, words, waits_for) in [
         ("enable_e2e", json!([]), json!({ "read": { "path": "x" } })),
-        ("getCert", json!(["x", "4"]), json!({ "write": { "path": "x", "bytes": "y" } })),
+        (
+            "getCert",
+            json!(["x", "4"]),
+            json!({ "write": { "path": "x", "bytes": "y" } }),
+        ),
     ] {
-        let request =
-            json!({ "command": command, "words": words, "secret": null, "hpswd": false, "two_factor": false });
-        for answers in [json!([{ "line": "x" }]), json!([{ "file": null }, { "file": "z" }, { "kept": "x" }])] {
+        let request = json!({ "command": command, "words": words, "secret": null, "hpswd": false, "two_factor": false });
+        for answers in [
+            json!([{ "line": "x" }]),
+            json!([{ "file": null }, { "file": "z" }, { "kept": "x" }]),
+        ] {
             let task = json!({
                 "request": request, "stage": { "server": 0 }, "answers": answers, "earlier_answers": 0, "collected": [],
                 "failed": false, "waited": true,
@@ -163,20 +193,29 @@ fn a_modified_world_is_refused_or_works() {
 #[test]
 fn a_modified_account_is_refused_or_works() {
     let mut shell = Shell::active();
-    shell.ok(&format!("aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"));
+    shell.ok(&format!(
+        "aws cloudhsmv2 create-cluster --hsm-type hsm2m.medium --mode FIPS --subnet-ids {SUBNETS}"
+    ));
     shell.ok("aws cloudhsmv2 create-hsm --cluster-id {cluster} --availability-zone us-west-2a");
-    assert_part_survives(&shell.0.lab.save(), "/state/world/account", effort::stride(11, 1), |text| {
-        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else { return };
-        let mut terminal = Terminal::of(lab);
-        drop(hsm_dojo::view::account(terminal.lab.world()));
-        terminal.play(&[
+    assert_part_survives(
+        &shell.0.lab.save(),
+        "/state/world/account",
+        effort::stride(11, 1),
+        |text| {
+            let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else {
+                return;
+            };
+            let mut terminal = Terminal::of(lab);
+            drop(hsm_dojo::view::account(terminal.lab.world()));
+            terminal.play(&[
             "for one in clusters backups; do aws cloudhsmv2 describe-$one; done; aws ec2 describe-security-groups; sleep 400",
             "id=$(aws cloudhsmv2 describe-clusters --output text --query 'Clusters[-1].ClusterId')",
             "aws cloudhsmv2 create-hsm --cluster-id $id --availability-zone us-west-2b; sleep 400",
             "aws cloudhsmv2 delete-hsm --cluster-id {cluster} --eni-ip {address}; sleep 400",
             "aws cloudhsmv2 delete-cluster --cluster-id $id; sleep 400; aws cloudhsmv2 describe-clusters",
         ]);
-    });
+        },
+    );
 }
 
 #[test]
@@ -185,9 +224,14 @@ fn modified_keys_are_refused_or_work() {
     let tree: Value = serde_json::from_str(&saved).unwrap();
     let mut found = Vec::new();
     pointers(&tree, "", &mut found);
-    let keys = found.iter().find(|pointer| pointer.ends_with("/keys")).unwrap();
+    let keys = found
+        .iter()
+        .find(|pointer| pointer.ends_with("/keys"))
+        .unwrap();
     assert_part_survives(&saved, keys, effort::stride(5, 1), |text| {
-        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else { return };
+        let Ok(lab) = load(std::str::from_utf8(text).unwrap()) else {
+            return;
+        };
         let mut terminal = Terminal::of(lab);
         drop(hsm_dojo::view::keys(terminal.lab.world(), "", 99));
         terminal.play(&[
@@ -203,7 +247,10 @@ fn modified_keys_are_refused_or_work() {
 #[test]
 fn a_truncated_text_is_refused() {
     let text = Terminal::lesson("activate-windows").lab.save();
-    for length in (0..text.len()).step_by(effort::stride(97, 1)).filter(|length| text.is_char_boundary(*length)) {
+    for length in (0..text.len())
+        .step_by(effort::stride(97, 1))
+        .filter(|length| text.is_char_boundary(*length))
+    {
         assert!(load(&text[..length]).is_err(), "cut at {length}");
     }
 }

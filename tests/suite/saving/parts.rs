@@ -6,8 +6,8 @@ use hsm_dojo::{
     host::Preset,
     hsm::CHUNK_EVENTS,
     lab::{
-        ChunkKey, ChunkReader, ChunkWriter, Input, Lab, LoadError, SAVE_FORMAT, SavedLab, SavedParts, is_in_parts,
-        named_chunks,
+        ChunkKey, ChunkReader, ChunkWriter, Input, Lab, LoadError, SAVE_FORMAT, SavedLab,
+        SavedParts, is_in_parts, named_chunks,
     },
     saved,
 };
@@ -64,7 +64,11 @@ fn after(commands: usize) -> Terminal {
 
 fn log_in_and_out(terminal: &mut Terminal, commands: usize) {
     for number in 0..commands {
-        terminal.play(&[if number % 2 == 0 { "loginHSM PRECO admin password" } else { "logoutHSM" }]);
+        terminal.play(&[if number % 2 == 0 {
+            "loginHSM PRECO admin password"
+        } else {
+            "logoutHSM"
+        }]);
     }
 }
 
@@ -89,13 +93,24 @@ fn a_save_writes_no_more_after_2000_commands_than_after_100() {
         store.save(&terminal.lab);
         store.save_undo(&terminal.lab);
         terminal.play(&["listUsers"]);
-        (store.save(&terminal.lab), store.save_undo(&terminal.lab), store.chunks.len(), terminal.lab)
+        (
+            store.save(&terminal.lab),
+            store.save_undo(&terminal.lab),
+            store.chunks.len(),
+            terminal.lab,
+        )
     };
     // The same number of records after the last sealed chunk, and a full undo history, before and after.
     let (few, few_undo, few_chunks, few_lab) = written(100);
     let (many, many_undo, many_chunks, many_lab) = written(100 + 30 * CHUNK_EVENTS);
-    assert_eq!(records(&few_lab) % CHUNK_EVENTS, records(&many_lab) % CHUNK_EVENTS);
-    assert!(many_lab.save().len() > 10 * few_lab.save().len(), "one text grows with the log");
+    assert_eq!(
+        records(&few_lab) % CHUNK_EVENTS,
+        records(&many_lab) % CHUNK_EVENTS
+    );
+    assert!(
+        many_lab.save().len() > 10 * few_lab.save().len(),
+        "one text grows with the log"
+    );
     assert!(many_chunks > few_chunks + 10);
     for ((_, few), (_, many)) in [(few, many), (few_undo, many_undo)] {
         // Times and handles have more digits by then.
@@ -114,7 +129,9 @@ fn a_lab_read_from_parts_is_the_same_lab() {
     assert!(again.save() == terminal.lab.save());
     again.load_undo_parts(&undo, &mut store.reader()).unwrap();
     let mut of_one_text = SavedLab::read(&terminal.lab.save()).unwrap().open(None);
-    of_one_text.load_undo_history(&terminal.lab.save_undo_history(12)).unwrap();
+    of_one_text
+        .load_undo_history(&terminal.lab.save_undo_history(12))
+        .unwrap();
     assert!(again.save_undo_history(12) == of_one_text.save_undo_history(12));
     for input in [Input::Undo, Input::Undo, Input::Redo] {
         terminal.apply(input.clone());
@@ -137,11 +154,23 @@ fn a_lab_and_its_undo_history_share_each_chunk_and_read_it_once() {
     let mut again = SavedLab::read_parts(&head, &mut reader).unwrap().open(None);
     again.load_undo_parts(&undo, &mut reader).unwrap();
     assert_eq!(reads.get(), store.chunks.len());
-    let sealed = |lab: &Lab| lab.world().cluster.nodes()[0].hsm().audit_log().sealed().to_vec();
+    let sealed = |lab: &Lab| {
+        lab.world().cluster.nodes()[0]
+            .hsm()
+            .audit_log()
+            .sealed()
+            .to_vec()
+    };
     let now = sealed(&again);
     again.apply(again.world().clock, 1, Input::Undo);
     let before = sealed(&again);
-    assert!(before.len() > 3 && now.iter().zip(&before).all(|(one, other)| Rc::ptr_eq(one, other)));
+    assert!(
+        before.len() > 3
+            && now
+                .iter()
+                .zip(&before)
+                .all(|(one, other)| Rc::ptr_eq(one, other))
+    );
 }
 
 #[test]
@@ -150,9 +179,17 @@ fn a_head_that_names_too_few_or_too_many_logs_is_damaged() {
     let mut store = Store::default();
     let (head, _) = store.save(&lab);
     let (undo, _) = store.save_undo(&lab);
-    for sealed in ["\"sealed\":[]", "\"sealed\":[[]]", "\"sealed\":[[null,null,null,null,null]]"] {
-        let changed = |head: &str| format!("{}{sealed}}}", &head[..head.rfind("\"sealed\"").unwrap()]);
-        assert!(matches!(store.read(&changed(&head)), Err(LoadError::Damaged(_))), "{sealed}");
+    for sealed in [
+        "\"sealed\":[]",
+        "\"sealed\":[[]]",
+        "\"sealed\":[[null,null,null,null,null]]",
+    ] {
+        let changed =
+            |head: &str| format!("{}{sealed}}}", &head[..head.rfind("\"sealed\"").unwrap()]);
+        assert!(
+            matches!(store.read(&changed(&head)), Err(LoadError::Damaged(_))),
+            "{sealed}"
+        );
         let mut again = store.read(&head).unwrap().open(None);
         let loaded = again.load_undo_parts(&changed(&undo), &mut store.reader());
         assert!(matches!(loaded, Err(LoadError::Damaged(_))), "{sealed}");
@@ -170,7 +207,11 @@ fn all_chunks_that_a_head_names_are_found() {
     let mut named = named_chunks(&undo, &mut store.reader()).unwrap();
     named.sort();
     assert!(named == keys, "each once");
-    assert!(named_chunks(&after(10).lab.save_undo_history(12), &mut store.reader()).unwrap().is_empty());
+    assert!(
+        named_chunks(&after(10).lab.save_undo_history(12), &mut store.reader())
+            .unwrap()
+            .is_empty()
+    );
 }
 
 #[test]
@@ -188,7 +229,10 @@ fn diverging_labs_share_their_common_chunks() {
     assert!(store.read(&other_head).unwrap().save() == other.lab.save());
     let chunks = |lab: &Lab| records(lab) / CHUNK_EVENTS;
     assert!(!common.is_empty());
-    assert_eq!(store.chunks.len(), chunks(&terminal.lab) + chunks(&other.lab) - common.len());
+    assert_eq!(
+        store.chunks.len(),
+        chunks(&terminal.lab) + chunks(&other.lab) - common.len()
+    );
 }
 
 #[test]
@@ -201,7 +245,10 @@ fn a_missing_or_damaged_chunk_is_an_error() {
     for key in keys {
         let text = store.chunks.remove(&key).unwrap();
         assert!(matches!(store.read(&head), Err(LoadError::Damaged(_))));
-        store.chunks.insert(key.clone(), text.replace("CN", "XX").replace("Login", "Logout"));
+        store.chunks.insert(
+            key.clone(),
+            text.replace("CN", "XX").replace("Login", "Logout"),
+        );
         assert!(matches!(store.read(&head), Err(LoadError::Damaged(_))));
         store.chunks.insert(key, text);
         assert!(store.read(&head).is_ok());
@@ -222,19 +269,35 @@ fn a_head_without_its_chunks_is_called_so() {
     assert!(head.contains("\"format\":2") && SAVE_FORMAT == 1);
     assert_eq!(SavedLab::read(&head).unwrap_err(), LoadError::InParts);
     assert_eq!(lab.load_undo_history(&undo), Err(LoadError::InParts));
-    assert!(LoadError::InParts.to_string().contains("\"Export this lab\""));
+    assert!(
+        LoadError::InParts
+            .to_string()
+            .contains("\"Export this lab\"")
+    );
 }
 
 #[test]
 fn what_is_no_head_is_told_apart() {
     let store = Store::default();
     for (text, error) in [
-        ("[".repeat(200), "HSM Dojo lab: the JSON is nested deeper than HSM Dojo allows"),
-        (" ".repeat(saved::BYTES_MAX + 1), "HSM Dojo lab: the data is larger than the 32 MB limit"),
-        ("{\n?".to_owned(), "(invalid JSON: key must be a string at line 2 column 1)"),
+        (
+            "[".repeat(200),
+            "HSM Dojo lab: the JSON is nested deeper than HSM Dojo allows",
+        ),
+        (
+            " ".repeat(saved::BYTES_MAX + 1),
+            "HSM Dojo lab: the data is larger than the 32 MB limit",
+        ),
+        (
+            "{\n?".to_owned(),
+            "(invalid JSON: key must be a string at line 2 column 1)",
+        ),
         ("{}".to_owned(), "this isn't an HSM Dojo lab"),
     ] {
-        for told in [store.read(&text).unwrap_err(), SavedLab::read(&text).unwrap_err()] {
+        for told in [
+            store.read(&text).unwrap_err(),
+            SavedLab::read(&text).unwrap_err(),
+        ] {
             assert!(told.to_string().ends_with(error), "{told}");
         }
     }

@@ -31,18 +31,49 @@ fn with_reloads(lines: &[&str]) -> String {
 fn what_was_written_on_a_machine_is_there_after_a_reload() {
     let script = format!("{} <<EOF", START_COMMANDS[0]);
     for (lines, printed) in [
-        (&["printf 'Number of Approvals = 2;\\n' > a", "cat a"][..], "Number of Approvals = 2;"),
-        (&["export TEAM=Harbour-Lamp9", "echo $TEAM"], "Harbour-Lamp9"),
-        (&["export CLOUDHSM_PIN=nobody:Kiyomizu7", "echo $CLOUDHSM_PIN"], "nobody:Kiyomizu7"),
-        (&["greet() { echo Captain $1; }", "alias hi='greet Nemo-1870'", "hi"], "Captain Nemo-1870"),
-        (&["true --password Kiyomizu7", "history"], "    1  true --password Kiyomizu7"),
+        (
+            &["printf 'Number of Approvals = 2;\\n' > a", "cat a"][..],
+            "Number of Approvals = 2;",
+        ),
+        (
+            &["export TEAM=Harbour-Lamp9", "echo $TEAM"],
+            "Harbour-Lamp9",
+        ),
+        (
+            &["export CLOUDHSM_PIN=nobody:Kiyomizu7", "echo $CLOUDHSM_PIN"],
+            "nobody:Kiyomizu7",
+        ),
+        (
+            &[
+                "greet() { echo Captain $1; }",
+                "alias hi='greet Nemo-1870'",
+                "hi",
+            ],
+            "Captain Nemo-1870",
+        ),
+        (
+            &["true --password Kiyomizu7", "history"],
+            "    1  true --password Kiyomizu7",
+        ),
         (&["read -s word", "Kiyomizu7", "echo $word"], "Kiyomizu7"),
-        (&["cat <<EOF", "******** Kiyomizu7", "EOF"], "******** Kiyomizu7"),
-        (&["cat | sort > a", "Zanzibar-1", "Antigua-2", "^D", "cat a"], "Antigua-2\nZanzibar-1"),
-        (&[&script, "loginHSM CO admin co12345", "EOF"], "loginHSM success on server 0(10.0.2.9)"),
+        (
+            &["cat <<EOF", "******** Kiyomizu7", "EOF"],
+            "******** Kiyomizu7",
+        ),
+        (
+            &["cat | sort > a", "Zanzibar-1", "Antigua-2", "^D", "cat a"],
+            "Antigua-2\nZanzibar-1",
+        ),
+        (
+            &[&script, "loginHSM CO admin co12345", "EOF"],
+            "loginHSM success on server 0(10.0.2.9)",
+        ),
     ] {
         let screen = with_reloads(lines);
-        assert!(screen.contains(&format!("\n{printed}\n")), "{lines:?}: {screen}");
+        assert!(
+            screen.contains(&format!("\n{printed}\n")),
+            "{lines:?}: {screen}"
+        );
     }
 }
 
@@ -50,10 +81,20 @@ fn what_was_written_on_a_machine_is_there_after_a_reload() {
 fn the_text_in_an_editor_is_there_after_a_reload_and_the_file_is_as_it_was() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&["echo old > notes", "vi notes"]);
-    terminal.lab.keep_draft(FIRST_TERMINAL, "Captain Nemo".to_owned());
-    terminal.lab.keep_draft(FIRST_TERMINAL, "x".repeat(QUOTA + 1));
-    let editing = load(&terminal.lab.save()).unwrap().editing(FIRST_TERMINAL).unwrap();
-    assert_eq!((&*editing.text, editing.draft.as_deref()), ("old\n", Some("Captain Nemo")));
+    terminal
+        .lab
+        .keep_draft(FIRST_TERMINAL, "Captain Nemo".to_owned());
+    terminal
+        .lab
+        .keep_draft(FIRST_TERMINAL, "x".repeat(QUOTA + 1));
+    let editing = load(&terminal.lab.save())
+        .unwrap()
+        .editing(FIRST_TERMINAL)
+        .unwrap();
+    assert_eq!(
+        (&*editing.text, editing.draft.as_deref()),
+        ("old\n", Some("Captain Nemo"))
+    );
     terminal.play(&["^C", "cat > other"]);
     let before = terminal.lab.save();
     terminal.lab.keep_draft(FIRST_TERMINAL, "late\n".to_owned());
@@ -66,7 +107,10 @@ fn a_lab_of_an_earlier_version_names_its_masked_files_once() {
     terminal.play(&["pwd"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
     // The stars of the CAUTION box in `session.log` are no mask.
-    assert!(notice.contains(": /home/ec2-user/approval.txt, /home/ec2-user/hello.txt. "), "{notice}");
+    assert!(
+        notice.contains(": /home/ec2-user/approval.txt, /home/ec2-user/hello.txt. "),
+        "{notice}"
+    );
     terminal.apply(Input::Undo);
     assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
 }
@@ -76,12 +120,20 @@ fn a_lab_of_an_earlier_version_says_so_where_only_its_shell_has_masks() {
     let mut terminal = Terminal::of(load(record("lab", "masked-files")).unwrap());
     terminal.play(&["rm approval.txt hello.txt"]);
     let notice = terminal.lab.take_mask_notice().unwrap();
-    assert!(notice.contains("********. Check your shell variables"), "{notice}");
+    assert!(
+        notice.contains("********. Check your shell variables"),
+        "{notice}"
+    );
 }
 
 #[test]
 fn other_labs_say_nothing_of_masks() {
-    assert_eq!(load(record("lab", "files-edited")).unwrap().take_mask_notice(), None);
+    assert_eq!(
+        load(record("lab", "files-edited"))
+            .unwrap()
+            .take_mask_notice(),
+        None
+    );
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.play(&["echo '********' > stars"]);
     assert_eq!(load(&terminal.lab.save()).unwrap().take_mask_notice(), None);
@@ -93,7 +145,10 @@ fn the_native_shell_names_masked_files_once() {
         let native = Native::new();
         native.put("state", record(kind, "masked-files"));
         let [first, second] = [(); 2].map(|()| run(native.dojo(&["--state", "state"]), "").words);
-        assert!(first.contains("hello.txt") && !second.contains("hello.txt"), "{kind}: {first}\n{second}");
+        assert!(
+            first.contains("hello.txt") && !second.contains("hello.txt"),
+            "{kind}: {first}\n{second}"
+        );
     }
 }
 
@@ -101,7 +156,13 @@ fn the_native_shell_names_masked_files_once() {
 fn play_with_a_process_for_each_line(id: &str) {
     let native = Native::new();
     let mut first_prompt: Option<String> = None;
-    for Typing { terminal, before, line, after } in solution(id) {
+    for Typing {
+        terminal,
+        before,
+        line,
+        after,
+    } in solution(id)
+    {
         let mut command = native.dojo(&["--lesson", id, "--state", "lab"]);
         command.stderr(std::process::Stdio::null());
         let mut talk = Talk::start_at(command, first_prompt.as_ref().unwrap_or(&before));

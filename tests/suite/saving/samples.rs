@@ -19,16 +19,32 @@ use crate::support::{START_COMMANDS, Terminal, file, load, samples::named};
 /// The lines that continue a saved lab, by the name of its record, and what the terminal shows then.
 const CONTINUED: &[(&str, &[&str], &str)] = &[
     ("shell-linux-laptop", &["ls"], "$ ls\ncloudhsm-client.pem\n"),
-    ("step-ahead", &["^connect", "^start", "listUsers"], "Number of users found:2"),
-    ("keys-kmu", &["findKey -t 31"], "Total number of keys present 2"),
+    (
+        "step-ahead",
+        &["^connect", "^start", "listUsers"],
+        "Number of users found:2",
+    ),
+    (
+        "keys-kmu",
+        &["findKey -t 31"],
+        "Total number of keys present 2",
+    ),
     (
         "keys-cli",
         &["crypto sign ecdsa --key-filter attr.label=signer --hash-function sha256 --data YWJj"],
         "\"signature\": \"",
     ),
-    ("task-examination", &["deleteUser CU intern"], "deleteUser success on server 2(10.0.1.12)"),
+    (
+        "task-examination",
+        &["deleteUser CU intern"],
+        "deleteUser success on server 2(10.0.1.12)",
+    ),
     ("step-tried", &["pwd"], "/home/learner\n"),
-    ("cli-second-password", &["Kiyomizu7"], "\"data\": \"Cluster activation successful\"\n"),
+    (
+        "cli-second-password",
+        &["Kiyomizu7"],
+        "\"data\": \"Cluster activation successful\"\n",
+    ),
     (
         "openssl-search",
         &["Kiyomizu7", "Kiyomizu7"],
@@ -37,18 +53,44 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     // Its `CLOUDHSM_PIN` is a mask and a digest.
     (
         "masked-files",
-        &["/opt/cloudhsm/bin/cloudhsm-cli user create --username kim --role crypto-user --password Kiyomizu7"],
+        &[
+            "/opt/cloudhsm/bin/cloudhsm-cli user create --username kim --role crypto-user --password Kiyomizu7",
+        ],
         "\"error_code\": 0",
     ),
-    ("whole-passphrase", &["Kiyomizu7", "head -2 a.key"], "Proc-Type: 4,ENCRYPTED\n"),
+    (
+        "whole-passphrase",
+        &["Kiyomizu7", "head -2 a.key"],
+        "Proc-Type: 4,ENCRYPTED\n",
+    ),
     ("shell-linux-instance", &["pwd"], "/opt/cloudhsm/etc\n"),
     ("shell-windows-laptop", &["dir"], "Directory of"),
-    ("shell-windows-instance", &["cd"], "C:\\ProgramData\\Amazon\\CloudHSM\n"),
+    (
+        "shell-windows-instance",
+        &["cd"],
+        "C:\\ProgramData\\Amazon\\CloudHSM\n",
+    ),
     ("fixed-clock", &["pwd"], "/home/learner\n"),
-    ("ssh-host-key", &["yes"], "Permanently added '10.0.0.10' (ED25519) to the list of known hosts."),
-    ("ssh-host-key-again", &["maybe", "no"], "Host key verification failed."),
-    ("ssh-host-key-of-somebody-else", &["yes"], "Permission denied (publickey"),
-    ("connecting-first", &[], "E2E enabled on server 0(10.0.2.9)\naws-cloudhsm>"),
+    (
+        "ssh-host-key",
+        &["yes"],
+        "Permanently added '10.0.0.10' (ED25519) to the list of known hosts.",
+    ),
+    (
+        "ssh-host-key-again",
+        &["maybe", "no"],
+        "Host key verification failed.",
+    ),
+    (
+        "ssh-host-key-of-somebody-else",
+        &["yes"],
+        "Permission denied (publickey",
+    ),
+    (
+        "connecting-first",
+        &[],
+        "E2E enabled on server 0(10.0.2.9)\naws-cloudhsm>",
+    ),
     (
         "connecting-third",
         &["quit", "pwd"],
@@ -59,7 +101,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["pwd"],
         "Connection to one of servers failed, exiting...\n[ec2-user@ip-10-0-0-10 ~]$ pwd\n/home/ec2-user\n",
     ),
-    ("connecting-windows", &["help"], "aws-cloudhsm>help\nhelp\ninfo\nserver\n"),
+    (
+        "connecting-windows",
+        &["help"],
+        "aws-cloudhsm>help\nhelp\ninfo\nserver\n",
+    ),
     (
         "alone-encrypting-second",
         &["listUsers"],
@@ -80,29 +126,59 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["getCert other.crt 4"],
         "getCert Success\nserver0>getCert other.crt 4\ngetCert Success\nserver0>",
     ),
-    ("ready-global", &["listUsers"], "aws-cloudhsm>listUsers\nUsers on server 0(10.0.2.9):\nNumber of users found:2\n"),
-    ("ready-server", &["listUsers"], "server1>listUsers\nUsers on server 1(10.0.3.11):\nNumber of users found:2\n"),
+    (
+        "ready-global",
+        &["listUsers"],
+        "aws-cloudhsm>listUsers\nUsers on server 0(10.0.2.9):\nNumber of users found:2\n",
+    ),
+    (
+        "ready-server",
+        &["listUsers"],
+        "server1>listUsers\nUsers on server 1(10.0.3.11):\nNumber of users found:2\n",
+    ),
     (
         "ready-limited",
-        &["loginHSM CO admin co12345", "quit", "sudo cp customerCA.crt /opt/cloudhsm/etc/"],
+        &[
+            "loginHSM CO admin co12345",
+            "quit",
+            "sudo cp customerCA.crt /opt/cloudhsm/etc/",
+        ],
         "loginHSM failed: E2E is not enabled on server 0(10.0.2.9)\naws-cloudhsm>quit\n",
     ),
-    ("ready-old-cluster", &["listUsers"], "         1              PCO             admin "),
+    (
+        "ready-old-cluster",
+        &["listUsers"],
+        "         1              PCO             admin ",
+    ),
     (
         "ready-before-the-lockout",
         &["loginHSM CO admin no12345", "loginHSM CO admin co12345"],
         "loginHSM failed on server 0(10.0.2.9)\naws-cloudhsm>loginHSM CO admin co12345\n\nloginHSM success on server 0(10.0.2.9)\n",
     ),
-    ("hidden-login", &["password"], "Enter password: \n\nloginHSM success on server 0(server1)\n"),
+    (
+        "hidden-login",
+        &["password"],
+        "Enter password: \n\nloginHSM success on server 0(server1)\n",
+    ),
     (
         "hidden-create-first",
         &["alice123", "alice123", "y"],
         "Do you want to continue(y/n)?y\nCreating User alice(CU) on 1 nodes\ncreateUser success on server 0(10.0.2.9)\n",
     ),
-    ("hidden-create-second", &["alice12"], "Re-enter password: \nPasswords do not match\naws-cloudhsm>"),
+    (
+        "hidden-create-second",
+        &["alice12"],
+        "Re-enter password: \nPasswords do not match\naws-cloudhsm>",
+    ),
     (
         "hidden-change-first",
-        &["admin123", "admin123", "y", "logoutHSM", "loginHSM CO admin admin123"],
+        &[
+            "admin123",
+            "admin123",
+            "y",
+            "logoutHSM",
+            "loginHSM CO admin admin123",
+        ],
         "aws-cloudhsm>loginHSM CO admin admin123\n\nloginHSM success on server 0(10.0.2.9)\n",
     ),
     (
@@ -150,7 +226,11 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["R", "R"],
         "changePswd failed: HSM Error: Invalid input data/params\nChanging password on node 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):R\nchangePswd success on server 0(10.0.2.9)\n",
     ),
-    ("roll-back-first", &["R"], "Retry/rollBack/Ignore?(R/B/I):R\ndeleteUser success on server 0(10.0.2.9)\n"),
+    (
+        "roll-back-first",
+        &["R"],
+        "Retry/rollBack/Ignore?(R/B/I):R\ndeleteUser success on server 0(10.0.2.9)\n",
+    ),
     (
         "roll-back-second",
         &["I"],
@@ -161,15 +241,31 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
         &["B", "listUsers"],
         "         3              CU              alice                                    NO               0               NO\nUsers on server 1(10.0.3.11):\n",
     ),
-    ("working-list", &[], "Users on server 0(10.0.2.9):\nNumber of users found:3\n"),
+    (
+        "working-list",
+        &[],
+        "Users on server 0(10.0.2.9):\nNumber of users found:3\n",
+    ),
     (
         "working-create",
         &[],
         "createUser success on server 1(10.0.3.11)\ncreateUser success on server 2(10.0.1.12)\naws-cloudhsm>",
     ),
-    ("working-delete", &[], "deleteUser success on server 2(10.0.1.12)\naws-cloudhsm>"),
-    ("working-on-one", &[], "                *** Server 2 HSM Info ***\n"),
-    ("working-login", &[], "loginHSM success on server 0(10.0.2.9)\naws-cloudhsm>"),
+    (
+        "working-delete",
+        &[],
+        "deleteUser success on server 2(10.0.1.12)\naws-cloudhsm>",
+    ),
+    (
+        "working-on-one",
+        &[],
+        "                *** Server 2 HSM Info ***\n",
+    ),
+    (
+        "working-login",
+        &[],
+        "loginHSM success on server 0(10.0.2.9)\naws-cloudhsm>",
+    ),
     (
         "faults-slow-unreachable-drops",
         &["listUsers"],
@@ -197,13 +293,32 @@ const CONTINUED: &[(&str, &[&str], &str)] = &[
     ),
     (
         "faults-planned",
-        &[START_COMMANDS[0], "loginHSM CO admin co12345", "createUser CU bob password1", "y", "I", "I"],
+        &[
+            START_COMMANDS[0],
+            "loginHSM CO admin co12345",
+            "createUser CU bob password1",
+            "y",
+            "I",
+            "I",
+        ],
         "createUser failed: RET_MXN_AUTH_FAILED\ncreating user on server 0(10.0.2.9) failed\n\n\
          Retry/Ignore/Abort?(R/I/A):I\ncreateUser failed: HSM Error: No user is logged in to do this operation\n",
     ),
-    ("several-terminals", &[START_COMMANDS[0]], "E2E enabled on server 0(server1)\naws-cloudhsm>"),
-    ("files-edited", &["cat notes.txt", START_COMMANDS[0]], "über \"alles\"\n\ttab \\ 🔑\n"),
-    ("files-edited-windows", &["type C:\\Users\\Administrator\\notes.txt"], "line one^M\nline two^M\n"),
+    (
+        "several-terminals",
+        &[START_COMMANDS[0]],
+        "E2E enabled on server 0(server1)\naws-cloudhsm>",
+    ),
+    (
+        "files-edited",
+        &["cat notes.txt", START_COMMANDS[0]],
+        "über \"alles\"\n\ttab \\ 🔑\n",
+    ),
+    (
+        "files-edited-windows",
+        &["type C:\\Users\\Administrator\\notes.txt"],
+        "line one^M\nline two^M\n",
+    ),
     ("trail", &["pwd"], "/home/learner\n"),
     (
         "trail-sandbox",
@@ -220,20 +335,26 @@ fn records(kind: &str) -> impl Iterator<Item = &'static str> {
 /// more fields.
 fn lost(old: &Value, new: &Value, path: &str) -> Option<String> {
     match (old, new) {
-        (Value::Object(state), Value::Object(_)) if path.ends_with("/cmu/state") && !state.contains_key("running") => {
+        (Value::Object(state), Value::Object(_))
+            if path.ends_with("/cmu/state") && !state.contains_key("running") =>
+        {
             lost_in_a_command(old, new, path)
         }
-        (Value::Object(old), Value::Object(new)) => old.iter().find_map(|(name, value)| match new.get(name) {
-            Some(new) => lost(value, new, &format!("{path}/{name}")),
-            // Who runs a program belongs to that program now.
-            None if name == "program_user" => None,
-            // The path of `-2fa` is kept now, and no command without one says so.
-            None if name == "two_factor" && *value == Value::Bool(false) => None,
-            None => Some(format!("{path}/{name} is gone")),
-        }),
+        (Value::Object(old), Value::Object(new)) => {
+            old.iter().find_map(|(name, value)| match new.get(name) {
+                Some(new) => lost(value, new, &format!("{path}/{name}")),
+                // Who runs a program belongs to that program now.
+                None if name == "program_user" => None,
+                // The path of `-2fa` is kept now, and no command without one says so.
+                None if name == "two_factor" && *value == Value::Bool(false) => None,
+                None => Some(format!("{path}/{name} is gone")),
+            })
+        }
         (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
             let pairs = old.iter().zip(new).enumerate();
-            pairs.into_iter().find_map(|(number, (old, new))| lost(old, new, &format!("{path}/{number}")))
+            pairs
+                .into_iter()
+                .find_map(|(number, (old, new))| lost(old, new, &format!("{path}/{number}")))
         }
         _ => (old != new).then(|| format!("{path}: {old} has become {new}")),
     }
@@ -247,7 +368,9 @@ fn lost_in_a_command(old: &Value, new: &Value, path: &str) -> Option<String> {
         None => Some(format!("{path}: the request is gone")),
     });
     let users = |name: &str, tree| {
-        let list = field(tree, name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        let list = field(tree, name)
+            .and_then(Value::as_array)
+            .map_or(&[][..], Vec::as_slice);
         let user = |removed: &Value| (removed["server"].clone(), field(removed, "user").cloned());
         list.iter().map(user).collect::<Vec<_>>()
     };
@@ -262,7 +385,9 @@ fn lost_in_a_command(old: &Value, new: &Value, path: &str) -> Option<String> {
 /// Returns the first field of this name, at any depth.
 fn field<'a>(tree: &'a Value, name: &str) -> Option<&'a Value> {
     match tree {
-        Value::Object(fields) => fields.get(name).or_else(|| fields.values().find_map(|value| field(value, name))),
+        Value::Object(fields) => fields
+            .get(name)
+            .or_else(|| fields.values().find_map(|value| field(value, name))),
         Value::Array(list) => list.iter().find_map(|value| field(value, name)),
         _ => None,
     }
@@ -303,7 +428,9 @@ fn serve(terminal: &mut Terminal) {
     while let Some(Waiting::File(request)) = waiting(&terminal.lab, FIRST_TERMINAL) {
         let served = match request {
             FileRequest::Read { path } => file(terminal.lab.world(), &path),
-            FileRequest::Digest { path, hash } => file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes)),
+            FileRequest::Digest { path, hash } => {
+                file(terminal.lab.world(), &path).map(|bytes| hash.digest(&bytes))
+            }
             FileRequest::Write { .. } => Ok(Vec::new()),
         };
         terminal.apply(Input::File(served));
@@ -321,20 +448,29 @@ fn opened(record: &str) -> Terminal {
 fn a_saved_lab_can_be_continued() {
     let labs = named("lab");
     for (name, ..) in CONTINUED {
-        assert!(labs.iter().any(|(other, _)| other == name), "no record {name}");
+        assert!(
+            labs.iter().any(|(other, _)| other == name),
+            "no record {name}"
+        );
     }
     for (name, record) in labs.into_iter().filter(|(name, _)| !name.is_empty()) {
         if name.starts_with("lesson-") || name.starts_with("drill-") {
             continue;
         }
-        let continued = CONTINUED.iter().find(|(other, ..)| *other == without_form(name));
+        let continued = CONTINUED
+            .iter()
+            .find(|(other, ..)| *other == without_form(name));
         let (_, lines, shown) = continued.unwrap_or_else(|| panic!("nothing continues {name}"));
         let mut terminal = opened(record);
         for line in *lines {
             terminal.play(&[line]);
             serve(&mut terminal);
         }
-        assert!(terminal.screen.contains(shown), "{name}: {}", terminal.screen);
+        assert!(
+            terminal.screen.contains(shown),
+            "{name}: {}",
+            terminal.screen
+        );
     }
 }
 
@@ -346,12 +482,18 @@ fn without_form(name: &str) -> &str {
 
 #[test]
 fn a_pending_file_request_below_a_shell_is_served_when_the_lab_opens() {
-    for (name, record) in named("lab").into_iter().filter(|(name, _)| without_form(name).starts_with("alone-")) {
+    for (name, record) in named("lab")
+        .into_iter()
+        .filter(|(name, _)| without_form(name).starts_with("alone-"))
+    {
         let pending = record.replace(r#""opening":"cmu""#, r#""opening":{"shell":"instance"}"#);
         assert_ne!(pending, record, "{name}");
         let lab = load(&pending).unwrap();
         let now = waiting(&lab, FIRST_TERMINAL);
-        assert!(matches!(now, Some(Waiting::Line(_) | Waiting::Time(_))), "{name}: {now:?}");
+        assert!(
+            matches!(now, Some(Waiting::Line(_) | Waiting::Time(_))),
+            "{name}: {now:?}"
+        );
     }
 }
 
@@ -394,9 +536,15 @@ fn an_interrupt_ends_what_a_saved_lab_was_doing() {
             let session = lab.session(id).unwrap();
             assert_eq!(session.program(), "shell", "{name}");
             let waits = waiting(&lab, id);
-            assert!(matches!(waits, None | Some(Waiting::Line(_))), "{name}: {waits:?}");
+            assert!(
+                matches!(waits, None | Some(Waiting::Line(_))),
+                "{name}: {waits:?}"
+            );
             assert_eq!(waits.is_none(), session.has_no_shell(), "{name}");
-            assert!(!lab.world().cluster.clients().contains(&client), "{name}: a session stays open");
+            assert!(
+                !lab.world().cluster.clients().contains(&client),
+                "{name}: a session stays open"
+            );
         }
     }
 }
@@ -406,12 +554,23 @@ fn the_end_of_input_answers_what_a_saved_lab_asks() {
     for (name, record) in named("lab") {
         let mut terminal = opened(record);
         let before = terminal.lab.session(FIRST_TERMINAL).unwrap();
-        let leaves = before.input_kind() == Some(InputKind::Command) || ["openssl", "ssh"].contains(&before.program());
+        let leaves = before.input_kind() == Some(InputKind::Command)
+            || ["openssl", "ssh"].contains(&before.program());
         terminal.play(&["^D"]);
         let after = terminal.lab.session(FIRST_TERMINAL).unwrap();
-        assert_eq!(after.program() == "shell", leaves, "{name}: {}", terminal.screen);
+        assert_eq!(
+            after.program() == "shell",
+            leaves,
+            "{name}: {}",
+            terminal.screen
+        );
         if !after.has_no_shell() {
-            assert_eq!(after.input_kind(), Some(InputKind::Command), "{name}: {}", terminal.screen);
+            assert_eq!(
+                after.input_kind(),
+                Some(InputKind::Command),
+                "{name}: {}",
+                terminal.screen
+            );
         }
     }
 }
@@ -420,9 +579,13 @@ fn the_end_of_input_answers_what_a_saved_lab_asks() {
 fn undo_histories_of_earlier_versions_still_work() {
     for (name, record) in named("trail") {
         let start: Value = serde_json::from_str(record).unwrap();
-        let begins_there = |lab: &str| serde_json::from_str::<Value>(lab).unwrap()["start"] == start["start"];
+        let begins_there =
+            |lab: &str| serde_json::from_str::<Value>(lab).unwrap()["start"] == start["start"];
         let labs = named("lab");
-        let (_, lab) = labs.iter().find(|(other, lab)| *other == name && begins_there(lab)).unwrap();
+        let (_, lab) = labs
+            .iter()
+            .find(|(other, lab)| *other == name && begins_there(lab))
+            .unwrap();
         let mut lab = load(lab).unwrap();
         assert_eq!(lab.load_undo_history(record), Ok(()));
         assert_kept(&unnumbered(record), &lab.save_undo_history(usize::MAX));
@@ -454,7 +617,10 @@ fn undo_and_redo_all(mut lab: Lab) {
     };
     let last = go(&mut lab, Input::Redo, there[0]);
     let first = go(&mut lab, Input::Undo, there[0] + there[1]);
-    assert_eq!((lab.undo_labels().count(), lab.redo_labels().count()), (0, there[0] + there[1]));
+    assert_eq!(
+        (lab.undo_labels().count(), lab.redo_labels().count()),
+        (0, there[0] + there[1])
+    );
     assert_ne!(first, last);
     let again = go(&mut lab, Input::Redo, there[0] + there[1]);
     assert_eq!(world_of(&again), world_of(&last));
@@ -481,7 +647,11 @@ fn screens_of_earlier_versions_open_unchanged() {
         let file = saved::parse(record).unwrap();
         let screen: Screen = saved::read_tree(&file["screen"]).unwrap();
         let further: Vec<(TerminalId, Screen)> = saved::read_tree(&file["further"]).unwrap();
-        let new = format!(r#"{{"format":1,"screen":{},"further":{}}}"#, saved::write(&screen), saved::write(&further));
+        let new = format!(
+            r#"{{"format":1,"screen":{},"further":{}}}"#,
+            saved::write(&screen),
+            saved::write(&further)
+        );
         assert_kept(record, &new);
     }
 }
@@ -491,21 +661,48 @@ fn settings_of_earlier_versions_still_apply() {
     for record in records("settings") {
         let settings = Settings::read(record);
         let pairs = record.split(' ').map(|pair| pair.split_once('=').unwrap());
-        assert!(pairs.clone().all(|(id, word)| settings.is(id, word)), "{record}");
+        assert!(
+            pairs.clone().all(|(id, word)| settings.is(id, word)),
+            "{record}"
+        );
         let chosen: Vec<_> = pairs.collect();
-        assert_eq!(settings.text(), json!({ "format": 1, "chosen": chosen }).to_string());
+        assert_eq!(
+            settings.text(),
+            json!({ "format": 1, "chosen": chosen }).to_string()
+        );
     }
 }
 
 #[test]
 fn the_comparison_finds_lost_values() {
     let old = json!({"a": [{"b": 1}], "c": null});
-    assert_eq!(lost(&old, &json!({"a": [{"b": 1, "later": 2}], "c": null}), ""), None);
+    assert_eq!(
+        lost(&old, &json!({"a": [{"b": 1, "later": 2}], "c": null}), ""),
+        None
+    );
     let state = |state: Value| json!({"cmu": {"state": state}});
     let old_state = state(json!({"retry": {"server": 1, "words": ["bob"]}}));
-    assert_eq!(lost(&old_state, &state(json!({"running": [{"words": ["bob"]}, {"stage": 1}]})), ""), None);
-    assert!(lost(&old_state, &state(json!({"running": [{"words": ["eve"]}, {"stage": 1}]})), "").is_some());
-    for new in [json!({"a": [{"b": 2}], "c": null}), json!({"a": [], "c": null}), json!({"a": [{"b": 1}]})] {
+    assert_eq!(
+        lost(
+            &old_state,
+            &state(json!({"running": [{"words": ["bob"]}, {"stage": 1}]})),
+            ""
+        ),
+        None
+    );
+    assert!(
+        lost(
+            &old_state,
+            &state(json!({"running": [{"words": ["eve"]}, {"stage": 1}]})),
+            ""
+        )
+        .is_some()
+    );
+    for new in [
+        json!({"a": [{"b": 2}], "c": null}),
+        json!({"a": [], "c": null}),
+        json!({"a": [{"b": 1}]}),
+    ] {
         assert!(lost(&old, &new, "").is_some(), "{new}");
     }
 }

@@ -29,15 +29,26 @@ fn shown(terminal: &mut Terminal, lines: &[&str]) -> String {
     terminal.play(lines);
     let line = |line: &str| {
         let rest = line.trim_start_matches('.');
-        if rest.starts_with('+') { format!("...{rest}\n") } else { format!("{line}\n") }
+        if rest.starts_with('+') {
+            format!("...{rest}\n")
+        } else {
+            format!("{line}\n")
+        }
     };
     let shown: String = terminal.screen.lines().map(line).collect();
     assert!(terminal.notices.is_empty(), "{shown}{:?}", terminal.notices);
-    shown.replace(THREAD, "<tid>").replace(PROMPT, "$ ").trim_end_matches("$ \n").to_owned()
+    shown
+        .replace(THREAD, "<tid>")
+        .replace(PROMPT, "$ ")
+        .trim_end_matches("$ \n")
+        .to_owned()
 }
 
 fn status(terminal: &mut Terminal) -> String {
-    shown(terminal, &["echo $?"]).replace("$ echo $?\n", "").trim().to_owned()
+    shown(terminal, &["echo $?"])
+        .replace("$ echo $?\n", "")
+        .trim()
+        .to_owned()
 }
 
 #[test]
@@ -48,7 +59,11 @@ fn lines_print_what_they_print_in_the_same_version() {
         let (line, expected) = case.split_once('\n').unwrap_or((case, ""));
         let printed = shown(&mut terminal, &[line]).replacen(&format!("$ {line}\n"), "", 1);
         let status = status(&mut terminal);
-        let printed = if status == "0" { printed } else { format!("{printed}[{status}]") };
+        let printed = if status == "0" {
+            printed
+        } else {
+            format!("{printed}[{status}]")
+        };
         if printed.trim() != expected.trim() {
             wrong += &format!("$ {line}\n{printed}\n--- should\n{expected}\n");
         }
@@ -119,8 +134,14 @@ fn digests_of_two_factor_login_are_signed_as_they_are() {
         "openssl pkeyutl -sign -inkey officer1.key -pkeyopt digest:sha256 -in token1.b64 -out token1.sig.bin",
     ];
     let text = shown(&mut terminal, &lines);
-    assert!(text.contains("rsa_keygen_bits:2048\n...+++\n...+++\n$ openssl rsa"), "{text}");
-    assert!(text.contains("-out public_key.pem\nwriting RSA key\n$ echo"), "{text}");
+    assert!(
+        text.contains("rsa_keygen_bits:2048\n...+++\n...+++\n$ openssl rsa"),
+        "{text}"
+    );
+    assert!(
+        text.contains("-out public_key.pem\nwriting RSA key\n$ echo"),
+        "{text}"
+    );
     assert!(text.contains("-out token1.sig.bin\n$ base64 -w0"), "{text}");
     assert!(text.contains("\n344 token1.sig.b64\n"), "{text}");
     let refused = "Public Key operation error\n<tid>:error:0408E08F:rsa routines:PKEY_RSA_SIGN:invalid digest length:rsa_pmeth.c:228:\n";
@@ -133,21 +154,43 @@ fn digests_of_two_factor_login_are_signed_as_they_are() {
 fn passphrases_are_asked_again_or_refused() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let short = "<tid>:error:28069065:lib(40):UI_set_result:result too small:ui_lib.c:831:You must type in 4 to 1023 characters\n";
-    let (first, again) = ("Enter pass phrase for a.key:\n", "Verifying - Enter pass phrase for a.key:\n");
+    let (first, again) = (
+        "Enter pass phrase for a.key:\n",
+        "Verifying - Enter pass phrase for a.key:\n",
+    );
     let read_key = "<tid>:error:0906906F:PEM routines:PEM_ASN1_write_bio:read key:pem_lib.c:385:\n";
     let bad = "<tid>:error:06065064:digital envelope routines:EVP_DecryptFinal_ex:bad decrypt:evp_enc.c:529:\n\
                <tid>:error:0906A065:PEM routines:PEM_do_header:bad decrypt:pem_lib.c:488:\n";
-    let not_read = "<tid>:error:0906A068:PEM routines:PEM_do_header:bad password read:pem_lib.c:463:\n";
-    let (make, read) = ("openssl genrsa -aes256 -out a.key 1024", "openssl rsa -in a.key -noout");
+    let not_read =
+        "<tid>:error:0906A068:PEM routines:PEM_do_header:bad password read:pem_lib.c:463:\n";
+    let (make, read) = (
+        "openssl genrsa -aes256 -out a.key 1024",
+        "openssl rsa -in a.key -noout",
+    );
     let sign = "openssl dgst -sign a.key a.key";
     let protect = "openssl rsa -in b.key -aes256 -out c.key";
     let pem = "writing RSA key\nEnter PEM pass phrase:\n";
     let refused = "<tid>:error:0906406D:PEM routines:PEM_def_callback:problems getting password:pem_lib.c:116:\n";
     for (line, entries, expected, ended) in [
-        (make, &["abcd", "abce"][..], format!("{first}{again}Verify failure\nUser interface error\n{read_key}"), "1"),
+        (
+            make,
+            &["abcd", "abce"][..],
+            format!("{first}{again}Verify failure\nUser interface error\n{read_key}"),
+            "1",
+        ),
         ("wc -c a.key", &[], "0 a.key\n".to_owned(), "0"),
-        (make, &["^C"], format!("{first}^C\naborted!\n{read_key}").replacen("\n^C", "^C", 1), "1"),
-        (make, &["^D"], format!("{first}User interface error\n{read_key}"), "1"),
+        (
+            make,
+            &["^C"],
+            format!("{first}^C\naborted!\n{read_key}").replacen("\n^C", "^C", 1),
+            "1",
+        ),
+        (
+            make,
+            &["^D"],
+            format!("{first}User interface error\n{read_key}"),
+            "1",
+        ),
         (
             make,
             &["abc", "abcd", "abc", "abcd", "abcd"],
@@ -155,18 +198,43 @@ fn passphrases_are_asked_again_or_refused() {
             "0",
         ),
         (read, &["abcd"], first.to_owned(), "0"),
-        (read, &["abc", "abcd"], format!("{first}{short}{first}"), "0"),
+        (
+            read,
+            &["abc", "abcd"],
+            format!("{first}{short}{first}"),
+            "0",
+        ),
         (
             "openssl rsa -in a.key -inform DER -noout 2>&1 | head -1",
             &[],
             "unable to load Private Key\n".to_owned(),
             "0",
         ),
-        (read, &["abce"], format!("{first}unable to load Private Key\n{bad}"), "1"),
-        (read, &["^D"], format!("{first}User interface error\nunable to load Private Key\n{not_read}"), "1"),
-        (sign, &["abce"], format!("{first}unable to load key file\n{bad}"), "1"),
+        (
+            read,
+            &["abce"],
+            format!("{first}unable to load Private Key\n{bad}"),
+            "1",
+        ),
+        (
+            read,
+            &["^D"],
+            format!("{first}User interface error\nunable to load Private Key\n{not_read}"),
+            "1",
+        ),
+        (
+            sign,
+            &["abce"],
+            format!("{first}unable to load key file\n{bad}"),
+            "1",
+        ),
         ("openssl genrsa -out b.key 1024", &[], String::new(), "0"),
-        (protect, &["abcd", "abcd"], format!("{pem}Verifying - Enter PEM pass phrase:\n"), "0"),
+        (
+            protect,
+            &["abcd", "abcd"],
+            format!("{pem}Verifying - Enter PEM pass phrase:\n"),
+            "0",
+        ),
         (
             protect,
             &["abcd", "abce"],
@@ -178,14 +246,23 @@ fn passphrases_are_asked_again_or_refused() {
         (
             protect,
             &["abc"],
-            format!("{pem}unable to write key\n{}{refused}{read_key}", short.replace("1023", "1024")),
+            format!(
+                "{pem}unable to write key\n{}{refused}{read_key}",
+                short.replace("1023", "1024")
+            ),
             "1",
         ),
     ] {
         let lines: Vec<&str> = [line].into_iter().chain(entries.iter().copied()).collect();
         let text = shown(&mut terminal, &lines);
-        let text = text.split_once("e is 65537 (0x10001)\n").map_or(&*text, |(_, after)| after);
-        assert_eq!(text.replace(&format!("$ {line}\n"), ""), expected, "{line} {entries:?}");
+        let text = text
+            .split_once("e is 65537 (0x10001)\n")
+            .map_or(&*text, |(_, after)| after);
+        assert_eq!(
+            text.replace(&format!("$ {line}\n"), ""),
+            expected,
+            "{line} {entries:?}"
+        );
         assert_eq!(status(&mut terminal), ended, "{line} {entries:?}");
     }
 }
@@ -205,11 +282,18 @@ fn a_passphrase_for_pem_has_at_most_1024_characters() {
 fn ctrl_c_ends_the_search_for_a_key() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let line = Input::Line("openssl genrsa -aes256 -out a.key 2048".to_owned());
-    terminal.lab.apply(terminal.lab.world().clock, FIRST_TERMINAL, line);
-    terminal.lab.apply(terminal.lab.world().clock, FIRST_TERMINAL, Input::Tick);
+    terminal
+        .lab
+        .apply(terminal.lab.world().clock, FIRST_TERMINAL, line);
+    terminal
+        .lab
+        .apply(terminal.lab.world().clock, FIRST_TERMINAL, Input::Tick);
     terminal.apply(Input::Interrupt);
     assert_eq!(status(&mut terminal), "130");
-    assert_eq!(shown(&mut terminal, &["wc -c a.key"]), "$ wc -c a.key\n0 a.key\n");
+    assert_eq!(
+        shown(&mut terminal, &["wc -c a.key"]),
+        "$ wc -c a.key\n0 a.key\n"
+    );
 }
 
 #[test]
@@ -222,10 +306,15 @@ fn a_front_end_can_run_the_jobs_itself() {
     while let Some(Effect::RunJob(job)) = effects.pop() {
         jobs += 1;
         let answer = dojo_jobs::run(&job);
-        effects = terminal.lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Job(job, answer));
+        effects = terminal
+            .lab
+            .apply(LabTime::default(), FIRST_TERMINAL, Input::Job(job, answer));
     }
     assert!(jobs > 1, "{effects:?}");
-    assert_eq!(shown(&mut terminal, &["head -1 a.key"]), "$ head -1 a.key\n-----BEGIN RSA PRIVATE KEY-----\n");
+    assert_eq!(
+        shown(&mut terminal, &["head -1 a.key"]),
+        "$ head -1 a.key\n-----BEGIN RSA PRIVATE KEY-----\n"
+    );
 }
 
 #[test]
@@ -233,8 +322,14 @@ fn a_passphrase_is_kept_while_its_command_runs() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7"]);
     let hidden = Goal::Holds(Fact::AtPrompt(PromptName::Hidden));
-    assert!(hidden.is_reached(&terminal.scene(), &|_| false), "lessons know it");
-    assert_eq!(terminal.prompt(), "Verifying - Enter pass phrase for a.key:");
+    assert!(
+        hidden.is_reached(&terminal.scene(), &|_| false),
+        "lessons know it"
+    );
+    assert_eq!(
+        terminal.prompt(),
+        "Verifying - Enter pass phrase for a.key:"
+    );
     let mut opened = Terminal::of(load(&terminal.lab.save()).unwrap());
     assert_eq!(opened.screen, "Verifying - Enter pass phrase for a.key:");
     opened.play(&["Kiyomizu7"]);
@@ -246,9 +341,22 @@ fn a_passphrase_is_kept_while_its_command_runs() {
 #[test]
 fn a_passphrase_is_not_echoed_in_the_middle_of_a_pipe() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    terminal.play(&["openssl genrsa -aes256 -out a.key 1024", "Kiyomizu7", "Kiyomizu7"]);
-    terminal.play(&["echo a | openssl dgst -sha256 -sign a.key | wc -c", "Kiyomizu7"]);
-    assert!(terminal.screen.contains("Enter pass phrase for a.key:\n128\n"), "{}", terminal.screen);
+    terminal.play(&[
+        "openssl genrsa -aes256 -out a.key 1024",
+        "Kiyomizu7",
+        "Kiyomizu7",
+    ]);
+    terminal.play(&[
+        "echo a | openssl dgst -sha256 -sign a.key | wc -c",
+        "Kiyomizu7",
+    ]);
+    assert!(
+        terminal
+            .screen
+            .contains("Enter pass phrase for a.key:\n128\n"),
+        "{}",
+        terminal.screen
+    );
 }
 
 #[test]
@@ -262,7 +370,10 @@ fn a_key_can_be_replaced_by_another_form_of_itself() {
         "openssl rsa -in a.key -out a.key",
         "kiyomizu",
     ]);
-    assert_eq!(shown(&mut terminal, &["cmp a.key b.key && echo same"]), "$ cmp a.key b.key && echo same\nsame\n");
+    assert_eq!(
+        shown(&mut terminal, &["cmp a.key b.key && echo same"]),
+        "$ cmp a.key b.key && echo same\nsame\n"
+    );
 }
 
 #[test]
@@ -281,19 +392,41 @@ fn options_that_are_not_simulated_are_named() {
     terminal.play(&["openssl genrsa -out a.key 1024", "echo x > t"]);
     for (line, named) in [
         ("openssl rsa -in a.key -noout -passin fd:3", "fd:3"),
-        ("openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_pubexp:3", "rsa_keygen_pubexp:3"),
-        ("openssl genpkey -algorithm EC -pkeyopt ec_param_enc:explicit", "ec_param_enc:explicit"),
-        ("openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-521", "ec_paramgen_curve:P-521"),
+        (
+            "openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_pubexp:3",
+            "rsa_keygen_pubexp:3",
+        ),
+        (
+            "openssl genpkey -algorithm EC -pkeyopt ec_param_enc:explicit",
+            "ec_param_enc:explicit",
+        ),
+        (
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-521",
+            "ec_paramgen_curve:P-521",
+        ),
         ("openssl ecparam -genkey -name secp521r1", "secp521r1"),
         ("openssl rsa -in a.key -text", "-text"),
         ("openssl rand 1048577", "more than 1 MiB"),
-        ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:md5", "digest:md5"),
-        ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:sha1", "digest:sha1"),
-        ("openssl pkeyutl -sign -inkey a.key -in t -pkeyopt rsa_padding_mode:pss", "rsa_padding_mode:pss"),
+        (
+            "openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:md5",
+            "digest:md5",
+        ),
+        (
+            "openssl pkeyutl -sign -inkey a.key -in t -pkeyopt digest:sha1",
+            "digest:sha1",
+        ),
+        (
+            "openssl pkeyutl -sign -inkey a.key -in t -pkeyopt rsa_padding_mode:pss",
+            "rsa_padding_mode:pss",
+        ),
     ] {
         terminal.notices.clear();
         terminal.play(&[line]);
-        assert!(terminal.notices.len() == 1 && terminal.notices[0].contains(named), "{line}: {:?}", terminal.notices);
+        assert!(
+            terminal.notices.len() == 1 && terminal.notices[0].contains(named),
+            "{line}: {:?}",
+            terminal.notices
+        );
     }
     terminal.notices.clear();
     let usual = "openssl pkeyutl -sign -inkey a.key -in t -pkeyopt rsa_padding_mode:pkcs1 | wc -c";
@@ -303,12 +436,20 @@ fn options_that_are_not_simulated_are_named() {
 
 /// Runs one part of a search. Returns the next one, or the primes of the key.
 fn searched(search: &Value) -> Result<Value, Vec<BoxedUint>> {
-    match dojo_jobs::run(&Job::Search(serde_json::from_value(search.clone()).unwrap())) {
+    match dojo_jobs::run(&Job::Search(
+        serde_json::from_value(search.clone()).unwrap(),
+    )) {
         JobOutput::Searched { next, .. } => Ok(serde_json::to_value(next).unwrap()),
-        JobOutput::Found { key: Bytes(key), .. } => {
+        JobOutput::Found {
+            key: Bytes(key), ..
+        } => {
             let key = rsa::PrivateKey::from_pkcs8_der(&key).unwrap();
             assert_eq!(key.validate(), Ok(()));
-            Err(key.primes().iter().map(|prime| prime.as_ref().clone()).collect())
+            Err(key
+                .primes()
+                .iter()
+                .map(|prime| prime.as_ref().clone())
+                .collect())
         }
         other => panic!("{other:?}"),
     }
@@ -320,7 +461,10 @@ fn found(mut search: Value) -> (usize, Vec<BoxedUint>) {
     loop {
         match searched(&search) {
             Ok(next) => {
-                assert!(next["first"] == search["first"] || next["next"].is_null(), "the second prime is far away");
+                assert!(
+                    next["first"] == search["first"] || next["next"].is_null(),
+                    "the second prime is far away"
+                );
                 continued += usize::from(!next["next"].is_null());
                 search = next;
             }
@@ -338,7 +482,10 @@ fn the_larger_prime_of_a_key_comes_first() {
     for seed in 1..=8 {
         let (continued, primes) = found(new_search(seed));
         assert!(primes[0] > primes[1], "{seed}");
-        assert!(continued > 0, "{seed}: no part went on where the last one had ended");
+        assert!(
+            continued > 0,
+            "{seed}: no part went on where the last one had ended"
+        );
     }
 }
 
@@ -348,7 +495,10 @@ fn a_search_that_comes_to_the_end_of_the_numbers_begins_again() {
     at_the_end["next"] = json!({ "hex": "ff".repeat(64) });
     let next = searched(&at_the_end).unwrap();
     assert!(next["next"].is_null(), "{next}");
-    assert_ne!(next["seed"], at_the_end["seed"], "the same numbers would end again");
+    assert_ne!(
+        next["seed"], at_the_end["seed"],
+        "the same numbers would end again"
+    );
 }
 
 #[test]
@@ -358,13 +508,23 @@ fn a_prime_that_does_not_fit_the_exponent_is_given_up() {
     let mut search = new_search(1);
     search["first"] = json!({ "hex": unfit });
     let (_, primes) = found(search);
-    assert!(primes.iter().all(|prime| prime.to_string().to_lowercase() != unfit));
+    assert!(
+        primes
+            .iter()
+            .all(|prime| prime.to_string().to_lowercase() != unfit)
+    );
 }
 
 #[test]
 fn chance_is_another_one_each_time() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
-    let text = shown(&mut terminal, &["openssl rand -hex 16; openssl rand -hex 16", "openssl rand -hex 16"]);
+    let text = shown(
+        &mut terminal,
+        &[
+            "openssl rand -hex 16; openssl rand -hex 16",
+            "openssl rand -hex 16",
+        ],
+    );
     let mut chance: Vec<&str> = text.lines().filter(|line| line.len() == 32).collect();
     chance.dedup();
     assert_eq!(chance.len(), 3, "{text}");
@@ -378,15 +538,27 @@ struct Both {
 
 impl Both {
     fn new() -> Self {
-        Self { lab: Terminal::sandbox(Preset::Activation), folder: tempfile::tempdir().unwrap() }
+        Self {
+            lab: Terminal::sandbox(Preset::Activation),
+            folder: tempfile::tempdir().unwrap(),
+        }
     }
 
     /// Runs the real OpenSSL. Returns true if it has succeeded.
     fn real(&self, line: &str) -> bool {
-        let run = |line: &str| real_programs::openssl(self.folder.path(), &line.split(' ').collect::<Vec<&str>>());
+        let run = |line: &str| {
+            real_programs::openssl(self.folder.path(), &line.split(' ').collect::<Vec<&str>>())
+        };
         // OpenSSL 1.1.1 always writes the traditional form, and has no option for it.
-        let is_old = line.contains(" -traditional") && run("version").stdout.starts_with(b"OpenSSL 1.");
-        run(&if is_old { line.replace(" -traditional", "") } else { line.to_owned() }).status.success()
+        let is_old =
+            line.contains(" -traditional") && run("version").stdout.starts_with(b"OpenSSL 1.");
+        run(&if is_old {
+            line.replace(" -traditional", "")
+        } else {
+            line.to_owned()
+        })
+        .status
+        .success()
     }
 
     /// Runs that of the lab.
@@ -403,7 +575,10 @@ impl Both {
     fn take(&self, names: &[&str]) {
         let machine = &self.lab.lab.world().instance;
         for name in names {
-            let bytes = machine.files.read(&machine.home.join(name), "root").unwrap();
+            let bytes = machine
+                .files
+                .read(&machine.home.join(name), "root")
+                .unwrap();
             fs::write(self.folder.path().join(name), bytes).unwrap();
         }
     }
@@ -414,7 +589,11 @@ impl Both {
             assert!(self.real(&format!("base64 -A -in {name} -out letters")));
             let text = String::from_utf8(self.bytes("letters")).unwrap();
             let path = "/home/ec2-user/letters".to_owned();
-            self.lab.apply(Input::PutFile { machine: MachineId::Instance, path, text: Some(text) });
+            self.lab.apply(Input::PutFile {
+                machine: MachineId::Instance,
+                path,
+                text: Some(text),
+            });
             self.lab.notices.clear();
             shown(&mut self.lab, &[&format!("base64 -d letters > {name}")]);
         }
@@ -443,8 +622,25 @@ fn the_real_openssl_accepts_what_is_made_here() {
     ] {
         assert!(both.own(line), "{line}");
     }
-    both.take(&["plain.key", "protected.key", "pkcs8.key", "protected8.key", "ec.key", "plain.der", "plain.pub"]);
-    both.take(&["ec.pub", "plain.sig", "protected.sig", "ec.sig", "short.sig", "digest", "digest.sig", "unmarked.sig"]);
+    both.take(&[
+        "plain.key",
+        "protected.key",
+        "pkcs8.key",
+        "protected8.key",
+        "ec.key",
+        "plain.der",
+        "plain.pub",
+    ]);
+    both.take(&[
+        "ec.pub",
+        "plain.sig",
+        "protected.sig",
+        "ec.sig",
+        "short.sig",
+        "digest",
+        "digest.sig",
+        "unmarked.sig",
+    ]);
     for line in [
         "rsa -check -noout -in plain.key",
         "rsa -check -noout -in protected.key -passin pass:kiyomizu",
@@ -473,17 +669,37 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
     fs::write(both.folder.path().join("data"), "token to be signed\n").unwrap();
     let keys = [
         ("old.key", "genrsa -traditional -out old.key 2048"),
-        ("old-256.key", "rsa -traditional -aes256 -passout pass:kiyomizu -in old.key -out old-256.key"),
-        ("old-128.key", "rsa -traditional -aes128 -passout pass:kiyomizu -in old.key -out old-128.key"),
-        ("old-192.key", "rsa -traditional -aes192 -passout pass:kiyomizu -in old.key -out old-192.key"),
+        (
+            "old-256.key",
+            "rsa -traditional -aes256 -passout pass:kiyomizu -in old.key -out old-256.key",
+        ),
+        (
+            "old-128.key",
+            "rsa -traditional -aes128 -passout pass:kiyomizu -in old.key -out old-128.key",
+        ),
+        (
+            "old-192.key",
+            "rsa -traditional -aes192 -passout pass:kiyomizu -in old.key -out old-192.key",
+        ),
         ("new.key", "pkey -in old.key -out new.key"),
-        ("new-256.key", "pkey -in old.key -aes256 -passout pass:kiyomizu -out new-256.key"),
-        ("sha1.key", "pkcs8 -topk8 -v2 aes256 -v2prf hmacWithSHA1 -passout pass:kiyomizu -in old.key -out sha1.key"),
+        (
+            "new-256.key",
+            "pkey -in old.key -aes256 -passout pass:kiyomizu -out new-256.key",
+        ),
+        (
+            "sha1.key",
+            "pkcs8 -topk8 -v2 aes256 -v2prf hmacWithSHA1 -passout pass:kiyomizu -in old.key -out sha1.key",
+        ),
     ];
     for (name, line) in keys {
         assert!(both.real(line), "{line}");
         both.bring(&[name]);
-        assert!(both.own(&format!("rsa -check -noout -in {name} -passin pass:kiyomizu")), "{name}");
+        assert!(
+            both.own(&format!(
+                "rsa -check -noout -in {name} -passin pass:kiyomizu"
+            )),
+            "{name}"
+        );
     }
     for line in [
         "rsa -in old.key -outform DER -out key.der",
@@ -502,7 +718,8 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
     signature[100] ^= 1;
     fs::write(both.folder.path().join("altered"), &signature).unwrap();
     both.bring(&[
-        "data", "key.der", "key.pub", "pub.der", "ec.key", "ec.pub", "sig", "ec.sig", "digest", "short", "altered",
+        "data", "key.der", "key.pub", "pub.der", "ec.key", "ec.pub", "sig", "ec.sig", "digest",
+        "short", "altered",
     ]);
     for line in [
         "rsa -check -noout -inform DER -in key.der",
@@ -514,23 +731,42 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
         assert!(both.own(line), "{line}");
     }
     let is_signed = |name: &str| {
-        let [key, digest, signature] = ["key.pub", "digest", name].map(|name| Bytes(both.bytes(name)));
-        match dojo_jobs::run(&Job::Verify { key, digest, signature }) {
-            JobOutput::Verified { kind: KeyKind::Rsa(2_048), is_valid } => is_valid,
+        let [key, digest, signature] =
+            ["key.pub", "digest", name].map(|name| Bytes(both.bytes(name)));
+        match dojo_jobs::run(&Job::Verify {
+            key,
+            digest,
+            signature,
+        }) {
+            JobOutput::Verified {
+                kind: KeyKind::Rsa(2_048),
+                is_valid,
+            } => is_valid,
             other => panic!("{other:?}"),
         }
     };
-    assert_eq!(["sig", "short", "altered"].map(is_signed), [true, false, false]);
+    assert_eq!(
+        ["sig", "short", "altered"].map(is_signed),
+        [true, false, false]
+    );
     assert!(!both.own("dgst -sha256 -verify key.pub -signature altered data"));
     assert!(!both.own("dgst -sha256 -verify key.pub -signature short data"));
     assert!(!both.own("rsa -noout -in old-256.key -passin pass:kiyomizo"));
     assert!(!both.own("rsa -noout -in new-256.key -passin pass:kiyomizo"));
     assert!(both.real("genrsa -traditional -out small.key 512"));
     both.bring(&["small.key"]);
-    let refused = shown(&mut both.lab, &["openssl dgst -sha512 -sign small.key data"]);
-    assert!(refused.contains("RSA_sign:digest too big for rsa key"), "{refused}");
+    let refused = shown(
+        &mut both.lab,
+        &["openssl dgst -sha512 -sign small.key data"],
+    );
+    assert!(
+        refused.contains("RSA_sign:digest too big for rsa key"),
+        "{refused}"
+    );
     // To derive the key of its cipher takes too long.
-    assert!(both.real("pkcs8 -topk8 -iter 200000 -passout pass:kiyomizu -in old.key -out slow.key"));
+    assert!(
+        both.real("pkcs8 -topk8 -iter 200000 -passout pass:kiyomizu -in old.key -out slow.key")
+    );
     both.bring(&["slow.key"]);
     assert!(!both.own("rsa -noout -in slow.key -passin pass:kiyomizu"));
 }
@@ -539,9 +775,21 @@ fn what_the_real_openssl_makes_is_accepted_here_and_what_was_altered_is_not() {
 fn a_key_is_found_behind_other_text() {
     let mut terminal = Terminal::sandbox(Preset::Activation);
     let read = "openssl rsa -in large -noout";
-    let text = shown(&mut terminal, &["openssl genrsa -out a.key 1024; yes | head -c 200000 > large", read]);
-    assert!(text.contains("-noout\nunable to load Private Key\n"), "{text}");
-    assert_eq!(shown(&mut terminal, &["cat a.key >> large", read]), format!("$ cat a.key >> large\n$ {read}\n"));
+    let text = shown(
+        &mut terminal,
+        &[
+            "openssl genrsa -out a.key 1024; yes | head -c 200000 > large",
+            read,
+        ],
+    );
+    assert!(
+        text.contains("-noout\nunable to load Private Key\n"),
+        "{text}"
+    );
+    assert_eq!(
+        shown(&mut terminal, &["cat a.key >> large", read]),
+        format!("$ cat a.key >> large\n$ {read}\n")
+    );
 }
 
 #[test]
@@ -555,6 +803,9 @@ fn files_of_others_are_not_read() {
     ];
     let text = shown(&mut terminal, &lines);
     let denied = "<tid>:error:0200100D:system library:fopen:Permission denied:bss_file.c:402:fopen('a.key','r')\n";
-    assert!(text.contains(&format!("Error opening Private Key a.key\n{denied}")), "{text}");
+    assert!(
+        text.contains(&format!("Error opening Private Key a.key\n{denied}")),
+        "{text}"
+    );
     assert!(text.contains("\na.key: Permission denied\n"), "{text}");
 }

@@ -203,11 +203,38 @@ const WINDOWS: &[&str] = &[
 /// Lines that belong together. `§` stands for a random text.
 const LINUX_SESSIONS: &[&[&str]] = &[
     &["echo '§' > a", "printf '\\377%s' '§' >> b", "sha256sum a b"],
-    &["export TEAM='§'", "g() { echo \"$TEAM\" '§'; }", "alias h='g §'", "h", "history"],
-    &["cat > s.sh <<'EOF'", "echo '§'; sleep 1", "read -s -p '§' x", "echo \"$x\"", "EOF", "bash s.sh", "§"],
-    &["sed 's/^/§/' | awk '{ s = s $0; n += NR / 3 } END { print s, n }' | sort | tee -a a", "§", "§", "^D"],
-    &["jq -R --arg a '§' '. + $a' | grep -v 'x§' | xargs echo", "§", "^D"],
-    &["for x in '§' b", "do y=$(sleep 1; echo \"$x\"); echo \"$y\"", "done | tr a b"],
+    &[
+        "export TEAM='§'",
+        "g() { echo \"$TEAM\" '§'; }",
+        "alias h='g §'",
+        "h",
+        "history",
+    ],
+    &[
+        "cat > s.sh <<'EOF'",
+        "echo '§'; sleep 1",
+        "read -s -p '§' x",
+        "echo \"$x\"",
+        "EOF",
+        "bash s.sh",
+        "§",
+    ],
+    &[
+        "sed 's/^/§/' | awk '{ s = s $0; n += NR / 3 } END { print s, n }' | sort | tee -a a",
+        "§",
+        "§",
+        "^D",
+    ],
+    &[
+        "jq -R --arg a '§' '. + $a' | grep -v 'x§' | xargs echo",
+        "§",
+        "^D",
+    ],
+    &[
+        "for x in '§' b",
+        "do y=$(sleep 1; echo \"$x\"); echo \"$y\"",
+        "done | tr a b",
+    ],
     &["vi a", "§", "^D", "cat a"],
     &["nano /etc/passwd", "§", "^D", "^C"],
     &["touch '§'", "rm -i '§' a", "n", "y"],
@@ -236,7 +263,15 @@ const LINUX_SESSIONS: &[&[&str]] = &[
         "A",
         "quit",
     ],
-    &[START_COMMANDS[0], "changePswd CU § §", "y", "R", "A", "deleteUser CU §", "^C"],
+    &[
+        START_COMMANDS[0],
+        "changePswd CU § §",
+        "y",
+        "R",
+        "A",
+        "deleteUser CU §",
+        "^C",
+    ],
     &[
         "/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg <<EOF | tee a",
         "loginHSM CO admin co12345",
@@ -264,19 +299,42 @@ const WINDOWS_SESSIONS: &[&[&str]] = &[
     &["echo §> a", "type a"],
     &["set TEAM=§", "set /p x=§", "§", "echo %TEAM% %x%"],
     &["(", "echo §", "timeout 1", ") | sort"],
-    &["notepad s.bat", "echo § & pause & echo %1", "^D", "s.bat §", ""],
-    &["powershell", "$x = '§'", "$x | Set-Content a", "Get-Content a", "exit"],
+    &[
+        "notepad s.bat",
+        "echo § & pause & echo %1",
+        "^D",
+        "s.bat §",
+        "",
+    ],
+    &[
+        "powershell",
+        "$x = '§'",
+        "$x | Set-Content a",
+        "Get-Content a",
+        "exit",
+    ],
     &[START_COMMANDS[1], "loginHSM CO § -hpswd", "§", "quit"],
 ];
 
 /// Random lines and keys, whole sessions, and beginnings of sessions.
-fn lines(words: &'static [&str], sessions: &'static [&[&str]]) -> impl Strategy<Value = Vec<String>> {
-    let line = prop::collection::vec(prop::sample::select(words), 1..9).prop_map(|words| vec![words.join(" ")]);
+fn lines(
+    words: &'static [&str],
+    sessions: &'static [&[&str]],
+) -> impl Strategy<Value = Vec<String>> {
+    let line = prop::collection::vec(prop::sample::select(words), 1..9)
+        .prop_map(|words| vec![words.join(" ")]);
     let key = prop::sample::select(&["^C", "^D"]).prop_map(|key| vec![key.to_owned()]);
     let text = prop_oneof![3 => "[A-Z][a-z]{6}[0-9]", 1 => "[ -~é🔑]{0,12}"];
-    let session = (prop::sample::select(sessions), text, 1..30_usize)
-        .prop_map(|(lines, text, most)| lines.iter().take(most).map(|line| line.replace('§', &text)).collect());
-    prop::collection::vec(prop_oneof![6 => line, 1 => key, 5 => session], 1..10).prop_map(|parts| parts.concat())
+    let session =
+        (prop::sample::select(sessions), text, 1..30_usize).prop_map(|(lines, text, most)| {
+            lines
+                .iter()
+                .take(most)
+                .map(|line| line.replace('§', &text))
+                .collect()
+        });
+    prop::collection::vec(prop_oneof![6 => line, 1 => key, 5 => session], 1..10)
+        .prop_map(|parts| parts.concat())
 }
 
 /// Types a line, and lets programs work for a while. `after_input` has the lab after each input, also after a tick. In
@@ -285,7 +343,9 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
     let mut input = match (line, lab.editing(FIRST_TERMINAL)) {
         ("^C", _) => Input::Interrupt,
         ("^D", None) => Input::EndOfInput,
-        ("^D", Some(editing)) => Input::File(editing.draft.map(String::into_bytes).ok_or(FileFailure)),
+        ("^D", Some(editing)) => {
+            Input::File(editing.draft.map(String::into_bytes).ok_or(FileFailure))
+        }
         (_, None) => Input::Line(line.to_owned()),
         (_, Some(_)) => {
             lab.keep_draft(FIRST_TERMINAL, line.to_owned());
@@ -296,8 +356,17 @@ fn enter(lab: &mut Lab, line: &str, mut after_input: impl FnMut(&mut Lab)) -> Ve
     for wakes in 0..WAKES + 2 {
         effects.extend(lab.apply(at, FIRST_TERMINAL, input));
         after_input(lab);
-        let Some(Effect::WakeAt(due)) = effects.last() else { break };
-        (at, input) = (*due, if wakes < WAKES { Input::Tick } else { Input::Interrupt });
+        let Some(Effect::WakeAt(due)) = effects.last() else {
+            break;
+        };
+        (at, input) = (
+            *due,
+            if wakes < WAKES {
+                Input::Tick
+            } else {
+                Input::Interrupt
+            },
+        );
     }
     effects
 }
@@ -307,10 +376,20 @@ fn check(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
     let mut other = one.clone();
     for line in lines {
         let reload = |lab: &mut Lab| *lab = load(&lab.save()).unwrap();
-        prop_assert_eq!(enter(&mut one, &line, |_| {}), enter(&mut other, &line, reload), "{}", line);
+        prop_assert_eq!(
+            enter(&mut one, &line, |_| {}),
+            enter(&mut other, &line, reload),
+            "{}",
+            line
+        );
         // What saving changes or leaves out is the same in both saved forms, so the values are compared too.
         prop_assert_eq!(one.world(), other.world(), "{}", line);
-        prop_assert_eq!(one.session(FIRST_TERMINAL), other.session(FIRST_TERMINAL), "{}", line);
+        prop_assert_eq!(
+            one.session(FIRST_TERMINAL),
+            other.session(FIRST_TERMINAL),
+            "{}",
+            line
+        );
         prop_assert_eq!(one.save(), other.save(), "{}", line);
     }
     Ok(())
@@ -318,9 +397,19 @@ fn check(flavour: Flavour, lines: Vec<String>) -> Result<(), TestCaseError> {
 
 #[test]
 fn each_session_goes_on_exactly_after_every_reload() {
-    for (flavour, sessions) in [(Flavour::Linux, LINUX_SESSIONS), (Flavour::Windows, WINDOWS_SESSIONS)] {
+    for (flavour, sessions) in [
+        (Flavour::Linux, LINUX_SESSIONS),
+        (Flavour::Windows, WINDOWS_SESSIONS),
+    ] {
         for lines in sessions {
-            check(flavour, lines.iter().map(|line| line.replace('§', "Kiyomizu7")).collect()).unwrap();
+            check(
+                flavour,
+                lines
+                    .iter()
+                    .map(|line| line.replace('§', "Kiyomizu7"))
+                    .collect(),
+            )
+            .unwrap();
         }
     }
 }

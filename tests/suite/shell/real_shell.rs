@@ -25,7 +25,11 @@ fn in_the_lab(line: &str) -> Answer {
     lab.run_jobs_with(Some(support::run_job));
     let mut run = |line: &str| {
         let mut shown = String::new();
-        let mut effects = lab.apply(lab.world().clock, FIRST_TERMINAL, Input::Line(line.to_owned()));
+        let mut effects = lab.apply(
+            lab.world().clock,
+            FIRST_TERMINAL,
+            Input::Line(line.to_owned()),
+        );
         for _ in 0..WAKES {
             let mut due = None;
             for effect in effects {
@@ -42,7 +46,10 @@ fn in_the_lab(line: &str) -> Answer {
         shown + "[it does not end]\n"
     };
     let output = line.split('\n').map(&mut run).collect();
-    Answer { output, status: run("echo $?").trim_end().to_owned() }
+    Answer {
+        output,
+        status: run("echo $?").trim_end().to_owned(),
+    }
 }
 
 /// Makes a test for each file, and one that finds a forgotten file.
@@ -66,23 +73,50 @@ files!(grammar jq lang openssl scripts system text);
 
 fn compare(name: &str) {
     let files = record::files();
-    let file = files.iter().find(|file| file.file_stem().unwrap() == name).unwrap();
+    let file = files
+        .iter()
+        .find(|file| file.file_stem().unwrap() == name)
+        .unwrap();
     let text = fs::read_to_string(file).unwrap();
     let entries = record::read(&text);
     let written = record::write(&entries);
-    let other = text.lines().zip(written.lines()).find(|(line, written)| line != written);
-    assert_eq!(other, None, "{}: a line is not in the form that `record.rs` describes", file.display());
-    let cases = entries.iter().filter_map(|entry| if let Entry::Case(case) = entry { Some(case) } else { None });
+    let other = text
+        .lines()
+        .zip(written.lines())
+        .find(|(line, written)| line != written);
+    assert_eq!(
+        other,
+        None,
+        "{}: a line is not in the form that `record.rs` describes",
+        file.display()
+    );
+    let cases = entries.iter().filter_map(|entry| {
+        if let Entry::Case(case) = entry {
+            Some(case)
+        } else {
+            None
+        }
+    });
     let wrong: Vec<String> = cases.filter_map(difference).collect();
-    assert!(wrong.is_empty(), "{} lines differ:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(
+        wrong.is_empty(),
+        "{} lines differ:\n{}",
+        wrong.len(),
+        wrong.join("\n")
+    );
 }
 
 fn difference(Case { line, answer, .. }: &Case) -> Option<String> {
     let Some(answer) = answer else {
-        return Some(format!("{line}\n  has no record yet; `make oracle RENEW=1` asks the real programs"));
+        return Some(format!(
+            "{line}\n  has no record yet; `make oracle RENEW=1` asks the real programs"
+        ));
     };
     let shown = in_the_lab(line);
     (record::plain(&shown) != record::plain(answer)).then(|| {
-        format!("{line}\n  is     {}\n{}  should {}\n{}", shown.status, shown.output, answer.status, answer.output)
+        format!(
+            "{line}\n  is     {}\n{}  should {}\n{}",
+            shown.status, shown.output, answer.status, answer.output
+        )
     })
 }

@@ -14,7 +14,11 @@ use crate::support::{Terminal, load};
 fn played(expected: &str) -> String {
     let mut terminal = Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1));
     while terminal.screen.len() < expected.len() && expected.starts_with(&terminal.screen) {
-        let typed = expected[terminal.screen.len()..].split('\n').next().unwrap().to_owned();
+        let typed = expected[terminal.screen.len()..]
+            .split('\n')
+            .next()
+            .unwrap()
+            .to_owned();
         terminal.play(&[typed]);
         load(&terminal.lab.save()).expect("a lab can be saved and opened at any moment");
     }
@@ -24,7 +28,10 @@ fn played(expected: &str) -> String {
 #[test]
 fn every_screen_is_what_the_lab_shows() {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/windows");
-    let mut files: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut files: Vec<_> = fs::read_dir(folder)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .collect();
     files.sort();
     assert!(files.len() > 5);
     for path in files {

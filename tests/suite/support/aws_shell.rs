@@ -40,18 +40,38 @@ impl Shell {
     pub fn run(&mut self, line: &str) -> String {
         self.0.screen.clear();
         self.0.play(&[line]);
-        let printed = self.0.screen.split_once('\n').map_or("", |(_, printed)| printed);
+        let printed = self
+            .0
+            .screen
+            .split_once('\n')
+            .map_or("", |(_, printed)| printed);
         // cmd prints an empty line before its prompt.
-        let gap = if self.0.lab.start().flavour == Flavour::Windows { "\n" } else { "" };
-        printed.strip_suffix(&format!("{gap}{}", self.0.prompt())).unwrap_or(printed).to_owned()
+        let gap = if self.0.lab.start().flavour == Flavour::Windows {
+            "\n"
+        } else {
+            ""
+        };
+        printed
+            .strip_suffix(&format!("{gap}{}", self.0.prompt()))
+            .unwrap_or(printed)
+            .to_owned()
     }
 
     /// The same, with the exit status.
     pub fn answer(&mut self, line: &str) -> (String, i32) {
         let printed = self.run(line);
-        let status =
-            self.run(if self.0.lab.start().flavour == Flavour::Linux { "echo $?" } else { "echo %ERRORLEVEL%" });
-        (printed, status.trim().parse().unwrap_or_else(|_| panic!("{line} has not ended: {status}")))
+        let status = self.run(if self.0.lab.start().flavour == Flavour::Linux {
+            "echo $?"
+        } else {
+            "echo %ERRORLEVEL%"
+        });
+        (
+            printed,
+            status
+                .trim()
+                .parse()
+                .unwrap_or_else(|_| panic!("{line} has not ended: {status}")),
+        )
     }
 
     /// The same for a line that must succeed.
@@ -68,43 +88,71 @@ impl Shell {
         // Every request first brings the account up to date, even one that's then rejected.
         let world = self.0.lab.world();
         let mut before = world.account().cloned();
-        before.iter_mut().for_each(|account| account.settle(world.clock, &world.salt));
+        before
+            .iter_mut()
+            .for_each(|account| account.settle(world.clock, &world.salt));
         let (printed, status) = self.answer(line);
         assert_eq!(status, 254, "{line}\n{printed}");
-        assert!(self.0.lab.world().account() == before.as_ref(), "{line} has changed the account");
-        let (class, rest) = printed.split_once('(').and_then(|(_, rest)| rest.split_once(')')).unwrap();
-        format!("{class}: {}", rest.split_once("operation: ").unwrap().1.trim_end())
+        assert!(
+            self.0.lab.world().account() == before.as_ref(),
+            "{line} has changed the account"
+        );
+        let (class, rest) = printed
+            .split_once('(')
+            .and_then(|(_, rest)| rest.split_once(')'))
+            .unwrap();
+        format!(
+            "{class}: {}",
+            rest.split_once("operation: ").unwrap().1.trim_end()
+        )
     }
 
     /// Returns the answer to a query about the current cluster, as text.
     #[track_caller]
     pub fn ask(&mut self, query: &str) -> String {
-        let describe = "aws cloudhsmv2 describe-clusters --filters clusterIds={cluster} --output text";
-        self.ok(&format!("{describe} --query \"Clusters[0].{query}\"")).trim_end().to_owned()
+        let describe =
+            "aws cloudhsmv2 describe-clusters --filters clusterIds={cluster} --output text";
+        self.ok(&format!("{describe} --query \"Clusters[0].{query}\""))
+            .trim_end()
+            .to_owned()
     }
 
     /// Asks until the answer is this one.
     #[track_caller]
     pub fn wait(&mut self, query: &str, wanted: &str) {
-        assert!((0..8).any(|_| self.ask(query) == wanted), "{query} is {}", self.ask(query));
+        assert!(
+            (0..8).any(|_| self.ask(query) == wanted),
+            "{query} is {}",
+            self.ask(query)
+        );
     }
 
     /// Returns a file of the home folder.
     pub fn file(&self, name: &str) -> Vec<u8> {
-        support::file(self.0.lab.world(), &format!("/home/ec2-user/{name}")).unwrap_or_else(|_| panic!("no {name}"))
+        support::file(self.0.lab.world(), &format!("/home/ec2-user/{name}"))
+            .unwrap_or_else(|_| panic!("no {name}"))
     }
 
     /// Puts a file into the home folder, as a learner pastes it.
     pub fn put(&mut self, name: &str, text: &str) {
-        self.ok(&format!("printf '%b' '{}' > {name}", text.replace('\r', "\\r").replace('\n', "\\n")));
+        self.ok(&format!(
+            "printf '%b' '{}' > {name}",
+            text.replace('\r', "\\r").replace('\n', "\\n")
+        ));
         assert_eq!(self.file(name), text.as_bytes());
     }
 
     /// Creates a cluster, and waits for it.
     pub fn with_cluster(mut self) -> Self {
         let is_old = self.0.lab.start().preset == Preset::EmptyAccount2023;
-        let kind = if is_old { "hsm1.medium" } else { "hsm2m.medium --mode FIPS" };
-        self.ok(&format!("aws cloudhsmv2 create-cluster --hsm-type {kind} --subnet-ids {SUBNETS}"));
+        let kind = if is_old {
+            "hsm1.medium"
+        } else {
+            "hsm2m.medium --mode FIPS"
+        };
+        self.ok(&format!(
+            "aws cloudhsmv2 create-cluster --hsm-type {kind} --subnet-ids {SUBNETS}"
+        ));
         self.wait("State", "UNINITIALIZED");
         self
     }

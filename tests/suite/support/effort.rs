@@ -44,8 +44,17 @@ pub fn property(all: u32) -> ProptestConfig {
 
 /// The same for a long test: a usual run tries only `usual` cases.
 pub fn long_property(usual: u32, all: u32) -> ProptestConfig {
-    let rng_seed = if effort() == Effort::Full { RngSeed::Random } else { RngSeed::Fixed(1) };
-    ProptestConfig { cases: long_cases(usual, all), failure_persistence: None, rng_seed, ..ProptestConfig::default() }
+    let rng_seed = if effort() == Effort::Full {
+        RngSeed::Random
+    } else {
+        RngSeed::Fixed(1)
+    };
+    ProptestConfig {
+        cases: long_cases(usual, all),
+        failure_persistence: None,
+        rng_seed,
+        ..ProptestConfig::default()
+    }
 }
 
 /// The step between cases for `step_by`: `quick` in a quick run, `usual` in a usual one, and 1 for all cases.
@@ -63,8 +72,15 @@ pub fn select<T>(quick: T, usual: T, full: T) -> T {
 }
 
 /// The cases of one of several tests that have the same ones: a usual run divides them among `parts` tests.
-#[allow(dead_code, reason = "only the journeys, which have this file too, divide cases")]
-pub fn share<T>(cases: impl IntoIterator<Item = T>, part: usize, parts: usize) -> impl Iterator<Item = T> {
+#[allow(
+    dead_code,
+    reason = "only the journeys, which have this file too, divide cases"
+)]
+pub fn share<T>(
+    cases: impl IntoIterator<Item = T>,
+    part: usize,
+    parts: usize,
+) -> impl Iterator<Item = T> {
     let step = stride(parts, parts);
     cases.into_iter().skip(part % step).step_by(step)
 }

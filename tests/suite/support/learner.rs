@@ -38,14 +38,19 @@ impl Stage for Learner {
     fn enter(&mut self, terminal: TerminalId, input: Input) {
         let mut next = (self.below(5_000_000) as u64, input);
         for turn in 0..1_000 {
-            let effects = self.lab.apply(self.lab.world().clock.plus_micros(next.0), terminal, next.1);
+            let effects =
+                self.lab
+                    .apply(self.lab.world().clock.plus_micros(next.0), terminal, next.1);
             self.effects.extend(effects.iter().cloned());
             next = match effects.last() {
-                Some(Effect::WakeAt(at)) if turn < 20 || *at > self.lab.world().clock => {
-                    (at.micros().saturating_sub(self.lab.world().clock.micros()), Input::Tick)
-                }
+                Some(Effect::WakeAt(at)) if turn < 20 || *at > self.lab.world().clock => (
+                    at.micros().saturating_sub(self.lab.world().clock.micros()),
+                    Input::Tick,
+                ),
                 Some(Effect::WakeAt(_)) => (1_000, Input::Interrupt),
-                Some(Effect::RunJob(job)) => (30_000, Input::Job(job.clone(), support::run_job(job))),
+                Some(Effect::RunJob(job)) => {
+                    (30_000, Input::Job(job.clone(), support::run_job(job)))
+                }
                 _ => return,
             };
         }
@@ -57,11 +62,18 @@ impl Learner {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
         lab.record_from_start();
-        Self { lab, random: TestRunner::deterministic(), effects: Vec::new() }
+        Self {
+            lab,
+            random: TestRunner::deterministic(),
+            effects: Vec::new(),
+        }
     }
 
     pub fn at(id: &str, seed: u64, exam: Option<u32>) -> Self {
-        let start = Start { exam, ..Start::lesson(Exercise::find(id).unwrap(), seed).unwrap() };
+        let start = Start {
+            exam,
+            ..Start::lesson(Exercise::find(id).unwrap(), seed).unwrap()
+        };
         Self::of(Lab::new(start, course::built_in(id).map(Rc::new)))
     }
 
@@ -82,8 +94,11 @@ impl Learner {
     /// Saves and opens the lab, its undo history and its attempts, as a reload of the page does.
     pub fn reload(&mut self) {
         let attempts: Vec<Rc<Attempt>> = saved::read(&saved::write(self.lab.attempts())).unwrap();
-        let mut lab = SavedLab::read(&self.lab.save()).unwrap().open(self.lab.lesson().cloned().map(Rc::new));
-        lab.load_undo_history(&self.lab.save_undo_history(12)).unwrap();
+        let mut lab = SavedLab::read(&self.lab.save())
+            .unwrap()
+            .open(self.lab.lesson().cloned().map(Rc::new));
+        lab.load_undo_history(&self.lab.save_undo_history(12))
+            .unwrap();
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.run_jobs_with(None);
         lab.record_after(attempts);
@@ -93,13 +108,24 @@ impl Learner {
     pub fn dated(&self) -> Vec<Dated> {
         let dated = |attempt: &Rc<Attempt>| {
             let (began, ended, version) = (DATE.to_owned(), DATE.to_owned(), VERSION.to_owned());
-            Dated { began, ended, version, attempt: Rc::clone(attempt) }
+            Dated {
+                began,
+                ended,
+                version,
+                attempt: Rc::clone(attempt),
+            }
         };
         self.lab.attempts().iter().map(dated).collect()
     }
 
     pub fn result(&self, name: &str) -> ResultFile {
-        ResultFile::new(name, DATE, self.lab.lesson().unwrap(), self.lab.own().cloned(), self.dated())
+        ResultFile::new(
+            name,
+            DATE,
+            self.lab.lesson().unwrap(),
+            self.lab.own().cloned(),
+            self.dated(),
+        )
     }
 
     /// Does one thing by chance. `lines` are those that a learner may type.
@@ -109,7 +135,10 @@ impl Learner {
         let terminal = terminals[self.below(terminals.len())];
         match (self.below(32), step) {
             (0..=7, Some(step)) => script::attempt(self, &step.solution).unwrap(),
-            (8, Some(step)) => self.enter(terminal, Input::Show(script::filled(&self.lab, &step.solution[0]))),
+            (8, Some(step)) => self.enter(
+                terminal,
+                Input::Show(script::filled(&self.lab, &step.solution[0])),
+            ),
             (9, Some(step)) => self.enter(terminal, Input::Skip(step.id)),
             (10, _) => self.enter(terminal, Input::Hint),
             (11, _) => self.enter(terminal, Input::Check),
@@ -121,7 +150,14 @@ impl Learner {
             (19, _) => self.lab.close_shell(terminal),
             (20, _) => {
                 let (machine, path) = (MachineId::Instance, "notes.txt".to_owned());
-                self.enter(terminal, Input::PutFile { machine, path, text: Some("ü\n".to_owned()) });
+                self.enter(
+                    terminal,
+                    Input::PutFile {
+                        machine,
+                        path,
+                        text: Some("ü\n".to_owned()),
+                    },
+                );
             }
             _ => {
                 let line = &lines[self.below(lines.len())];

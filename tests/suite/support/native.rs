@@ -65,7 +65,11 @@ impl Native {
     /// A command without the environment variables of this test.
     pub fn command(&self, program: impl AsRef<Path>, args: &[&str]) -> Command {
         let mut command = Command::new(program.as_ref());
-        command.args(args).env_clear().env("HSM_DOJO_SEED", "1").current_dir(self.folder.path());
+        command
+            .args(args)
+            .env_clear()
+            .env("HSM_DOJO_SEED", "1")
+            .current_dir(self.folder.path());
         command
     }
 
@@ -77,7 +81,11 @@ impl Native {
     pub fn bash(&self, lines: &str) -> Run {
         let own = Path::new(PROGRAM).parent().unwrap().to_owned();
         let others = std::env::var_os("PATH").unwrap();
-        let path = std::env::join_paths([self.path("bin"), own].into_iter().chain(std::env::split_paths(&others)));
+        let path = std::env::join_paths(
+            [self.path("bin"), own]
+                .into_iter()
+                .chain(std::env::split_paths(&others)),
+        );
         let mut command = self.command("bash", &["--norc", "-c", lines]);
         crate::support::real_programs::surround(&mut command).env("PATH", path.unwrap());
         run(command, "")
@@ -94,7 +102,9 @@ impl Native {
     /// A folder with the world `w.json` of these options, and its tools in `bin`.
     pub fn installed(options: &str) -> Self {
         let native = Self::new();
-        native.ok(&format!("hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json"));
+        native.ok(&format!(
+            "hsm-dojo init w.json {options}; hsm-dojo install bin --state w.json"
+        ));
         native
     }
 
@@ -117,24 +127,43 @@ impl Native {
     /// A copy of the program. Another process makes it: this one would have the copy open for writing when another test
     /// starts a program, and a file that is open for writing cannot be run.
     pub fn copy_program(&self, name: &str) -> PathBuf {
-        assert!(Command::new("cp").arg(PROGRAM).arg(self.path(name)).status().unwrap().success());
+        assert!(
+            Command::new("cp")
+                .arg(PROGRAM)
+                .arg(self.path(name))
+                .status()
+                .unwrap()
+                .success()
+        );
         self.path(name)
     }
 
     pub fn opcodes(&self) -> Vec<Opcode> {
-        self.world().cluster.nodes()[0].hsm().audit_log().iter().map(|event| event.opcode).collect()
+        self.world().cluster.nodes()[0]
+            .hsm()
+            .audit_log()
+            .iter()
+            .map(|event| event.opcode)
+            .collect()
     }
 }
 
 /// Runs a command to its end, with all input at once.
 pub fn run(mut command: Command, input: impl AsRef<[u8]>) -> Run {
-    let pipes = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let pipes = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     let mut child = pipes.spawn().unwrap();
     // A program that ends without reading leaves a broken pipe, which is fine.
     let _ = child.stdin.take().unwrap().write_all(input.as_ref());
     let output = child.wait_with_output().unwrap();
     let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
-    Run { out: text(output.stdout), words: text(output.stderr), status: output.status.code() }
+    Run {
+        out: text(output.stdout),
+        words: text(output.stderr),
+        status: output.status.code(),
+    }
 }
 
 /// A running program that gets its input line by line.
@@ -152,9 +181,17 @@ impl Talk {
 
     /// Starts a command and waits for this prompt.
     pub fn start_at(mut command: Command, prompt: &str) -> Self {
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
         let (stdin, stdout) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
-        let mut talk = Self { child, stdin, stdout };
+        let mut talk = Self {
+            child,
+            stdin,
+            stdout,
+        };
         talk.until(prompt);
         talk
     }
@@ -169,7 +206,12 @@ impl Talk {
         let mut seen = Vec::new();
         let mut byte = [0];
         while !seen.ends_with(prompt.as_bytes()) {
-            assert_eq!(self.stdout.read(&mut byte).unwrap(), 1, "ended after {:?}", String::from_utf8_lossy(&seen));
+            assert_eq!(
+                self.stdout.read(&mut byte).unwrap(),
+                1,
+                "ended after {:?}",
+                String::from_utf8_lossy(&seen)
+            );
             seen.push(byte[0]);
         }
         seen.truncate(seen.len() - prompt.len());
@@ -195,5 +237,7 @@ pub fn shown(lesson: &str, first: &str) -> String {
         course::Block::Listing(code) => code.find(first).map(|offset| &code[offset..]),
         _ => None,
     });
-    listing.unwrap_or_else(|| panic!("{lesson} shows no {first}")).to_owned()
+    listing
+        .unwrap_or_else(|| panic!("{lesson} shows no {first}"))
+        .to_owned()
 }

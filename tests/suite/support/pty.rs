@@ -89,11 +89,19 @@ impl Terminal {
 
     pub fn in_script(script: &str, native: Rc<Native>, program: &str, args: &[&str]) -> Self {
         let mut command = native.command("sh", &["-c", script]);
-        command.arg(native.path(program)).args(args).env("TERM", "xterm").env("PATH", env::var_os("PATH").unwrap());
+        command
+            .arg(native.path(program))
+            .args(args)
+            .env("TERM", "xterm")
+            .env("PATH", env::var_os("PATH").unwrap());
         let mut session = spawn_command(command, Some(PATIENCE_MILLIS)).unwrap();
         session.exp_string("process ").unwrap();
         let process = Pid::from_raw(session.exp_string("\r\n").unwrap().parse().unwrap()).unwrap();
-        Self { session, process, _native: native }
+        Self {
+            session,
+            process,
+            _native: native,
+        }
     }
 
     /// The utility, up to its first prompt.
@@ -105,13 +113,19 @@ impl Terminal {
 
     pub fn logged_in() -> Self {
         let mut terminal = Self::utility();
-        terminal.type_line("loginHSM PRECO admin password", &format!("{LOGGED_IN}{MAIN}"));
+        terminal.type_line(
+            "loginHSM PRECO admin password",
+            &format!("{LOGGED_IN}{MAIN}"),
+        );
         terminal
     }
 
     /// Waits for exactly this text, with nothing before it.
     pub fn expect(&mut self, text: &str) {
-        let before = self.session.exp_string(text).unwrap_or_else(|error| panic!("waiting for {text:?}: {error}"));
+        let before = self
+            .session
+            .exp_string(text)
+            .unwrap_or_else(|error| panic!("waiting for {text:?}: {error}"));
         assert_eq!(before, "", "in front of {text:?}");
     }
 
@@ -148,7 +162,11 @@ impl Terminal {
     pub fn wait_for_no_echo(&self) {
         let end = Instant::now() + Duration::from_millis(PATIENCE_MILLIS);
         let terminal = self.session.process().get_file_handle().unwrap();
-        while tcgetattr(&terminal).unwrap().local_modes.contains(LocalModes::ECHO) {
+        while tcgetattr(&terminal)
+            .unwrap()
+            .local_modes
+            .contains(LocalModes::ECHO)
+        {
             assert!(Instant::now() < end, "the echo stays on");
             yield_now();
         }

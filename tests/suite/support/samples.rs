@@ -20,5 +20,9 @@ pub fn named(kind: &str) -> Vec<(&'static str, &'static str)> {
 
 /// The record of a kind with this name.
 pub fn record(kind: &str, name: &str) -> &'static str {
-    named(kind).into_iter().find(|(other, _)| *other == name).unwrap().1
+    named(kind)
+        .into_iter()
+        .find(|(other, _)| *other == name)
+        .unwrap()
+        .1
 }

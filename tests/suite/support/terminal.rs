@@ -34,8 +34,12 @@ fn lesson(start: &Start) -> Option<Rc<Lesson>> {
     let id = start.lesson.as_deref()?;
     LESSONS.with_borrow_mut(|lessons| {
         if !lessons.contains_key(id) {
-            let written = authored(id).map(|authored| saved::read(&saved::write(&authored.lesson)).unwrap());
-            lessons.insert(id.to_owned(), Rc::new(written.or_else(|| course::built_in(id))?));
+            let written =
+                authored(id).map(|authored| saved::read(&saved::write(&authored.lesson)).unwrap());
+            lessons.insert(
+                id.to_owned(),
+                Rc::new(written.or_else(|| course::built_in(id))?),
+            );
         }
         lessons.get(id).cloned()
     })
@@ -46,13 +50,20 @@ pub fn authored(id: &str) -> Option<Authored> {
     let text = course_file(id)?;
     let shared = course_file("shared")?;
     let loaded = loader::load_all(&format!("{id}.toml"), &text, ("shared.toml", &shared));
-    loaded.unwrap_or_else(|error| panic!("{error}")).into_iter().find(|version| version.lesson.id == id)
+    loaded
+        .unwrap_or_else(|error| panic!("{error}"))
+        .into_iter()
+        .find(|version| version.lesson.id == id)
 }
 
 /// Reads the file in `static/courses` that defines a lesson. Its Linux and Windows versions share one file.
 pub fn course_file(id: &str) -> Option<String> {
     let name = id.trim_end_matches("-linux").trim_end_matches("-windows");
-    std::fs::read_to_string(format!("{}/static/courses/{name}.toml", env!("CARGO_MANIFEST_DIR"))).ok()
+    std::fs::read_to_string(format!(
+        "{}/static/courses/{name}.toml",
+        env!("CARGO_MANIFEST_DIR")
+    ))
+    .ok()
 }
 
 /// Opens a saved lab with its lesson.
@@ -143,8 +154,10 @@ impl Terminal {
         }
         let start = Self::lesson(id);
         let steps = &start.lab.lesson().unwrap().steps;
-        let index =
-            steps.iter().position(|other| other.id == step).unwrap_or_else(|| panic!("there is no step {step}"));
+        let index = steps
+            .iter()
+            .position(|other| other.id == step)
+            .unwrap_or_else(|| panic!("there is no step {step}"));
         let terminal = match index.checked_sub(1) {
             None => start,
             Some(index) => {
@@ -193,12 +206,24 @@ impl Terminal {
 
     /// Returns true if nothing was done in this terminal that was not done in the other one.
     fn is_like(&self, other: &Self) -> bool {
-        let done = |terminal: &Self| (terminal.lab.last_snapshot(), terminal.lab.terminals().count());
-        done(self) == done(other) && self.screen == other.screen && self.lab.world() == other.lab.world()
+        let done = |terminal: &Self| {
+            (
+                terminal.lab.last_snapshot(),
+                terminal.lab.terminals().count(),
+            )
+        };
+        done(self) == done(other)
+            && self.screen == other.screen
+            && self.lab.world() == other.lab.world()
     }
 
     pub fn play_solution(&mut self, step: &str) {
-        let step = self.lab.lesson().unwrap().step(step).unwrap_or_else(|| panic!("there is no step {step}"));
+        let step = self
+            .lab
+            .lesson()
+            .unwrap()
+            .step(step)
+            .unwrap_or_else(|| panic!("there is no step {step}"));
         let solution = step.solution.clone();
         self.attempt(&solution);
     }
@@ -235,9 +260,14 @@ impl Terminal {
                     // The search for a key takes many turns.
                     let session = self.lab.session(FIRST_TERMINAL);
                     let waiting = session.and_then(|session| session.waiting(self.lab.world()));
-                    let is_turn = at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_)));
+                    let is_turn =
+                        at <= self.lab.world().clock && !matches!(waiting, Some(Waiting::Job(_)));
                     turns += usize::from(is_turn);
-                    let input = if turns < 20 { Input::Tick } else { Input::Interrupt };
+                    let input = if turns < 20 {
+                        Input::Tick
+                    } else {
+                        Input::Interrupt
+                    };
                     effects = self.lab.apply(at, FIRST_TERMINAL, input);
                 }
                 None => return,
@@ -247,7 +277,9 @@ impl Terminal {
     }
 
     pub fn prompt(&self) -> String {
-        self.lab.prompt(FIRST_TERMINAL).map_or_else(String::new, |prompt| prompt.text)
+        self.lab
+            .prompt(FIRST_TERMINAL)
+            .map_or_else(String::new, |prompt| prompt.text)
     }
 
     pub fn prompt_kind(&self) -> Option<PromptKind> {
@@ -255,7 +287,13 @@ impl Terminal {
     }
 
     pub fn done(&self) -> Vec<String> {
-        self.lab.progress().unwrap().done().iter().cloned().collect()
+        self.lab
+            .progress()
+            .unwrap()
+            .done()
+            .iter()
+            .cloned()
+            .collect()
     }
 
     pub fn state(&self) -> &'static str {
@@ -281,7 +319,8 @@ impl Stage for Terminal {
     fn jump_before(&mut self, step: &str) -> bool {
         let lesson = self.lab.lesson().unwrap();
         let id = lesson.id.clone();
-        let is_at_start = self.lab.own().is_none() && self.is_like(&Self::before(&id, &lesson.steps[0].id));
+        let is_at_start =
+            self.lab.own().is_none() && self.is_like(&Self::before(&id, &lesson.steps[0].id));
         if is_at_start {
             *self = Self::before(&id, step);
         }
@@ -292,7 +331,10 @@ impl Stage for Terminal {
 /// Returns the bytes of a file of the client instance, as a front end serves them.
 pub fn file(world: &World, path: &str) -> Result<Vec<u8>, FileFailure> {
     let files = &world.instance.files;
-    files.read(&files.style().path(path), "root").map(<[u8]>::to_vec).map_err(|_| FileFailure)
+    files
+        .read(&files.style().path(path), "root")
+        .map(<[u8]>::to_vec)
+        .map_err(|_| FileFailure)
 }
 
 /// A tool without a lab, on a world that several utilities may share.
@@ -320,7 +362,14 @@ impl Utility {
     pub fn start(client: Client, world: &mut World) -> Self {
         let mut console = Console::default();
         let config = [world.instance.cmu_config().to_owned()];
-        let session = Session::alone(Tool::Cmu, client, &config, Environment::default(), world, &mut console);
+        let session = Session::alone(
+            Tool::Cmu,
+            client,
+            &config,
+            Environment::default(),
+            world,
+            &mut console,
+        );
         Self::opened(session, world, console)
     }
 
@@ -328,22 +377,40 @@ impl Utility {
     pub fn start_cli(client: Client, world: &mut World) -> Self {
         let mut console = Console::default();
         let arguments = ["interactive".to_owned()];
-        let session = Session::alone(Tool::Cli, client, &arguments, Environment::default(), world, &mut console);
+        let session = Session::alone(
+            Tool::Cli,
+            client,
+            &arguments,
+            Environment::default(),
+            world,
+            &mut console,
+        );
         Self::opened(session, world, console)
     }
 
     pub fn opened(session: Session, world: &mut World, console: Console) -> Self {
-        let mut utility = Self { session, printed: String::new(), events: Vec::new(), ended: None };
+        let mut utility = Self {
+            session,
+            printed: String::new(),
+            events: Vec::new(),
+            ended: None,
+        };
         utility.run_to_prompt(world, console);
         utility
     }
 
     /// Types a line.
     pub fn enter(&mut self, world: &mut World, line: &str) {
-        self.act(world, |session, world, console| session.line(line, world, console));
+        self.act(world, |session, world, console| {
+            session.line(line, world, console)
+        });
     }
 
-    pub fn act(&mut self, world: &mut World, act: impl FnOnce(&mut Session, &mut World, &mut Console)) {
+    pub fn act(
+        &mut self,
+        world: &mut World,
+        act: impl FnOnce(&mut Session, &mut World, &mut Console),
+    ) {
         let mut console = Console::default();
         act(&mut self.session, world, &mut console);
         self.run_to_prompt(world, console);
@@ -369,12 +436,18 @@ impl Utility {
                     let (place, clock) = (world.instance.files.style().path(&path), world.clock);
                     let written = match path.starts_with('/') {
                         true => Err(FileFailure),
-                        false => world.instance.files.write(&place, bytes, "root", clock).map_err(|_| FileFailure),
+                        false => world
+                            .instance
+                            .files
+                            .write(&place, bytes, "root", clock)
+                            .map_err(|_| FileFailure),
                     };
                     let written = written.map(|_| Vec::new());
                     self.session.file(written, world, &mut console);
                 }
-                Some(Waiting::Job(job)) => self.session.job(&job, run_job(&job), world, &mut console),
+                Some(Waiting::Job(job)) => {
+                    self.session.job(&job, run_job(&job), world, &mut console)
+                }
                 _ => break,
             }
         }
@@ -391,7 +464,9 @@ impl Utility {
 
     /// Its prompt; empty after it has ended.
     pub fn prompt(&self, world: &World) -> String {
-        self.session.prompt(world).map_or_else(String::new, |prompt| prompt.text)
+        self.session
+            .prompt(world)
+            .map_or_else(String::new, |prompt| prompt.text)
     }
 
     /// Returns what it has printed since the last call.

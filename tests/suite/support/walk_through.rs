@@ -22,8 +22,14 @@ pub trait Typewriter {
 
 /// Returns the block of a section of `host.md`, by its number.
 pub fn section(number: u8) -> String {
-    let text = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/host.md")).unwrap();
-    let (_, section) = text.split_once(&format!("\n## {number}. Golden walk-through, ")).unwrap();
+    let text = std::fs::read_to_string(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/docs/reference/host.md"
+    ))
+    .unwrap();
+    let (_, section) = text
+        .split_once(&format!("\n## {number}. Golden walk-through, "))
+        .unwrap();
     section.split("```").nth(1).unwrap().trim().to_owned()
 }
 
@@ -33,12 +39,20 @@ pub fn play(text: &str, terminal: &mut impl Typewriter) -> usize {
     let (mut compared, mut lines) = (0, text.lines().peekable());
     while let Some(line) = lines.next() {
         let (prompt, before) = (terminal.prompt(), terminal.output());
-        let typed = line.strip_prefix(&prompt).unwrap_or_else(|| panic!("{line:?} has not the prompt {prompt:?}"));
-        let own = before.split_once("\"ClusterId\": \"").map_or(CLUSTER, |(_, rest)| &rest[..CLUSTER.len()]);
+        let typed = line
+            .strip_prefix(&prompt)
+            .unwrap_or_else(|| panic!("{line:?} has not the prompt {prompt:?}"));
+        let own = before
+            .split_once("\"ClusterId\": \"")
+            .map_or(CLUSTER, |(_, rest)| &rest[..CLUSTER.len()]);
         let typed = &typed.replace(CLUSTER, own);
         terminal.type_line(typed);
         while terminal.prompt().contains("pass phrase") || terminal.prompt().ends_with("]:") {
-            terminal.type_line(if terminal.prompt().ends_with("]:") { "US" } else { "kiyomizu" });
+            terminal.type_line(if terminal.prompt().ends_with("]:") {
+                "US"
+            } else {
+                "kiyomizu"
+            });
         }
         let next = terminal.prompt();
         let (mut notes, mut expected) = (Vec::new(), Vec::new());

@@ -15,12 +15,23 @@ use crate::support::effort;
 #[test]
 fn completion_offers_what_may_follow_in_the_commands_that_hsm_dojo_has() {
     for (line, offered) in [
-        ("", vec!["cluster", "login", "logout", "quorum", "user", "key", "crypto", "quit", "help"]),
+        (
+            "",
+            vec![
+                "cluster", "login", "logout", "quorum", "user", "key", "crypto", "quit", "help",
+            ],
+        ),
         ("lo", vec!["login", "logout"]),
         ("cluster ", vec!["activate", "hsm-info", "mtls"]),
-        ("help user c", vec!["create", "change-password", "change-mfa", "change-quorum"]),
+        (
+            "help user c",
+            vec!["create", "change-password", "change-mfa", "change-quorum"],
+        ),
         ("help user create ", vec![]),
-        ("user create --username bob --", vec!["--role", "--password", "--approval"]),
+        (
+            "user create --username bob --",
+            vec!["--role", "--password", "--approval"],
+        ),
         ("user create --role ", vec!["crypto-user", "admin"]),
         ("user create --role cr", vec!["crypto-user"]),
         ("quorum ", vec!["token-sign"]),
@@ -51,7 +62,10 @@ proptest! {
 fn commands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static CommandSpec)> {
     let below = |sub: &'static CommandSpec| {
         let path = format!("{path} {}", sub.name);
-        [(path.clone(), sub)].into_iter().chain(commands(sub, &path)).collect::<Vec<_>>()
+        [(path.clone(), sub)]
+            .into_iter()
+            .chain(commands(sub, &path))
+            .collect::<Vec<_>>()
     };
     command.commands.iter().flat_map(below).collect()
 }
@@ -59,16 +73,25 @@ fn commands(command: &'static CommandSpec, path: &str) -> Vec<(String, &'static 
 /// The blocks with a usage in a section of the reference, without the line that asks for the help and without blanks at
 /// the ends of lines.
 fn published(section: &str, next: &str) -> Vec<String> {
-    let path = format!("{}/docs/reference/cloudhsm-cli.md", env!("CARGO_MANIFEST_DIR"));
+    let path = format!(
+        "{}/docs/reference/cloudhsm-cli.md",
+        env!("CARGO_MANIFEST_DIR")
+    );
     let reference = fs::read_to_string(path).unwrap();
     let (_, section) = reference.split_once(&format!("\n## {section}")).unwrap();
     let (section, _) = section.split_once(&format!("\n## {next}")).unwrap();
     let lines = |block: &str| {
-        let lines = block.lines().filter(|line| !line.starts_with("aws-cloudhsm >")).map(str::trim_end);
+        let lines = block
+            .lines()
+            .filter(|line| !line.starts_with("aws-cloudhsm >"))
+            .map(str::trim_end);
         lines.collect::<Vec<_>>().join("\n").trim_end().to_owned()
     };
     let blocks = section.split("\n```\n").skip(1).step_by(2);
-    blocks.filter(|block| block.to_lowercase().contains("usage:")).map(lines).collect()
+    blocks
+        .filter(|block| block.to_lowercase().contains("usage:"))
+        .map(lines)
+        .collect()
 }
 
 /// Returns what is printed in place of running a command.
@@ -85,22 +108,40 @@ fn the_help_texts_are_those_of_the_reference_and_name_the_options_of_the_table()
         let Some(help) = command.help else { continue };
         match published.iter().position(|text| text == help) {
             Some(position) => _ = published.remove(position),
-            None => assert!(about_keys.contains(help), "the reference has no such text for{path}: {help}"),
+            None => assert!(
+                about_keys.contains(help),
+                "the reference has no such text for{path}: {help}"
+            ),
         }
         assert!(help.starts_with(&format!("{}\n", command.about)), "{path}");
         // The published help of these two is older than the services for keys and clusters.
         let is_older = path.ends_with("token-sign generate") || path.ends_with("set-quorum-value");
-        for option in command.options.iter().filter(|option| !is_older || !["service", "filter"].contains(&option.name))
+        for option in command
+            .options
+            .iter()
+            .filter(|option| !is_older || !["service", "filter"].contains(&option.name))
         {
             // One help writes its filter in a form of its own.
-            let written = if path.ends_with("ml-dsa") { format!("--{}", option.name) } else { option.to_string() };
+            let written = if path.ends_with("ml-dsa") {
+                format!("--{}", option.name)
+            } else {
+                option.to_string()
+            };
             assert!(help.contains(&written), "{path}: {option}");
-            assert!(option.possible.iter().all(|value| help.contains(value)), "{path}: {option}");
+            assert!(
+                option.possible.iter().all(|value| help.contains(value)),
+                "{path}: {option}"
+            );
         }
         // An option is at the start of its line.
-        let named = help.lines().filter_map(|line| line.trim_start().strip_prefix("--"));
+        let named = help
+            .lines()
+            .filter_map(|line| line.trim_start().strip_prefix("--"));
         for name in named.map(|line| line.split(' ').next().unwrap_or(line)) {
-            assert!(command.options.iter().any(|option| option.name == name), "{path}: --{name}");
+            assert!(
+                command.options.iter().any(|option| option.name == name),
+                "{path}: --{name}"
+            );
         }
     }
     assert_eq!(published, [answer("help")], "texts without a command");
@@ -108,5 +149,8 @@ fn the_help_texts_are_those_of_the_reference_and_name_the_options_of_the_table()
 
 #[test]
 fn errors_are_those_of_the_reference() {
-    assert_eq!(published("10. ", "11. "), [answer("foo"), answer("login --username alice")]);
+    assert_eq!(
+        published("10. ", "11. "),
+        [answer("foo"), answer("login --username alice")]
+    );
 }

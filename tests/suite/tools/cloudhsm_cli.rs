@@ -25,7 +25,9 @@ struct Tool {
 
 impl Tool {
     fn new(preset: Preset) -> Self {
-        let mut tool = Self { terminal: Terminal::sandbox(preset) };
+        let mut tool = Self {
+            terminal: Terminal::sandbox(preset),
+        };
         tool.terminal.play(&[START]);
         assert_eq!(tool.terminal.prompt(), PROMPT, "{}", tool.terminal.screen);
         tool
@@ -35,14 +37,19 @@ impl Tool {
     fn prints(&mut self, line: &str) -> String {
         self.terminal.screen.clear();
         self.terminal.play(&[line]);
-        let printed = self.terminal.screen.strip_suffix(&self.terminal.prompt()).unwrap();
+        let printed = self
+            .terminal
+            .screen
+            .strip_suffix(&self.terminal.prompt())
+            .unwrap();
         printed.split_once('\n').unwrap().1.to_owned()
     }
 
     /// Types a command, and returns what is in its answer. The answer must be JSON to the last line.
     fn answer(&mut self, line: &str) -> Result<Value, String> {
         let printed = self.prints(line);
-        let answer: Value = saved::parse(&printed).unwrap_or_else(|error| panic!("{line}: {error}: {printed}"));
+        let answer: Value =
+            saved::parse(&printed).unwrap_or_else(|error| panic!("{line}: {error}: {printed}"));
         match (answer["error_code"].as_u64(), &answer["data"]) {
             (Some(0), data) => Ok(data.clone()),
             (Some(1), Value::String(text)) => Err(text.clone()),
@@ -53,14 +60,21 @@ impl Tool {
     /// The row of a user, as `<role> <locked> <coverage>`.
     fn user(&mut self, name: &str) -> Option<String> {
         let users = self.answer("user list").unwrap();
-        let row = users["users"].as_array().unwrap().iter().find(|row| row["username"] == name)?;
+        let row = users["users"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .find(|row| row["username"] == name)?;
         let word = |key: &str| row[key].as_str().unwrap();
         Some([word("role"), word("locked"), word("cluster-coverage")].join(" "))
     }
 
     fn fault(&mut self, address: &str, words: &str) {
         let change = NodeChange::Faults(vec![Fault::find(words).unwrap()]);
-        self.terminal.apply(Input::Fault { address: address.to_owned(), change });
+        self.terminal.apply(Input::Fault {
+            address: address.to_owned(),
+            change,
+        });
     }
 
     fn restart(&mut self) {
@@ -76,14 +90,28 @@ fn a_user_who_was_created_while_an_hsm_was_missing_is_inconsistent_until_created
     let mut tool = Tool::new(Preset::ThreeHsms);
     tool.answer(LOGIN).unwrap();
     tool.fault(SECOND, "unreachable");
-    assert_eq!(tool.answer(CREATE), Err("HSM is disconnected".to_owned()), "one of three has not answered");
-    assert_eq!(tool.user("alice").unwrap(), "crypto-user false full", "on all that are connected");
+    assert_eq!(
+        tool.answer(CREATE),
+        Err("HSM is disconnected".to_owned()),
+        "one of three has not answered"
+    );
+    assert_eq!(
+        tool.user("alice").unwrap(),
+        "crypto-user false full",
+        "on all that are connected"
+    );
     tool.fault(SECOND, "healthy");
     tool.restart();
-    assert_eq!(tool.user("alice").unwrap(), "crypto-user false inconsistent");
+    assert_eq!(
+        tool.user("alice").unwrap(),
+        "crypto-user false inconsistent"
+    );
     tool.answer(LOGIN).unwrap();
     let change = "user change-password --username alice --role crypto-user --password Ryoanji-8";
-    assert_eq!(tool.answer(change), Err("Specified user is inconsistent across the cluster".to_owned()));
+    assert_eq!(
+        tool.answer(change),
+        Err("Specified user is inconsistent across the cluster".to_owned())
+    );
     tool.answer(CREATE).unwrap();
     assert_eq!(tool.user("alice").unwrap(), "crypto-user false full");
     assert_eq!(tool.answer(CREATE), Err("User already exists".to_owned()));
@@ -98,12 +126,22 @@ fn an_added_hsm_is_found_at_the_next_start() {
     tool.answer(CREATE).unwrap();
     assert_eq!(tool.user("alice").unwrap(), "crypto-user false full");
     tool.restart();
-    assert_eq!(tool.user("alice").unwrap(), "crypto-user false inconsistent");
+    assert_eq!(
+        tool.user("alice").unwrap(),
+        "crypto-user false inconsistent"
+    );
     tool.answer(LOGIN).unwrap();
-    tool.answer("user delete --username alice --role crypto-user").unwrap();
+    tool.answer("user delete --username alice --role crypto-user")
+        .unwrap();
     assert_eq!(tool.user("alice"), None);
     let nodes = tool.terminal.lab.world().cluster.nodes().iter();
-    assert_eq!(nodes.map(|node| node.hsm().node_id()).collect::<BTreeSet<_>>().len(), 4);
+    assert_eq!(
+        nodes
+            .map(|node| node.hsm().node_id())
+            .collect::<BTreeSet<_>>()
+            .len(),
+        4
+    );
 }
 
 #[test]
@@ -113,12 +151,21 @@ fn a_slow_hsm_takes_its_time() {
     let (mut lab, mut screen) = (tool.terminal.lab, tool.terminal.stored);
     let now = lab.world().clock;
     let started = lab.apply(now, FIRST_TERMINAL, Input::Line(LOGIN.to_owned()));
-    let Some(Effect::WakeAt(due)) = started.last() else { panic!("{started:?}") };
+    let Some(Effect::WakeAt(due)) = started.last() else {
+        panic!("{started:?}")
+    };
     screen.apply(&started[started.len() - 1]);
     assert_eq!(screen.prompt(), None, "nobody can type now");
-    assert_eq!(lab.apply(now, FIRST_TERMINAL, Input::Tick), [Effect::WakeAt(*due)], "it is too early");
+    assert_eq!(
+        lab.apply(now, FIRST_TERMINAL, Input::Tick),
+        [Effect::WakeAt(*due)],
+        "it is too early"
+    );
     let done = lab.apply(*due, FIRST_TERMINAL, Input::Tick);
-    assert!(done.iter().any(|effect| matches!(effect, Effect::Print(_))), "{done:?}");
+    assert!(
+        done.iter().any(|effect| matches!(effect, Effect::Print(_))),
+        "{done:?}"
+    );
 }
 
 #[test]
@@ -127,7 +174,10 @@ fn wrong_passwords_are_spread_over_the_hsms() {
         let mut tool = Tool::new(preset);
         for attempt in 1..=tries {
             let wrong = tool.answer("login --username admin --role admin --password wrong-one");
-            assert_eq!(wrong, Err("Incorrect authentication credentials.".to_owned()));
+            assert_eq!(
+                wrong,
+                Err("Incorrect authentication credentials.".to_owned())
+            );
             let locked = tool.user("admin").unwrap();
             let expected = match attempt {
                 all if all == tries => "admin true full",
@@ -147,30 +197,45 @@ fn an_activation_needs_an_hsm_that_answers() {
     tool.fault("10.0.1.12", "unreachable");
     assert_eq!(tool.answer(activate), Err("HSM is disconnected".to_owned()));
     tool.fault("10.0.1.12", "slow");
-    assert_eq!(tool.answer(activate), Err("HSM is disconnected".to_owned()), "a lost connection stays lost");
+    assert_eq!(
+        tool.answer(activate),
+        Err("HSM is disconnected".to_owned()),
+        "a lost connection stays lost"
+    );
     assert_eq!(tool.terminal.state(), "INITIALIZED");
     let before = tool.terminal.lab.world().clock;
     tool.restart();
-    assert_eq!(tool.answer(activate).unwrap(), "Cluster activation successful");
+    assert_eq!(
+        tool.answer(activate).unwrap(),
+        "Cluster activation successful"
+    );
     assert!(
         tool.terminal.lab.world().clock.micros() - before.micros() > 4_000_000,
         "an HSM that is slow is waited for"
     );
     assert_eq!(tool.terminal.state(), "ACTIVE");
-    assert_eq!(tool.answer(activate), Err("Cluster has already been activated".to_owned()));
+    assert_eq!(
+        tool.answer(activate),
+        Err("Cluster has already been activated".to_owned())
+    );
 }
 
 #[test]
 fn a_start_says_what_is_wrong() {
     let config = Flavour::Linux.cli_config();
     for (lines, answer) in [
-        (&["sudo /opt/cloudhsm/bin/configure-cli -a 10.9.9.9"][..], "Failed to initialize hsm1 context"),
+        (
+            &["sudo /opt/cloudhsm/bin/configure-cli -a 10.9.9.9"][..],
+            "Failed to initialize hsm1 context",
+        ),
         (
             &["sudo /opt/cloudhsm/bin/configure-cli -a %%HSM_IP_ADDRESS%%"],
             "Config key hostname has invalid value %%HSM_IP_ADDRESS%%",
         ),
         (
-            &["sudo /opt/cloudhsm/bin/configure-cli --hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt"],
+            &[
+                "sudo /opt/cloudhsm/bin/configure-cli --hsm-ca-cert /opt/cloudhsm/etc/customerRootCA.crt",
+            ],
             "Could not read configuration-referenced file hsm_ca_file at location /opt/cloudhsm/etc/customerRootCA.crt: No such file or directory",
         ),
         (
@@ -215,23 +280,67 @@ fn a_single_command_logs_in_with_its_environment() {
         terminal.screen.clear();
         terminal.play(&lines[lines.len() - 1..]);
         assert_eq!(terminal.scene().session.unwrap().program(), "shell");
-        let shown = terminal.screen.strip_suffix(&terminal.prompt()).unwrap().split_once('\n').unwrap().1.to_owned();
-        (shown, terminal.lab.world().cluster.at(SECOND).unwrap().user(UserType::Cu, "alice").is_some())
+        let shown = terminal
+            .screen
+            .strip_suffix(&terminal.prompt())
+            .unwrap()
+            .split_once('\n')
+            .unwrap()
+            .1
+            .to_owned();
+        (
+            shown,
+            terminal
+                .lab
+                .world()
+                .cluster
+                .at(SECOND)
+                .unwrap()
+                .user(UserType::Cu, "alice")
+                .is_some(),
+        )
     };
-    let refusal = |text: &str| (format!("{{\n  \"error_code\": 1,\n  \"data\": \"{text}\"\n}}\n"), false);
-    let (role, pin) = ("export CLOUDHSM_ROLE=admin", "export CLOUDHSM_PIN=admin:co12345");
+    let refusal = |text: &str| {
+        (
+            format!("{{\n  \"error_code\": 1,\n  \"data\": \"{text}\"\n}}\n"),
+            false,
+        )
+    };
+    let (role, pin) = (
+        "export CLOUDHSM_ROLE=admin",
+        "export CLOUDHSM_PIN=admin:co12345",
+    );
     assert!(printed(&[role, pin, create]).1);
     assert_eq!(printed(&[create]), refusal("User is not logged in"));
-    assert_eq!(printed(&[role, create]), refusal("Environment variable CLOUDHSM_PIN is missing or invalid"));
-    assert_eq!(printed(&[pin, create]), refusal("Environment variable CLOUDHSM_ROLE is missing or invalid"));
+    assert_eq!(
+        printed(&[role, create]),
+        refusal("Environment variable CLOUDHSM_PIN is missing or invalid")
+    );
+    assert_eq!(
+        printed(&[pin, create]),
+        refusal("Environment variable CLOUDHSM_ROLE is missing or invalid")
+    );
     let swapped = "export CLOUDHSM_PIN=co12345";
-    assert_eq!(printed(&[role, swapped, create]), refusal("Environment variable CLOUDHSM_PIN is missing or invalid"));
+    assert_eq!(
+        printed(&[role, swapped, create]),
+        refusal("Environment variable CLOUDHSM_PIN is missing or invalid")
+    );
     let wrong = "export CLOUDHSM_PIN=admin:co54321";
-    assert_eq!(printed(&[role, wrong, create]), refusal("Incorrect authentication credentials."));
+    assert_eq!(
+        printed(&[role, wrong, create]),
+        refusal("Incorrect authentication credentials.")
+    );
     let info = printed(&[role, wrong, &format!("{tool} cluster hsm-info")]).0;
-    assert!(info.contains("\"error_code\": 0"), "it needs no login: {info}");
+    assert!(
+        info.contains("\"error_code\": 0"),
+        "it needs no login: {info}"
+    );
     let sudo = &format!("sudo {create}");
-    assert_eq!(printed(&[role, pin, sudo]), refusal("User is not logged in"), "sudo passes no variables on");
+    assert_eq!(
+        printed(&[role, pin, sudo]),
+        refusal("User is not logged in"),
+        "sudo passes no variables on"
+    );
 }
 
 #[test]
@@ -239,13 +348,23 @@ fn blanks_around_the_sign_of_an_assignment_are_refused_as_bash_refuses_them() {
     let mut terminal = Terminal::sandbox(Preset::Single);
     terminal.screen.clear();
     terminal.play(&["export CLOUDHSM_ROLE = admin"]);
-    assert!(terminal.screen.contains("-bash: export: `=': not a valid identifier\n"), "{}", terminal.screen);
+    assert!(
+        terminal
+            .screen
+            .contains("-bash: export: `=': not a valid identifier\n"),
+        "{}",
+        terminal.screen
+    );
 }
 
 #[test]
 fn passwords_have_8_to_32_characters_and_two_equal_entries() {
     for (first, second, outcome) in [
-        ("sevench", "sevench", Err("Password must be between 8 and 32 characters")),
+        (
+            "sevench",
+            "sevench",
+            Err("Password must be between 8 and 32 characters"),
+        ),
         ("eight-ch", "eight-ch", Ok("Cluster activation successful")),
         ("eight-ch", "eight-cH", Err("Passwords do not match")),
         ("", "", Err("Password must be between 8 and 32 characters")),
@@ -254,12 +373,21 @@ fn passwords_have_8_to_32_characters_and_two_equal_entries() {
         tool.terminal.play(&["cluster activate", first]);
         let printed = tool.prints(second);
         let text = outcome.unwrap_or_else(|text| text);
-        assert_eq!(printed, format!("{{\n  \"error_code\": {},\n  \"data\": \"{text}\"\n}}\n", outcome.is_err() as u8));
+        assert_eq!(
+            printed,
+            format!(
+                "{{\n  \"error_code\": {},\n  \"data\": \"{text}\"\n}}\n",
+                outcome.is_err() as u8
+            )
+        );
         assert_eq!(tool.terminal.state() == "ACTIVE", outcome.is_ok());
     }
     for (length, fits) in [(32, true), (33, false)] {
         let mut tool = Tool::new(Preset::Activation);
-        let outcome = tool.answer(&format!("cluster activate --password {}", "x".repeat(length)));
+        let outcome = tool.answer(&format!(
+            "cluster activate --password {}",
+            "x".repeat(length)
+        ));
         assert_eq!(outcome.is_ok(), fits, "{length}");
     }
 }
@@ -267,7 +395,10 @@ fn passwords_have_8_to_32_characters_and_two_equal_entries() {
 #[test]
 fn a_command_can_be_given_up_at_each_prompt() {
     for key in ["^D", "^C"] {
-        for answers in [&["cluster activate"][..], &["cluster activate", "Kiyomizu7"]] {
+        for answers in [
+            &["cluster activate"][..],
+            &["cluster activate", "Kiyomizu7"],
+        ] {
             let mut tool = Tool::new(Preset::Activation);
             tool.terminal.play(answers);
             tool.terminal.play(&[key]);
@@ -285,7 +416,11 @@ fn a_command_can_be_given_up_at_each_prompt() {
 #[test]
 fn windows_has_the_tool_at_its_path() {
     let mut terminal = Terminal::new(Start::sandbox(Preset::Activation, Flavour::Windows, 1));
-    terminal.play(&[r"cd bin", r"configure-cli.exe -a 10.0.1.12", "cloudhsm-cli.exe interactive"]);
+    terminal.play(&[
+        r"cd bin",
+        r"configure-cli.exe -a 10.0.1.12",
+        "cloudhsm-cli.exe interactive",
+    ]);
     assert_eq!(terminal.prompt(), PROMPT, "{}", terminal.screen);
     terminal.play(&["cluster activate", "Kiyomizu7", "Kiyomizu7", "quit"]);
     assert_eq!(terminal.state(), "ACTIVE");

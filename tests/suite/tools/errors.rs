@@ -29,19 +29,33 @@ fn builder_of_two() -> WorldBuilder {
     ];
     let mut first = second.clone();
     first.push(Account::new("CO", "carol", "password1"));
-    WorldBuilder::hsms(Flavour::Linux, &[("10.0.2.9", first), ("10.0.3.11", second)])
+    WorldBuilder::hsms(
+        Flavour::Linux,
+        &[("10.0.2.9", first), ("10.0.3.11", second)],
+    )
 }
 
 /// Two HSMs with two officers each.
 fn officers() -> World {
     let users = ["admin", "carol"].map(|name| Account::new("CO", name, "co12345"));
     let [admin, carol] = users;
-    let users = vec![admin, Account::app_user(), Account::new("CU", "bob", "password1"), carol];
-    WorldBuilder::hsms(Flavour::Linux, &[("10.0.2.9", users.clone()), ("10.0.3.11", users)]).world()
+    let users = vec![
+        admin,
+        Account::app_user(),
+        Account::new("CU", "bob", "password1"),
+        carol,
+    ];
+    WorldBuilder::hsms(
+        Flavour::Linux,
+        &[("10.0.2.9", users.clone()), ("10.0.3.11", users)],
+    )
+    .world()
 }
 
 fn without_certificate() -> World {
-    builder_of_two().without_file("/opt/cloudhsm/etc/customerCA.crt").world()
+    builder_of_two()
+        .without_file("/opt/cloudhsm/etc/customerCA.crt")
+        .world()
 }
 
 fn full() -> World {
@@ -71,13 +85,21 @@ const fn row(
     says: &'static str,
     records: &'static [[&'static str; 4]],
 ) -> Row {
-    Row { id, world: two, before, typed, says, records }
+    Row {
+        id,
+        world: two,
+        before,
+        typed,
+        says,
+        records,
+    }
 }
 
 const CU: &str = "CN_CRYPTO_USER (1)";
 const CO: &str = "CN_CRYPTO_OFFICER (2)";
 const NO_LOGIN: &str = "208:HSM Error: No user is logged in to do this operation";
-const NOT_PERMITTED: &str = "209:HSM Error: The current logged in user is not authorized to do this operation";
+const NOT_PERMITTED: &str =
+    "209:HSM Error: The current logged in user is not authorized to do this operation";
 const BUSY: &str = "210:HSM Error: Deletion or Changing password of a logged in User is denied";
 const INVALID: &str = "211:HSM Error: Invalid input data/params";
 const EXISTS: &str = "212:HSM Error: This user is already created";
@@ -164,66 +186,133 @@ const ROWS: &[Row] = &[
 fn told(event: &AuditEvent) -> [String; 4] {
     let text = RawRecord(event).to_string();
     let field = |name: &str| {
-        let line = text.lines().find(|line| line.split('\t').next() == Some(name));
-        line.and_then(|line| line.split_once(": ")).map_or_else(String::new, |(_, value)| value.to_owned())
+        let line = text
+            .lines()
+            .find(|line| line.split('\t').next() == Some(name));
+        line.and_then(|line| line.split_once(": "))
+            .map_or_else(String::new, |(_, value)| value.to_owned())
     };
     ["Opcode", "Response", "User Name", "User Type"].map(field)
 }
 
 #[test]
 fn every_refusal_is_printed_reported_and_recorded() {
-    for Row { id, world, before, typed, says, records } in ROWS {
+    for Row {
+        id,
+        world,
+        before,
+        typed,
+        says,
+        records,
+    } in ROWS
+    {
         let mut world = world();
         let mut utility = Utility::start(Client(1), &mut world);
-        before.iter().for_each(|line| utility.enter(&mut world, line));
+        before
+            .iter()
+            .for_each(|line| utility.enter(&mut world, line));
         let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
         utility.take_printed();
         utility.events.clear();
-        typed.iter().for_each(|line| utility.enter(&mut world, line));
+        typed
+            .iter()
+            .for_each(|line| utility.enter(&mut world, line));
         let printed = utility.take_printed();
-        assert!(printed.lines().any(|line| line == *says), "{id} {typed:?}: {printed}");
-        let refused = utility.rejections().next().map(|rejection| (&rejection.command, rejection.reason));
+        assert!(
+            printed.lines().any(|line| line == *says),
+            "{id} {typed:?}: {printed}"
+        );
+        let refused = utility
+            .rejections()
+            .next()
+            .map(|rejection| (&rejection.command, rejection.reason));
         let (command, reason) = refused.expect(id);
         assert_eq!(reason, *id, "{typed:?}");
-        assert!(command.is_empty() || typed[0].starts_with(command), "{typed:?}: {command}");
-        let log: Vec<_> = world.cluster.nodes()[0].hsm().audit_log().since(recorded).map(told).collect();
+        assert!(
+            command.is_empty() || typed[0].starts_with(command),
+            "{typed:?}: {command}"
+        );
+        let log: Vec<_> = world.cluster.nodes()[0]
+            .hsm()
+            .audit_log()
+            .since(recorded)
+            .map(told)
+            .collect();
         assert_eq!(log, *records, "{id} {typed:?}");
     }
 }
 
 /// The refusals that only a planned fault gives: a text of `docs/reference/errors.md` 1, 2 or 4, and a code.
 const PLANNED: &[(&str, &str, u16)] = &[
-    ("user-not-initialized", "HSM Error: user isn't initialized or user with this name doesn't exist", 157),
-    ("bad-object-handle", "HSM Error: Invalid object handle is passed to this operation", 168),
-    ("policy-violation", "HSM Error: This operation violates the current configured/FIPS policies", 179),
+    (
+        "user-not-initialized",
+        "HSM Error: user isn't initialized or user with this name doesn't exist",
+        157,
+    ),
+    (
+        "bad-object-handle",
+        "HSM Error: Invalid object handle is passed to this operation",
+        168,
+    ),
+    (
+        "policy-violation",
+        "HSM Error: This operation violates the current configured/FIPS policies",
+        179,
+    ),
     ("key-access-denied", "HSM Error: Key Access is denied", 198),
     ("user-type-denied", "HSM Error: Invalid User Type.", 219),
     ("bad-user-type", "invalid user type", 211),
     ("user-owns-keys", "HSM Error: User owns keys", 215),
     ("bad-attribute", "HSM Error: Invalid attribute", 217),
-    ("attribute-read-only", "HSM Error: Attribute is read only", 218),
+    (
+        "attribute-read-only",
+        "HSM Error: Attribute is read only",
+        218,
+    ),
     ("object-exists", "HSM Error: Object already exists", 220),
-    ("masked-object-foreign", "HSM Error: Masked object is not valid on this HSM", 221),
-    ("no-certificate", "HSM Error: Certificate does not exist", 222),
+    (
+        "masked-object-foreign",
+        "HSM Error: Masked object is not valid on this HSM",
+        221,
+    ),
+    (
+        "no-certificate",
+        "HSM Error: Certificate does not exist",
+        222,
+    ),
     ("bad-service", "HSM Error: Invalid service", 226),
 ];
 
 #[test]
 fn every_error_of_the_reference_can_be_planned() {
     let reference = fs::read_to_string("docs/reference/errors.md").unwrap();
-    let own = HsmError::OWN.iter().filter(|error| error.code().is_some()).map(|error| (error.id(), None));
+    let own = HsmError::OWN
+        .iter()
+        .filter(|error| error.code().is_some())
+        .map(|error| (error.id(), None));
     let own = own.filter(|(id, _)| PLANNED.iter().all(|(other, ..)| other != id));
-    let planned = PLANNED.iter().map(|(id, text, code)| (*id, Some((*text, *code))));
+    let planned = PLANNED
+        .iter()
+        .map(|(id, text, code)| (*id, Some((*text, *code))));
     assert_eq!(
         own.clone().count() + planned.len(),
-        HsmError::ALL.iter().filter(|error| error.code().is_some()).count()
+        HsmError::ALL
+            .iter()
+            .filter(|error| error.code().is_some())
+            .count()
     );
     for (id, expected) in own.chain(planned) {
-        assert!(reference.contains(&format!("`{id}`")) || reference.contains(&format!("| {id} |")), "{id}");
+        assert!(
+            reference.contains(&format!("`{id}`")) || reference.contains(&format!("| {id} |")),
+            "{id}"
+        );
         let mut world = two();
         let mut utility = Utility::start(Client(1), &mut world);
         utility.enter(&mut world, LOGIN);
-        world.cluster.set_fault("10.0.2.9", Fault::find(&format!("fails createUser 1 {id}")).unwrap());
+        world.cluster.set_fault(
+            "10.0.2.9",
+            Fault::find(&format!("fails createUser 1 {id}")).unwrap(),
+        );
         utility.take_printed();
         utility.enter(&mut world, "createUser CU dave password1");
         utility.enter(&mut world, "y");
@@ -231,14 +320,20 @@ fn every_error_of_the_reference_can_be_planned() {
         let last = world.cluster.nodes()[0].hsm().audit_log().last().unwrap();
         let error = HsmError::named(id).unwrap();
         assert_eq!(Some(last.response.code), error.code(), "{id}");
-        let Some((text, code)) = expected else { continue };
+        let Some((text, code)) = expected else {
+            continue;
+        };
         let lines = format!(
             "createUser failed: {text}\ncreating user on server 0(10.0.2.9) failed\n\nRetry/Ignore/Abort?(R/I/A):"
         );
         assert!(printed.ends_with(&lines), "{id}: {printed}");
         assert_eq!(error.code(), Some(code), "{id}");
         let recorded = told(last)[1].clone();
-        let recorded_text = if id == "bad-user-type" { "HSM Error: Invalid input data/params" } else { text };
+        let recorded_text = if id == "bad-user-type" {
+            "HSM Error: Invalid input data/params"
+        } else {
+            text
+        };
         assert_eq!(recorded, format!("{code}:{recorded_text}"), "{id}");
     }
 }
@@ -248,25 +343,55 @@ fn every_error_of_the_reference_can_be_planned() {
 #[test]
 fn a_failure_has_the_lines_and_the_prompt_of_its_command() {
     let reasons = [
-        ("user-busy", "HSM Error: Deletion or Changing password of a logged in User is denied"),
-        ("not-logged-in", "HSM Error: No user is logged in to do this operation"),
-        ("not-permitted", "HSM Error: The current logged in user is not authorized to do this operation"),
+        (
+            "user-busy",
+            "HSM Error: Deletion or Changing password of a logged in User is denied",
+        ),
+        (
+            "not-logged-in",
+            "HSM Error: No user is logged in to do this operation",
+        ),
+        (
+            "not-permitted",
+            "HSM Error: The current logged in user is not authorized to do this operation",
+        ),
         ("quorum-missing", "RET_MXN_AUTH_FAILED"),
         ("bad-password-length", "min pswd len 7 and max pswd len 32"),
     ];
     let commands = [
-        ("createUser CU dave password1", "creating user on server 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):"),
-        ("changePswd CU bob password2", "Changing password on node 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):"),
-        ("deleteUser CU bob", "deleteUser failed on server 1(10.0.3.11)\n\nRetry/rollBack/Ignore?(R/B/I):"),
-        ("listUsers", "listUsers failed on server 1(10.0.3.11)\naws-cloudhsm>"),
-        ("logoutHSM", "logoutHSM failed on server 1(10.0.3.11)\naws-cloudhsm>"),
+        (
+            "createUser CU dave password1",
+            "creating user on server 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):",
+        ),
+        (
+            "changePswd CU bob password2",
+            "Changing password on node 1(10.0.3.11) failed\n\nRetry/Ignore/Abort?(R/I/A):",
+        ),
+        (
+            "deleteUser CU bob",
+            "deleteUser failed on server 1(10.0.3.11)\n\nRetry/rollBack/Ignore?(R/B/I):",
+        ),
+        (
+            "listUsers",
+            "listUsers failed on server 1(10.0.3.11)\naws-cloudhsm>",
+        ),
+        (
+            "logoutHSM",
+            "logoutHSM failed on server 1(10.0.3.11)\naws-cloudhsm>",
+        ),
     ];
-    for ((line, end), (id, reason)) in commands.iter().flat_map(|command| reasons.map(|reason| (command, reason))) {
+    for ((line, end), (id, reason)) in commands
+        .iter()
+        .flat_map(|command| reasons.map(|reason| (command, reason)))
+    {
         let name = line.split(' ').next().unwrap();
         let mut world = two();
         let mut utility = Utility::start(Client(1), &mut world);
         utility.enter(&mut world, LOGIN);
-        world.cluster.set_fault("10.0.3.11", Fault::find(&format!("fails {name} 1 {id}")).unwrap());
+        world.cluster.set_fault(
+            "10.0.3.11",
+            Fault::find(&format!("fails {name} 1 {id}")).unwrap(),
+        );
         utility.enter(&mut world, line);
         if utility.prompt(&world).ends_with("(y/n)?") {
             utility.enter(&mut world, "y");
@@ -280,7 +405,12 @@ fn a_failure_has_the_lines_and_the_prompt_of_its_command() {
 fn successes_are_recorded() {
     let mut world = two();
     let mut utility = Utility::start(Client(1), &mut world);
-    let start = world.cluster.nodes()[0].hsm().audit_log().last().map(told).unwrap();
+    let start = world.cluster.nodes()[0]
+        .hsm()
+        .audit_log()
+        .last()
+        .map(told)
+        .unwrap();
     assert_eq!(start, ["CN_ENCRYPT_SESSION_V2", DONE, "", ""]);
     let recorded = world.cluster.nodes()[0].hsm().audit_log().len();
     for line in [
@@ -307,7 +437,12 @@ fn successes_are_recorded() {
     ] {
         utility.enter(&mut world, line);
     }
-    let log: Vec<_> = world.cluster.nodes()[0].hsm().audit_log().since(recorded).map(told).collect();
+    let log: Vec<_> = world.cluster.nodes()[0]
+        .hsm()
+        .audit_log()
+        .since(recorded)
+        .map(told)
+        .collect();
     let expected = [
         ["CN_LOGIN (0xd)", DONE, "admin", CO],
         ["CN_CREATE_USER (0x3)", DONE, "dave", CU],

@@ -22,15 +22,18 @@ const KINDS: [u32; 5] = [1, 2, 4, 8, 16];
 
 /// Returns a certificate of a device by its number.
 fn of(hsm: &Hsm, number: u32) -> String {
-    let name = hsm.certificate(CertificateKind::from_number(number).unwrap()).unwrap();
+    let name = hsm
+        .certificate(CertificateKind::from_number(number).unwrap())
+        .unwrap();
     Certificates::built_in().text(&name).unwrap().to_owned()
 }
 
 #[test]
 fn certificates_saved_in_a_lab_are_those_of_the_device() {
-    for (flavour, folder) in
-        [(Flavour::Linux, "/home/ec2-user"), (Flavour::Windows, r"C:\Program Files\Amazon\CloudHSM")]
-    {
+    for (flavour, folder) in [
+        (Flavour::Linux, "/home/ec2-user"),
+        (Flavour::Windows, r"C:\Program Files\Amazon\CloudHSM"),
+    ] {
         let mut terminal = Terminal::new(Start::sandbox(Preset::ThreeHsms, flavour, 1));
         terminal.start_cmu(flavour);
         for (server, ip) in [(1, "10.0.3.11"), (2, "10.0.1.12")] {
@@ -38,8 +41,12 @@ fn certificates_saved_in_a_lab_are_those_of_the_device() {
             for kind in KINDS {
                 terminal.play(&[&format!("getCert {kind}.crt {kind}")]);
                 let files = &terminal.lab.world().instance.files;
-                let saved =
-                    files.read(&files.style().resolve(&files.style().path(folder), &format!("{kind}.crt")), "root");
+                let saved = files.read(
+                    &files
+                        .style()
+                        .resolve(&files.style().path(folder), &format!("{kind}.crt")),
+                    "root",
+                );
                 let given = of(terminal.lab.world().cluster.at(ip).unwrap(), kind);
                 assert_eq!(saved, Ok(given.as_bytes()), "{}", terminal.screen);
             }
@@ -53,7 +60,10 @@ const SAVE: &str = "getCert root.crt 1";
 
 /// Types a line. Returns true if it has saved a certificate, and false if the notice says that there is none yet.
 fn saves(terminal: &mut Terminal, line: &str) -> bool {
-    let (successes, notices) = (terminal.screen.matches("getCert Success\n").count(), terminal.notices.len());
+    let (successes, notices) = (
+        terminal.screen.matches("getCert Success\n").count(),
+        terminal.notices.len(),
+    );
     terminal.play(&[line]);
     let said = terminal.notices[notices..].iter().any(|notice| {
         notice == "HSM Dojo is still loading its certificates, so no file was saved. Try again in a moment."
@@ -65,11 +75,16 @@ fn saves(terminal: &mut Terminal, line: &str) -> bool {
 
 #[test]
 fn without_certificates_a_notice_asks_to_try_again_and_files_of_machines_are_saved() {
-    let mut terminal = Terminal::of(Lab::new(Start::sandbox(Preset::Single, Flavour::Linux, 1), None));
+    let mut terminal = Terminal::of(Lab::new(
+        Start::sandbox(Preset::Single, Flavour::Linux, 1),
+        None,
+    ));
     terminal.start_cmu(Flavour::Linux);
     terminal.play(&["server 0"]);
     assert!(!saves(&mut terminal, SAVE) && saves(&mut terminal, "getCert ca.crt 4"));
-    terminal.lab.set_certificates(Rc::new(Certificates::built_in()));
+    terminal
+        .lab
+        .set_certificates(Rc::new(Certificates::built_in()));
     assert!(saves(&mut terminal, SAVE));
 }
 
@@ -80,10 +95,21 @@ fn a_slow_server_is_waited_for() {
     let mut world = terminal.lab.world().clone();
     assert!(world.cluster.set_fault("10.0.2.9", Fault::Slow));
     terminal.lab.set_world(world);
-    let effects = terminal.lab.apply(LabTime::default(), FIRST_TERMINAL, Input::Line(SAVE.to_owned()));
-    assert!(matches!(effects.last(), Some(Effect::WakeAt(_))), "{effects:?}");
+    let effects = terminal.lab.apply(
+        LabTime::default(),
+        FIRST_TERMINAL,
+        Input::Line(SAVE.to_owned()),
+    );
+    assert!(
+        matches!(effects.last(), Some(Effect::WakeAt(_))),
+        "{effects:?}"
+    );
     terminal.apply(Input::Tick);
-    assert!(terminal.screen.ends_with("getCert Success\nserver0>"), "{}", terminal.screen);
+    assert!(
+        terminal.screen.ends_with("getCert Success\nserver0>"),
+        "{}",
+        terminal.screen
+    );
 }
 
 #[test]
@@ -104,17 +130,41 @@ fn a_lab_keeps_its_certificates() {
     terminal.play(&["server 0"]);
     assert!(saves(&mut terminal, SAVE));
     let without = SavedLab::read(&saved).unwrap().open(None);
-    assert_eq!((without.save(), without.world()), (saved, &world), "they are no part of what is saved or compared");
+    assert_eq!(
+        (without.save(), without.world()),
+        (saved, &world),
+        "they are no part of what is saved or compared"
+    );
 }
 
 #[test]
 fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
     let native = Native::new();
-    let lines: String = KINDS.iter().map(|kind| format!("getCert {kind}.crt {kind}\n")).collect();
-    let outcome = run(native.utility(CONFIG), format!("server 0\n{lines}getCert no/folder.crt 1\ngetCert . 1\nquit\n"));
-    assert_eq!(outcome.out.matches("getCert Success\n").count(), 5, "{}", outcome.out);
-    assert!(outcome.out.contains("Failed to open no/folder.crt\n") && outcome.out.contains("Failed to open .\n"));
-    assert!(outcome.words.contains("Can't write to no/folder.crt on this computer: "), "{}", outcome.words);
+    let lines: String = KINDS
+        .iter()
+        .map(|kind| format!("getCert {kind}.crt {kind}\n"))
+        .collect();
+    let outcome = run(
+        native.utility(CONFIG),
+        format!("server 0\n{lines}getCert no/folder.crt 1\ngetCert . 1\nquit\n"),
+    );
+    assert_eq!(
+        outcome.out.matches("getCert Success\n").count(),
+        5,
+        "{}",
+        outcome.out
+    );
+    assert!(
+        outcome.out.contains("Failed to open no/folder.crt\n")
+            && outcome.out.contains("Failed to open .\n")
+    );
+    assert!(
+        outcome
+            .words
+            .contains("Can't write to no/folder.crt on this computer: "),
+        "{}",
+        outcome.words
+    );
     let world = Preset::Activation.world(Flavour::Linux, 1);
     for kind in KINDS {
         let saved = fs::read_to_string(native.path(&format!("{kind}.crt"))).unwrap();
@@ -122,11 +172,17 @@ fn certificates_saved_on_this_machine_are_a_chain_that_openssl_accepts() {
     }
     let now = (LabTime::default().unix_micros() / 1_000_000).to_string();
     let verify = |words: &str| {
-        let words: Vec<&str> = ["verify", "-attime", &now].into_iter().chain(words.split(' ')).collect();
+        let words: Vec<&str> = ["verify", "-attime", &now]
+            .into_iter()
+            .chain(words.split(' '))
+            .collect();
         String::from_utf8(real_programs::openssl(&native.path("."), &words).stdout).unwrap()
     };
     assert_eq!(verify("-CAfile 1.crt 2.crt"), "2.crt: OK\n");
-    assert_eq!(verify("-CAfile 1.crt -untrusted 2.crt 16.crt"), "16.crt: OK\n");
+    assert_eq!(
+        verify("-CAfile 1.crt -untrusted 2.crt 16.crt"),
+        "16.crt: OK\n"
+    );
     assert_eq!(verify("-CAfile 4.crt 8.crt"), "8.crt: OK\n");
     assert_ne!(verify("-CAfile 4.crt 16.crt"), "16.crt: OK\n");
 }

@@ -73,7 +73,10 @@ impl Session {
     /// Types what stands behind the present prompt of the utility. A single Enter is an empty line of its own.
     fn type_behind_prompt(&mut self, line: &str) {
         let prompt = self.terminal.prompt();
-        if let Some(typed) = line.strip_prefix(&*prompt).filter(|typed| !prompt.is_empty() && !typed.is_empty()) {
+        if let Some(typed) = line
+            .strip_prefix(&*prompt)
+            .filter(|typed| !prompt.is_empty() && !typed.is_empty())
+        {
             self.terminal.play(&[typed]);
         }
     }
@@ -81,8 +84,13 @@ impl Session {
 
 /// Returns the lines of a published session, without its comments. A line of the shell may go on in the next one.
 fn lines(name: &str) -> Vec<String> {
-    let text = fs::read_to_string(format!("docs/reference/transcripts/{name}")).unwrap().replace("\\\n", "");
-    text.lines().filter(|line| !line.starts_with("# ")).map(str::to_owned).collect()
+    let text = fs::read_to_string(format!("docs/reference/transcripts/{name}"))
+        .unwrap()
+        .replace("\\\n", "");
+    text.lines()
+        .filter(|line| !line.starts_with("# "))
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Returns text with the same progress for every key: the number of dots is chance.
@@ -99,12 +107,16 @@ fn register_others(session: &mut Session) {
     for officer in 2..=5 {
         let name = format!("officer{officer}");
         session.run(&format!("openssl genrsa -aes256 -out {name}.key 2048"));
-        session.run(&format!("openssl rsa -in {name}.key -outform PEM -pubout -out {name}.pub"));
+        session.run(&format!(
+            "openssl rsa -in {name}.key -outform PEM -pubout -out {name}.pub"
+        ));
         let key = file(session.terminal.lab.world(), &format!("{HOME}/{name}.pub")).unwrap();
         let key = PublicKey::new(String::from_utf8(key).unwrap());
         session.change(|world| {
             for address in ["10.0.2.14", "10.0.1.4"] {
-                let register = |hsm: &mut hsm_dojo::hsm::Hsm| hsm.register_quorum_key(UserType::Co, &name, key.clone());
+                let register = |hsm: &mut hsm_dojo::hsm::Hsm| {
+                    hsm.register_quorum_key(UserType::Co, &name, key.clone())
+                };
                 assert_eq!(world.cluster.change_device(address, register), Some(true));
             }
         });
@@ -137,12 +149,19 @@ fn the_session_on_quorum() {
             if let Some((printed, published)) = shell.take() {
                 assert_eq!(without_chance(&printed), without_chance(&published));
             }
-            let is_second_list = expected.contains("registerQuorumPubKey success") && line.ends_with("listUsers");
+            let is_second_list =
+                expected.contains("registerQuorumPubKey success") && line.ends_with("listUsers");
             if is_second_list && !expected.contains("setMValue") {
                 register_others(&mut session);
             }
             if line.ends_with("approveToken approval.txt") {
-                session.change(|world| put(world, &format!("{HOME}/approval.txt"), approval_file().as_bytes()));
+                session.change(|world| {
+                    put(
+                        world,
+                        &format!("{HOME}/approval.txt"),
+                        approval_file().as_bytes(),
+                    )
+                });
             }
             if line.ends_with("listTokens") && !expected.contains("listTokens") {
                 // The page shows 506 seconds of 600.
@@ -164,15 +183,23 @@ fn the_session_on_quorum() {
 
 /// Returns when the last token of the first HSM was issued.
 fn issued(world: &World) -> LabTime {
-    let token = world.cluster.nodes()[0].hsm().tokens().last().expect("there is a token");
-    let age = (0..600).find(|age| token.seconds_left(world.clock) == 600 - age).unwrap();
+    let token = world.cluster.nodes()[0]
+        .hsm()
+        .tokens()
+        .last()
+        .expect("there is a token");
+    let age = (0..600)
+        .find(|age| token.seconds_left(world.clock) == 600 - age)
+        .unwrap();
     LabTime::from_micros(world.clock.micros() - age * 1_000_000)
 }
 
 #[test]
 fn the_session_on_two_factor_authentication() {
     let users = vec![Account::new("CO", "admin", "co12345"), Account::app_user()];
-    let mut session = Session::new(Some(WorldBuilder::hsms(Flavour::Linux, &[("10.0.1.11", users)]).world()));
+    let mut session = Session::new(Some(
+        WorldBuilder::hsms(Flavour::Linux, &[("10.0.1.11", users)]).world(),
+    ));
     session.terminal.start_cmu(Flavour::Linux);
     session.terminal.play(&["loginHSM CO admin co12345"]);
     session.terminal.screen = session.terminal.prompt();
@@ -191,14 +218,20 @@ fn the_session_on_two_factor_authentication() {
                 if typed.contains("pkeyutl") {
                     signature = printed.split_whitespace().collect();
                     assert_eq!(signature.len(), 344, "{printed}");
-                } else if typed.starts_with("cat authdata") && signature.is_empty() && !typed.contains('|') {
+                } else if typed.starts_with("cat authdata")
+                    && signature.is_empty()
+                    && !typed.contains('|')
+                {
                     assert!(
                         printed.starts_with(
                             "{\n \"Version\":\"1.0\",\n \"PublicKey\":\"\",\n \"Data\":[\n {\n \"HsmId\": \"hsm-"
                         ),
                         "{printed}"
                     );
-                    assert!(printed.ends_with("\",\n \"Signature\": \"\"\n }\n ]\n}\n"), "{printed}");
+                    assert!(
+                        printed.ends_with("\",\n \"Signature\": \"\"\n }\n ]\n}\n"),
+                        "{printed}"
+                    );
                 }
                 in_shell = true;
             }

@@ -44,40 +44,72 @@ struct Director {
 impl Transcript {
     fn all() -> Vec<Self> {
         let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/transcripts");
-        let mut files: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+        let mut files: Vec<_> = fs::read_dir(folder)
+            .unwrap()
+            .map(|entry| entry.unwrap().path())
+            .collect();
         files.sort();
         let read = |path: PathBuf| {
             let text = fs::read_to_string(&path).unwrap();
             let (title, transcript) = text.split_once('\n').unwrap();
             let name = path.file_stem().unwrap().to_string_lossy().into_owned();
-            Self { name, title: title.to_owned(), lines: transcript.lines().map(str::to_owned).collect() }
+            Self {
+                name,
+                title: title.to_owned(),
+                lines: transcript.lines().map(str::to_owned).collect(),
+            }
         };
         files.into_iter().map(read).collect()
     }
 
     fn directions(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.lines.iter().filter_map(|line| line.strip_prefix("# ")?.split_once(": "))
+        self.lines
+            .iter()
+            .filter_map(|line| line.strip_prefix("# ")?.split_once(": "))
     }
 
     fn says(&self, key: &str) -> Option<&str> {
-        self.directions().find(|(name, _)| *name == key).map(|(_, value)| value)
+        self.directions()
+            .find(|(name, _)| *name == key)
+            .map(|(_, value)| value)
     }
 
     /// The lab that the transcript begins in, with the utility running unless the file starts it.
     fn begin(&self) -> Director {
-        let flavour = if self.says("host") == Some("windows") { Flavour::Windows } else { Flavour::Linux };
-        let preset = self.says("world").map_or(Preset::Single, |id| Preset::find(id).expect(id));
+        let flavour = if self.says("host") == Some("windows") {
+            Flavour::Windows
+        } else {
+            Flavour::Linux
+        };
+        let preset = self
+            .says("world")
+            .map_or(Preset::Single, |id| Preset::find(id).expect(id));
         let mut terminal = Terminal::new(Start::sandbox(preset, flavour, 1));
-        let hsms: Vec<_> = self.directions().filter(|(key, _)| *key == "hsm").map(|(_, value)| hsm(value)).collect();
+        let hsms: Vec<_> = self
+            .directions()
+            .filter(|(key, _)| *key == "hsm")
+            .map(|(_, value)| hsm(value))
+            .collect();
         if !hsms.is_empty() {
-            terminal.lab.set_world(WorldBuilder::hsms(flavour, &hsms).world());
+            terminal
+                .lab
+                .set_world(WorldBuilder::hsms(flavour, &hsms).world());
         }
         terminal.screen.clear();
-        let first = self.lines.iter().find(|line| !line.starts_with('#')).unwrap();
+        let first = self
+            .lines
+            .iter()
+            .find(|line| !line.starts_with('#'))
+            .unwrap();
         if !is_typed_at_the_host(first) {
             terminal.start_cmu(flavour);
         }
-        Director { terminal, hidden: Vec::new(), key: None, elsewhere: Vec::new() }
+        Director {
+            terminal,
+            hidden: Vec::new(),
+            key: None,
+            elsewhere: Vec::new(),
+        }
     }
 
     /// Plays the transcript. Returns the expected screen and the real one, without the lines that start the utility.
@@ -103,7 +135,9 @@ impl Transcript {
 
 impl Director {
     fn follow(&mut self, direction: &str) {
-        let Some((key, value)) = direction.trim_start().split_once(": ") else { return };
+        let Some((key, value)) = direction.trim_start().split_once(": ") else {
+            return;
+        };
         match key {
             "hidden" => self.hidden.push(value.to_owned()),
             "press" => self.key = Some(value.to_owned()),
@@ -119,9 +153,15 @@ impl Director {
     /// Types a line of the shell that starts the utility. Other lines of the shell are ignored.
     fn start(&mut self, line: &str) {
         let typed = line.trim_start_matches("$ ");
-        let typed = typed.split_once('>').map_or(typed, |(_, typed)| typed).trim_start();
+        let typed = typed
+            .split_once('>')
+            .map_or(typed, |(_, typed)| typed)
+            .trim_start();
         let program = typed.split(' ').next().unwrap();
-        if ["cloudhsm_mgmt_util", "cloudhsm-cli"].iter().any(|tool| program.contains(tool)) {
+        if ["cloudhsm_mgmt_util", "cloudhsm-cli"]
+            .iter()
+            .any(|tool| program.contains(tool))
+        {
             self.terminal.screen.clear();
             self.terminal.play(&[typed]);
             self.terminal.screen = self.terminal.screen.split_once('\n').unwrap().1.to_owned();
@@ -131,8 +171,12 @@ impl Director {
     /// Types the text after the prompt, if the line begins with the present prompt. A transcript may end at a prompt.
     fn answer(&mut self, line: &str, last: bool) {
         let prompt = self.terminal.prompt();
-        let typed = line.strip_prefix(&*prompt).or_else(|| line.strip_prefix(prompt.trim_end()));
-        let Some(typed) = typed.filter(|_| !prompt.is_empty()) else { return };
+        let typed = line
+            .strip_prefix(&*prompt)
+            .or_else(|| line.strip_prefix(prompt.trim_end()));
+        let Some(typed) = typed.filter(|_| !prompt.is_empty()) else {
+            return;
+        };
         let typed = match (self.key.take(), self.terminal.prompt_kind()) {
             (Some(key), _) => key,
             (None, Some(PromptKind::Hidden)) => self.hidden.remove(0),
@@ -145,7 +189,10 @@ impl Director {
     fn change(&mut self, value: &str) {
         let (address, fault) = value.split_once(' ').unwrap();
         let fault = Fault::find(fault).expect(value);
-        assert!(self.with_world(|world| world.cluster.set_fault(address, fault)), "{address}");
+        assert!(
+            self.with_world(|world| world.cluster.set_fault(address, fault)),
+            "{address}"
+        );
     }
 
     /// Replaces the owner's certificate by another text, or removes it.
@@ -159,40 +206,60 @@ impl Director {
             "foreign" => text("/opt/cloudhsm/etc/client.crt"),
             _ => panic!("{value}"),
         };
-        self.with_world(|world| world.put_file(MachineId::Instance, path, text)).unwrap();
+        self.with_world(|world| world.put_file(MachineId::Instance, path, text))
+            .unwrap();
     }
 
     /// Puts any text in the place of a file: a path without blanks, and the text with `\n` for each line break.
     fn put_text(&mut self, value: &str) {
         let (path, text) = value.split_once(' ').unwrap();
         let text = text.replace("\\n", "\n");
-        self.with_world(|world| world.put_file(MachineId::Instance, path, Some(text))).unwrap();
+        self.with_world(|world| world.put_file(MachineId::Instance, path, Some(text)))
+            .unwrap();
     }
 
     /// Lets a user log in from another client on every HSM, or log out there.
     fn elsewhere(&mut self, value: &str) {
-        let (at, salt) = (self.terminal.lab.world().clock, self.terminal.lab.world().salt.clone());
+        let (at, salt) = (
+            self.terminal.lab.world().clock,
+            self.terminal.lab.world().salt.clone(),
+        );
         let mut held = std::mem::take(&mut self.elsewhere);
         self.with_world(|World { cluster, .. }| {
-            let addresses: Vec<_> = cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect();
+            let addresses: Vec<_> = cluster
+                .nodes()
+                .iter()
+                .map(|node| node.eni_ip.clone())
+                .collect();
             match value.split(' ').collect::<Vec<_>>()[..] {
                 ["nobody"] => {
                     for (ip, handle) in held.drain(..) {
-                        cluster.perform(&ip, at, handle, &Operation::Close(Closing::Quit)).unwrap();
+                        cluster
+                            .perform(&ip, at, handle, &Operation::Close(Closing::Quit))
+                            .unwrap();
                     }
                 }
                 [user_type, name, password] => {
                     for ip in addresses {
                         let handle = cluster.open_session(&ip, ELSEWHERE).unwrap();
-                        cluster.perform(&ip, at, handle, &Operation::Encrypt).unwrap();
-                        let (user_type, password) =
-                            (parse_user_type(user_type).unwrap(), &Secret::new(&salt, password));
+                        cluster
+                            .perform(&ip, at, handle, &Operation::Encrypt)
+                            .unwrap();
+                        let (user_type, password) = (
+                            parse_user_type(user_type).unwrap(),
+                            &Secret::new(&salt, password),
+                        );
                         cluster
                             .perform(
                                 &ip,
                                 at,
                                 handle,
-                                &Operation::Login { user_type, name, password, second_factor: None },
+                                &Operation::Login {
+                                    user_type,
+                                    name,
+                                    password,
+                                    second_factor: None,
+                                },
                             )
                             .unwrap();
                         held.push((ip, handle));
@@ -215,7 +282,13 @@ impl Director {
     fn shown(self) -> String {
         let prompt = self.terminal.prompt();
         match self.terminal.lab.session(1).unwrap().program() {
-            "shell" => self.terminal.screen.strip_suffix(&prompt).unwrap().trim_end().to_owned(),
+            "shell" => self
+                .terminal
+                .screen
+                .strip_suffix(&prompt)
+                .unwrap()
+                .trim_end()
+                .to_owned(),
             _ => self.terminal.screen,
         }
     }
@@ -224,12 +297,17 @@ impl Director {
 /// One HSM with its users, as `10.0.0.1 PCO admin co12345 key, AU app_user`.
 fn hsm(text: &str) -> (&str, Vec<Account<'_>>) {
     let (address, users) = text.split_once(' ').unwrap();
-    let users = users.split(", ").map(|words| match words.split(' ').collect::<Vec<_>>()[..] {
-        ["AU", "app_user"] => Account::app_user(),
-        [user_type, name, password] => Account::new(user_type, name, password),
-        [user_type, name, password, "key"] => Account { quorum_key: true, ..Account::new(user_type, name, password) },
-        _ => panic!("{words}"),
-    });
+    let users = users
+        .split(", ")
+        .map(|words| match words.split(' ').collect::<Vec<_>>()[..] {
+            ["AU", "app_user"] => Account::app_user(),
+            [user_type, name, password] => Account::new(user_type, name, password),
+            [user_type, name, password, "key"] => Account {
+                quorum_key: true,
+                ..Account::new(user_type, name, password)
+            },
+            _ => panic!("{words}"),
+        });
     (address, users.collect())
 }
 
@@ -241,12 +319,18 @@ fn is_typed_at_the_host(line: &str) -> bool {
 fn is_beside_the_page(line: &str) -> bool {
     let commands = ["createUser", "changePswd", "setMValue"];
     line.starts_with("E2E enabled on server ")
-        || commands.iter().any(|command| line.starts_with(&format!("{command} success on server ")))
+        || commands
+            .iter()
+            .any(|command| line.starts_with(&format!("{command} success on server ")))
 }
 
 /// Returns true for a line of a successful start that pages leave out.
 fn is_start(line: &str) -> bool {
-    let begins = ["Connecting to ", "depending on the server(s) load", "Connected to server "];
+    let begins = [
+        "Connecting to ",
+        "depending on the server(s) load",
+        "Connected to server ",
+    ];
     line.is_empty() || begins.iter().any(|begin| line.starts_with(begin))
 }
 
@@ -256,8 +340,12 @@ pub fn compare_page(page: &str, shown: &str) -> Result<(), String> {
     let mut begun = false;
     for line in page.lines() {
         // A blank at the end of a prompt is ignored.
-        let is_it = |next: &str| next == line || (line.ends_with(':') && next.strip_suffix(' ') == Some(line));
-        match shown.find(|next| is_it(next) || !(is_beside_the_page(next) || !begun && is_start(next))) {
+        let is_it = |next: &str| {
+            next == line || (line.ends_with(':') && next.strip_suffix(' ') == Some(line))
+        };
+        match shown
+            .find(|next| is_it(next) || !(is_beside_the_page(next) || !begun && is_start(next)))
+        {
             Some(next) if is_it(next) => begun |= line.contains('>'),
             next => return Err(format!("in place of {line:?} there is {next:?}")),
         }
@@ -296,11 +384,19 @@ fn difference(expected: &str, shown: &str) -> String {
 #[test]
 fn every_transcript_names_its_source() {
     for Transcript { name, title, .. } in Transcript::all() {
-        let source = title.strip_prefix("# docs/reference/").and_then(|title| title.split_once(".md"));
+        let source = title
+            .strip_prefix("# docs/reference/")
+            .and_then(|title| title.split_once(".md"));
         assert!(
-            source.is_some_and(
-                |(file, _)| ["cloudhsm-cli", "cmu", "errors", "host", "lifecycle", "README"].contains(&file)
-            ),
+            source.is_some_and(|(file, _)| [
+                "cloudhsm-cli",
+                "cmu",
+                "errors",
+                "host",
+                "lifecycle",
+                "README"
+            ]
+            .contains(&file)),
             "{name}"
         );
     }
@@ -317,9 +413,12 @@ fn a_page_may_lack_only_result_lines() {
     ] {
         assert_eq!(compare_page(page, shown), Ok(()), "{shown}");
     }
-    for shown in
-        [&page.replace("a\n", "a\nx\n"), &page.replace("\n\n", "\n"), &page.replace('b', " b"), "aws-cloudhsm>x\na"]
-    {
+    for shown in [
+        &page.replace("a\n", "a\nx\n"),
+        &page.replace("\n\n", "\n"),
+        &page.replace('b', " b"),
+        "aws-cloudhsm>x\na",
+    ] {
         assert!(compare_page(page, shown).is_err(), "{shown}");
     }
 }

@@ -69,8 +69,14 @@ fn activation(start: &str) -> String {
     )
 }
 
-const LINES: &[&str] =
-    &["listUsers", "loginHSM PRECO admin password", "changePswd PRECO admin NewPassword1", "y", "listUsers", "quit"];
+const LINES: &[&str] = &[
+    "listUsers",
+    "loginHSM PRECO admin password",
+    "changePswd PRECO admin NewPassword1",
+    "y",
+    "listUsers",
+    "quit",
+];
 
 #[test]
 fn the_activation_page_on_linux() {
@@ -79,7 +85,10 @@ fn the_activation_page_on_linux() {
     terminal.play(&[start]);
     terminal.play(LINES);
     let prompt = "[ec2-user@ip-10-0-0-10 ~]$ ";
-    assert_eq!(terminal.screen, format!("{prompt}{}{prompt}", activation(start)));
+    assert_eq!(
+        terminal.screen,
+        format!("{prompt}{}{prompt}", activation(start))
+    );
     assert_eq!(terminal.state(), "ACTIVE");
 }
 
@@ -89,11 +98,18 @@ fn the_activation_page_on_windows() {
     terminal.play(&["^connect"]);
     assert_eq!(terminal.prompt(), r"C:\Program Files\Amazon\CloudHSM>");
     terminal.screen.clear();
-    let start = r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg";
+    let start =
+        r"cloudhsm_mgmt_util.exe C:\ProgramData\Amazon\CloudHSM\data\cloudhsm_mgmt_util.cfg";
     terminal.play(&[start]);
     terminal.play(LINES);
     // cmd puts an empty line before its prompt (`docs/reference/host.md` 16).
-    assert_eq!(terminal.screen, format!("{}\nC:\\Program Files\\Amazon\\CloudHSM>", activation(start)));
+    assert_eq!(
+        terminal.screen,
+        format!(
+            "{}\nC:\\Program Files\\Amazon\\CloudHSM>",
+            activation(start)
+        )
+    );
 }
 
 #[test]
@@ -189,7 +205,16 @@ fn answers_at_the_confirmation() {
     // transcripts/confirm-answers.txt and `docs/reference/cmu.md` 6.3, with a command that is implemented.
     let screen = cmu(
         Preset::Activation,
-        &["changePswd PRECO admin NewPassword1", "x", "", "Y", " y ", "a", "changePswd PRECO admin NewPassword1", "n"],
+        &[
+            "changePswd PRECO admin NewPassword1",
+            "x",
+            "",
+            "Y",
+            " y ",
+            "a",
+            "changePswd PRECO admin NewPassword1",
+            "n",
+        ],
     );
     let again = "Invalid option, please type 'y' or 'n'\n\nDo you want to continue(y/n)?";
     let expected = format!(
@@ -242,9 +267,15 @@ fn a_failure_on_one_server_leaves_the_others_changed() {
         let at = terminal.lab.world().clock;
         terminal.lab.apply(at, 2, Input::Line(line.into()));
     };
-    terminal.play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
+    terminal
+        .play(&["/opt/cloudhsm/bin/cloudhsm_mgmt_util /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg"]);
     terminal.play(&["loginHSM CO admin co12345"]);
-    for line in ["loginHSM CO admin co12345", "changePswd CO admin another1", "y", "quit"] {
+    for line in [
+        "loginHSM CO admin co12345",
+        "changePswd CO admin another1",
+        "y",
+        "quit",
+    ] {
         second(&mut terminal, line);
     }
     terminal.screen.clear();
@@ -275,14 +306,27 @@ aws-cloudhsm>";
 #[test]
 fn retry_ignore_and_abort_on_three_servers() {
     let mut terminal = Terminal::cmu(Preset::ThreeHsms);
-    terminal.play(&["changePswd CO admin newPassword", "y", "?", "r", "i", "I", "R", "i"]);
+    terminal.play(&[
+        "changePswd CO admin newPassword",
+        "y",
+        "?",
+        "r",
+        "i",
+        "I",
+        "R",
+        "i",
+    ]);
     let failed = |i: usize, name: &str| {
         format!(
             "changePswd failed: HSM Error: No user is logged in to do this operation\nChanging password on node {i}({name}) failed\n\n\
              Retry/Ignore/Abort?(R/I/A):"
         )
     };
-    let (first, second, third) = (failed(0, "10.0.2.9"), failed(1, "10.0.3.11"), failed(2, "10.0.1.12"));
+    let (first, second, third) = (
+        failed(0, "10.0.2.9"),
+        failed(1, "10.0.3.11"),
+        failed(2, "10.0.1.12"),
+    );
     let expected = format!(
         "aws-cloudhsm>changePswd CO admin newPassword\n{BOX}y\nChanging password for admin(CO) on 3 nodes\n\
          {first}?\nRetry/Ignore/Abort?(R/I/A):r\n{first}i\n{second}I\n{third}R\n{third}i\naws-cloudhsm>"
@@ -295,7 +339,12 @@ fn password_rules_are_checked_after_the_confirmation() {
     for password in ["short1", &"x".repeat(33)] {
         let screen = cmu(
             Preset::Activation,
-            &["loginHSM PRECO admin password", &format!("changePswd PRECO admin {password}"), "y", "A"],
+            &[
+                "loginHSM PRECO admin password",
+                &format!("changePswd PRECO admin {password}"),
+                "y",
+                "A",
+            ],
         );
         assert!(
             screen.ends_with(
@@ -309,8 +358,14 @@ fn password_rules_are_checked_after_the_confirmation() {
     }
     for password in ["seven77", &"x".repeat(32)] {
         let change = format!("changePswd PRECO admin {password}");
-        let screen = cmu(Preset::Activation, &["loginHSM PRECO admin password", &change, "y"]);
-        assert!(screen.ends_with("changePswd success on server 0(server1)\naws-cloudhsm>"), "{screen}");
+        let screen = cmu(
+            Preset::Activation,
+            &["loginHSM PRECO admin password", &change, "y"],
+        );
+        assert!(
+            screen.ends_with("changePswd success on server 0(server1)\naws-cloudhsm>"),
+            "{screen}"
+        );
     }
 }
 
@@ -326,7 +381,10 @@ fn user_types_and_locks() {
     let row = "         1              PRECO           admin                                    NO               6               NO\n";
     assert!(terminal.screen.contains(row), "{}", terminal.screen);
     for word in ["preco", "AU", "XX"] {
-        let screen = cmu(Preset::Activation, &[&format!("loginHSM {word} admin password")]);
+        let screen = cmu(
+            Preset::Activation,
+            &[&format!("loginHSM {word} admin password")],
+        );
         assert!(
             screen.ends_with(
                 "\n\nloginHSM failed: invalid user type\nloginHSM failed on server 0(server1)\naws-cloudhsm>"
@@ -334,7 +392,10 @@ fn user_types_and_locks() {
         );
     }
     let screen = cmu(Preset::Single, &["loginHSM PCO ADMIN co12345"]);
-    assert!(screen.ends_with("\n\nloginHSM success on server 0(10.0.2.9)\naws-cloudhsm>"), "PCO means CO: {screen}");
+    assert!(
+        screen.ends_with("\n\nloginHSM success on server 0(10.0.2.9)\naws-cloudhsm>"),
+        "PCO means CO: {screen}"
+    );
 }
 
 #[test]
@@ -343,8 +404,14 @@ fn a_preco_may_change_its_own_password_only_and_logout_needs_a_login() {
     let expected = "\n\nlogoutHSM failed: HSM Error: No user is logged in to do this operation\nlogoutHSM failed on server 0(server1)\n";
     assert!(screen.contains(expected), "{screen}");
     let change = "changePswd CO admin NewPassword1";
-    let screen = cmu(Preset::Activation, &["loginHSM PRECO admin password", change, "y", "A"]);
-    assert!(screen.contains("changePswd failed: HSM Error: This user doesn't exist\n"), "{screen}");
+    let screen = cmu(
+        Preset::Activation,
+        &["loginHSM PRECO admin password", change, "y", "A"],
+    );
+    assert!(
+        screen.contains("changePswd failed: HSM Error: This user doesn't exist\n"),
+        "{screen}"
+    );
 }
 
 #[test]
@@ -352,14 +419,35 @@ fn lines_that_are_not_a_command() {
     for (line, answer) in [
         ("", ""),
         ("   ", ""),
-        ("foo bar", "Invalid command: foo\nType 'help' for the list of commands\n"),
-        ("exit", "Invalid command: exit\nType 'help' for the list of commands\n"),
-        ("ex now", "Invalid command: ex\nType 'help' for the list of commands\n"),
-        ("list", "Ambiguous command: list\nlistUsers\nlistAttributes\nlistTokens\n"),
+        (
+            "foo bar",
+            "Invalid command: foo\nType 'help' for the list of commands\n",
+        ),
+        (
+            "exit",
+            "Invalid command: exit\nType 'help' for the list of commands\n",
+        ),
+        (
+            "ex now",
+            "Invalid command: ex\nType 'help' for the list of commands\n",
+        ),
+        (
+            "list",
+            "Ambiguous command: list\nlistUsers\nlistAttributes\nlistTokens\n",
+        ),
         ("listUsers now", "Usage: listUsers\n"),
-        ("loginHSM CO", "Usage: loginHSM <user-type> <user-name> <password |-hpswd> [-2fa </path/to/authdata>]\n"),
-        ("LISTUSERS x", "Invalid command: LISTUSERS\nType 'help' for the list of commands\n"),
-        ("\u{1b}[2J x", "Invalid command: ^[[2J\nType 'help' for the list of commands\n"),
+        (
+            "loginHSM CO",
+            "Usage: loginHSM <user-type> <user-name> <password |-hpswd> [-2fa </path/to/authdata>]\n",
+        ),
+        (
+            "LISTUSERS x",
+            "Invalid command: LISTUSERS\nType 'help' for the list of commands\n",
+        ),
+        (
+            "\u{1b}[2J x",
+            "Invalid command: ^[[2J\nType 'help' for the list of commands\n",
+        ),
     ] {
         let shown = line.replace('\u{1b}', "^[");
         assert_eq!(
@@ -376,17 +464,29 @@ fn help_lists_and_describes_the_commands() {
                  enable_e2e\ngetHSMInfo\nfindAllKeys\ngetKeyInfo\ngetAttribute\nlistAttributes\nsetAttribute\n\
                  shareKey\nsyncKey\nsyncUser\ngetCert\n\
                  registerQuorumPubKey\ngetToken\napproveToken\nlistTokens\ndelToken\ngetMValue\nsetMValue\n";
-    assert_eq!(cmu(Preset::Activation, &["help"]), format!("aws-cloudhsm>help\n{names}aws-cloudhsm>"));
+    assert_eq!(
+        cmu(Preset::Activation, &["help"]),
+        format!("aws-cloudhsm>help\n{names}aws-cloudhsm>")
+    );
     for name in names.lines() {
         let screen = cmu(Preset::Activation, &[&format!("help {name}")]);
-        assert!(screen.starts_with(&format!("aws-cloudhsm>help {name}\n{name}")), "{screen}");
+        assert!(
+            screen.starts_with(&format!("aws-cloudhsm>help {name}\n{name}")),
+            "{screen}"
+        );
         assert!(screen.contains("\nDescription\n***********\n"), "{screen}");
     }
     // The sibling's own words (`docs/reference/cmu.md` 9.1).
     let help = "help [Command]\nDescription\n***********\nLists all commands or syntax for specific command.\n";
-    assert_eq!(cmu(Preset::Activation, &["help help"]), format!("aws-cloudhsm>help help\n{help}aws-cloudhsm>"));
+    assert_eq!(
+        cmu(Preset::Activation, &["help help"]),
+        format!("aws-cloudhsm>help help\n{help}aws-cloudhsm>")
+    );
     let unknown = "Invalid command: exit\nType 'help' for the list of commands\n";
-    assert_eq!(cmu(Preset::Activation, &["help exit"]), format!("aws-cloudhsm>help exit\n{unknown}aws-cloudhsm>"));
+    assert_eq!(
+        cmu(Preset::Activation, &["help exit"]),
+        format!("aws-cloudhsm>help exit\n{unknown}aws-cloudhsm>")
+    );
     assert!(cmu(Preset::Activation, &["help quit"]).ends_with(
         "\nquit\nDescription\n***********\nDisconnects from the servers and ends the utility.\naws-cloudhsm>"
     ));
@@ -401,13 +501,22 @@ fn start_failures() {
         (" a b", "Usage: cloudhsm_mgmt_util <config file>\n"),
         (" nope.cfg", "Failed to parse nope.cfg\n"),
         (" /opt/cloudhsm/etc", "Failed to parse /opt/cloudhsm/etc\n"),
-        (" /opt/cloudhsm/etc/customerCA.crt", "Failed to parse /opt/cloudhsm/etc/customerCA.crt\n"),
-        (" /opt/cloudhsm/etc/cloudhsm_client.cfg", "Failed to parse /opt/cloudhsm/etc/cloudhsm_client.cfg\n"),
+        (
+            " /opt/cloudhsm/etc/customerCA.crt",
+            "Failed to parse /opt/cloudhsm/etc/customerCA.crt\n",
+        ),
+        (
+            " /opt/cloudhsm/etc/cloudhsm_client.cfg",
+            "Failed to parse /opt/cloudhsm/etc/cloudhsm_client.cfg\n",
+        ),
     ] {
         let mut terminal = Terminal::sandbox(Preset::Activation);
         terminal.play(&[&format!("{cmu}{arguments}")]);
         let prompt = "[ec2-user@ip-10-0-0-10 ~]$ ";
-        assert_eq!(terminal.screen, format!("{prompt}{cmu}{arguments}\n{answer}{prompt}"));
+        assert_eq!(
+            terminal.screen,
+            format!("{prompt}{cmu}{arguments}\n{answer}{prompt}")
+        );
     }
 }
 
@@ -423,7 +532,11 @@ fn run<'a>(
         let more = match effects.last() {
             Some(Effect::WakeAt(at)) => lab.apply(*at, terminal, Input::Tick),
             Some(Effect::ReadFile(path)) => {
-                let file = if path == name { Ok(text.as_bytes().to_vec()) } else { file(lab.world(), path) };
+                let file = if path == name {
+                    Ok(text.as_bytes().to_vec())
+                } else {
+                    file(lab.world(), path)
+                };
                 lab.apply(lab.world().clock, terminal, Input::File(file))
             }
             _ => return effects,
@@ -448,7 +561,10 @@ fn started_with(config: &str) -> (String, Option<i32>) {
         }
     }
     if status.is_some() {
-        assert!(lab.world().cluster.clients().is_empty(), "nothing is left open");
+        assert!(
+            lab.world().cluster.clients().is_empty(),
+            "nothing is left open"
+        );
     }
     (printed, status)
 }
@@ -491,7 +607,11 @@ fn an_interrupt_ends_the_utility_at_every_prompt() {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);
         terminal.play(&["^C"]);
-        assert!(terminal.screen.ends_with("^C\n[ec2-user@ip-10-0-0-10 ~]$ "), "{lines:?}: {}", terminal.screen);
+        assert!(
+            terminal.screen.ends_with("^C\n[ec2-user@ip-10-0-0-10 ~]$ "),
+            "{lines:?}: {}",
+            terminal.screen
+        );
         assert_eq!(terminal.state(), "INITIALIZED");
         assert!(terminal.lab.world().cluster.clients().is_empty());
     }
@@ -500,14 +620,30 @@ fn an_interrupt_ends_the_utility_at_every_prompt() {
 #[test]
 fn the_end_of_input_at_every_prompt() {
     for (lines, shown) in [
-        (&[][..], "aws-cloudhsm>\ndisconnecting from servers, please wait...\n[ec2-user@ip-10-0-0-10 ~]$ "),
-        (&["loginHSM PRECO admin -hpswd"], "Enter password: \naws-cloudhsm>"),
-        (&["changePswd PRECO admin NewPassword1"], "Do you want to continue(y/n)?\naws-cloudhsm>"),
-        (&["changePswd PRECO admin NewPassword1", "y"], "Retry/Ignore/Abort?(R/I/A):\naws-cloudhsm>"),
+        (
+            &[][..],
+            "aws-cloudhsm>\ndisconnecting from servers, please wait...\n[ec2-user@ip-10-0-0-10 ~]$ ",
+        ),
+        (
+            &["loginHSM PRECO admin -hpswd"],
+            "Enter password: \naws-cloudhsm>",
+        ),
+        (
+            &["changePswd PRECO admin NewPassword1"],
+            "Do you want to continue(y/n)?\naws-cloudhsm>",
+        ),
+        (
+            &["changePswd PRECO admin NewPassword1", "y"],
+            "Retry/Ignore/Abort?(R/I/A):\naws-cloudhsm>",
+        ),
     ] {
         let mut terminal = Terminal::cmu(Preset::Activation);
         terminal.play(lines);
         terminal.play(&["^D"]);
-        assert!(terminal.screen.ends_with(shown), "{lines:?}: {}", terminal.screen);
+        assert!(
+            terminal.screen.ends_with(shown),
+            "{lines:?}: {}",
+            terminal.screen
+        );
     }
 }

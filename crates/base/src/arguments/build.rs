@@ -50,36 +50,59 @@ fn command(spec: &'static CommandSpec) -> Command {
 
 fn help_flag(spec: &CommandSpec) -> Arg {
     // clap moves every description to its own line if any one option asks for that.
-    let flag = Arg::new("help").short('h').long("help").next_line_help(spec.page.is_some_and(|page| page.in_lines));
+    let flag = Arg::new("help")
+        .short('h')
+        .long("help")
+        .next_line_help(spec.page.is_some_and(|page| page.in_lines));
     if spec.options.iter().any(Opt::has_long_help) {
-        flag.action(ArgAction::HelpLong).help("Print help (see a summary with '-h')")
+        flag.action(ArgAction::HelpLong)
+            .help("Print help (see a summary with '-h')")
     } else {
         flag.action(ArgAction::Help).help("Print help")
     }
 }
 
 fn version_flag() -> Arg {
-    Arg::new("version").short('V').long("version").action(ArgAction::Version).help("Print version")
+    Arg::new("version")
+        .short('V')
+        .long("version")
+        .action(ArgAction::Version)
+        .help("Print version")
 }
 
 fn groups(spec: &CommandSpec) -> impl Iterator<Item = ArgGroup> {
-    let mut names: Vec<_> = spec.options.iter().filter_map(|option| option.either).collect();
+    let mut names: Vec<_> = spec
+        .options
+        .iter()
+        .filter_map(|option| option.either)
+        .collect();
     names.dedup();
     names.into_iter().map(|name| {
-        let members = spec.options.iter().filter(|option| option.either == Some(name));
-        ArgGroup::new(format!("either {name}")).args(members.map(|option| option.name)).required(true)
+        let members = spec
+            .options
+            .iter()
+            .filter(|option| option.either == Some(name));
+        ArgGroup::new(format!("either {name}"))
+            .args(members.map(|option| option.name))
+            .required(true)
     })
 }
 
 fn template(page: Page) -> String {
-    let about = if page.is_bare { "" } else { "{about-with-newline}\n" };
+    let about = if page.is_bare {
+        ""
+    } else {
+        "{about-with-newline}\n"
+    };
     let usage = page.usage.unwrap_or("{usage}");
     let gap = if page.is_tight { "\n" } else { "\n\n" };
     format!("{about}Usage: {usage}{gap}{{all-args}}")
 }
 
 fn option(option: &'static Opt) -> Arg {
-    let mut arg = Arg::new(option.name).required(option.required).help(option.help);
+    let mut arg = Arg::new(option.name)
+        .required(option.required)
+        .help(option.help);
     arg = match option.name.len() {
         1 => arg.short(option.name.chars().next()),
         _ => arg.long(option.name).short(option.short),

@@ -83,8 +83,15 @@ static HELP: CommandSpec = CommandSpec {
 
 impl CommandSpec {
     /// What most commands have in common.
-    pub const PLAIN: Self =
-        Self { name: "", about: "", commands: &[], options: &[], help: None, page: None, version: "" };
+    pub const PLAIN: Self = Self {
+        name: "",
+        about: "",
+        commands: &[],
+        options: &[],
+        help: None,
+        page: None,
+        version: "",
+    };
 
     /// Returns its subcommands, with `help`.
     pub fn all_commands(&self) -> Vec<&'static Self> {
@@ -94,7 +101,9 @@ impl CommandSpec {
 
     /// Returns the subcommand of this name.
     pub fn find(&self, name: &str) -> Option<&'static Self> {
-        self.all_commands().into_iter().find(|command| command.name == name)
+        self.all_commands()
+            .into_iter()
+            .find(|command| command.name == name)
     }
 
     /// Returns true for the subcommand `help`.
@@ -136,7 +145,12 @@ impl Opt {
 /// Writes the option as help and errors name it, such as `--role <ROLE>`.
 impl fmt::Display for Opt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", if self.is_long() { "--" } else { "-" }, self.name)?;
+        write!(
+            f,
+            "{}{}",
+            if self.is_long() { "--" } else { "-" },
+            self.name
+        )?;
         match self.value {
             Value::None => Ok(()),
             Value::One(name) => write!(f, " <{name}>"),

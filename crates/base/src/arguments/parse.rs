@@ -28,7 +28,11 @@ pub struct Matches {
 impl Matches {
     /// Returns the words of the command, without the name of the tool.
     pub fn command(&self) -> String {
-        self.path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ")
+        self.path
+            .iter()
+            .map(|command| command.name)
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     /// Returns the names of the options that have been given.
@@ -48,7 +52,10 @@ impl Matches {
 
     /// Returns all values of an option.
     pub fn all(&self, name: &str) -> &[String] {
-        self.options.iter().find(|(option, _)| option.name == name).map_or(&[], |(_, values)| values)
+        self.options
+            .iter()
+            .find(|(option, _)| option.name == name)
+            .map_or(&[], |(_, values)| values)
     }
 
     fn collect(&mut self, command: &'static CommandSpec, found: &ArgMatches) {
@@ -58,11 +65,19 @@ impl Matches {
             self.path.push(subcommand);
             self.collect(subcommand, below);
         }
-        let typed = found.ids().filter(|id| found.value_source(id.as_str()) == Some(ValueSource::CommandLine));
-        for option in typed.filter_map(|id| command.options.iter().find(|option| id == option.name)) {
+        let typed = found
+            .ids()
+            .filter(|id| found.value_source(id.as_str()) == Some(ValueSource::CommandLine));
+        for option in typed.filter_map(|id| command.options.iter().find(|option| id == option.name))
+        {
             let values = match option.value {
                 Value::None => Vec::new(),
-                _ => found.get_many::<String>(option.name).into_iter().flatten().cloned().collect(),
+                _ => found
+                    .get_many::<String>(option.name)
+                    .into_iter()
+                    .flatten()
+                    .cloned()
+                    .collect(),
             };
             self.options.push((option, values));
         }
@@ -73,12 +88,20 @@ impl Matches {
 ///
 /// # Errors
 /// The help, version or error message to print instead of running a command.
-pub fn parse(root: &'static CommandSpec, words: &[String], name: Name) -> Result<Matches, EarlyExit> {
-    let found = build::tool(root, name).try_get_matches_from(words).map_err(|error| EarlyExit {
-        // clap indents the blank lines in an option's description, but the published help pages don't.
-        text: error.to_string().replace("\n          \n          ", "\n\n          "),
-        status: error.exit_code(),
-    })?;
+pub fn parse(
+    root: &'static CommandSpec,
+    words: &[String],
+    name: Name,
+) -> Result<Matches, EarlyExit> {
+    let found = build::tool(root, name)
+        .try_get_matches_from(words)
+        .map_err(|error| EarlyExit {
+            // clap indents the blank lines in an option's description, but the published help pages don't.
+            text: error
+                .to_string()
+                .replace("\n          \n          ", "\n\n          "),
+            status: error.exit_code(),
+        })?;
     let mut matches = Matches::default();
     matches.collect(root, &found);
     Ok(matches)

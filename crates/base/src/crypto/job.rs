@@ -115,7 +115,11 @@ pub enum JobOutput {
 impl JobOutput {
     /// Returns the job with which a search goes on.
     pub fn next_job(&self) -> Option<Job> {
-        if let Self::Searched { next, .. } = self { Some(Job::Search(next.clone())) } else { None }
+        if let Self::Searched { next, .. } = self {
+            Some(Job::Search(next.clone()))
+        } else {
+            None
+        }
     }
 }
 
@@ -189,8 +193,14 @@ mod tests {
     #[test]
     fn key_and_certificate_results_are_saved_as_json_strings() {
         for (output, text) in [
-            (JobOutput::Key(keys::Answer::Verified(true)), r#"{"key":"{\"verified\":true}"}"#),
-            (JobOutput::X509(x509::Answer::Read(Vec::new())), r#"{"x509":"{\"read\":[]}"}"#),
+            (
+                JobOutput::Key(keys::Answer::Verified(true)),
+                r#"{"key":"{\"verified\":true}"}"#,
+            ),
+            (
+                JobOutput::X509(x509::Answer::Read(Vec::new())),
+                r#"{"x509":"{\"read\":[]}"}"#,
+            ),
         ] {
             assert_eq!(saved::write(&output), text);
             assert_eq!(saved::read(text), Ok(output));

@@ -67,7 +67,10 @@ impl Material {
     /// Returns the public half of a pair.
     #[must_use]
     pub fn public_half(&self) -> Self {
-        Self { secret: Bytes::default(), ..self.clone() }
+        Self {
+            secret: Bytes::default(),
+            ..self.clone()
+        }
     }
 }
 
@@ -135,7 +138,11 @@ impl Message {
             Scheme::RsaPkcs(hash) => hash.digest_info(&digest),
             _ => digest,
         };
-        Self { scheme, data: Bytes(data), is_digest: true }
+        Self {
+            scheme,
+            data: Bytes(data),
+            is_digest: true,
+        }
     }
 }
 

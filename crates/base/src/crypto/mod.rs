@@ -17,5 +17,6 @@ pub use search::Search;
 /// Returns true if a passphrase protects the private key in a file.
 pub fn is_protected(file: &[u8]) -> bool {
     let text = String::from_utf8_lossy(file);
-    text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----") || text.contains("\nProc-Type: 4,ENCRYPTED")
+    text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----")
+        || text.contains("\nProc-Type: 4,ENCRYPTED")
 }

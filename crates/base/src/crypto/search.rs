@@ -31,7 +31,13 @@ impl Search {
 
     /// Begins the search for a key whose modulus has this many bits. The size must be one that is offered.
     pub fn new(bits: u32, seed: [u8; 32]) -> Self {
-        Self { bits, seed: Bytes(seed.to_vec()), first: None, next: None, exponent: None }
+        Self {
+            bits,
+            seed: Bytes(seed.to_vec()),
+            first: None,
+            next: None,
+            exponent: None,
+        }
     }
 
     /// Returns true once the first prime is found.

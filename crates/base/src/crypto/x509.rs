@@ -56,7 +56,11 @@ impl Task {
 impl Answer {
     /// Returns the certificates that a job has read or signed.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
-        if let JobOutput::X509(Self::Read(certificates)) = output { certificates.clone() } else { Vec::new() }
+        if let JobOutput::X509(Self::Read(certificates)) = output {
+            certificates.clone()
+        } else {
+            Vec::new()
+        }
     }
 
     /// Returns the chain that a job has checked. Any other output is a chain without a root.
@@ -120,7 +124,11 @@ pub struct Name {
 impl Name {
     /// Returns the common name; empty if there is none.
     pub fn common(&self) -> &str {
-        self.parts.iter().flatten().find(|(name, _)| name == "CN").map_or("", |(_, value)| value)
+        self.parts
+            .iter()
+            .flatten()
+            .find(|(name, _)| name == "CN")
+            .map_or("", |(_, value)| value)
     }
 }
 
@@ -207,15 +215,25 @@ pub struct Certificate {
 impl Certificate {
     /// Returns true if it may sign certificates. A root of version 1 may.
     pub fn is_ca(&self) -> bool {
-        let has = |test: fn(&Extension) -> bool| self.extensions.iter().any(|(_, extension)| test(extension));
-        let is_ca = has(|extension| matches!(extension, Extension::Constraints { is_ca: true, .. }));
-        let may_not_sign = has(|extension| matches!(extension, Extension::KeyUsage(bits) if bits & 1 << 5 == 0));
+        let has = |test: fn(&Extension) -> bool| {
+            self.extensions.iter().any(|(_, extension)| test(extension))
+        };
+        let is_ca =
+            has(|extension| matches!(extension, Extension::Constraints { is_ca: true, .. }));
+        let may_not_sign =
+            has(|extension| matches!(extension, Extension::KeyUsage(bits) if bits & 1 << 5 == 0));
         (is_ca || self.version == 1 && self.is_self_signed) && !may_not_sign
     }
 
     /// Returns the identifier of its key, if it has one.
     pub fn subject_key(&self) -> Option<&Bytes> {
-        self.extensions.iter().find_map(|(_, one)| if let Extension::SubjectKey(id) = one { Some(id) } else { None })
+        self.extensions.iter().find_map(|(_, one)| {
+            if let Extension::SubjectKey(id) = one {
+                Some(id)
+            } else {
+                None
+            }
+        })
     }
 }
 

@@ -21,7 +21,11 @@ struct Shared<T> {
 impl<T> Lazy<T> {
     /// Wraps a value that is already in memory.
     pub fn new(value: T) -> Self {
-        Self(Rc::new(Shared { value: OnceCell::from(value), digest: OnceCell::new(), parse: None }))
+        Self(Rc::new(Shared {
+            value: OnceCell::from(value),
+            digest: OnceCell::new(),
+            parse: None,
+        }))
     }
 
     /// Creates a value that is stored under `digest` and produced by `parse` on first use.
@@ -29,12 +33,21 @@ impl<T> Lazy<T> {
     /// `parse` must work from bytes that are already in memory, because the simulation does no I/O.
     pub fn unparsed(digest: &str, parse: impl Fn() -> T + 'static) -> Self {
         let digest = OnceCell::from(digest.to_owned());
-        Self(Rc::new(Shared { value: OnceCell::new(), digest, parse: Some(Box::new(parse)) }))
+        Self(Rc::new(Shared {
+            value: OnceCell::new(),
+            digest,
+            parse: Some(Box::new(parse)),
+        }))
     }
 
     /// Returns the value, parsing it if this is its first use.
     pub fn get(&self) -> &T {
-        self.0.value.get_or_init(|| self.0.parse.as_ref().expect("an unparsed value has a parser")())
+        self.0.value.get_or_init(|| {
+            self.0
+                .parse
+                .as_ref()
+                .expect("an unparsed value has a parser")()
+        })
     }
 
     /// Returns the value only if that takes no parsing.
@@ -66,7 +79,10 @@ impl<T: Clone> Lazy<T> {
         }
         let shared = Rc::get_mut(&mut self.0).expect("a shared value was just copied");
         shared.digest.take();
-        shared.value.get_mut().expect("an unparsed value was just parsed")
+        shared
+            .value
+            .get_mut()
+            .expect("an unparsed value was just parsed")
     }
 }
 

@@ -48,7 +48,11 @@ pub enum Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::TooLarge => write!(f, "the data is larger than the {} MB limit", BYTES_MAX >> 20),
+            Self::TooLarge => write!(
+                f,
+                "the data is larger than the {} MB limit",
+                BYTES_MAX >> 20
+            ),
             Self::TooDeep => f.write_str("the JSON is nested deeper than HSM Dojo allows"),
             Self::NotJson(why) | Self::Unexpected(why) => f.write_str(why),
         }
@@ -67,8 +71,9 @@ pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 /// # Panics
 /// Where the keys of a map are neither texts nor numbers, which no saved type has.
 pub fn write<T: Serialize + ?Sized>(value: &T) -> String {
-    serde_json::to_string(value)
-        .expect("a saved type has texts and numbers as keys, and no serializer of its own that fails")
+    serde_json::to_string(value).expect(
+        "a saved type has texts and numbers as keys, and no serializer of its own that fails",
+    )
 }
 
 /// Returns the JSON of a value with a line for each member, two blanks a level, as a person reads it.
@@ -142,7 +147,11 @@ pub fn read_tree<T: DeserializeOwned>(tree: &Value) -> Result<T, Error> {
     serde_path_to_error::deserialize(tree).map_err(|error| {
         let path: Vec<_> = error.path().iter().filter_map(segment_name).collect();
         let message = error.into_inner().to_string();
-        Error::Unexpected(if path.is_empty() { message } else { format!("{}: {message}", path.join(".")) })
+        Error::Unexpected(if path.is_empty() {
+            message
+        } else {
+            format!("{}: {message}", path.join("."))
+        })
     })
 }
 
@@ -178,7 +187,10 @@ mod tests {
 
     #[test]
     fn what_is_written_is_read_again() {
-        let record = Record { forms: vec![Form::Plain, Form::With(7)], late: true };
+        let record = Record {
+            forms: vec![Form::Plain, Form::With(7)],
+            late: true,
+        };
         let text = write(&record);
         assert_eq!(text, r#"{"forms":["plain",{"with":7}],"late":true}"#);
         assert_eq!(read(&text), Ok(record));
@@ -187,7 +199,13 @@ mod tests {
     #[test]
     fn the_last_of_two_fields_counts_and_unknown_fields_are_ignored() {
         let text = r#"{"future":{"a":[1]},"forms":1,"forms":["plain"]}"#;
-        assert_eq!(read(text), Ok(Record { forms: vec![Form::Plain], late: false }));
+        assert_eq!(
+            read(text),
+            Ok(Record {
+                forms: vec![Form::Plain],
+                late: false
+            })
+        );
     }
 
     /// Fields that serde fills in, names that differ, and a field that is not saved between others.
@@ -209,9 +227,21 @@ mod tests {
 
     #[test]
     fn fields_are_found_by_their_names_and_missing_ones_filled_in() {
-        let fields = |first, renamed, defaulted, last| Fields { first, unsaved: 0, renamed, defaulted, last };
-        assert_eq!(read(r#"{"last":3,"given name":2,"unsaved":9,"first":1}"#), Ok(fields(Some(1), 2, 7, Some(3))));
-        assert_eq!(read(r#"{"defaulted":4,"given name":2,"first":null}"#), Ok(fields(None, 2, 4, None)));
+        let fields = |first, renamed, defaulted, last| Fields {
+            first,
+            unsaved: 0,
+            renamed,
+            defaulted,
+            last,
+        };
+        assert_eq!(
+            read(r#"{"last":3,"given name":2,"unsaved":9,"first":1}"#),
+            Ok(fields(Some(1), 2, 7, Some(3)))
+        );
+        assert_eq!(
+            read(r#"{"defaulted":4,"given name":2,"first":null}"#),
+            Ok(fields(None, 2, 4, None))
+        );
         let error = read::<Fields>(r#"{"first":1,"defaulted":2}"#).unwrap_err();
         assert_eq!(error.to_string(), "missing field `given name`");
     }
@@ -220,19 +250,47 @@ mod tests {
     fn errors_name_the_path_to_the_mistake() {
         for (text, error) in [
             ("{}", "missing field `forms`"),
-            (r#"{"forms":["plain",{"with":256}]}"#, "forms.1.with: invalid value: integer `256`, expected u8"),
-            (r#"{"forms":["other"]}"#, "forms.0: unknown variant `other`, expected `plain` or `with`"),
-            (r#"{"forms":[{"plain":1}]}"#, "forms.0.plain: invalid type: integer `1`, expected unit"),
-            (r#"{"forms":["with"]}"#, "forms.0.with: invalid type: unit variant, expected newtype variant"),
-            (r#"{"forms":{}}"#, "forms: invalid type: map, expected a sequence"),
-            (r#"{"forms":[[]]}"#, "forms.0: invalid type: sequence, expected string or map"),
-            (r#"{"forms":[{"plain":null,"with":1}]}"#, "forms.0: invalid value: map, expected map with a single key"),
-            (r#"{"forms":[],"late":1.5}"#, "late: invalid type: floating point `1.5`, expected a boolean"),
+            (
+                r#"{"forms":["plain",{"with":256}]}"#,
+                "forms.1.with: invalid value: integer `256`, expected u8",
+            ),
+            (
+                r#"{"forms":["other"]}"#,
+                "forms.0: unknown variant `other`, expected `plain` or `with`",
+            ),
+            (
+                r#"{"forms":[{"plain":1}]}"#,
+                "forms.0.plain: invalid type: integer `1`, expected unit",
+            ),
+            (
+                r#"{"forms":["with"]}"#,
+                "forms.0.with: invalid type: unit variant, expected newtype variant",
+            ),
+            (
+                r#"{"forms":{}}"#,
+                "forms: invalid type: map, expected a sequence",
+            ),
+            (
+                r#"{"forms":[[]]}"#,
+                "forms.0: invalid type: sequence, expected string or map",
+            ),
+            (
+                r#"{"forms":[{"plain":null,"with":1}]}"#,
+                "forms.0: invalid value: map, expected map with a single key",
+            ),
+            (
+                r#"{"forms":[],"late":1.5}"#,
+                "late: invalid type: floating point `1.5`, expected a boolean",
+            ),
             ("7", "invalid type: integer `7`, expected struct Record"),
             ("{\n 1}", "key must be a string at line 2 column 2"),
             ("", "EOF while parsing a value at line 1 column 0"),
         ] {
-            assert_eq!(read::<Record>(text).unwrap_err().to_string(), error, "{text}");
+            assert_eq!(
+                read::<Record>(text).unwrap_err().to_string(),
+                error,
+                "{text}"
+            );
         }
     }
 
@@ -243,14 +301,31 @@ mod tests {
         assert_eq!(text, r#"{"7":"x","10":null}"#);
         assert_eq!(read(&text), Ok(map));
         for (text, error) in [
-            (r#"{"x":null}"#, "invalid value: expected key to be a number in quotes"),
-            (r#"{"7":1}"#, "7: invalid type: integer `1`, expected a string"),
+            (
+                r#"{"x":null}"#,
+                "invalid value: expected key to be a number in quotes",
+            ),
+            (
+                r#"{"7":1}"#,
+                "7: invalid type: integer `1`, expected a string",
+            ),
         ] {
-            assert_eq!(read::<BTreeMap<u32, Option<String>>>(text).unwrap_err().to_string(), error);
+            assert_eq!(
+                read::<BTreeMap<u32, Option<String>>>(text)
+                    .unwrap_err()
+                    .to_string(),
+                error
+            );
         }
         assert_eq!(read(r#"[-1,"x"]"#), Ok((-1, "x".to_owned())));
         for text in ["[1]", r#"[1,"x",2]"#] {
-            assert!(read::<(i32, String)>(text).unwrap_err().to_string().contains("invalid length"), "{text}");
+            assert!(
+                read::<(i32, String)>(text)
+                    .unwrap_err()
+                    .to_string()
+                    .contains("invalid length"),
+                "{text}"
+            );
         }
     }
 
@@ -266,15 +341,23 @@ mod tests {
             Err(Error::TooDeep),
             "a bracket in a string closes nothing"
         );
-        assert!(parse(&format!(r#"["{}\"{0}"]"#, "[".repeat(200))).is_ok(), "nor does it open anything");
-        assert!(parse(&format!("[{}[]]", "[],".repeat(1_000))).is_ok(), "many in a row are not deep");
+        assert!(
+            parse(&format!(r#"["{}\"{0}"]"#, "[".repeat(200))).is_ok(),
+            "nor does it open anything"
+        );
+        assert!(
+            parse(&format!("[{}[]]", "[],".repeat(1_000))).is_ok(),
+            "many in a row are not deep"
+        );
     }
 
     #[test]
     fn what_is_no_json_is_not_called_deep() {
-        for text in
-            ["?".to_owned() + &"[".repeat(200), "\"".to_owned() + &"[".repeat(200), "recursion limit".to_owned()]
-        {
+        for text in [
+            "?".to_owned() + &"[".repeat(200),
+            "\"".to_owned() + &"[".repeat(200),
+            "recursion limit".to_owned(),
+        ] {
             assert!(matches!(parse(&text), Err(Error::NotJson(_))), "{text}");
         }
     }

@@ -21,15 +21,23 @@ pub(crate) fn state() -> Option<PathBuf> {
 
 /// Returns the preset of a new world.
 pub(crate) fn preset() -> Result<Option<Preset>, Failure> {
-    let Some(id) = variable("HSM_DOJO_PRESET") else { return Ok(None) };
+    let Some(id) = variable("HSM_DOJO_PRESET") else {
+        return Ok(None);
+    };
     let found = lookup::preset(&id.to_string_lossy());
-    found.map(Some).map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.words())))
+    found
+        .map(Some)
+        .map_err(|failure| Failure::Usage(format!("HSM_DOJO_PRESET: {}", failure.words())))
 }
 
 /// Returns the seed of a new world.
 pub(crate) fn seed() -> Result<Option<u64>, Failure> {
-    let Some(text) = variable("HSM_DOJO_SEED") else { return Ok(None) };
-    number(&text.to_string_lossy()).map(Some).map_err(|why| Failure::Usage(format!("HSM_DOJO_SEED: {why}")))
+    let Some(text) = variable("HSM_DOJO_SEED") else {
+        return Ok(None);
+    };
+    number(&text.to_string_lossy())
+        .map(Some)
+        .map_err(|why| Failure::Usage(format!("HSM_DOJO_SEED: {why}")))
 }
 
 /// Returns whether the first command that is not simulated ends the run. `0` is no.
@@ -48,10 +56,26 @@ pub(crate) fn of_tools(salt: &Salt) -> Environment {
 
 /// Returns the arguments of `aws` with the variables that it reads. Keys and `~/.aws` may be real, and are not read.
 pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
-    let names = ["AWS_PROFILE", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_DEFAULT_OUTPUT"];
-    let encode = |name| Some(aws_cli::variable_argument(name, &variable(name)?.to_string_lossy()));
-    let home = variable("HOME").or_else(|| variable("USERPROFILE")).unwrap_or_else(|| "~".into());
-    names.into_iter().filter_map(encode).chain(aws_cli::with_home(arguments, &home.to_string_lossy())).collect()
+    let names = [
+        "AWS_PROFILE",
+        "AWS_REGION",
+        "AWS_DEFAULT_REGION",
+        "AWS_DEFAULT_OUTPUT",
+    ];
+    let encode = |name| {
+        Some(aws_cli::variable_argument(
+            name,
+            &variable(name)?.to_string_lossy(),
+        ))
+    };
+    let home = variable("HOME")
+        .or_else(|| variable("USERPROFILE"))
+        .unwrap_or_else(|| "~".into());
+    names
+        .into_iter()
+        .filter_map(encode)
+        .chain(aws_cli::with_home(arguments, &home.to_string_lossy()))
+        .collect()
 }
 
 /// Parses a seed.
@@ -59,7 +83,8 @@ pub(crate) fn aws_arguments(arguments: Vec<String>) -> Vec<String> {
 /// # Errors
 /// What is wrong with it.
 pub(crate) fn number(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
+    text.parse()
+        .map_err(|_| format!("{text:?} isn't a whole number from 0 to {}.", u64::MAX))
 }
 
 /// Finds a program as a shell does: in the folders of `PATH`, unless its name has a folder.
@@ -68,7 +93,9 @@ pub(crate) fn find_program(name: &Path) -> Option<PathBuf> {
         return Some(name.to_owned());
     }
     let folders = env::var_os("PATH")?;
-    env::split_paths(&folders).map(|folder| folder.join(name)).find(|path| path.is_file())
+    env::split_paths(&folders)
+        .map(|folder| folder.join(name))
+        .find(|path| path.is_file())
 }
 
 /// Returns how long waiting takes: as long as in the lab with `--real-time`, or else as `HSM_DOJO_SPEED` says.
@@ -92,12 +119,18 @@ pub(crate) fn pace(real_time: bool) -> Result<Option<Pace>, Failure> {
 /// Returns the command that starts the editor of the user.
 pub(crate) fn editor() -> String {
     let chosen = variable("VISUAL").or_else(|| variable("EDITOR"));
-    chosen.and_then(|editor| editor.into_string().ok()).unwrap_or_else(|| "vi".to_owned())
+    chosen
+        .and_then(|editor| editor.into_string().ok())
+        .unwrap_or_else(|| "vi".to_owned())
 }
 
 /// Returns false for a terminal that has no cursor to move.
 pub(crate) fn can_edit_lines() -> bool {
-    variable("TERM").is_none_or(|terminal| !["dumb", "cons25", "emacs"].iter().any(|plain| terminal == *plain))
+    variable("TERM").is_none_or(|terminal| {
+        !["dumb", "cons25", "emacs"]
+            .iter()
+            .any(|plain| terminal == *plain)
+    })
 }
 
 fn variable(name: &str) -> Option<OsString> {

@@ -87,7 +87,11 @@ pub(crate) fn tool_summary(tool: Tool) -> &'static str {
 
 /// Returns the names of the links that `install` makes. One for `aws` hides the real program, so it is made on request.
 pub(crate) fn links(with_aws: bool) -> Vec<&'static str> {
-    TOOLS.into_iter().filter(|(tool, ..)| with_aws || *tool != Tool::Aws).map(|(.., name)| name).collect()
+    TOOLS
+        .into_iter()
+        .filter(|(tool, ..)| with_aws || *tool != Tool::Aws)
+        .map(|(.., name)| name)
+        .collect()
 }
 
 /// What `--generate` prints: the man page, or the completions for a shell.
@@ -131,7 +135,12 @@ enum Takers {
 }
 
 const fn flag(name: &'static str, value: Value, takers: Takers, what: &'static str) -> Flag {
-    Flag { name, what, value, takers }
+    Flag {
+        name,
+        what,
+        value,
+        takers,
+    }
 }
 
 const SHELL: Takers = Takers::Only(&[None]);
@@ -178,7 +187,12 @@ pub(crate) const FLAGS: [Flag; 20] = [
         Takers::Every,
         "Start from a preset scenario (default: activation)",
     ),
-    flag("sandbox", Value::Word("PRESET", lookup::presets), SHELL, "Same as --preset"),
+    flag(
+        "sandbox",
+        Value::Word("PRESET", lookup::presets),
+        SHELL,
+        "Same as --preset",
+    ),
     flag(
         "host",
         Value::Word("HOST", lookup::flavours),
@@ -205,18 +219,48 @@ pub(crate) const FLAGS: [Flag; 20] = [
         Takers::Every,
         "Wait for slow or unreachable HSMs in real time. By default, these delays are skipped",
     ),
-    flag("strict", Value::None, Takers::Every, "Exit with status 69 at the first command that isn't simulated"),
-    flag("force", Value::None, INIT, "Overwrite an existing state file"),
-    flag("unconfigured", Value::None, INIT, "Start with a client that has no HSM IP address or certificate configured"),
-    flag("trust-anchor", Value::File, INIT, "Create a cluster that trusts your own CA. FILE is the CA certificate"),
-    flag("cluster-id", Value::Text("ID"), INIT, "Specify the new cluster's ID"),
+    flag(
+        "strict",
+        Value::None,
+        Takers::Every,
+        "Exit with status 69 at the first command that isn't simulated",
+    ),
+    flag(
+        "force",
+        Value::None,
+        INIT,
+        "Overwrite an existing state file",
+    ),
+    flag(
+        "unconfigured",
+        Value::None,
+        INIT,
+        "Start with a client that has no HSM IP address or certificate configured",
+    ),
+    flag(
+        "trust-anchor",
+        Value::File,
+        INIT,
+        "Create a cluster that trusts your own CA. FILE is the CA certificate",
+    ),
+    flag(
+        "cluster-id",
+        Value::Text("ID"),
+        INIT,
+        "Specify the new cluster's ID",
+    ),
     flag(
         "aws",
         Value::None,
         Takers::Only(&[Some(Subcommand::Install)]),
         "Also create a link named 'aws'. This link overrides the real AWS CLI if it comes first in your PATH",
     ),
-    flag("list", Value::None, SHELL, "List the available lessons and presets"),
+    flag(
+        "list",
+        Value::None,
+        SHELL,
+        "List the available lessons and presets",
+    ),
     flag("json", Value::None, LISTS, "Print one JSON object per line"),
     flag(
         "csv",
@@ -312,7 +356,9 @@ pub(crate) struct Options {
 impl Flag {
     /// Returns the first sentence of the description, for the overview and for shell completions.
     pub fn summary(&self) -> &'static str {
-        self.what.split_once(". ").map_or(self.what, |(first, _)| first)
+        self.what
+            .split_once(". ")
+            .map_or(self.what, |(first, _)| first)
     }
 
     /// Returns the letter that stands for it.

@@ -49,27 +49,54 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
     let (json, target) = (request.json, Target::new(Subcommand::Audit, request)?);
     let world = target.world()?;
     let log = log(&world, target.address()?)?;
-    let printed = if json { data(&world, &log) } else { raw(&world, &log) };
+    let printed = if json {
+        data(&world, &log)
+    } else {
+        raw(&world, &log)
+    };
     Screen::new().print(&printed).map(|()| 0)
 }
 
 /// Returns the records of all HSMs, sorted by time, or those of the HSM at an address.
 fn log<'a>(world: &'a World, address: Option<&str>) -> Result<Vec<AuditRow<'a>>, Failure> {
-    let hsm = address.map(|address| lookup::hsm(world, address)).transpose()?;
-    Ok(view::audit(world, &AuditFilter { hsm, ..AuditFilter::default() }, usize::MAX).0)
+    let hsm = address
+        .map(|address| lookup::hsm(world, address))
+        .transpose()?;
+    Ok(view::audit(
+        world,
+        &AuditFilter {
+            hsm,
+            ..AuditFilter::default()
+        },
+        usize::MAX,
+    )
+    .0)
 }
 
 /// Formats records as the log service delivers them. Control characters in user names are made visible.
 fn raw(world: &World, log: &[AuditRow]) -> String {
     let shown = |line: &str| line.split('\t').map(visible).collect::<Vec<_>>().join("\t") + "\n";
-    view::raw(world, log).trim_end().lines().map(shown).collect()
+    view::raw(world, log)
+        .trim_end()
+        .lines()
+        .map(shown)
+        .collect()
 }
 
 /// Formats records as JSON, one object on each line.
 fn data(world: &World, log: &[AuditRow]) -> String {
     let mut text = String::new();
     for AuditRow { hsm, event } in log {
-        let AuditEvent { at, sequence, reboot_counter, opcode, session, response, about, keys } = event;
+        let AuditEvent {
+            at,
+            sequence,
+            reboot_counter,
+            opcode,
+            session,
+            response,
+            about,
+            keys,
+        } = event;
         let record = Record {
             hsm: world.cluster.nodes()[*hsm].hsm().id().to_owned(),
             usecs: at.unix_micros(),
@@ -81,7 +108,9 @@ fn data(world: &World, log: &[AuditRow]) -> String {
             response: response.code,
             response_text: hsm_text::response_text(response).to_owned(),
             user_name: about.as_ref().map(|(name, _)| name.to_string()),
-            user_type: about.as_ref().map(|(_, user_type)| user_type.audit_name().to_owned()),
+            user_type: about
+                .as_ref()
+                .map(|(_, user_type)| user_type.audit_name().to_owned()),
             key_handle: keys.map(|(secret, _)| secret),
             public_key_handle: keys.map(|(_, public)| public),
         };

@@ -38,7 +38,8 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
 /// A file with nothing else keeps an empty key block, so that a notice can still say what it is.
 pub(crate) fn without_private_keys(bytes: &[u8]) -> Vec<u8> {
     let is_marker = |line: &[u8], start: &[u8]| {
-        line.trim_ascii_end().ends_with(b"PRIVATE KEY-----") && line.windows(start.len()).any(|part| part == start)
+        line.trim_ascii_end().ends_with(b"PRIVATE KEY-----")
+            && line.windows(start.len()).any(|part| part == start)
     };
     let mut kept = Vec::new();
     let mut has_key = false;
@@ -66,13 +67,21 @@ pub(crate) fn read(path: &Path) -> Result<String, Failure> {
         LocalFile::Unreadable(error) => return Err(wrong(&format!("can't be read: {error}"))),
     };
     let blocks = pem::parse_many(&bytes).unwrap_or_default();
-    let certificates: Vec<_> = blocks.into_iter().filter(|block| block.tag() == "CERTIFICATE").collect();
-    let text = pem::encode_many_config(&certificates, pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF));
+    let certificates: Vec<_> = blocks
+        .into_iter()
+        .filter(|block| block.tag() == "CERTIFICATE")
+        .collect();
+    let text = pem::encode_many_config(
+        &certificates,
+        pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF),
+    );
     if subject(&text).is_some() {
         return Ok(text);
     }
     Err(match diagnose(&bytes, Expected::Certificate) {
-        Some(diagnosis) => Failure::Usage(format!("--trust-anchor: {} {diagnosis}", path.display())),
+        Some(diagnosis) => {
+            Failure::Usage(format!("--trust-anchor: {} {diagnosis}", path.display()))
+        }
         None => wrong(NO_CERTIFICATE),
     })
 }
@@ -89,12 +98,16 @@ pub(crate) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
         None => format!("{path} is missing or can't be read"),
         Some((_, Verdict::Right)) => return None,
         // The tool has already explained what's wrong with the format.
-        Some((bytes, Verdict::NotACertificate)) if diagnose(bytes, Expected::Certificate).is_some() => {
+        Some((bytes, Verdict::NotACertificate))
+            if diagnose(bytes, Expected::Certificate).is_some() =>
+        {
             return Some(advice);
         }
         Some((bytes, _)) => match subject(&String::from_utf8_lossy(bytes)) {
             Some(subject) if pem::parse_many(bytes).is_ok_and(|blocks| blocks.len() > 1) => {
-                format!("{path} contains several certificates, but only the first one (subject: {subject}) is used")
+                format!(
+                    "{path} contains several certificates, but only the first one (subject: {subject}) is used"
+                )
             }
             Some(subject) if subject == own => format!(
                 "The certificate in {path} has the same subject as the cluster's CA certificate, but it's a different \
@@ -109,5 +122,11 @@ pub(crate) fn explain(path: &Path, file: Option<&[u8]>, cluster: &Cluster) -> Op
 
 /// Returns the subject of the first certificate in a text.
 fn subject(text: &str) -> Option<String> {
-    Some(Certificate::from_der(&first_certificate(text)?).ok()?.tbs_certificate().subject().to_string())
+    Some(
+        Certificate::from_der(&first_certificate(text)?)
+            .ok()?
+            .tbs_certificate()
+            .subject()
+            .to_string(),
+    )
 }

@@ -35,8 +35,14 @@ pub(crate) const CHANGES: &[(&str, &str)] = &[
         "Make the HSM reject operations. TIMES is the number of operations to \
          reject, and ERROR is the ID or code of the error to return, such as 'user-exists'",
     ),
-    ("login TYPE NAME", "Log in the specified user from another simulated session"),
-    ("logout", "Log out the user who is logged in from another session"),
+    (
+        "login TYPE NAME",
+        "Log in the specified user from another simulated session",
+    ),
+    (
+        "logout",
+        "Log out the user who is logged in from another session",
+    ),
     ("remove", "Remove the HSM from the cluster"),
 ];
 
@@ -82,7 +88,11 @@ fn apply(world: &mut World, input: Input) -> Result<String, Failure> {
         _ => world.add_hsm(),
     };
     match outcome {
-        Ok(done) | Err(Unchanged { is_so_already: true, why: done }) => Ok(done),
+        Ok(done)
+        | Err(Unchanged {
+            is_so_already: true,
+            why: done,
+        }) => Ok(done),
         Err(Unchanged { why, .. }) => Err(Failure::Usage(format!("nothing was changed: {why}."))),
     }
 }
@@ -123,8 +133,10 @@ fn data(world: &World) -> String {
             address: &node.eni_ip,
             hsm: node.hsm().id(),
             conditions: conditions(node),
-            elsewhere: elsewhere
-                .map(|user| Elsewhere { user_type: user_type_word(user.user_type()), name: user.name() }),
+            elsewhere: elsewhere.map(|user| Elsewhere {
+                user_type: user_type_word(user.user_type()),
+                name: user.name(),
+            }),
         };
         saved::write(&row) + "\n"
     };
@@ -134,17 +146,31 @@ fn data(world: &World) -> String {
 /// Lists each HSM with its condition and with the user who is logged in elsewhere.
 pub(crate) fn list(world: &World) -> Vec<String> {
     let nodes = world.cluster.nodes();
-    let width = nodes.iter().map(|node| node.eni_ip.len()).max().unwrap_or_default();
-    let mut lines: Vec<_> = nodes.iter().map(|node| format!("{:width$}  {}", node.eni_ip, node.faults())).collect();
+    let width = nodes
+        .iter()
+        .map(|node| node.eni_ip.len())
+        .max()
+        .unwrap_or_default();
+    let mut lines: Vec<_> = nodes
+        .iter()
+        .map(|node| format!("{:width$}  {}", node.eni_ip, node.faults()))
+        .collect();
     for (node, line) in nodes.iter().zip(&mut lines) {
         if let Some(user) = node.hsm().logged_in_elsewhere() {
-            *line += &format!(", {} {} logged in elsewhere", user_type_word(user.user_type()), user.name());
+            *line += &format!(
+                ", {} {} logged in elsewhere",
+                user_type_word(user.user_type()),
+                user.name()
+            );
         }
     }
     if nodes.is_empty() {
         lines.push("This cluster has no HSMs.".to_owned());
     }
-    lines.iter().map(|line| visible(line).into_owned()).collect()
+    lines
+        .iter()
+        .map(|line| visible(line).into_owned())
+        .collect()
 }
 
 /// Parses a change of an HSM. No arguments (`None`) ask for the list of HSMs.
@@ -155,25 +181,35 @@ pub(crate) fn parse(words: &[&str]) -> Result<Option<Input>, String> {
     let change = match words {
         [] => return Ok(None),
         ["add"] => return Ok(Some(Input::AddHsm)),
-        [_, "login", user_type, name] => {
-            NodeChange::LogIn { user_type: parse_user_type(user_type)?, name: (*name).to_owned() }
-        }
+        [_, "login", user_type, name] => NodeChange::LogIn {
+            user_type: parse_user_type(user_type)?,
+            name: (*name).to_owned(),
+        },
         [_, "logout"] => NodeChange::LogOut,
         [_, "remove"] => NodeChange::Remove,
         [_, faults @ ..] => {
             let faults = faults.join(" ");
             NodeChange::Faults(
-                faults.split(';').map(|fault| parse_fault(fault.trim(), words)).collect::<Result<_, _>>()?,
+                faults
+                    .split(';')
+                    .map(|fault| parse_fault(fault.trim(), words))
+                    .collect::<Result<_, _>>()?,
             )
         }
     };
-    Ok(Some(Input::Fault { address: words[0].to_owned(), change }))
+    Ok(Some(Input::Fault {
+        address: words[0].to_owned(),
+        change,
+    }))
 }
 
 /// Describes the valid arguments.
 fn forms() -> String {
     let changes: Vec<_> = CHANGES.iter().map(|(words, _)| *words).collect();
-    format!("Specify either 'add' or an HSM's IP address followed by one of these changes: {}", changes.join(", "))
+    format!(
+        "Specify either 'add' or an HSM's IP address followed by one of these changes: {}",
+        changes.join(", ")
+    )
 }
 
 /// Parses one fault of a line. An error names the first wrong word, or the line.
@@ -236,42 +272,91 @@ mod tests {
             ] {
                 example = example.replace(word, value);
             }
-            let short = example.replace(" [done]", "").replace(" [createUser [eve]]", "");
+            let short = example
+                .replace(" [done]", "")
+                .replace(" [createUser [eve]]", "");
             for example in [example.replace(['[', ']'], ""), short] {
                 let words: Vec<_> = ["10.0.2.9"].into_iter().chain(example.split(' ')).collect();
-                let Ok(Some(Input::Fault { address, .. })) = parse(&words) else { panic!("{example}") };
+                let Ok(Some(Input::Fault { address, .. })) = parse(&words) else {
+                    panic!("{example}")
+                };
                 assert_eq!(address, "10.0.2.9");
             }
         }
-        let Ok(Some(Input::Fault { change, .. })) = parse(&["x", "fails", "3", "user-missing"]) else { panic!() };
-        assert_eq!(change, NodeChange::Faults(vec![Fault::fails(3, HsmError::NoSuchUser)]));
-        let several = ["x", "slow;", "fails", "createUser", "bob", "1", "RET_MXN_AUTH_FAILED"];
-        let Ok(Some(Input::Fault { change, .. })) = parse(&several) else { panic!() };
+        let Ok(Some(Input::Fault { change, .. })) = parse(&["x", "fails", "3", "user-missing"])
+        else {
+            panic!()
+        };
+        assert_eq!(
+            change,
+            NodeChange::Faults(vec![Fault::fails(3, HsmError::NoSuchUser)])
+        );
+        let several = [
+            "x",
+            "slow;",
+            "fails",
+            "createUser",
+            "bob",
+            "1",
+            "RET_MXN_AUTH_FAILED",
+        ];
+        let Ok(Some(Input::Fault { change, .. })) = parse(&several) else {
+            panic!()
+        };
         let planned = Fault::find("fails createUser bob 1 quorum-missing").unwrap();
         assert_eq!(change, NodeChange::Faults(vec![Fault::Slow, planned]));
-        assert!(matches!(parse(&["add"]), Ok(Some(Input::AddHsm))) && matches!(parse(&[]), Ok(None)));
+        assert!(
+            matches!(parse(&["add"]), Ok(Some(Input::AddHsm))) && matches!(parse(&[]), Ok(None))
+        );
     }
 
     #[test]
     fn an_error_names_the_valid_arguments() {
         for (words, says) in [
             (&["10.0.2.9"][..], "healthy, slow, unreachable"),
-            (&["10.0.2.9", "Slow"], "drops [done] [COMMAND [USER]], fails [COMMAND [USER]] TIMES ERROR"),
+            (
+                &["10.0.2.9", "Slow"],
+                "drops [done] [COMMAND [USER]], fails [COMMAND [USER]] TIMES ERROR",
+            ),
             (&["10.0.2.9", "slow", "now"], "\"10.0.2.9 slow now\""),
             (&["add", "me"], "Specify either 'add'"),
-            (&["10.0.2.9", "fails", "0", "163"], "\"0\" isn't a valid count"),
+            (
+                &["10.0.2.9", "fails", "0", "163"],
+                "\"0\" isn't a valid count",
+            ),
             (&["10.0.2.9", "fails", "4294967296", "163"], "(1 or more)"),
-            (&["10.0.2.9", "fails", "+3", "163"], "\"+3\" isn't a valid count"),
-            (&["10.0.2.9", "fails", "1", "x"], "login-failure (163), user-missing (206)"),
-            (&["10.0.2.9", "fails", "1", "connection-lost"], "unknown error"),
+            (
+                &["10.0.2.9", "fails", "+3", "163"],
+                "\"+3\" isn't a valid count",
+            ),
+            (
+                &["10.0.2.9", "fails", "1", "x"],
+                "login-failure (163), user-missing (206)",
+            ),
+            (
+                &["10.0.2.9", "fails", "1", "connection-lost"],
+                "unknown error",
+            ),
             (
                 &["10.0.2.9", "fails", "CreateUser", "1", "163"],
                 "\"CreateUser\". Supported commands: loginHSM, logoutHSM, createUser",
             ),
-            (&["10.0.2.9", "drops", "now"], "can't target the command \"now\""),
-            (&["10.0.2.9", "drops", "done", "bob"], "can't target the command \"bob\""),
-            (&["10.0.2.9", "fails", "createUser", "bob", "eve", "1", "163"], "fails [COMMAND [USER]] TIMES ERROR"),
-            (&["10.0.2.9", "slow;", "fails", "x", "163"], "\"x\" isn't a valid count"),
+            (
+                &["10.0.2.9", "drops", "now"],
+                "can't target the command \"now\"",
+            ),
+            (
+                &["10.0.2.9", "drops", "done", "bob"],
+                "can't target the command \"bob\"",
+            ),
+            (
+                &["10.0.2.9", "fails", "createUser", "bob", "eve", "1", "163"],
+                "fails [COMMAND [USER]] TIMES ERROR",
+            ),
+            (
+                &["10.0.2.9", "slow;", "fails", "x", "163"],
+                "\"x\" isn't a valid count",
+            ),
             (&["10.0.2.9", "slow;"], "\"10.0.2.9 slow;\""),
             (&["10.0.2.9", "login", "co", "admin"], "CO, CU, PCO"),
         ] {
@@ -283,8 +368,14 @@ mod tests {
     #[test]
     fn hsms_are_listed_with_their_conditions() {
         let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        for line in ["10.0.3.11 drops done", "10.0.1.12 slow", "10.0.1.12 login CO admin"] {
-            let Ok(Some(Input::Fault { address, change })) = parse(&line.split(' ').collect::<Vec<_>>()) else {
+        for line in [
+            "10.0.3.11 drops done",
+            "10.0.1.12 slow",
+            "10.0.1.12 login CO admin",
+        ] {
+            let Ok(Some(Input::Fault { address, change })) =
+                parse(&line.split(' ').collect::<Vec<_>>())
+            else {
                 panic!("{line}")
             };
             world.change_hsm(&address, change).unwrap();

@@ -10,6 +10,10 @@ use dojo_lab::handed;
 /// Why it cannot be read, or is no text.
 pub(crate) fn read(path: &Path) -> Result<String, String> {
     let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(handed::BYTES_MAX as u64 + 1).read_to_end(&mut bytes));
-    read.map_err(|error| format!("the file can't be read: {error}")).and_then(|_| handed::text(&bytes))
+    let read = File::open(path).and_then(|file| {
+        file.take(handed::BYTES_MAX as u64 + 1)
+            .read_to_end(&mut bytes)
+    });
+    read.map_err(|error| format!("the file can't be read: {error}"))
+        .and_then(|_| handed::text(&bytes))
 }

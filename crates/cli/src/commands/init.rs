@@ -19,7 +19,12 @@ use crate::{
 
 /// Runs `hsm-dojo init` and returns the exit status. A state file that exists stays, unless it is to be replaced.
 pub(crate) fn init(request: Request) -> Result<i32, Failure> {
-    let Request { mut given, words, init, .. } = request;
+    let Request {
+        mut given,
+        words,
+        init,
+        ..
+    } = request;
     let mut words = words.into_iter();
     if given.state.is_none() {
         given.state = words.next().map(PathBuf::from);
@@ -34,25 +39,41 @@ pub(crate) fn init(request: Request) -> Result<i32, Failure> {
         file to create",
         ));
     };
-    let is_about_cluster = init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
-    if is_about_cluster && settings.preset.is_some_and(|preset| preset.empty_in().is_some()) {
-        return Err(Subcommand::Init
-            .usage("--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster"));
+    let is_about_cluster =
+        init.unconfigured || init.trust_anchor.is_some() || init.cluster_id.is_some();
+    if is_about_cluster
+        && settings
+            .preset
+            .is_some_and(|preset| preset.empty_in().is_some())
+    {
+        return Err(Subcommand::Init.usage(
+            "--unconfigured, --trust-anchor, and --cluster-id require a preset that has a cluster",
+        ));
     }
     let origin = Origin {
         unconfigured: init.unconfigured,
-        trust_anchor: init.trust_anchor.as_deref().map(certificate::read).transpose()?,
+        trust_anchor: init
+            .trust_anchor
+            .as_deref()
+            .map(certificate::read)
+            .transpose()?,
         cluster_id: init.cluster_id,
         ..settings.origin(Flavour::default())
     };
     let file = StateFile::open(path)?.recent_records_only();
     let lock = file.lock()?;
-    let before = if init.force { lock.read().unwrap_or_default() } else { lock.read()? };
+    let before = if init.force {
+        lock.read().unwrap_or_default()
+    } else {
+        lock.read()?
+    };
     if let Some(state) = before.as_ref().filter(|_| !init.force) {
         return Err(file.error(StateError::Taken(described(state))).into());
     }
     let mut state = State::World(Box::new(SharedWorld::new(origin.world(), Some(origin))));
-    if let Some(folder) = ClientFolder::find(file.path(), before.as_ref(), None).filter(|_| before.is_some()) {
+    if let Some(folder) =
+        ClientFolder::find(file.path(), before.as_ref(), None).filter(|_| before.is_some())
+    {
         let folder = folder.furnish_again(state.world())?;
         folder.be_named_by(file.path(), &mut state, false);
         name_foreign(&folder);
@@ -62,13 +83,19 @@ pub(crate) fn init(request: Request) -> Result<i32, Failure> {
         "" => "The environment doesn't have a cluster yet".to_owned(),
         id => format!("The cluster ID is {id}"),
     };
-    screen::say(&format!("Created {} in {}. {cluster}.", described(&state), path.display()));
+    screen::say(&format!(
+        "Created {} in {}. {cluster}.",
+        described(&state),
+        path.display()
+    ));
     Ok(0)
 }
 
 /// Runs `hsm-dojo install` and returns the exit status.
 pub(crate) fn install(request: Request) -> Result<i32, Failure> {
-    let Request { given, words, aws, .. } = request;
+    let Request {
+        given, words, aws, ..
+    } = request;
     let [folder] = words.as_slice() else {
         return Err(Subcommand::Install.usage(
             "specify exactly one directory \
@@ -77,14 +104,18 @@ pub(crate) fn install(request: Request) -> Result<i32, Failure> {
     };
     let folder = PathBuf::from(folder);
     let settings = Settings::new(given, None)?;
-    let Some(path) = &settings.state else { return Err(Subcommand::Install.usage("missing a state file")) };
+    let Some(path) = &settings.state else {
+        return Err(Subcommand::Install.usage("missing a state file"));
+    };
     let file = StateFile::open(path)?.recent_records_only();
     let state = file.read()?;
     if let Some(state) = &state {
         settings.check(&file, state)?;
     }
     let path = absolute(path);
-    let installation = settings.installation(path.clone()).link(&folder, &links(aws))?;
+    let installation = settings
+        .installation(path.clone())
+        .link(&folder, &links(aws))?;
     let names = links(aws).join(", ");
     screen::say(&format!(
         "Installed {names} in {}. These tools use the state file \
@@ -113,7 +144,9 @@ pub(crate) fn install(request: Request) -> Result<i32, Failure> {
 fn name_foreign(folder: &ClientFolder) {
     if !folder.foreign().is_empty() {
         let names = folder.foreign().join(", ");
-        screen::say(&format!("The tools will read these existing files but never overwrite them: {names}."));
+        screen::say(&format!(
+            "The tools will read these existing files but never overwrite them: {names}."
+        ));
     }
 }
 
@@ -124,15 +157,21 @@ fn client_folder(
     file: &StateFile,
     state: Option<&State>,
 ) -> Result<Option<ClientFolder>, Failure> {
-    let world = state.map_or_else(|| settings.origin(Flavour::default()).world(), |state| state.world().clone());
+    let world = state.map_or_else(
+        || settings.origin(Flavour::default()).world(),
+        |state| state.world().clone(),
+    );
     if world.instance.flavour != Flavour::Linux {
         return Ok(None);
     }
     // The folder counts, so one that belongs to this world stays as it is.
-    let own = ClientFolder::of(installation.clone(), file.path()).filter(|own| own.is_named_by(file.path(), state));
+    let own = ClientFolder::of(installation.clone(), file.path())
+        .filter(|own| own.is_named_by(file.path(), state));
     let folder = match (own, state) {
         // The lab has copies of the files that are gone, so the new ones come from its beginning.
-        (Some(own), Some(State::World(shared))) => own.fill_in(&shared.origin.as_ref().map_or(world, Origin::world))?,
+        (Some(own), Some(State::World(shared))) => {
+            own.fill_in(&shared.origin.as_ref().map_or(world, Origin::world))?
+        }
         _ => {
             // Without a world, the certificate comes with the first tool. One that is there then is that of a script.
             let mut files = files_of(&world);
@@ -141,7 +180,9 @@ fn client_folder(
         }
     };
     // Where the state file cannot be written now, the first tool that works on it does this.
-    if let Some(lock) = state.filter(|state| matches!(state, State::World(_))).and_then(|_| file.lock().ok())
+    if let Some(lock) = state
+        .filter(|state| matches!(state, State::World(_)))
+        .and_then(|_| file.lock().ok())
         && let Some(mut state) = lock.read()?
         && folder.be_named_by(file.path(), &mut state, false)
     {

@@ -17,8 +17,14 @@ use crate::{
 pub(crate) const FORMS: &[(&str, &str)] = &[
     ("check FILE...", "Validate lesson files and run their tests"),
     ("template", "Print a starter lesson"),
-    ("schema", "Print the JSON Schema for lesson files, which a text editor can use to validate them"),
-    ("answers DRILL...", "Print the answer key for a drill, such as drill-medium-4711"),
+    (
+        "schema",
+        "Print the JSON Schema for lesson files, which a text editor can use to validate them",
+    ),
+    (
+        "answers DRILL...",
+        "Print the answer key for a drill, such as drill-medium-4711",
+    ),
 ];
 
 /// Exit status where a lesson has an error, or a test of it fails.
@@ -26,16 +32,32 @@ const HAS_FLAWS: i32 = 1;
 
 /// Runs `hsm-dojo lesson` and returns the exit status.
 pub(crate) fn run(Request { words, .. }: Request) -> Result<i32, Failure> {
-    let (what, rest) = words.split_first().ok_or_else(|| Subcommand::Lesson.usage("'lesson' requires a subcommand"))?;
+    let (what, rest) = words
+        .split_first()
+        .ok_or_else(|| Subcommand::Lesson.usage("'lesson' requires a subcommand"))?;
     let text = match (what.to_str(), rest) {
         (Some("check"), [_, ..]) => {
-            let passed: Vec<_> = rest.iter().map(|file| check(Path::new(file))).collect::<Result<_, _>>()?;
-            return Ok(if passed.contains(&false) { HAS_FLAWS } else { 0 });
+            let passed: Vec<_> = rest
+                .iter()
+                .map(|file| check(Path::new(file)))
+                .collect::<Result<_, _>>()?;
+            return Ok(if passed.contains(&false) {
+                HAS_FLAWS
+            } else {
+                0
+            });
         }
         (Some("template"), []) => authoring::TEMPLATE.to_owned(),
         (Some("schema"), []) => authoring::SCHEMA.to_owned(),
-        (Some("answers"), [_, ..]) => rest.iter().map(|id| answers(&id.to_string_lossy())).collect::<Result<_, _>>()?,
-        _ => return Err(Subcommand::Lesson.usage(&format!("unknown subcommand or wrong arguments for {what:?}"))),
+        (Some("answers"), [_, ..]) => rest
+            .iter()
+            .map(|id| answers(&id.to_string_lossy()))
+            .collect::<Result<_, _>>()?,
+        _ => {
+            return Err(Subcommand::Lesson.usage(&format!(
+                "unknown subcommand or wrong arguments for {what:?}"
+            )));
+        }
     };
     Screen::new().print(&text).map(|()| 0)
 }
@@ -54,9 +76,21 @@ fn check(path: &Path) -> Result<bool, Failure> {
     };
     let mut passed = true;
     for version in &versions {
-        let host = if versions.len() > 1 { format!(" ({})", version.own.lesson().host) } else { String::new() };
-        let trial = Trial::new(version, Some(Rc::new(Certificates::built_in())), Some(dojo_jobs::run)).all();
-        trial.flaws.iter().try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
+        let host = if versions.len() > 1 {
+            format!(" ({})", version.own.lesson().host)
+        } else {
+            String::new()
+        };
+        let trial = Trial::new(
+            version,
+            Some(Rc::new(Certificates::built_in())),
+            Some(dojo_jobs::run),
+        )
+        .all();
+        trial
+            .flaws
+            .iter()
+            .try_for_each(|flaw| print(&format!("{file}:{flaw}")))?;
         print(&format!("{file}{host}: {}", trial.summary()))?;
         passed &= trial.flaws.is_empty();
     }
@@ -70,6 +104,10 @@ fn answers(id: &str) -> Result<String, Failure> {
             "unknown drill {id:?}. Use drill-LEVEL-NUMBER, where LEVEL is one of {levels}."
         )));
     };
-    let findings: String = drill.findings.iter().map(|said| format!("  {}\n", view::plain_sentence(said))).collect();
+    let findings: String = drill
+        .findings
+        .iter()
+        .map(|said| format!("  {}\n", view::plain_sentence(said)))
+        .collect();
     Ok(format!("{id}: {}\n{findings}", drill.title))
 }

@@ -51,13 +51,22 @@ impl<'a> Row<'a> {
             quorum_key: user.has_quorum_key(),
             two_factor: user.has_two_factor(),
             sessions: hsm.sessions().filter(is_login).count(),
-            elsewhere: hsm.logged_in_elsewhere().is_some_and(|other| other.id() == user.id()),
+            elsewhere: hsm
+                .logged_in_elsewhere()
+                .is_some_and(|other| other.id() == user.id()),
         }
     }
 
     /// Returns the line of a user.
     fn line(&self) -> String {
-        let Self { address, id, user_type, name, login_failures, .. } = self;
+        let Self {
+            address,
+            id,
+            user_type,
+            name,
+            login_failures,
+            ..
+        } = self;
         let mut line = format!("{address:<15}  {id:>5}  {user_type:<5}  {name}");
         let notes = [
             (*login_failures > 0).then(|| format!("failed logins: {login_failures}")),
@@ -78,15 +87,31 @@ impl<'a> Row<'a> {
 pub(crate) fn run(request: Request) -> Result<i32, Failure> {
     let (json, target) = (request.json, Target::new(Subcommand::Users, request)?);
     let world = target.world()?;
-    let hsm = target.address()?.map(|address| lookup::hsm(&world, address)).transpose()?;
+    let hsm = target
+        .address()?
+        .map(|address| lookup::hsm(&world, address))
+        .transpose()?;
     Screen::new().print(&printed(&world, hsm, json)).map(|()| 0)
 }
 
 /// Returns the users of all HSMs, or of the one with this index: a line for each user of each HSM.
 fn printed(world: &World, hsm: Option<usize>, json: bool) -> String {
-    let nodes = world.cluster.nodes().iter().enumerate().filter(|(index, _)| hsm.is_none_or(|hsm| hsm == *index));
-    let rows = nodes.flat_map(|(_, node)| node.hsm().users().iter().map(|user| Row::new(node, user)));
-    rows.map(|row| if json { saved::write(&row) + "\n" } else { row.line() }).collect()
+    let nodes = world
+        .cluster
+        .nodes()
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| hsm.is_none_or(|hsm| hsm == *index));
+    let rows =
+        nodes.flat_map(|(_, node)| node.hsm().users().iter().map(|user| Row::new(node, user)));
+    rows.map(|row| {
+        if json {
+            saved::write(&row) + "\n"
+        } else {
+            row.line()
+        }
+    })
+    .collect()
 }
 
 #[cfg(test)]
@@ -98,7 +123,10 @@ mod tests {
     #[test]
     fn a_user_is_a_line_for_each_hsm() {
         let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let login = NodeChange::LogIn { user_type: dojo_cluster::hsm::UserType::Co, name: "admin".to_owned() };
+        let login = NodeChange::LogIn {
+            user_type: dojo_cluster::hsm::UserType::Co,
+            name: "admin".to_owned(),
+        };
         world.change_hsm("10.0.3.11", login).unwrap();
         assert_eq!(printed(&world, None, false).lines().count(), 6);
         assert_eq!(
@@ -111,6 +139,9 @@ mod tests {
             (&first["type"], &first["name"], &first["elsewhere"]),
             (&"CO".into(), &"admin".into(), &true.into())
         );
-        assert_eq!((&first["sessions"], &first["locked"]), (&0.into(), &false.into()));
+        assert_eq!(
+            (&first["sessions"], &first["locked"]),
+            (&0.into(), &false.into())
+        );
     }
 }

@@ -46,12 +46,26 @@ pub(crate) fn run(request: Request) -> Result<i32, Failure> {
     let text = match (request.json, request.csv) {
         (true, _) => all.iter().map(|checked| as_json(checked) + "\n").collect(),
         (_, true) => results::csv(&all),
-        _ => all.iter().flat_map(lines).chain(class_lines(&all)).map(|line| shown(&line) + "\n").collect(),
+        _ => all
+            .iter()
+            .flat_map(lines)
+            .chain(class_lines(&all))
+            .map(|line| shown(&line) + "\n")
+            .collect(),
     };
     Screen::new().print(&text)?;
     Ok(match () {
-        () if all.len() < request.words.len() || all.iter().any(|checked| checked.verdict.is_wrong()) => WRONG,
-        () if all.iter().any(|checked| !matches!(checked.verdict, Verdict::Follows(_))) => UNCHECKED,
+        () if all.len() < request.words.len()
+            || all.iter().any(|checked| checked.verdict.is_wrong()) =>
+        {
+            WRONG
+        }
+        () if all
+            .iter()
+            .any(|checked| !matches!(checked.verdict, Verdict::Follows(_))) =>
+        {
+            UNCHECKED
+        }
         () => 0,
     })
 }
@@ -60,35 +74,67 @@ fn shown(line: &str) -> String {
     undirected(&visible(line)).into_owned()
 }
 
-fn lines(Checked { file, result, verdict }: &Checked) -> Vec<String> {
+fn lines(
+    Checked {
+        file,
+        result,
+        verdict,
+    }: &Checked,
+) -> Vec<String> {
     let mut lines = vec![
         format!("{file}: {verdict}"),
-        format!("  {}: {} ({}), saved {}", result.name, result.title, result.exercise, result.date),
+        format!(
+            "  {}: {} ({}), saved {}",
+            result.name, result.title, result.exercise, result.date
+        ),
     ];
     for (index, entry) in result.attempts.iter().enumerate() {
-        let exam = entry.start.exam.map(|minutes| format!(", {minutes}-minute exam"));
-        let counts =
-            if result.counting() == Some(index) && result.attempts.len() > 1 { " (this attempt counts)" } else { "" };
+        let exam = entry
+            .start
+            .exam
+            .map(|minutes| format!(", {minutes}-minute exam"));
+        let counts = if result.counting() == Some(index) && result.attempts.len() > 1 {
+            " (this attempt counts)"
+        } else {
+            ""
+        };
         let (exam, claim) = (exam.unwrap_or_default(), &entry.claim);
-        lines.push(format!("  attempt {}{exam}{counts}: {}; {}", index + 1, claim.words(), claim.counts()));
+        lines.push(format!(
+            "  attempt {}{exam}{counts}: {}; {}",
+            index + 1,
+            claim.words(),
+            claim.counts()
+        ));
     }
     lines
 }
 
 /// Returns what several results have in common.
 fn class_lines(all: &[Checked]) -> Vec<String> {
-    let Class { mistakes, remarks, .. } = Class::of(all);
+    let Class {
+        mistakes, remarks, ..
+    } = Class::of(all);
     let mut lines = Vec::new();
     if !mistakes.is_empty() {
         lines.extend([String::new(), "Mistakes, most common first:".to_owned()]);
-        lines.extend(mistakes.iter().map(|common| format!("  {} ({})", common.text, common.people.join(", "))));
+        lines.extend(
+            mistakes
+                .iter()
+                .map(|common| format!("  {} ({})", common.text, common.people.join(", "))),
+        );
     }
     lines.extend(remarks.first().map(|_| String::new()));
     lines.extend(remarks);
     lines
 }
 
-fn as_json(Checked { file, result, verdict }: &Checked) -> String {
+fn as_json(
+    Checked {
+        file,
+        result,
+        verdict,
+    }: &Checked,
+) -> String {
     let attempts = result.attempts.iter().enumerate().map(|(index, entry)| {
         let counts = result.counting() == Some(index);
         json!({ "began": entry.began, "ended": entry.ended, "exam": entry.start.exam, "counts": counts, "claim": entry.claim })

@@ -18,23 +18,39 @@ pub(crate) fn lines(world: &World, arguments: &str) -> Vec<String> {
         (FULL, find) => (true, find),
         _ => (false, arguments),
     };
-    let filter = AuditFilter { find, ..AuditFilter::default() };
+    let filter = AuditFilter {
+        find,
+        ..AuditFilter::default()
+    };
     let (rows, _) = view::audit(world, &filter, usize::MAX);
     match rows.as_slice() {
         [] => vec!["No matching audit records.".to_owned()],
-        rows if full => {
-            view::raw(world, rows).lines().map(|line| visible(&line.replace('\t', "")).into_owned()).collect()
-        }
-        rows => rows.iter().map(|row| visible(&line(world, row)).into_owned()).collect(),
+        rows if full => view::raw(world, rows)
+            .lines()
+            .map(|line| visible(&line.replace('\t', "")).into_owned())
+            .collect(),
+        rows => rows
+            .iter()
+            .map(|row| visible(&line(world, row)).into_owned())
+            .collect(),
     }
 }
 
 /// Formats a record: time, address, sequence number, session handle, opcode, user, response.
 fn line(world: &World, row: &AuditRow) -> String {
     let address = &world.cluster.nodes()[row.hsm].eni_ip;
-    let AuditColumns { time, sequence, about, response } = row.columns();
+    let AuditColumns {
+        time,
+        sequence,
+        about,
+        response,
+    } = row.columns();
     let (session, opcode) = (row.event.session, row.event.opcode.name());
-    let about = if about.is_empty() { about } else { format!(" {about}") };
+    let about = if about.is_empty() {
+        about
+    } else {
+        format!(" {about}")
+    };
     format!("{time} {address:<9} {sequence:>5} {session} {opcode}{about} {response}")
 }
 
@@ -62,7 +78,13 @@ mod tests {
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
         let text = lines(&world, " full init_done").join("\n");
         for node in world.cluster.nodes() {
-            assert!(text.contains(&format!("{}\nTime: 05/12/23 14:02:11.000000, usecs:", node.hsm().id())), "{text}");
+            assert!(
+                text.contains(&format!(
+                    "{}\nTime: 05/12/23 14:02:11.000000, usecs:",
+                    node.hsm().id()
+                )),
+                "{text}"
+            );
         }
         assert_eq!(text.matches("\nSequence No: 0x3\n").count(), 3, "{text}");
     }

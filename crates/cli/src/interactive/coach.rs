@@ -46,21 +46,32 @@ impl Coach {
     /// and the step to do next where that has changed. Whatever else is to be said about the present step has its place
     /// at the end.
     pub fn after_input(&mut self, lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
-        let Some(lesson) = lab.lesson() else { return Vec::new() };
+        let Some(lesson) = lab.lesson() else {
+            return Vec::new();
+        };
         let now = reached(lab);
-        let new = lesson.steps.iter().filter(|step| now.contains(&step.id) && !self.reached.contains(&step.id));
+        let new = lesson
+            .steps
+            .iter()
+            .filter(|step| now.contains(&step.id) && !self.reached.contains(&step.id));
         let mut lines: Vec<String> = new.flat_map(|step| done(lab, step, at, width)).collect();
         let was_complete = self.complete;
         self.catch_up(lab);
         if self.complete && !was_complete {
             lines.extend(finish(lab, lesson, width));
         }
-        if lab.current_step().is_some_and(|step| self.shown.as_ref() != Some(&step.id)) {
+        if lab
+            .current_step()
+            .is_some_and(|step| self.shown.as_ref() != Some(&step.id))
+        {
             lines.push(String::new());
             lines.extend(self.next_step(lab, at, width));
         }
         // In the middle of a question everything is still open.
-        if lab.prompt(at).is_some_and(|prompt| prompt.kind == PromptKind::Command) {
+        if lab
+            .prompt(at)
+            .is_some_and(|prompt| prompt.kind == PromptKind::Command)
+        {
             let missing = missing(lab, at, width, false);
             if missing != self.missing {
                 lines.extend(missing.iter().cloned());
@@ -83,9 +94,11 @@ impl Coach {
         }
         let hints = lab.hints(at);
         match self.hints.climb(&hints) {
-            Some(Hint::Situation(situation)) => {
-                titled(view::SITUATION.to_owned(), &lab.filled(&situation.text, at), width)
-            }
+            Some(Hint::Situation(situation)) => titled(
+                view::SITUATION.to_owned(),
+                &lab.filled(&situation.text, at),
+                width,
+            ),
             Some(Hint::Step { .. }) | None => self.last_hint(lab, at, &hints, width),
         }
     }
@@ -93,7 +106,11 @@ impl Coach {
     fn last_hint(&self, lab: &Lab, at: TerminalId, hints: &Hints, width: usize) -> Vec<String> {
         let shown = self.hints.shown(hints);
         match shown.last() {
-            Some(hint) => titled(format!("Hint {} of {}", shown.len(), hints.total()), &lab.filled(hint, at), width),
+            Some(hint) => titled(
+                format!("Hint {} of {}", shown.len(), hints.total()),
+                &lab.filled(hint, at),
+                width,
+            ),
             None => vec!["This step doesn't have any hints.".to_owned()],
         }
     }
@@ -115,8 +132,16 @@ const COLON_COMMANDS: &str = "Simulator commands start with a colon and work at 
 /// Says that a step is done, with its text if the learner has not seen that.
 fn done(lab: &Lab, step: &Step, at: TerminalId, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Done: {}", step.title)];
-    if lab.steps_done_ahead().iter().any(|ahead| ahead.id == step.id) {
-        lines.extend(titled(view::AHEAD.to_owned(), &lab.filled(&step.text, at), width));
+    if lab
+        .steps_done_ahead()
+        .iter()
+        .any(|ahead| ahead.id == step.id)
+    {
+        lines.extend(titled(
+            view::AHEAD.to_owned(),
+            &lab.filled(&step.text, at),
+            width,
+        ));
     }
     lines
 }
@@ -144,7 +169,9 @@ pub(crate) fn missing(lab: &Lab, at: TerminalId, width: usize, asks: bool) -> Ve
         return vec![no_step(lab)];
     }
     let sentences = lab.missing(at, asks);
-    let items = sentences.iter().flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width));
+    let items = sentences
+        .iter()
+        .flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width));
     let items: Vec<_> = items.collect();
     let head = (!items.is_empty()).then(|| view::MISSING.to_owned());
     head.into_iter().chain(items).collect()
@@ -152,7 +179,9 @@ pub(crate) fn missing(lab: &Lab, at: TerminalId, width: usize, asks: bool) -> Ve
 
 /// Returns the introduction of a lesson, which is the handover sheet of a drill.
 pub(crate) fn sheet(lab: &Lab, at: TerminalId, width: usize) -> Vec<String> {
-    let Some(lesson) = lab.lesson() else { return vec![no_step(lab)] };
+    let Some(lesson) = lab.lesson() else {
+        return vec![no_step(lab)];
+    };
     let mut lines = vec![lesson.title.clone(), String::new()];
     lines.extend(prose::lines(&lab.filled(&lesson.text, at), width));
     lines
@@ -171,10 +200,20 @@ fn optional(step: &Step) -> &'static str {
 /// Returns the end of a lesson: the next lesson, what was wrong in a drill, and the summary.
 fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
     let mut lines = vec![format!("Lesson complete: {}", lesson.title)];
-    lines.extend(lesson.next.as_ref().map(|next| format!("Next lesson: hsm-dojo --lesson {next}")));
+    lines.extend(
+        lesson
+            .next
+            .as_ref()
+            .map(|next| format!("Next lesson: hsm-dojo --lesson {next}")),
+    );
     if !lesson.findings.is_empty() {
         lines.push(format!("{}:", view::FINDINGS));
-        lines.extend(lesson.findings.iter().flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width)));
+        lines.extend(
+            lesson
+                .findings
+                .iter()
+                .flat_map(|said| prose::wrapped(&prose::plain(said), "- ", width)),
+        );
     }
     lines.extend(summary(lab, width));
     lines
@@ -182,16 +221,28 @@ fn finish(lab: &Lab, lesson: &Lesson, width: usize) -> Vec<String> {
 
 /// Returns what the attempt took, and what its mistakes teach.
 fn summary(lab: &Lab, width: usize) -> Vec<String> {
-    let Some(summary) = view::summary(lab) else { return Vec::new() };
-    let facts: Vec<String> = summary.facts.iter().map(|(name, value)| format!("{name}: {value}.")).collect();
+    let Some(summary) = view::summary(lab) else {
+        return Vec::new();
+    };
+    let facts: Vec<String> = summary
+        .facts
+        .iter()
+        .map(|(name, value)| format!("{name}: {value}."))
+        .collect();
     let mut lines = prose::wrapped(&facts.join(" "), "", width);
-    lines.extend(summary.lessons().flat_map(|lesson| prose::wrapped(&lesson, "- ", width)));
+    lines.extend(
+        summary
+            .lessons()
+            .flat_map(|lesson| prose::wrapped(&lesson, "- ", width)),
+    );
     lines
 }
 
 /// Lists the steps with their states.
 pub(crate) fn steps(lab: &Lab) -> Vec<String> {
-    let line = |(step, state): (&Step, StepState)| format!("{:>7}  {}{}", state.word(), step.title, optional(step));
+    let line = |(step, state): (&Step, StepState)| {
+        format!("{:>7}  {}{}", state.word(), step.title, optional(step))
+    };
     match lab.lesson() {
         Some(_) => lab.steps().into_iter().map(line).collect(),
         None => vec![no_step(lab)],
@@ -200,16 +251,24 @@ pub(crate) fn steps(lab: &Lab) -> Vec<String> {
 
 /// Returns the lines of a coach's note.
 pub(crate) fn note(lab: &Lab, at: TerminalId, id: &str, width: usize) -> Vec<String> {
-    let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else { return Vec::new() };
+    let Some(note) = lab.lesson().and_then(|lesson| lesson.note(id)) else {
+        return Vec::new();
+    };
     let mut lines = prose::lines(&lab.filled(&note.text, at), width);
     if lab.is_dead_end(at) {
-        lines.push("At a command prompt, run :undo to undo your last command or :reset to start over.".to_owned());
+        lines.push(
+            "At a command prompt, run :undo to undo your last command or :reset to start over."
+                .to_owned(),
+        );
     }
     lines
 }
 
 fn reached(lab: &Lab) -> BTreeSet<String> {
-    let done = lab.steps().into_iter().filter(|(_, state)| *state == StepState::Done);
+    let done = lab
+        .steps()
+        .into_iter()
+        .filter(|(_, state)| *state == StepState::Done);
     done.map(|(step, _)| step.id.clone()).collect()
 }
 

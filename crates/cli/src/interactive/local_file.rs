@@ -38,7 +38,9 @@ pub(crate) enum LocalFile {
 impl LocalFile {
     /// Reads what [`locate`] has found.
     pub fn read(path: Option<&Path>) -> Self {
-        let Some(path) = path else { return Self::Missing };
+        let Some(path) = path else {
+            return Self::Missing;
+        };
         match fs::File::open(path).and_then(read_whole) {
             Ok(bytes) => Self::Bytes(bytes),
             Err(error) if is_missing(&error) => Self::Missing,
@@ -63,7 +65,11 @@ impl LocalFile {
             Self::Bytes(bytes) => Ok(bytes.clone()),
             Self::Missing => {
                 let path = machine.files.style().path(path);
-                machine.files.read(&path, &machine.user).map(<[u8]>::to_vec).map_err(|_| FileFailure)
+                machine
+                    .files
+                    .read(&path, &machine.user)
+                    .map(<[u8]>::to_vec)
+                    .map_err(|_| FileFailure)
             }
             Self::Unreadable(_) => Err(FileFailure),
         }
@@ -83,7 +89,10 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     stream.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_BYTES_MAX {
-        let message = format!("it's larger than HSM Dojo's limit of {} MiB", FILE_BYTES_MAX >> 20);
+        let message = format!(
+            "it's larger than HSM Dojo's limit of {} MiB",
+            FILE_BYTES_MAX >> 20
+        );
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
     }
     Ok(bytes)
@@ -91,7 +100,11 @@ fn read_whole(stream: impl Read) -> io::Result<Vec<u8>> {
 
 /// Hashes a stream in constant memory. Returns `None` if `is_canceled` becomes true first, since a stream such as
 /// `/dev/zero` never ends.
-pub(crate) fn digest(mut stream: impl Read, hash: Hash, is_canceled: impl Fn() -> bool) -> io::Result<Option<Vec<u8>>> {
+pub(crate) fn digest(
+    mut stream: impl Read,
+    hash: Hash,
+    is_canceled: impl Fn() -> bool,
+) -> io::Result<Option<Vec<u8>>> {
     let mut hasher = Hasher::new(hash);
     let mut buffer = vec![0; BUFFER_BYTES];
     loop {
@@ -114,7 +127,10 @@ pub(crate) fn digest(mut stream: impl Read, hash: Hash, is_canceled: impl Fn() -
 pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBuf> {
     let is_there = |path: &PathBuf| !fs::metadata(path).is_err_and(|error| is_missing(&error));
     let name = path.strip_prefix(ETC);
-    let in_folder = folder.zip(name).map(|(folder, name)| folder.path().join(name)).filter(is_there);
+    let in_folder = folder
+        .zip(name)
+        .map(|(folder, name)| folder.path().join(name))
+        .filter(is_there);
     // A file that `install` has made there belongs to another world, or it would be in the folder of this one.
     let is_meant = |_: &PathBuf| !name.is_some_and(client_folder::is_installed_at_real_path);
     in_folder.or_else(|| Some(PathBuf::from(path)).filter(is_there).filter(is_meant))
@@ -122,21 +138,27 @@ pub(crate) fn locate(path: &str, folder: Option<&ClientFolder>) -> Option<PathBu
 
 /// Returns true if the lab answers for a path: this machine has no such file, or the lab has a copy of it.
 pub(crate) fn is_in_lab(path: &str, folder: Option<&ClientFolder>, world: &World) -> bool {
-    let is_shared = folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_shared);
+    let is_shared =
+        folder.is_some() && path.strip_prefix(ETC).is_some_and(client_folder::is_shared);
     is_shared && world.instance.bytes(path).is_some() || locate(path, folder).is_none()
 }
 
 /// Writes a file of this machine, and says why where that fails.
 pub(crate) fn write(path: &str, bytes: &[u8]) -> Result<Vec<u8>, FileFailure> {
-    fs::write(path, bytes).map(|()| Vec::new()).map_err(|error| {
-        screen::say(&format!("Can't write to {path} on this computer: {error}."));
-        FileFailure
-    })
+    fs::write(path, bytes)
+        .map(|()| Vec::new())
+        .map_err(|error| {
+            screen::say(&format!("Can't write to {path} on this computer: {error}."));
+            FileFailure
+        })
 }
 
 /// Returns true for the error of a file that is not there.
 fn is_missing(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
+    matches!(
+        error.kind(),
+        io::ErrorKind::NotFound | io::ErrorKind::NotADirectory
+    )
 }
 
 #[cfg(test)]

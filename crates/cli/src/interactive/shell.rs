@@ -42,7 +42,10 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":help", "List the simulator commands"),
     (":step", "Show the current step again"),
     (":steps", "List the lesson's steps"),
-    (":done", "Check the current step and see what's still missing"),
+    (
+        ":done",
+        "Check the current step and see what's still missing",
+    ),
     (
         ":sheet",
         "Show the introduction again. In a drill, this includes the handoff sheet that describes what the \
@@ -51,7 +54,10 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
     (":hint", "Get a hint. Run it again for a more specific hint"),
     (":skip", "Skip the current step if it's optional"),
     (":connect", "Connect to the client instance automatically"),
-    (":terminal", "Switch terminals, opening a second one if needed"),
+    (
+        ":terminal",
+        "Switch terminals, opening a second one if needed",
+    ),
     (
         ":audit",
         "Show the HSM audit logs. Use ':audit TEXT' to show only the records with TEXT in the opcode, \
@@ -68,15 +74,26 @@ pub(crate) const COMMANDS: &[(&str, &str)] = &[
 
 /// Runs the host shell and returns its exit status.
 pub(crate) fn run(options: Options) -> Result<i32, Failure> {
-    let Options { mut lesson, drill, given } = options;
+    let Options {
+        mut lesson,
+        drill,
+        given,
+    } = options;
     let settings = match lesson.is_some() || drill.is_some() {
         true => Settings::of_lesson(given)?,
         false => Settings::new(given, None)?,
     };
     if let Some(level) = drill {
-        lesson = Some(lookup::lesson(&DrillId::random(level, settings.seed()).to_string())?);
+        lesson = Some(lookup::lesson(
+            &DrillId::random(level, settings.seed()).to_string(),
+        )?);
     }
-    let file = settings.state.as_deref().map(StateFile::open).transpose()?.map(StateFile::recent_records_only);
+    let file = settings
+        .state
+        .as_deref()
+        .map(StateFile::open)
+        .transpose()?
+        .map(StateFile::recent_records_only);
     let lock = file.as_ref().map(StateFile::lock).transpose()?;
     let state = lock.as_ref().map(FileLock::read).transpose()?.flatten();
     if let (Some(file), Some(state)) = (&file, &state) {
@@ -97,14 +114,28 @@ pub(crate) fn run(options: Options) -> Result<i32, Failure> {
     };
     let (strict, pace) = (settings.strict, settings.pace);
     let fixed_clock = settings.seed.is_some() || lab.start().fixed_clock;
-    Terminal::new(lab, Storage::Lab { lock, fixed_clock, strict }, pace)?.run()
+    Terminal::new(
+        lab,
+        Storage::Lab {
+            lock,
+            fixed_clock,
+            strict,
+        },
+        pace,
+    )?
+    .run()
 }
 
 /// Runs a shell in a world that other processes share.
 fn share(settings: Settings) -> Result<i32, Failure> {
     let pace = settings.pace;
     let (exchange, lab) = Exchange::open(settings, Flavour::default())?;
-    Terminal::new(lab, Storage::World(Box::new(exchange.with_old_records())), pace)?.run()
+    Terminal::new(
+        lab,
+        Storage::World(Box::new(exchange.with_old_records())),
+        pace,
+    )?
+    .run()
 }
 
 /// Checks that a saved state has the lesson that the options ask for, if they ask for one.
@@ -121,7 +152,9 @@ fn check_lesson(file: &StateFile, state: &State, lesson: Option<Exercise>) -> Re
 
 /// Returns a new lab.
 fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
-    let Some(exercise) = lesson else { return Ok(Lab::new(settings.origin(Flavour::default()).start(), None)) };
+    let Some(exercise) = lesson else {
+        return Ok(Lab::new(settings.origin(Flavour::default()).start(), None));
+    };
     let start = Start::lesson(exercise, settings.seed()).ok_or_else(|| {
         Failure::Usage(format!(
             "the lesson {} requires a different version of HSM \
@@ -129,20 +162,32 @@ fn new(settings: &Settings, lesson: Option<Exercise>) -> Result<Lab, Failure> {
             exercise.id()
         ))
     })?;
-    let start = Start { fixed_clock: settings.seed.is_some(), ..start }.on(crate::world::lab_clock::today());
+    let start = Start {
+        fixed_clock: settings.seed.is_some(),
+        ..start
+    }
+    .on(crate::world::lab_clock::today());
     let lesson = built_in(&start);
     Ok(Lab::new(start, lesson))
 }
 
 /// Returns the lesson of a lab.
 fn built_in(start: &Start) -> Option<Rc<Lesson>> {
-    start.lesson.as_deref().and_then(course::built_in).map(Rc::new)
+    start
+        .lesson
+        .as_deref()
+        .and_then(course::built_in)
+        .map(Rc::new)
 }
 
 /// Where the lab is kept.
 enum Storage<'a> {
     /// In a file of its own, which is locked as long as the shell runs, or nowhere.
-    Lab { lock: Option<FileLock<'a>>, fixed_clock: bool, strict: bool },
+    Lab {
+        lock: Option<FileLock<'a>>,
+        fixed_clock: bool,
+        strict: bool,
+    },
     /// A world that other processes share. The terminal is not kept.
     World(Box<Exchange>),
 }
@@ -169,7 +214,11 @@ impl<'a> Terminal<'a> {
     fn new(mut lab: Lab, mut storage: Storage<'a>, pace: Pace) -> Result<Self, Failure> {
         lab.set_certificates(Rc::new(Certificates::built_in()));
         let (fixed_clock, strict) = match &mut storage {
-            Storage::Lab { fixed_clock, strict, .. } => (*fixed_clock, *strict),
+            Storage::Lab {
+                fixed_clock,
+                strict,
+                ..
+            } => (*fixed_clock, *strict),
             Storage::World(exchange) => {
                 let client = exchange.client();
                 exchange.change(&mut lab, |lab| {
@@ -211,7 +260,10 @@ impl<'a> Terminal<'a> {
     fn run_until_exit(&mut self) -> Result<i32, Failure> {
         let effects = self.exchange(|lab| {
             let notice = lab.take_mask_notice().map(Effect::Notice);
-            notice.into_iter().chain(lab.resume(FIRST_TERMINAL)).collect()
+            notice
+                .into_iter()
+                .chain(lab.resume(FIRST_TERMINAL))
+                .collect()
         })?;
         self.open_lesson();
         let mut printed = self.print(&effects)?;
@@ -223,11 +275,17 @@ impl<'a> Terminal<'a> {
                 (None, Waiting::Time(due)) => self.pause_until(*due),
             };
             let effects = match (answer, &printed) {
-                (None, Waiting::Time(due)) => self.apply_at(self.clock.now().max(*due), Input::Tick)?,
+                (None, Waiting::Time(due)) => {
+                    self.apply_at(self.clock.now().max(*due), Input::Tick)?
+                }
                 (None, _) => self.apply(Input::Tick)?,
                 (Some(KeyboardInput::Ended(status)), _) => return Ok(status),
-                (Some(KeyboardInput::Line(line)), Waiting::Prompt(prompt)) => self.handle_line(line, prompt)?,
-                (Some(KeyboardInput::Line(_) | KeyboardInput::EndOfInput), _) => self.apply(Input::EndOfInput)?,
+                (Some(KeyboardInput::Line(line)), Waiting::Prompt(prompt)) => {
+                    self.handle_line(line, prompt)?
+                }
+                (Some(KeyboardInput::Line(_) | KeyboardInput::EndOfInput), _) => {
+                    self.apply(Input::EndOfInput)?
+                }
                 (Some(KeyboardInput::Interrupt), _) => self.apply(Input::Interrupt)?,
             };
             printed = self.print(&effects)?;
@@ -243,11 +301,17 @@ impl<'a> Terminal<'a> {
         } else if unsaved.is_some() && !self.wants_to_edit_again()? {
             None
         } else {
-            let editing = Editing { text: unsaved.or(editing.draft).unwrap_or(editing.text), draft: None, ..editing };
+            let editing = Editing {
+                text: unsaved.or(editing.draft).unwrap_or(editing.text),
+                draft: None,
+                ..editing
+            };
             self.keyboard.lend(|| file_editor::edit(&editing))
         };
         self.unsaved.clone_from(&saved);
-        let effects = self.apply(Input::File(saved.map(String::into_bytes).ok_or(FileFailure)))?;
+        let effects = self.apply(Input::File(
+            saved.map(String::into_bytes).ok_or(FileFailure),
+        ))?;
         if !matches!(effects.last(), Some(Effect::Edit(_))) {
             self.unsaved = None;
         }
@@ -280,7 +344,10 @@ impl<'a> Terminal<'a> {
     /// True at a shell prompt, where the line editor is used.
     fn is_at_shell(&self, prompt: &Prompt) -> bool {
         let lab = self.lab();
-        prompt.kind == PromptKind::Command && lab.session(self.at).is_some_and(|session| session.is_at_shell())
+        prompt.kind == PromptKind::Command
+            && lab
+                .session(self.at)
+                .is_some_and(|session| session.is_at_shell())
     }
 
     fn ask(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
@@ -295,7 +362,11 @@ impl<'a> Terminal<'a> {
         if self.editor.is_some() && self.is_at_shell(prompt) {
             return self.read_edited(prompt);
         }
-        if let Some(editor) = self.editor.as_ref().filter(|_| prompt.kind == PromptKind::Key) {
+        if let Some(editor) = self
+            .editor
+            .as_ref()
+            .filter(|_| prompt.kind == PromptKind::Key)
+        {
             return editor.read_key(&mut self.keyboard, &mut self.screen, &prompt.text);
         }
         let answer = self.keyboard.ask(&mut self.screen, prompt)?;
@@ -307,9 +378,13 @@ impl<'a> Terminal<'a> {
     }
 
     fn read_edited(&mut self, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
-        let Some(editor) = &mut self.editor else { return Ok(KeyboardInput::EndOfInput) };
+        let Some(editor) = &mut self.editor else {
+            return Ok(KeyboardInput::EndOfInput);
+        };
         let answer = editor.read(&mut self.keyboard, &mut self.screen, &visible(&prompt.text))?;
-        let KeyboardInput::Line(text) = answer else { return Ok(answer) };
+        let KeyboardInput::Line(text) = answer else {
+            return Ok(answer);
+        };
         let mut lines = text.lines().map(str::to_owned);
         let first = lines.next().unwrap_or_default();
         self.keyboard.paste(lines);
@@ -328,7 +403,9 @@ impl<'a> Terminal<'a> {
         let width = screen::prose_width();
         let (command, arguments) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
         match command {
-            ":audit" if self.lab().conceals("audit") => return Ok(self.say(vec![view::CONCEALED.to_owned()])),
+            ":audit" if self.lab().conceals("audit") => {
+                return Ok(self.say(vec![view::CONCEALED.to_owned()]));
+            }
             ":audit" => {
                 let lines = audit_view::lines(self.lab().world(), arguments);
                 return Ok(self.say(lines));
@@ -358,7 +435,12 @@ impl<'a> Terminal<'a> {
                 say_all(&lines);
                 self.apply(Input::Hint)
             }
-            ":help" => Ok(self.say(COMMANDS.iter().map(|(word, what)| format!("{word:<10} {what}")).collect())),
+            ":help" => Ok(self.say(
+                COMMANDS
+                    .iter()
+                    .map(|(word, what)| format!("{word:<10} {what}"))
+                    .collect(),
+            )),
             _ => self.apply(Input::Line(line)),
         }
     }
@@ -394,7 +476,11 @@ impl<'a> Terminal<'a> {
         let other = self.lab().terminals().find(|other| *other != self.at);
         let other = other.unwrap_or_else(|| self.lab.borrow_mut().open_shell());
         self.go_to(other);
-        let name = if other == FIRST_TERMINAL { "first" } else { "second" };
+        let name = if other == FIRST_TERMINAL {
+            "first"
+        } else {
+            "second"
+        };
         screen::say(&format!("Switched to the {name} terminal."));
         self.exchange(|lab| lab.resume(other))
     }
@@ -409,8 +495,10 @@ impl<'a> Terminal<'a> {
     /// Returns to the first terminal when the shell of another one has ended, or an undo has closed it.
     fn stay_at_open_terminal(&mut self, mut effects: Vec<Effect>) -> Result<Vec<Effect>, Failure> {
         let at = self.at;
-        let has_ended =
-            effects.iter().any(|effect| matches!(effect, Effect::Exit(_))) || self.lab().session(at).is_none();
+        let has_ended = effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Exit(_)))
+            || self.lab().session(at).is_none();
         if at == FIRST_TERMINAL || !has_ended {
             return Ok(effects);
         }
@@ -424,7 +512,10 @@ impl<'a> Terminal<'a> {
     }
 
     fn skip(&mut self) -> Result<Vec<Effect>, Failure> {
-        let step = self.lab().current_step().map(|step| (step.optional, step.id.clone(), step.title.clone()));
+        let step = self
+            .lab()
+            .current_step()
+            .map(|step| (step.optional, step.id.clone(), step.title.clone()));
         match step {
             Some((true, id, _)) => self.apply(Input::Skip(id)),
             Some((false, _, title)) => Ok(self.say(vec![format!(
@@ -448,7 +539,9 @@ impl<'a> Terminal<'a> {
 
     /// Starts over. A world that others share begins again as its file says.
     fn reset(&mut self) -> Result<Vec<Effect>, Failure> {
-        let Storage::World(exchange) = &self.storage else { return self.change_state(Input::Reset) };
+        let Storage::World(exchange) = &self.storage else {
+            return self.change_state(Input::Reset);
+        };
         let (client, now) = (exchange.client(), self.clock.now());
         let Some(origin) = exchange.origin.clone() else {
             return Ok(self.say(vec![
@@ -468,7 +561,10 @@ impl<'a> Terminal<'a> {
     }
 
     /// Changes the lab, runs its program to its next prompt, and saves the lab.
-    fn exchange(&mut self, act: impl FnOnce(&mut Lab) -> Vec<Effect>) -> Result<Vec<Effect>, Failure> {
+    fn exchange(
+        &mut self,
+        act: impl FnOnce(&mut Lab) -> Vec<Effect>,
+    ) -> Result<Vec<Effect>, Failure> {
         let mut lab = self.lab.borrow_mut();
         let (at, now, pace) = (self.at, self.clock.now(), self.clock.pace());
         let act = |lab: &mut Lab| {
@@ -481,7 +577,8 @@ impl<'a> Terminal<'a> {
             Storage::World(exchange) => exchange.change(&mut lab, |lab| Ok(act(lab)))?,
             Storage::Lab { lock, .. } => {
                 let outcome = act(&mut lab);
-                lock.as_ref().map_or(Ok(()), |lock| lock.save_lab(&lab.save()))?;
+                lock.as_ref()
+                    .map_or(Ok(()), |lock| lock.save_lab(&lab.save()))?;
                 outcome
             }
         };
@@ -492,12 +589,22 @@ impl<'a> Terminal<'a> {
     }
 
     fn open_lesson(&mut self) {
-        say_all(&self.coach.opening(&self.lab.borrow(), self.at, screen::prose_width()));
+        say_all(
+            &self
+                .coach
+                .opening(&self.lab.borrow(), self.at, screen::prose_width()),
+        );
     }
 
     fn print(&mut self, effects: &[Effect]) -> Result<Waiting, Failure> {
         let width = screen::prose_width();
-        let Self { lab, at, coach, screen, .. } = self;
+        let Self {
+            lab,
+            at,
+            coach,
+            screen,
+            ..
+        } = self;
         let waiting = screen.effects(effects, |effect| {
             if let Effect::Coach(id) = effect {
                 say_all(&coach::note(&lab.borrow(), *at, id, width));

@@ -28,7 +28,8 @@ use crate::{
 };
 
 /// Invalid bytes are replaced when a line is decoded, so a label or a path in it would no longer be the one meant.
-const NOT_UTF_8: &str = "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
+const NOT_UTF_8: &str =
+    "A line on standard input isn't valid UTF-8, so it wasn't run. Convert the input to UTF-8.";
 
 /// Runs a tool with its arguments and returns its exit status.
 pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32, Failure> {
@@ -50,7 +51,11 @@ pub(crate) fn run(tool: Tool, settings: Settings, args: &[String]) -> Result<i32
 }
 
 /// Prints effects and passes answers on until the tool has ended.
-fn run_until_exit(process: &mut Process, keyboard: &mut Keyboard, mut effects: Vec<Effect>) -> Result<i32, Failure> {
+fn run_until_exit(
+    process: &mut Process,
+    keyboard: &mut Keyboard,
+    mut effects: Vec<Effect>,
+) -> Result<i32, Failure> {
     let mut signal = None;
     loop {
         let waiting = process.screen.effects(&effects, |_| {})?;
@@ -66,7 +71,9 @@ fn run_until_exit(process: &mut Process, keyboard: &mut Keyboard, mut effects: V
             (None, Waiting::Time(due)) => {
                 let left = due.micros().saturating_sub(now.micros());
                 now = now.max(due);
-                keyboard.signal().or_else(|| keyboard.pause(process.clock.pace().real(left)))
+                keyboard
+                    .signal()
+                    .or_else(|| keyboard.pause(process.clock.pace().real(left)))
             }
         };
         let (input, status) = match answer {
@@ -112,15 +119,24 @@ struct Process {
 
 impl Process {
     fn new(tool: Tool, settings: Settings, args: &[String]) -> Result<Self, Failure> {
-        let screen = Screen::new().strict(settings.strict).for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
-        let config = args.first().filter(|_| tool != Tool::Aws).map_or("", String::as_str);
+        let screen = Screen::new()
+            .strict(settings.strict)
+            .for_data(![Tool::Cmu, Tool::Kmu].contains(&tool));
+        let config = args
+            .first()
+            .filter(|_| tool != Tool::Aws)
+            .map_or("", String::as_str);
         let (mut exchange, mut lab) = Exchange::open(settings, flavour_of(config))?;
         if tool == Tool::Aws && aws_cli::may_read_backups(args) {
             exchange = exchange.with_backup_contents();
         }
         lab.set_certificates(Rc::new(Certificates::built_in()));
         lab.set_real_time(today());
-        let clock = LabClock::at(lab.world().clock, exchange.has_fixed_clock(), exchange.pace());
+        let clock = LabClock::at(
+            lab.world().clock,
+            exchange.has_fixed_clock(),
+            exchange.pace(),
+        );
         Ok(Self {
             tool,
             lab,
@@ -134,7 +150,12 @@ impl Process {
     }
 
     /// Starts the tool, in the shared world if there is one. A new world takes the addresses of the configuration.
-    fn start(&mut self, tool: Tool, args: &[String], config: Option<&ConfigFile>) -> Result<Vec<Effect>, Failure> {
+    fn start(
+        &mut self,
+        tool: Tool,
+        args: &[String],
+        config: Option<&ConfigFile>,
+    ) -> Result<Vec<Effect>, Failure> {
         let hosts = config.map(ConfigFile::local_hosts).unwrap_or_default();
         let (client, pace) = (self.exchange.client(), self.exchange.pace());
         self.exchange.adopt(&mut self.lab, &hosts);
@@ -146,13 +167,24 @@ impl Process {
         })?;
         let mut effects = self.exchange_files(effects, config)?;
         // CMU starts without a certificate, too.
-        let (has_failed, world) = (matches!(effects.last(), Some(Effect::Exit(1))), self.lab.world());
-        let cause = config.filter(|_| has_failed).and_then(|config| config.explain(world));
+        let (has_failed, world) = (
+            matches!(effects.last(), Some(Effect::Exit(1))),
+            self.lab.world(),
+        );
+        let cause = config
+            .filter(|_| has_failed)
+            .and_then(|config| config.explain(world));
         let certificate = config.filter(|_| has_failed || tool == Tool::Cmu);
-        if let Some(words) = cause.or_else(|| certificate?.explain_trust_anchor(world, folder.as_ref())) {
+        if let Some(words) =
+            cause.or_else(|| certificate?.explain_trust_anchor(world, folder.as_ref()))
+        {
             effects.insert(effects.len().saturating_sub(1), Effect::Notice(words));
         }
-        self.clock = LabClock::at(self.lab.world().clock, self.exchange.has_fixed_clock(), pace);
+        self.clock = LabClock::at(
+            self.lab.world().clock,
+            self.exchange.has_fixed_clock(),
+            pace,
+        );
         Ok(effects)
     }
 
@@ -186,21 +218,25 @@ impl Process {
         loop {
             let now = self.lab.world().clock;
             let file = match effects.pop() {
-                Some(Effect::ReadFile(path)) => match config.take_if(|config| config.path == path) {
-                    Some(config) => config.file.or_in_lab(self.lab.world(), &path),
-                    None => {
-                        let file = LocalFile::read(local_file::locate(&path, self.exchange.folder()).as_deref());
-                        if let Some(message) = file.size_error(&path) {
-                            // The AWS CLI would go on to say that the file doesn't exist.
-                            if self.tool == Tool::Aws {
-                                return Err(Failure::Input(message));
+                Some(Effect::ReadFile(path)) => {
+                    match config.take_if(|config| config.path == path) {
+                        Some(config) => config.file.or_in_lab(self.lab.world(), &path),
+                        None => {
+                            let file = LocalFile::read(
+                                local_file::locate(&path, self.exchange.folder()).as_deref(),
+                            );
+                            if let Some(message) = file.size_error(&path) {
+                                // The AWS CLI would go on to say that the file doesn't exist.
+                                if self.tool == Tool::Aws {
+                                    return Err(Failure::Input(message));
+                                }
+                                self.has_oversized_file = true;
+                                effects.push(Effect::Notice(message));
                             }
-                            self.has_oversized_file = true;
-                            effects.push(Effect::Notice(message));
+                            file.or_in_lab(self.lab.world(), &path)
                         }
-                        file.or_in_lab(self.lab.world(), &path)
                     }
-                },
+                }
                 Some(Effect::DigestFile { path, hash }) => {
                     let Some(digest) = self.digest(&path, hash) else {
                         // Return to the main loop, which handles the signal.
@@ -222,9 +258,14 @@ impl Process {
     /// Hashes a real file, or the lab's file if there's no real one. Returns `None` if a signal arrives first.
     fn digest(&self, path: &str, hash: Hash) -> Option<Result<Vec<u8>, FileFailure>> {
         let Some(found) = local_file::locate(path, self.exchange.folder()) else {
-            return Some(LocalFile::Missing.or_in_lab(self.lab.world(), path).map(|bytes| hash.digest(&bytes)));
+            return Some(
+                LocalFile::Missing
+                    .or_in_lab(self.lab.world(), path)
+                    .map(|bytes| hash.digest(&bytes)),
+            );
         };
-        let digest = File::open(found).and_then(|file| local_file::digest(file, hash, || self.signal.is_set()));
+        let digest = File::open(found)
+            .and_then(|file| local_file::digest(file, hash, || self.signal.is_set()));
         digest.map_err(|_| FileFailure).transpose()
     }
 
@@ -263,7 +304,11 @@ fn run_in_lab(
 /// Returns Windows for a path with a drive or a backslash.
 fn flavour_of(path: &str) -> Flavour {
     let has_drive = matches!(path.as_bytes(), [letter, b':', ..] if letter.is_ascii_alphabetic());
-    if has_drive || path.contains('\\') { Flavour::Windows } else { Flavour::Linux }
+    if has_drive || path.contains('\\') {
+        Flavour::Windows
+    } else {
+        Flavour::Linux
+    }
 }
 
 #[cfg(test)]
@@ -280,11 +325,23 @@ mod tests {
     /// `change` has changed. Returns what was printed, with notices, and the process.
     fn list_users(file: LocalFile, change: impl FnOnce(&mut Lab)) -> (String, Process) {
         let args = ["user", "list"].map(str::to_owned);
-        let settings = Settings::new(WorldOptions { seed: Some(1), ..WorldOptions::default() }, None).unwrap();
+        let settings = Settings::new(
+            WorldOptions {
+                seed: Some(1),
+                ..WorldOptions::default()
+            },
+            None,
+        )
+        .unwrap();
         let mut process = Process::new(Tool::Cli, settings, &args).unwrap();
         change(&mut process.lab);
         let path = Flavour::Linux.cli_config().to_owned();
-        let config = ConfigFile { tool: Tool::Cli, found: PathBuf::from(&path), path, file };
+        let config = ConfigFile {
+            tool: Tool::Cli,
+            found: PathBuf::from(&path),
+            path,
+            file,
+        };
         let effects = process.start(Tool::Cli, &args, Some(&config)).unwrap();
         let shown = effects.into_iter().filter_map(|effect| match effect {
             Effect::Print(text) | Effect::PrintError(text) => Some(text.plain()),
@@ -305,7 +362,10 @@ mod tests {
             let (shown, process) = list_users(file(&config), |_| {});
             assert!(shown.contains("\"error_code\": 0"), "{shown}");
             let nodes = process.lab.world().cluster.nodes();
-            assert_eq!(nodes.iter().map(|node| &*node.eni_ip).collect::<Vec<_>>(), hosts);
+            assert_eq!(
+                nodes.iter().map(|node| &*node.eni_ip).collect::<Vec<_>>(),
+                hosts
+            );
         }
     }
 
@@ -319,12 +379,21 @@ mod tests {
         let missing = format!(
             "Could not read configuration-referenced file hsm_ca_file at location {path}: No such file or directory\n"
         );
-        assert!(list_users(file(&config), |_| {}).0.starts_with(&format!("{missing}{path} is missing")));
+        assert!(
+            list_users(file(&config), |_| {})
+                .0
+                .starts_with(&format!("{missing}{path} is missing"))
+        );
         fs::write(path, bytes(assets::CLIENT_CRT)).unwrap();
-        let foreign = format!("Failed to initialize hsm1 context\n{path} contains a certificate for ");
+        let foreign =
+            format!("Failed to initialize hsm1 context\n{path} contains a certificate for ");
         assert!(list_users(file(&config), |_| {}).0.starts_with(&foreign));
         fs::write(path, bytes(assets::CUSTOMER_CA)).unwrap();
-        assert!(list_users(file(&config), |_| {}).0.contains("unactivated-admin"));
+        assert!(
+            list_users(file(&config), |_| {})
+                .0
+                .contains("unactivated-admin")
+        );
     }
 
     #[test]
@@ -333,23 +402,36 @@ mod tests {
         let unreadable = format!("Could not read configuration file at location {path}\n");
         for text in ["servers: none", r#"{"servers": []}"#] {
             let (shown, _) = list_users(file(text), |_| {});
-            let why = format!("{unreadable}The file {path} on this computer isn't a valid configuration file: ");
+            let why = format!(
+                "{unreadable}The file {path} on this computer isn't a valid configuration file: "
+            );
             assert!(shown.starts_with(&why), "{text}: {shown}");
         }
         let (shown, _) = list_users(file(""), |_| {});
         assert!(shown.contains(&format!("{path} is empty.")), "{shown}");
         let as_installed = Config::new("", "", &["%%HSM_IP_ADDRESS%%"]).text();
         let (shown, _) = list_users(file(&as_installed), |_| {});
-        assert_eq!(shown, "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n");
+        assert_eq!(
+            shown,
+            "Config key hostname has invalid value %%HSM_IP_ADDRESS%%\n"
+        );
         let denied = LocalFile::Unreadable(std::io::ErrorKind::PermissionDenied.into());
         let (shown, _) = list_users(denied, |_| {});
-        assert_eq!(shown, format!("{unreadable}Can't read {path} on this computer: permission denied."));
+        assert_eq!(
+            shown,
+            format!("{unreadable}Can't read {path} on this computer: permission denied.")
+        );
         let (shown, _) = list_users(LocalFile::Missing, |lab| {
             let mut world = lab.world().clone();
-            world.instance.files.remove(&Flavour::Linux.style().path(path)).unwrap();
+            world
+                .instance
+                .files
+                .remove(&Flavour::Linux.style().path(path))
+                .unwrap();
             lab.set_world(world);
         });
-        let nowhere = format!("Can't find the configuration file {path} on this computer or in the lab.");
+        let nowhere =
+            format!("Can't find the configuration file {path} on this computer or in the lab.");
         assert_eq!(shown, unreadable + &nowhere);
     }
 

@@ -59,7 +59,12 @@ impl LineEditor {
         if let Some(session) = lab.borrow().session(FIRST_TERMINAL) {
             session.history().for_each(|(_, line)| history.submit(line));
         }
-        Self { lab, terminal: FIRST_TERMINAL, history, cut: String::new() }
+        Self {
+            lab,
+            terminal: FIRST_TERMINAL,
+            history,
+            cut: String::new(),
+        }
     }
 
     /// Completes words as another terminal of the lab does.
@@ -76,7 +81,13 @@ impl LineEditor {
     ) -> Result<KeyboardInput, Failure> {
         keyboard.read_keys();
         screen.print(MARK_PASTES[0])?;
-        let mut drawing = Drawing { screen, prompt, line: Line::default(), at: Position::default(), changed: true };
+        let mut drawing = Drawing {
+            screen,
+            prompt,
+            line: Line::default(),
+            at: Position::default(),
+            changed: true,
+        };
         let answer = self.edit(keyboard, &mut drawing);
         screen.print(MARK_PASTES[1])?;
         keyboard.heed_control_keys();
@@ -99,7 +110,9 @@ impl LineEditor {
         let answer = letter(keyboard);
         screen.print(ERASE_ROW)?;
         keyboard.heed_control_keys();
-        let KeyboardInput::Line(first) = answer else { return Ok(answer) };
+        let KeyboardInput::Line(first) = answer else {
+            return Ok(answer);
+        };
         if !matches!(&*first, "/" | ":") {
             return Ok(KeyboardInput::Line(first));
         }
@@ -109,7 +122,11 @@ impl LineEditor {
         })
     }
 
-    fn edit(&mut self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<KeyboardInput, Failure> {
+    fn edit(
+        &mut self,
+        keyboard: &mut Keyboard,
+        drawing: &mut Drawing,
+    ) -> Result<KeyboardInput, Failure> {
         drawing.draw()?;
         loop {
             if !keyboard.has_keys() {
@@ -128,7 +145,9 @@ impl LineEditor {
             match pressed {
                 Key::Enter => {
                     drawing.finish("\n")?;
-                    return Ok(KeyboardInput::Line(std::mem::take(&mut drawing.line).text().to_owned()));
+                    return Ok(KeyboardInput::Line(
+                        std::mem::take(&mut drawing.line).text().to_owned(),
+                    ));
                 }
                 Key::Interrupt => {
                     drawing.finish("^C\n")?;
@@ -204,8 +223,13 @@ impl LineEditor {
     fn complete(&self, drawing: &mut Drawing) -> Result<(), Failure> {
         let before = drawing.line.before();
         let start = before.rfind([' ', '"']).map_or(0, |index| index + 1);
-        let words = self.lab.try_borrow().map_or_else(|_| Vec::new(), |lab| lab.complete(self.terminal, before));
-        let Some(common) = common_start(&words) else { return Ok(()) };
+        let words = self
+            .lab
+            .try_borrow()
+            .map_or_else(|_| Vec::new(), |lab| lab.complete(self.terminal, before));
+        let Some(common) = common_start(&words) else {
+            return Ok(());
+        };
         if words.len() > 1 && common.len() <= before.len() - start {
             drawing.list(&words)
         } else {
@@ -216,11 +240,22 @@ impl LineEditor {
     }
 
     /// Searches earlier lines for what is typed. Returns the key that ends the search, which is for the line found.
-    fn search(&self, keyboard: &mut Keyboard, drawing: &mut Drawing) -> Result<Result<Key, KeyboardInput>, Failure> {
+    fn search(
+        &self,
+        keyboard: &mut Keyboard,
+        drawing: &mut Drawing,
+    ) -> Result<Result<Key, KeyboardInput>, Failure> {
         let (mut text, mut skip) = (String::new(), 0);
         loop {
-            let found = if text.is_empty() { None } else { self.history.find(&text, skip) };
-            drawing.draw_text(&format!("(reverse-i-search)`{text}': {}", found.unwrap_or_default()), None)?;
+            let found = if text.is_empty() {
+                None
+            } else {
+                self.history.find(&text, skip)
+            };
+            drawing.draw_text(
+                &format!("(reverse-i-search)`{text}': {}", found.unwrap_or_default()),
+                None,
+            )?;
             let key = match key::read(keyboard) {
                 Ok(key) => key,
                 Err(answer) => return Ok(Err(answer)),
@@ -251,7 +286,12 @@ impl Drawing<'_> {
         if std::mem::take(&mut self.changed) {
             let before = format!("{}{}", self.prompt, shown(self.line.before()));
             let text = format!("{}{}", self.prompt, shown(self.line.text()));
-            self.draw_text(&text, Some(&before).filter(|_| !self.line.is_at_end()).map(String::as_str))?;
+            self.draw_text(
+                &text,
+                Some(&before)
+                    .filter(|_| !self.line.is_at_end())
+                    .map(String::as_str),
+            )?;
         }
         Ok(())
     }
@@ -295,7 +335,10 @@ impl Drawing<'_> {
         self.line.insert(&text);
         self.at.column += 1;
         if self.at.column >= self.screen.columns() {
-            self.at = Position { row: self.at.row + 1, column: 0 };
+            self.at = Position {
+                row: self.at.row + 1,
+                column: 0,
+            };
             text += WRAP;
         }
         self.screen.print(&text)
@@ -314,7 +357,9 @@ impl Drawing<'_> {
         let columns = self.screen.columns();
         let mut rows = vec![String::new()];
         for word in words {
-            let full = rows.last().is_some_and(|row| !row.is_empty() && row.len() + 2 + word.len() >= columns);
+            let full = rows
+                .last()
+                .is_some_and(|row| !row.is_empty() && row.len() + 2 + word.len() >= columns);
             if full {
                 rows.push(String::new());
             }
@@ -360,8 +405,14 @@ fn letter(keyboard: &mut Keyboard) -> KeyboardInput {
 /// Returns what all words begin with; `None` if there is no word.
 fn common_start(words: &[String]) -> Option<&str> {
     let (first, others) = words.split_first()?;
-    let is_common = |length: &usize| others.iter().all(|other| other.starts_with(&first[..*length]));
-    let lengths = first.char_indices().map(|(offset, character)| offset + character.len_utf8());
+    let is_common = |length: &usize| {
+        others
+            .iter()
+            .all(|other| other.starts_with(&first[..*length]))
+    };
+    let lengths = first
+        .char_indices()
+        .map(|(offset, character)| offset + character.len_utf8());
     Some(&first[..lengths.take_while(is_common).last().unwrap_or(0)])
 }
 
@@ -371,9 +422,12 @@ mod tests {
 
     #[test]
     fn words_are_completed_as_far_as_they_agree() {
-        for (words, start) in
-            [(&[][..], None), (&["cat"], Some("cat")), (&["configure", "cocoa"], Some("co")), (&["a", "b"], Some(""))]
-        {
+        for (words, start) in [
+            (&[][..], None),
+            (&["cat"], Some("cat")),
+            (&["configure", "cocoa"], Some("co")),
+            (&["a", "b"], Some("")),
+        ] {
             let words: Vec<String> = words.iter().map(|word: &&str| (*word).to_owned()).collect();
             assert_eq!(common_start(&words), start, "{words:?}");
         }

@@ -166,7 +166,11 @@ fn paste(bytes: &mut impl Bytes) -> Result<Key, KeyboardInput> {
         return Ok(Key::OversizedPaste);
     }
     text.truncate(text.len() - PASTE_END.len());
-    Ok(Key::Paste(String::from_utf8_lossy(&text).replace("\r\n", "\n").replace('\r', "\n")))
+    Ok(Key::Paste(
+        String::from_utf8_lossy(&text)
+            .replace("\r\n", "\n")
+            .replace('\r', "\n"),
+    ))
 }
 
 /// Reads the rest of a character. Bytes that are no UTF-8 become U+FFFD, and what follows them is another key.
@@ -187,7 +191,10 @@ fn character(first: u8, bytes: &mut impl Bytes) -> Result<char, KeyboardInput> {
             }
         }
     }
-    Ok(str::from_utf8(&text).ok().and_then(|text| text.chars().next()).unwrap_or(char::REPLACEMENT_CHARACTER))
+    Ok(str::from_utf8(&text)
+        .ok()
+        .and_then(|text| text.chars().next())
+        .unwrap_or(char::REPLACEMENT_CHARACTER))
 }
 
 #[cfg(test)]
@@ -213,17 +220,33 @@ mod tests {
 
     #[test]
     fn keys_are_decoded_from_their_bytes() {
-        assert_eq!(keys(b"a\r\x7f\x12"), [Key::Character('a'), Key::Enter, Key::Backspace, Key::Search]);
-        assert_eq!(keys("é漢\u{1f600}".as_bytes()), ['é', '漢', '\u{1f600}'].map(Key::Character));
-        assert_eq!(keys(b"\x1b[A\x1bOB\x1b[3~\x1b[1;5D"), [Key::Older, Key::Newer, Key::Delete, Key::WordLeft]);
-        assert_eq!(keys(b"\x1b[99~\x1b[I\x1bz\x1d"), [const { Key::Unknown }; 4]);
-        assert_eq!(keys(b"\x1b[200~a\r\nb\rc\x1b[201~\x04"), [Key::Paste("a\nb\nc".to_owned()), Key::EndOfInput]);
+        assert_eq!(
+            keys(b"a\r\x7f\x12"),
+            [Key::Character('a'), Key::Enter, Key::Backspace, Key::Search]
+        );
+        assert_eq!(
+            keys("é漢\u{1f600}".as_bytes()),
+            ['é', '漢', '\u{1f600}'].map(Key::Character)
+        );
+        assert_eq!(
+            keys(b"\x1b[A\x1bOB\x1b[3~\x1b[1;5D"),
+            [Key::Older, Key::Newer, Key::Delete, Key::WordLeft]
+        );
+        assert_eq!(
+            keys(b"\x1b[99~\x1b[I\x1bz\x1d"),
+            [const { Key::Unknown }; 4]
+        );
+        assert_eq!(
+            keys(b"\x1b[200~a\r\nb\rc\x1b[201~\x04"),
+            [Key::Paste("a\nb\nc".to_owned()), Key::EndOfInput]
+        );
         assert_eq!(keys(b"\x1b[200~never ends"), []);
     }
 
     #[test]
     fn a_paste_is_taken_whole_or_not_at_all() {
-        let pasted = |length| keys(&[b"\x1b[200~", &*vec![b'x'; length], PASTE_END, b"\r"].concat());
+        let pasted =
+            |length| keys(&[b"\x1b[200~", &*vec![b'x'; length], PASTE_END, b"\r"].concat());
         assert!(pasted(PASTE_BYTES_MAX) == [Key::Paste("x".repeat(PASTE_BYTES_MAX)), Key::Enter]);
         assert!(pasted(PASTE_BYTES_MAX + 1) == [Key::OversizedPaste, Key::Enter]);
     }
@@ -231,13 +254,22 @@ mod tests {
     #[test]
     fn what_is_cut_off_takes_no_other_key_with_it() {
         let broken = Key::Character(char::REPLACEMENT_CHARACTER);
-        assert_eq!(keys(b"\xff\xc3("), [broken.clone(), broken.clone(), Key::Character('(')]);
+        assert_eq!(
+            keys(b"\xff\xc3("),
+            [broken.clone(), broken.clone(), Key::Character('(')]
+        );
         for start in [&b"\xc3"[..], b"\xe2\x82", b"\xf0"] {
             assert_eq!(keys(&[start, b"\r"].concat()), [broken.clone(), Key::Enter]);
-            assert_eq!(keys(&[start, b"\x03"].concat()), [broken.clone(), Key::Interrupt]);
+            assert_eq!(
+                keys(&[start, b"\x03"].concat()),
+                [broken.clone(), Key::Interrupt]
+            );
         }
         for start in [&b"\x1b"[..], b"\x1b[", b"\x1b[1;"] {
-            assert_eq!(keys(&[start, b"\x03\r"].concat()), [Key::Unknown, Key::Interrupt, Key::Enter]);
+            assert_eq!(
+                keys(&[start, b"\x03\r"].concat()),
+                [Key::Unknown, Key::Interrupt, Key::Enter]
+            );
         }
         assert_eq!(keys(b"\x1b\x1b[A"), [Key::Unknown, Key::Older]);
     }

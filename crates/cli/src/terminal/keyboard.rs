@@ -29,7 +29,9 @@ use dojo_lab::lab::{LINE_MAX, LineError, Prompt};
 use filedescriptor::{POLLIN, poll, pollfd};
 use rustix::{
     process::{getpgrp, getsid},
-    termios::{InputModes, LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr},
+    termios::{
+        InputModes, LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
+    },
 };
 use signal_hook::{
     consts::{SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGTTIN},
@@ -180,7 +182,11 @@ impl Keyboard {
         let (inbox, mut outbox) = UnixStream::pair().map_err(Failure::Terminal)?;
         let mut signals = Signals::new(handled_signals()).map_err(Failure::Terminal)?;
         let receiver = Arc::clone(&shared);
-        thread::spawn(move || signals.forever().for_each(|signal| receiver.receive(signal, &mut outbox)));
+        thread::spawn(move || {
+            signals
+                .forever()
+                .for_each(|signal| receiver.receive(signal, &mut outbox))
+        });
         let (report, panicking) = (panic::take_hook(), Arc::clone(&shared));
         // The release build ends at once after this, and drops nothing.
         panic::set_hook(Box::new(move |panic| {
@@ -188,7 +194,15 @@ impl Keyboard {
             report(panic);
         }));
         let (lines, partial, keys) = (VecDeque::new(), Vec::new(), VecDeque::new());
-        Ok(Self { shared, inbox, is_terminal: io::stdin().is_terminal(), lines, partial, keys, key_mode: None })
+        Ok(Self {
+            shared,
+            inbox,
+            is_terminal: io::stdin().is_terminal(),
+            lines,
+            partial,
+            keys,
+            key_mode: None,
+        })
     }
 
     /// True if standard input is a terminal, whose driver echoes what is typed.
@@ -208,7 +222,10 @@ impl Keyboard {
             return self.adjust(|settings| deliver_control_keys(&mut settings.changed));
         }
         let partial = std::mem::take(&mut self.partial);
-        partial.into_iter().rev().for_each(|byte| self.keys.push_front(byte));
+        partial
+            .into_iter()
+            .rev()
+            .for_each(|byte| self.keys.push_front(byte));
         self.key_mode = Some(self.change(|settings| {
             settings.local_modes -= LocalModes::ECHO | LocalModes::ICANON | LocalModes::IEXTEN;
             settings.special_codes[SpecialCodeIndex::VMIN] = 1;
@@ -293,7 +310,9 @@ impl Keyboard {
     }
 
     fn fill_keys(&mut self, bytes_max: usize) -> bool {
-        let Some(bytes) = read_available(bytes_max) else { return false };
+        let Some(bytes) = read_available(bytes_max) else {
+            return false;
+        };
         self.keys.extend(bytes);
         true
     }
@@ -305,7 +324,11 @@ impl Keyboard {
 
     /// Returns the next pasted line. The terminal driver delivers typed lines one by one, so queued lines were pasted.
     pub fn pasted(&mut self) -> Option<String> {
-        if self.is_terminal { self.lines.pop_front() } else { None }
+        if self.is_terminal {
+            self.lines.pop_front()
+        } else {
+            None
+        }
     }
 
     pub fn signal_flag(&self) -> SignalFlag {
@@ -319,7 +342,10 @@ impl Keyboard {
         }
         let mut byte = [0];
         // The thread writes the byte right after it has set the flag. If the byte cannot be read, the thread is gone.
-        let signal = self.inbox.read_exact(&mut byte).map_or(SIGTERM, |()| i32::from(byte[0]));
+        let signal = self
+            .inbox
+            .read_exact(&mut byte)
+            .map_or(SIGTERM, |()| i32::from(byte[0]));
         self.shared.pending.store(false, SeqCst);
         if signal != SIGINT {
             return Some(KeyboardInput::Ended(128 + signal));
@@ -340,14 +366,22 @@ impl Keyboard {
     pub fn ask(&mut self, screen: &mut Screen, prompt: &Prompt) -> Result<KeyboardInput, Failure> {
         loop {
             let answer = self.ask_once(screen, prompt)?;
-            let KeyboardInput::Line(line) = &answer else { return Ok(answer) };
+            let KeyboardInput::Line(line) = &answer else {
+                return Ok(answer);
+            };
             if !self.is_terminal {
                 let message = match LineError::of(line) {
                     None => return Ok(answer),
-                    Some(LineError::TooLong(_)) => format!("is longer than the limit of {LINE_MAX} characters"),
-                    Some(LineError::Nul) => "contains a NUL character (is the input in UTF-16?)".to_owned(),
+                    Some(LineError::TooLong(_)) => {
+                        format!("is longer than the limit of {LINE_MAX} characters")
+                    }
+                    Some(LineError::Nul) => {
+                        "contains a NUL character (is the input in UTF-16?)".to_owned()
+                    }
                 };
-                return Err(Failure::Input(format!("A line on standard input {message}, so it wasn't run.")));
+                return Err(Failure::Input(format!(
+                    "A line on standard input {message}, so it wasn't run."
+                )));
             }
             if line.len() < DRIVER_BYTES_MAX {
                 return Ok(answer);
@@ -370,7 +404,11 @@ impl Keyboard {
 
     /// Takes an answer from the keys that were typed ahead, as the terminal driver would have: it edits the line and
     /// echoes it. What is no whole line yet is the start of the answer.
-    fn typed_ahead(&mut self, screen: &mut Screen, echoes: bool) -> Result<Option<KeyboardInput>, Failure> {
+    fn typed_ahead(
+        &mut self,
+        screen: &mut Screen,
+        echoes: bool,
+    ) -> Result<Option<KeyboardInput>, Failure> {
         if self.keys.is_empty() {
             return Ok(None);
         }
@@ -460,13 +498,16 @@ impl Keyboard {
 
     /// Reads available input and splits it into lines; false at the end of input and on errors.
     fn fill(&mut self) -> bool {
-        let Some(bytes) = read_available(BYTES) else { return false };
+        let Some(bytes) = read_available(BYTES) else {
+            return false;
+        };
         let mut parts = bytes.split(|byte| *byte == b'\n');
         let mut part = parts.next().unwrap_or_default();
         for next in parts {
             self.append(part);
             let line = std::mem::take(&mut self.partial);
-            self.lines.push_back(text(line.strip_suffix(b"\r").unwrap_or(&line)));
+            self.lines
+                .push_back(text(line.strip_suffix(b"\r").unwrap_or(&line)));
             part = next;
         }
         self.append(part);
@@ -474,7 +515,9 @@ impl Keyboard {
     }
 
     fn append(&mut self, part: &[u8]) {
-        let room = LINE_BYTES_MAX.saturating_sub(self.partial.len()).min(part.len());
+        let room = LINE_BYTES_MAX
+            .saturating_sub(self.partial.len())
+            .min(part.len());
         self.partial.extend_from_slice(&part[..room]);
     }
 }
@@ -490,9 +533,14 @@ fn deliver_control_keys(settings: &mut Termios) {
 fn handled_signals() -> Vec<i32> {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let ignored = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0);
+    let ignored = ignored
+        .and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok())
+        .unwrap_or(0);
     let stays = |signal: i32| signal == SIGHUP && ignored >> (signal - 1) & 1 == 1;
-    SIGNALS.into_iter().filter(|signal| !stays(*signal)).collect()
+    SIGNALS
+        .into_iter()
+        .filter(|signal| !stays(*signal))
+        .collect()
 }
 
 /// Returns true if standard input can be read without waiting.
@@ -502,7 +550,11 @@ fn is_ready() -> bool {
 
 /// Returns the request to wait until something can be read.
 fn readable(stream: &impl AsRawFd) -> pollfd {
-    pollfd { fd: stream.as_raw_fd(), events: POLLIN, revents: 0 }
+    pollfd {
+        fd: stream.as_raw_fd(),
+        events: POLLIN,
+        revents: 0,
+    }
 }
 
 /// Reads available input; `None` at its end and on errors.

@@ -21,7 +21,10 @@ pub(crate) struct Position {
 impl Line {
     /// Returns a line with the cursor at its end.
     pub fn new(text: String) -> Self {
-        Self { cursor: text.len(), text }
+        Self {
+            cursor: text.len(),
+            text,
+        }
     }
 
     pub fn text(&self) -> &str {
@@ -107,16 +110,24 @@ impl Line {
     }
 
     fn left_of_cursor(&self) -> usize {
-        self.before().chars().next_back().map_or(0, |last| self.cursor - last.len_utf8())
+        self.before()
+            .chars()
+            .next_back()
+            .map_or(0, |last| self.cursor - last.len_utf8())
     }
 
     fn right_of_cursor(&self) -> usize {
-        self.after().chars().next().map_or(self.cursor, |first| self.cursor + first.len_utf8())
+        self.after()
+            .chars()
+            .next()
+            .map_or(self.cursor, |first| self.cursor + first.len_utf8())
     }
 
     fn word_start(&self) -> usize {
         let words = self.before().trim_end();
-        let blank = words.char_indices().rfind(|(_, character)| character.is_whitespace());
+        let blank = words
+            .char_indices()
+            .rfind(|(_, character)| character.is_whitespace());
         blank.map_or(0, |(at, character)| at + character.len_utf8())
     }
 
@@ -130,7 +141,11 @@ impl Line {
 
 /// Returns text as the editor shows it: control characters are visible, line breaks stay.
 pub(crate) fn shown(text: &str) -> String {
-    undirected(text).split('\n').map(visible).collect::<Vec<_>>().join("\n")
+    undirected(text)
+        .split('\n')
+        .map(visible)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// Returns the position after text that begins at the first column of a screen of this width.
@@ -138,16 +153,29 @@ pub(crate) fn position_after(text: &str, columns: usize) -> Position {
     let mut at = Position::default();
     for character in text.chars() {
         if character == '\n' {
-            at = Position { row: at.row + 1, column: 0 };
+            at = Position {
+                row: at.row + 1,
+                column: 0,
+            };
             continue;
         }
         let width = character.width().unwrap_or(0);
         if at.column + width > columns {
-            at = Position { row: at.row + 1, column: 0 };
+            at = Position {
+                row: at.row + 1,
+                column: 0,
+            };
         }
         at.column += width;
     }
-    if at.column >= columns { Position { row: at.row + 1, column: 0 } } else { at }
+    if at.column >= columns {
+        Position {
+            row: at.row + 1,
+            column: 0,
+        }
+    } else {
+        at
+    }
 }
 
 #[cfg(test)]
@@ -205,7 +233,11 @@ mod tests {
             ("a\nb", 1, 1),
             ("e\u{301}", 0, 1),
         ] {
-            assert_eq!(position_after(text, 4), Position { row, column }, "{text:?}");
+            assert_eq!(
+                position_after(text, 4),
+                Position { row, column },
+                "{text:?}"
+            );
         }
     }
 }

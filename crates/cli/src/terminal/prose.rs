@@ -13,8 +13,14 @@ pub(crate) fn lines(document: &Document, width: usize) -> Vec<String> {
         }
         match block {
             Block::Paragraph(inlines) => lines.extend(wrapped(&plain(inlines), "", width)),
-            Block::Points(items) => lines.extend(items.iter().flat_map(|item| wrapped(&plain(item), "- ", width))),
-            Block::Listing(code) => lines.extend(code.lines().map(|line| format!("{LISTING}{line}"))),
+            Block::Points(items) => lines.extend(
+                items
+                    .iter()
+                    .flat_map(|item| wrapped(&plain(item), "- ", width)),
+            ),
+            Block::Listing(code) => {
+                lines.extend(code.lines().map(|line| format!("{LISTING}{line}")))
+            }
         }
     }
     lines
@@ -59,7 +65,11 @@ mod tests {
     fn paragraphs_and_lists_are_wrapped_and_code_is_not() {
         let words = |text: &str| Inline::Words(text.to_owned());
         let document = Document(vec![
-            Block::Paragraph(vec![words("one two "), Inline::Code("three".to_owned()), words(" four")]),
+            Block::Paragraph(vec![
+                words("one two "),
+                Inline::Code("three".to_owned()),
+                words(" four"),
+            ]),
             Block::Points(vec![vec![words("five six seven")], vec![words("eight")]]),
             Block::Listing("a line of code that is long\n  x".to_owned()),
         ]);

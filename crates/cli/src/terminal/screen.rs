@@ -54,7 +54,12 @@ impl Screen {
     /// Creates the standard output of this process.
     pub fn new() -> Self {
         let is_terminal = io::stdout().is_terminal();
-        Self { is_terminal, strict: false, for_data: false, has_asked_apart: false }
+        Self {
+            is_terminal,
+            strict: false,
+            for_data: false,
+            has_asked_apart: false,
+        }
     }
 
     /// Ends the run at what is not simulated.
@@ -86,9 +91,15 @@ impl Screen {
             }
             _ => text,
         };
-        let text = if self.is_terminal { undirected(text) } else { text.into() };
+        let text = if self.is_terminal {
+            undirected(text)
+        } else {
+            text.into()
+        };
         let mut out = io::stdout().lock();
-        out.write_all(text.as_bytes()).and_then(|()| out.flush()).map_err(Failure::Output)
+        out.write_all(text.as_bytes())
+            .and_then(|()| out.flush())
+            .map_err(Failure::Output)
     }
 
     /// Prints text with its lines broken to fit a terminal.
@@ -117,12 +128,18 @@ impl Screen {
     }
 
     /// Prints effects up to the one that says what the program waits for. Effects that print nothing go to `other`.
-    pub fn effects(&mut self, effects: &[Effect], mut other: impl FnMut(&Effect)) -> Result<Waiting, Failure> {
+    pub fn effects(
+        &mut self,
+        effects: &[Effect],
+        mut other: impl FnMut(&Effect),
+    ) -> Result<Waiting, Failure> {
         for effect in effects {
             match effect {
                 Effect::Print(text) => self.print(&text.plain())?,
                 Effect::PrintError(text) => error(&text.plain()),
-                Effect::NotSimulated(words) if self.strict => return Err(Failure::NotSimulated(words.clone())),
+                Effect::NotSimulated(words) if self.strict => {
+                    return Err(Failure::NotSimulated(words.clone()));
+                }
                 Effect::Notice(words) | Effect::NotSimulated(words) => say(words),
                 Effect::Clear => self.clear()?,
                 Effect::Prompt(prompt) => return Ok(Waiting::Prompt(prompt.clone())),
@@ -137,14 +154,22 @@ impl Screen {
 
     /// Clears the screen if it is a terminal.
     fn clear(&mut self) -> Result<(), Failure> {
-        if self.is_terminal { self.print(CLEAR) } else { Ok(()) }
+        if self.is_terminal {
+            self.print(CLEAR)
+        } else {
+            Ok(())
+        }
     }
 }
 
 /// Prints what a tool writes to standard error. What cannot be written is dropped.
 fn error(text: &str) {
     let errors = io::stderr();
-    let text = if errors.is_terminal() { undirected(text) } else { text.into() };
+    let text = if errors.is_terminal() {
+        undirected(text)
+    } else {
+        text.into()
+    };
     let _ = errors.lock().write_all(text.as_bytes());
 }
 
@@ -152,10 +177,26 @@ fn error(text: &str) {
 /// dropped.
 pub(crate) fn say(text: &str) {
     let errors = io::stderr();
-    let width = if errors.is_terminal() { room(columns(&errors)) } else { usize::MAX };
-    let width_of = |line: &str| if line.starts_with(LISTING) { usize::MAX } else { width };
-    let text = if errors.is_terminal() { undirected(text) } else { text.into() };
-    let rows = text.lines().flat_map(|line| wrap::rows(&visible(line), width_of(line)));
+    let width = if errors.is_terminal() {
+        room(columns(&errors))
+    } else {
+        usize::MAX
+    };
+    let width_of = |line: &str| {
+        if line.starts_with(LISTING) {
+            usize::MAX
+        } else {
+            width
+        }
+    };
+    let text = if errors.is_terminal() {
+        undirected(text)
+    } else {
+        text.into()
+    };
+    let rows = text
+        .lines()
+        .flat_map(|line| wrap::rows(&visible(line), width_of(line)));
     let marked: String = rows.map(|row| marked(&row) + "\n").collect();
     let _ = errors.lock().write_all(marked.as_bytes());
 }
@@ -176,7 +217,8 @@ fn room(columns: usize) -> usize {
 
 /// Returns the number of columns of a terminal.
 fn columns(terminal: impl AsFd) -> usize {
-    let columns = rustix::termios::tcgetwinsize(terminal).map_or(0, |size| usize::from(size.ws_col));
+    let columns =
+        rustix::termios::tcgetwinsize(terminal).map_or(0, |size| usize::from(size.ws_col));
     if columns == 0 { WIDTH_DEFAULT } else { columns }
 }
 

@@ -25,9 +25,20 @@ pub(crate) fn rows(line: &str, width: usize) -> Vec<String> {
 
 /// Returns where a row ends that may not reach beyond `end`: at a blank, else behind a slash, else there.
 fn break_before(row: &str, indent: usize, end: usize) -> usize {
-    let blank = row[indent..].bytes().enumerate().filter(|(_, byte)| *byte == b' ').map(|(at, _)| indent + at);
-    let slash = row[indent..end].rfind('/').filter(|at| *at > 0).map(|at| indent + at + 1);
-    blank.take_while(|at| *at <= end).last().or(slash).unwrap_or(end)
+    let blank = row[indent..]
+        .bytes()
+        .enumerate()
+        .filter(|(_, byte)| *byte == b' ')
+        .map(|(at, _)| indent + at);
+    let slash = row[indent..end]
+        .rfind('/')
+        .filter(|at| *at > 0)
+        .map(|at| indent + at + 1);
+    blank
+        .take_while(|at| *at <= end)
+        .last()
+        .or(slash)
+        .unwrap_or(end)
 }
 
 /// Returns the indentation of later rows: that of the second column, or else a little more than that of the first row.
@@ -50,15 +61,39 @@ mod tests {
         for (line, expected) in [
             ("", &[""][..]),
             ("exactly twenty chars", &["exactly twenty chars"]),
-            ("one two three four five six", &["one two three four", "five six"]),
-            ("twenty-characters-at once", &["twenty-characters-at", "once"]),
-            ("    /opt/cloudhsm/bin/x /opt/cfg", &["    /opt/cloudhsm/", "      bin/x /opt/cfg"]),
-            ("see /opt/cloudhsm/etc/customerCA.crt", &["see", "/opt/cloudhsm/etc/", "customerCA.crt"]),
-            ("a-name-without-any-place-to-break", &["a-name-without-any-p", "lace-to-break"]),
-            ("/no-other-slash-is-there", &["/no-other-slash-is-t", "here"]),
-            (":audit   show the audit logs", &[":audit   show the", "         audit logs"]),
+            (
+                "one two three four five six",
+                &["one two three four", "five six"],
+            ),
+            (
+                "twenty-characters-at once",
+                &["twenty-characters-at", "once"],
+            ),
+            (
+                "    /opt/cloudhsm/bin/x /opt/cfg",
+                &["    /opt/cloudhsm/", "      bin/x /opt/cfg"],
+            ),
+            (
+                "see /opt/cloudhsm/etc/customerCA.crt",
+                &["see", "/opt/cloudhsm/etc/", "customerCA.crt"],
+            ),
+            (
+                "a-name-without-any-place-to-break",
+                &["a-name-without-any-p", "lace-to-break"],
+            ),
+            (
+                "/no-other-slash-is-there",
+                &["/no-other-slash-is-t", "here"],
+            ),
+            (
+                ":audit   show the audit logs",
+                &[":audit   show the", "         audit logs"],
+            ),
             ("                       the rest", &["          the rest"]),
-            ("                       the rest is below", &["          the rest", "          is below"]),
+            (
+                "                       the rest is below",
+                &["          the rest", "          is below"],
+            ),
             ("ééééé ééééé ééééé ééééé", &["ééééé ééééé ééééé", "ééééé"]),
         ] {
             assert_eq!(rows(line, 20), expected, "{line}");

@@ -44,7 +44,12 @@ pub(crate) struct ClientFolder {
 
 /// Returns true for a file that the lab has a copy of. Private keys and the files of other programs stay out of it.
 pub(crate) fn is_shared(name: &str) -> bool {
-    ["cloudhsm-cli.cfg", "cloudhsm_client.cfg", "cloudhsm_mgmt_util.cfg"].contains(&name)
+    [
+        "cloudhsm-cli.cfg",
+        "cloudhsm_client.cfg",
+        "cloudhsm_mgmt_util.cfg",
+    ]
+    .contains(&name)
         || name.ends_with(".crt") && !name.contains('/')
 }
 
@@ -61,51 +66,79 @@ fn is_own(etc: &Etc, name: &str, folder: &Path) -> bool {
 
 /// Returns the installation that a state names.
 fn named_by(file: &Path, state: Option<&State>) -> Option<Installation> {
-    let Some(State::World(shared)) = state else { return None };
+    let Some(State::World(shared)) = state else {
+        return None;
+    };
     Installation::read(&folder_of(file).join(shared.installation.as_ref()?)).ok()
 }
 
 /// Returns true if `install` has made the file at this path of a real client instance.
 pub(crate) fn is_installed_at_real_path(name: &str) -> bool {
-    let etc = Installation::read(Path::new(STANDARD)).ok().and_then(|standard| standard.etc);
+    let etc = Installation::read(Path::new(STANDARD))
+        .ok()
+        .and_then(|standard| standard.etc);
     etc.is_some_and(|etc| etc.made.contains_key(name))
 }
 
 impl ClientFolder {
     /// Finds the folder of the world in a state file: that of the installation through which the program was started,
     /// else of the one that the state names, else of the standard one. Each counts only if it is for this state file.
-    pub fn find(file: &Path, state: Option<&State>, started: Option<&Installation>) -> Option<Self> {
+    pub fn find(
+        file: &Path,
+        state: Option<&State>,
+        started: Option<&Installation>,
+    ) -> Option<Self> {
         let of = |installation| Self::of(installation, file);
         let standard = || Installation::read(Path::new(STANDARD)).ok().and_then(of);
-        started.cloned().and_then(of).or_else(|| named_by(file, state).and_then(of)).or_else(standard)
+        started
+            .cloned()
+            .and_then(of)
+            .or_else(|| named_by(file, state).and_then(of))
+            .or_else(standard)
     }
 
     /// Returns the folder of an installation, if that is for this state file.
     pub fn of(installation: Installation, file: &Path) -> Option<Self> {
         let etc = installation.etc.clone()?;
         let folder = Self { installation, etc };
-        (is_same(folder.installation.state.as_deref()?, file) && folder.path().is_dir()).then_some(folder)
+        (is_same(folder.installation.state.as_deref()?, file) && folder.path().is_dir())
+            .then_some(folder)
     }
 
     /// Gives an installation a folder with the files of a world. Only files that `install` has made are replaced.
     pub fn furnish(mut installation: Installation, wanted: &Files) -> Result<Self, Failure> {
         let is_bin = folder_of(&absolute(&installation.file)).ends_with("bin");
         let earlier = installation.etc.take();
-        let etc = Etc { folder: PathBuf::from(if is_bin { "../etc" } else { "etc" }), ..Etc::default() };
+        let etc = Etc {
+            folder: PathBuf::from(if is_bin { "../etc" } else { "etc" }),
+            ..Etc::default()
+        };
         let mut folder = Self { installation, etc };
         let path = folder.path();
         fs::create_dir_all(&path).map_err(|error| unwritable(&path, &error))?;
-        let there = folder.names().into_iter().filter(|name| is_shared(name) || wanted.contains_key(name));
+        let there = folder
+            .names()
+            .into_iter()
+            .filter(|name| is_shared(name) || wanted.contains_key(name));
         let (own, foreign): (Vec<_>, _) =
             there.partition(|name| earlier.as_ref().is_some_and(|etc| is_own(etc, name, &path)));
-        let new: Vec<_> = wanted.iter().filter(|(name, _)| !foreign.contains(name)).collect();
-        folder.etc.made = new.iter().map(|(name, bytes)| ((*name).clone(), digest(bytes))).collect();
+        let new: Vec<_> = wanted
+            .iter()
+            .filter(|(name, _)| !foreign.contains(name))
+            .collect();
+        folder.etc.made = new
+            .iter()
+            .map(|(name, bytes)| ((*name).clone(), digest(bytes)))
+            .collect();
         folder.etc.foreign = foreign;
         // This comes first, so that no file changes where the installation cannot.
         folder.installation.etc = Some(folder.etc.clone());
         folder.installation.save()?;
-        own.iter().filter(|name| !wanted.contains_key(*name)).try_for_each(|name| folder.write(name, None))?;
-        new.into_iter().try_for_each(|(name, bytes)| folder.write(name, Some(bytes)))?;
+        own.iter()
+            .filter(|name| !wanted.contains_key(*name))
+            .try_for_each(|name| folder.write(name, None))?;
+        new.into_iter()
+            .try_for_each(|(name, bytes)| folder.write(name, Some(bytes)))?;
         Ok(folder)
     }
 
@@ -117,7 +150,11 @@ impl ClientFolder {
     /// Puts the files of a world in the place of those that were there before the installation and are gone.
     pub fn fill_in(mut self, world: &World) -> Result<Self, Failure> {
         let (there, wanted) = (self.names(), files_of(world));
-        let (kept, gone) = self.etc.foreign.drain(..).partition::<Vec<_>, _>(|name| there.contains(name));
+        let (kept, gone) = self
+            .etc
+            .foreign
+            .drain(..)
+            .partition::<Vec<_>, _>(|name| there.contains(name));
         self.etc.foreign = kept;
         for (name, bytes) in gone.iter().filter_map(|name| wanted.get_key_value(name)) {
             self.write(name, Some(bytes))?;
@@ -146,7 +183,10 @@ impl ClientFolder {
     /// Lets a state name this folder's installation, so that the shell finds it. With `keeps`, another one that it
     /// names stays. Returns true if the state has changed.
     pub fn be_named_by(&self, file: &Path, state: &mut State, keeps: bool) -> bool {
-        let has_one = keeps && named_by(file, Some(state)).and_then(|named| Self::of(named, file)).is_some();
+        let has_one = keeps
+            && named_by(file, Some(state))
+                .and_then(|named| Self::of(named, file))
+                .is_some();
         let path = reference(file, &self.installation.file, &self.installation.project());
         match state {
             State::World(shared) if !has_one && path.to_str().is_some() => {
@@ -191,7 +231,10 @@ impl ClientFolder {
             return;
         }
         let (there, before, now) = (self.read(), shared_files_of(world), world.clock);
-        let imported: Files = there.iter().map(|(name, bytes)| (name.clone(), without_private_keys(bytes))).collect();
+        let imported: Files = there
+            .iter()
+            .map(|(name, bytes)| (name.clone(), without_private_keys(bytes)))
+            .collect();
         let files = &mut world.instance.files;
         for name in before
             .keys()
@@ -199,7 +242,10 @@ impl ClientFolder {
             .filter(|name| before.get(*name) != imported.get(*name) && counts(name, &there))
         {
             let path = files.style().path(&format!("{ETC}{name}"));
-            if imported.get(name).is_none_or(|bytes| files.write(&path, bytes.clone(), "root", now).is_err()) {
+            if imported
+                .get(name)
+                .is_none_or(|bytes| files.write(&path, bytes.clone(), "root", now).is_err())
+            {
                 _ = files.remove(&path);
             }
         }
@@ -208,26 +254,41 @@ impl ClientFolder {
     /// Writes the files that have changed in the lab since it had those `before`.
     pub fn export(&self, before: &Files, world: &World) -> Result<(), Failure> {
         let after = shared_files_of(world);
-        let names = after.keys().chain(before.keys().filter(|name| !after.contains_key(*name)));
-        let changed: Vec<_> = names.filter(|name| before.get(*name) != after.get(*name)).collect();
+        let names = after
+            .keys()
+            .chain(before.keys().filter(|name| !after.contains_key(*name)));
+        let changed: Vec<_> = names
+            .filter(|name| before.get(*name) != after.get(*name))
+            .collect();
         // The lab never saw an oversized file, so writing its own version would discard the real one's contents.
         changed.iter().try_for_each(|name| self.check_size(name))?;
         // Where a real client is, a file that has come later is its own, too.
-        let has_come =
-            |name| !self.etc.foreign.is_empty() && !self.etc.made.contains_key(name) && before.contains_key(name);
-        if let Some(name) = changed.iter().find(|name| self.etc.foreign.contains(name) || has_come(**name)) {
+        let has_come = |name| {
+            !self.etc.foreign.is_empty()
+                && !self.etc.made.contains_key(name)
+                && before.contains_key(name)
+        };
+        if let Some(name) = changed
+            .iter()
+            .find(|name| self.etc.foreign.contains(name) || has_come(**name))
+        {
             let why = "can't overwrite this file because 'hsm-dojo install' didn't create it. Nothing was \
                 changed. Move the file and install again, or install into a different directory";
             return Err(failure(&self.path().join(name), why));
         }
-        changed.into_iter().try_for_each(|name| self.write(name, after.get(name)))
+        changed
+            .into_iter()
+            .try_for_each(|name| self.write(name, after.get(name)))
     }
 
     /// Fails if a file in the directory is too large for the lab to import.
     pub fn check_size(&self, name: &str) -> Result<(), Failure> {
         let path = self.path().join(name);
         if fs::metadata(&path).is_ok_and(|metadata| metadata.len() > FILE_MAX as u64) {
-            let why = format!("this file is larger than the limit of {} KiB. Nothing was changed", FILE_MAX >> 10);
+            let why = format!(
+                "this file is larger than the limit of {} KiB. Nothing was changed",
+                FILE_MAX >> 10
+            );
             return Err(failure(&path, &why));
         }
         Ok(())
@@ -235,7 +296,9 @@ impl ClientFolder {
 
     fn names(&self) -> Vec<String> {
         let entries = fs::read_dir(self.path()).into_iter().flatten().flatten();
-        let mut names: Vec<_> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        let mut names: Vec<_> = entries
+            .filter_map(|entry| entry.file_name().into_string().ok())
+            .collect();
         names.sort();
         names
     }
@@ -245,10 +308,16 @@ impl ClientFolder {
         let file = |name: String| {
             let path = folder.join(&name);
             // A pipe would never end.
-            fs::metadata(&path).ok().filter(|metadata| metadata.is_file() && metadata.len() <= FILE_MAX as u64)?;
+            fs::metadata(&path)
+                .ok()
+                .filter(|metadata| metadata.is_file() && metadata.len() <= FILE_MAX as u64)?;
             Some((name, fs::read(path).ok()?))
         };
-        self.names().into_iter().filter(|name| is_shared(name)).filter_map(file).collect()
+        self.names()
+            .into_iter()
+            .filter(|name| is_shared(name))
+            .filter_map(file)
+            .collect()
     }
 
     /// Replaces or removes a file. A new one has the rights and the owner of the old one.
@@ -273,14 +342,22 @@ pub(crate) fn files_of(world: &World) -> Files {
     if machine.flavour != Flavour::Linux {
         return Files::new();
     }
-    let entries = machine.files.list(&machine.files.style().path(ETC), "root").unwrap_or_default();
+    let entries = machine
+        .files
+        .list(&machine.files.style().path(ETC), "root")
+        .unwrap_or_default();
     let files = entries.into_iter().filter(|entry| !entry.is_folder());
-    files.map(|entry| (entry.name.clone(), entry.contents.bytes().to_vec())).collect()
+    files
+        .map(|entry| (entry.name.clone(), entry.contents.bytes().to_vec()))
+        .collect()
 }
 
 /// Returns those of them that the folder has, too.
 pub(crate) fn shared_files_of(world: &World) -> Files {
-    files_of(world).into_iter().filter(|(name, _)| is_shared(name)).collect()
+    files_of(world)
+        .into_iter()
+        .filter(|(name, _)| is_shared(name))
+        .collect()
 }
 
 fn digest(bytes: &[u8]) -> String {

@@ -93,7 +93,9 @@ impl Installation {
             if file.is_file() {
                 return Self::read(&file).map(Some);
             }
-            next = fs::read_link(&link).ok().map(|target| folder_of(&link).join(target));
+            next = fs::read_link(&link)
+                .ok()
+                .map(|target| folder_of(&link).join(target));
         }
         Ok(None)
     }
@@ -103,25 +105,48 @@ impl Installation {
         let text = fs::read_to_string(path).map_err(|error| failure(path, &error.to_string()))?;
         let saved: Saved = saved::read(&text).map_err(|error| failure(path, &error.to_string()))?;
         if saved.program != PROGRAM || saved.kind != KIND || saved.format > FORMAT {
-            return Err(failure(path, "this settings file isn't in a format that this version of HSM Dojo recognizes"));
+            return Err(failure(
+                path,
+                "this settings file isn't in a format that this version of HSM Dojo recognizes",
+            ));
         }
         let settings = saved.settings;
-        Ok(Self { state: settings.state.map(|state| folder_of(path).join(state)), file: path.to_owned(), ..settings })
+        Ok(Self {
+            state: settings.state.map(|state| folder_of(path).join(state)),
+            file: path.to_owned(),
+            ..settings
+        })
     }
 
     /// Makes the links to this program in a folder, and the file beside them. Nothing is replaced but an earlier
     /// installation.
     pub fn link(self, folder: &Path, names: &[&str]) -> Result<Self, Failure> {
-        if let Some(state) = self.state.as_deref().filter(|state| state.to_str().is_none()) {
+        if let Some(state) = self
+            .state
+            .as_deref()
+            .filter(|state| state.to_str().is_none())
+        {
             return Err(failure(state, NOT_UTF_8));
         }
         let system = |path: &Path, error: io::Error| failure(path, &error.to_string());
-        let program = env::current_exe().and_then(fs::canonicalize).map_err(|error| system(folder, error))?;
-        let (links, file) = (names.iter().map(|name| folder.join(name)).collect::<Vec<_>>(), folder.join(FILE));
+        let program = env::current_exe()
+            .and_then(fs::canonicalize)
+            .map_err(|error| system(folder, error))?;
+        let (links, file) = (
+            names
+                .iter()
+                .map(|name| folder.join(name))
+                .collect::<Vec<_>>(),
+            folder.join(FILE),
+        );
         check_free(&links, &file, &program)?;
         fs::create_dir_all(folder).map_err(|error| system(folder, error))?;
         let earlier = Self::read(&file).ok().and_then(|earlier| earlier.etc);
-        let installed = Self { file, etc: earlier, ..self };
+        let installed = Self {
+            file,
+            etc: earlier,
+            ..self
+        };
         installed.save()?;
         for link in &links {
             place(link, |new| symlink(&program, new)).map_err(|error| system(link, error))?;
@@ -131,13 +156,33 @@ impl Installation {
 
     /// Writes the file.
     pub fn save(&self) -> Result<(), Failure> {
-        let state = self.state.as_ref().map(|state| reference(&self.file, state, &self.project()));
-        let (program, kind, settings) = (PROGRAM.to_owned(), KIND.to_owned(), Self { state, ..self.clone() });
-        if let Some(state) = settings.state.as_deref().filter(|state| state.to_str().is_none()) {
+        let state = self
+            .state
+            .as_ref()
+            .map(|state| reference(&self.file, state, &self.project()));
+        let (program, kind, settings) = (
+            PROGRAM.to_owned(),
+            KIND.to_owned(),
+            Self {
+                state,
+                ..self.clone()
+            },
+        );
+        if let Some(state) = settings
+            .state
+            .as_deref()
+            .filter(|state| state.to_str().is_none())
+        {
             return Err(failure(state, NOT_UTF_8));
         }
-        let text = saved::write(&Saved { program, kind, format: FORMAT, settings });
-        place(&self.file, |new| fs::write(new, text + "\n")).map_err(|error| failure(&self.file, &error.to_string()))
+        let text = saved::write(&Saved {
+            program,
+            kind,
+            format: FORMAT,
+            settings,
+        });
+        place(&self.file, |new| fs::write(new, text + "\n"))
+            .map_err(|error| failure(&self.file, &error.to_string()))
     }
 
     /// Returns the folder that has the folder of the links.
@@ -152,7 +197,8 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
     let is_installed = Installation::read(file).is_ok();
     let is_foreign = |link: &&PathBuf| {
         let target = fs::read_link(link).ok();
-        let is_own = target.is_some_and(|target| is_installed || target.file_name() == program.file_name());
+        let is_own =
+            target.is_some_and(|target| is_installed || target.file_name() == program.file_name());
         fs::symlink_metadata(link).is_ok() && !is_own
     };
     let foreign = links.iter().find(is_foreign).map(PathBuf::as_path);
@@ -168,5 +214,8 @@ fn check_free(links: &[PathBuf], file: &Path, program: &Path) -> Result<(), Fail
 }
 
 pub(crate) fn failure(path: &Path, why: &str) -> Failure {
-    Failure::Installation { path: path.to_owned(), why: why.to_owned() }
+    Failure::Installation {
+        path: path.to_owned(),
+        why: why.to_owned(),
+    }
 }

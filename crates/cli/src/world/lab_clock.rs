@@ -33,7 +33,9 @@ impl Pace {
         match self {
             Self::Skip => Duration::ZERO,
             // Longer than any wait in a lab.
-            Self::Speed(speed) => Duration::try_from_secs_f64(micros as f64 / 1e6 / speed).unwrap_or(Duration::MAX),
+            Self::Speed(speed) => {
+                Duration::try_from_secs_f64(micros as f64 / 1e6 / speed).unwrap_or(Duration::MAX)
+            }
         }
     }
 }
@@ -45,8 +47,14 @@ pub(crate) fn today() -> u64 {
 
 /// Returns the real time since a file was written, in microseconds.
 pub(crate) fn micros_since_change(file: &Path) -> u64 {
-    let elapsed = file.metadata().and_then(|metadata| metadata.modified()).ok().and_then(|time| time.elapsed().ok());
-    elapsed.map_or(0, |elapsed| u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX))
+    let elapsed = file
+        .metadata()
+        .and_then(|metadata| metadata.modified())
+        .ok()
+        .and_then(|time| time.elapsed().ok());
+    elapsed.map_or(0, |elapsed| {
+        u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX)
+    })
 }
 
 /// Relates lab time to real time.
@@ -61,7 +69,11 @@ pub(crate) struct LabClock {
 impl LabClock {
     /// Creates a clock that shows `lab` now.
     pub fn at(lab: LabTime, fixed: bool, pace: Pace) -> Self {
-        Self { lab, real: (!fixed).then(Instant::now), pace }
+        Self {
+            lab,
+            real: (!fixed).then(Instant::now),
+            pace,
+        }
     }
 
     /// Returns how long waiting takes.
@@ -87,7 +99,12 @@ impl LabClock {
 
 /// Runs the busy program of a terminal until it waits for input or has ended, or for a time that is not skipped. One
 /// that only wants its next turn lets the keyboard be heard before.
-pub(crate) fn run_until_idle(lab: &mut Lab, at: TerminalId, mut effects: Vec<Effect>, pace: Pace) -> Vec<Effect> {
+pub(crate) fn run_until_idle(
+    lab: &mut Lab,
+    at: TerminalId,
+    mut effects: Vec<Effect>,
+    pace: Pace,
+) -> Vec<Effect> {
     while let (Pace::Skip, Some(Effect::WakeAt(due))) = (pace, effects.last()) {
         let due = *due;
         if due <= lab.world().clock {
@@ -110,11 +127,17 @@ mod tests {
 
     #[test]
     fn a_speed_is_a_number_above_zero() {
-        assert_eq!((Pace::find("1"), Pace::find("0.5")), (Some(Pace::REAL_TIME), Some(Pace::Speed(0.5))));
+        assert_eq!(
+            (Pace::find("1"), Pace::find("0.5")),
+            (Some(Pace::REAL_TIME), Some(Pace::Speed(0.5)))
+        );
         for word in ["", "0", "-1", "inf", "nan", "fast", "1e400"] {
             assert_eq!(Pace::find(word), None, "{word}");
         }
         assert_eq!(Pace::Speed(2.0).real(4_000_000), Duration::from_secs(2));
-        assert_eq!((Pace::Skip.real(u64::MAX), Pace::Speed(1e-300).real(1 << 60)), (Duration::ZERO, Duration::MAX));
+        assert_eq!(
+            (Pace::Skip.real(u64::MAX), Pace::Speed(1e-300).real(1 << 60)),
+            (Duration::ZERO, Duration::MAX)
+        );
     }
 }

@@ -50,9 +50,22 @@ pub(crate) fn flavours() -> Vec<&'static str> {
 
 /// Finds the index of the HSM at an address.
 pub(crate) fn hsm(world: &World, address: &str) -> Result<usize, Failure> {
-    let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
-    let missing = || Failure::Usage(format!("there's no HSM at {address}. {}", available_hsms(&known)));
-    known.iter().position(|other| *other == address).ok_or_else(missing)
+    let known: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.as_str())
+        .collect();
+    let missing = || {
+        Failure::Usage(format!(
+            "there's no HSM at {address}. {}",
+            available_hsms(&known)
+        ))
+    };
+    known
+        .iter()
+        .position(|other| *other == address)
+        .ok_or_else(missing)
 }
 
 /// Lists the IP addresses of a cluster's HSMs in a sentence.
@@ -71,14 +84,24 @@ pub(crate) fn unknown(what: &str, id: &str, known: Vec<&str>) -> Failure {
 
 /// Returns the words of that error.
 pub(crate) fn not_among(what: &str, id: &str, known: &[&str]) -> String {
-    format!("unknown {what} {id:?}.{} Valid values: {}.", suggestion(id, known), known.join(", "))
+    format!(
+        "unknown {what} {id:?}.{} Valid values: {}.",
+        suggestion(id, known),
+        known.join(", ")
+    )
 }
 
 /// Returns a question that names the known word which is most like a wrong one; nothing if none is like it.
 pub(crate) fn suggestion(wrong: &str, known: &[&str]) -> String {
-    let rated = known.iter().map(|word| (strsim::jaro_winkler(&wrong.to_lowercase(), &word.to_lowercase()), word));
+    let rated = known.iter().map(|word| {
+        (
+            strsim::jaro_winkler(&wrong.to_lowercase(), &word.to_lowercase()),
+            word,
+        )
+    });
     let best = rated
         .filter(|(similarity, word)| *similarity > 0.85 && **word != wrong)
         .max_by(|one, other| one.0.total_cmp(&other.0));
-    best.map(|(_, word)| format!(" Did you mean {word}?")).unwrap_or_default()
+    best.map(|(_, word)| format!(" Did you mean {word}?"))
+        .unwrap_or_default()
 }

@@ -48,12 +48,18 @@ impl Settings {
     /// Returns the settings from options and environment, and from the folder in which the program was installed.
     pub fn new(given: WorldOptions, installation: Option<Installation>) -> Result<Self, Failure> {
         let installed = installation.clone().unwrap_or_default();
-        let asked = (given.preset.or(environment::preset()?), given.seed.or(environment::seed()?), given.flavour);
+        let asked = (
+            given.preset.or(environment::preset()?),
+            given.seed.or(environment::seed()?),
+            given.flavour,
+        );
         Ok(Self {
             preset: asked.0.or(installed.preset),
             seed: asked.1.or(installed.seed),
             strict: given.strict || environment::strict().unwrap_or(installed.strict),
-            pace: environment::pace(given.real_time)?.or(installed.pace()).unwrap_or(Pace::Skip),
+            pace: environment::pace(given.real_time)?
+                .or(installed.pace())
+                .unwrap_or(Pace::Skip),
             flavour: asked.2.or(installed.host),
             asked,
             begins_world: given.preset.is_some() || given.seed.is_some(),
@@ -84,13 +90,28 @@ impl Settings {
             Pace::Skip => None,
             Pace::Speed(speed) => Some(speed.to_string()),
         };
-        let Self { preset, seed, flavour: host, strict, .. } = *self;
-        Installation { state: Some(state), preset, seed, host, strict, speed, ..Installation::default() }
+        let Self {
+            preset,
+            seed,
+            flavour: host,
+            strict,
+            ..
+        } = *self;
+        Installation {
+            state: Some(state),
+            preset,
+            seed,
+            host,
+            strict,
+            speed,
+            ..Installation::default()
+        }
     }
 
     /// Returns the seed of a new world: an unpredictable one if none was given.
     pub fn seed(&self) -> u64 {
-        self.seed.unwrap_or_else(|| RandomState::new().hash_one(process::id()))
+        self.seed
+            .unwrap_or_else(|| RandomState::new().hash_one(process::id()))
     }
 
     /// Returns how a new world begins. `flavour` is that of its machines where the options name none.
@@ -110,7 +131,8 @@ impl Settings {
         let (preset, seed, flavour) = self.asked;
         let flavour = flavour.is_none_or(|flavour| state.world().instance.flavour == flavour);
         let began = state.origin().is_none_or(|origin| {
-            preset.is_none_or(|preset| origin.preset == preset) && seed.is_none_or(|seed| origin.seed == seed)
+            preset.is_none_or(|preset| origin.preset == preset)
+                && seed.is_none_or(|seed| origin.seed == seed)
         });
         match flavour && began {
             true => Ok(()),
@@ -122,16 +144,26 @@ impl Settings {
 /// Describes how a saved state began.
 pub(crate) fn described(state: &State) -> String {
     let sandbox = |what: &str, origin: &Origin| {
-        format!("{what} (preset {}, host {}, seed {})", origin.preset.id(), origin.flavour.id(), origin.seed)
+        format!(
+            "{what} (preset {}, host {}, seed {})",
+            origin.preset.id(),
+            origin.flavour.id(),
+            origin.seed
+        )
     };
     match state {
         State::Lab(lab) => match lab.start() {
-            Start { lesson: Some(id), .. } => format!("the lesson {id}"),
+            Start {
+                lesson: Some(id), ..
+            } => format!("the lesson {id}"),
             start => sandbox("a sandbox", &Origin::of_lab(start)),
         },
         State::World(shared) => match &shared.origin {
             Some(origin) => sandbox("an environment", origin),
-            None => format!("an environment (host {})", shared.world.instance.flavour.id()),
+            None => format!(
+                "an environment (host {})",
+                shared.world.instance.flavour.id()
+            ),
         },
     }
 }

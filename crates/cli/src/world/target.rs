@@ -23,7 +23,9 @@ impl Target {
     /// Returns the state file that a request names: the one of `--state`, else its first word, else that of the
     /// environment.
     pub fn new(command: Subcommand, request: Request) -> Result<Self, Failure> {
-        let Request { mut given, words, .. } = request;
+        let Request {
+            mut given, words, ..
+        } = request;
         let mut words = words.into_iter();
         if given.state.is_none() {
             given.state = words.next().map(Into::into);
@@ -31,9 +33,20 @@ impl Target {
         let settings = Settings::new(given, None)?;
         let missing = || command.usage("missing a state file");
         let file = StateFile::open(settings.state.as_deref().ok_or_else(missing)?)?;
-        let file = if command == Subcommand::Audit { file } else { file.recent_records_only() };
-        let words = words.map(|word| word.to_string_lossy().into_owned()).collect();
-        Ok(Self { command, file, settings, words })
+        let file = if command == Subcommand::Audit {
+            file
+        } else {
+            file.recent_records_only()
+        };
+        let words = words
+            .map(|word| word.to_string_lossy().into_owned())
+            .collect();
+        Ok(Self {
+            command,
+            file,
+            settings,
+            words,
+        })
     }
 
     /// Returns the only word, an address, if there is one.
@@ -58,7 +71,9 @@ impl Target {
                 self.settings.check(&self.file, &state)?;
                 let mut world = state.world().clone();
                 match ClientFolder::find(self.file.path(), Some(&state), None) {
-                    Some(folder) if folder.is_named_by(self.file.path(), Some(&state)) => folder.import(&mut world),
+                    Some(folder) if folder.is_named_by(self.file.path(), Some(&state)) => {
+                        folder.import(&mut world)
+                    }
                     Some(folder) => folder.import_changes(&mut world),
                     None => {}
                 }
@@ -68,7 +83,9 @@ impl Target {
                 }
                 Ok(world)
             }
-            None if self.settings.begins_world => Ok(self.settings.origin(Flavour::default()).world()),
+            None if self.settings.begins_world => {
+                Ok(self.settings.origin(Flavour::default()).world())
+            }
             None => Err(self.file.error(StateError::Missing).into()),
         }
     }

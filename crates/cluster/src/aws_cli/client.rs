@@ -33,10 +33,19 @@ struct Before {
 }
 
 impl Client {
-    pub fn new(operation: &'static Operation, region: Option<String>, has_access_key: bool) -> Result<Self, Failure> {
+    pub fn new(
+        operation: &'static Operation,
+        region: Option<String>,
+        has_access_key: bool,
+    ) -> Result<Self, Failure> {
         // STS has a global endpoint, so it needs no Region.
-        let is_global = operation.service == Service::Sts && region.as_deref().is_none_or(|name| name == "aws-global");
-        let region = if is_global { REGION.to_owned() } else { region.ok_or(Failure::NoRegion)? };
+        let is_global = operation.service == Service::Sts
+            && region.as_deref().is_none_or(|name| name == "aws-global");
+        let region = if is_global {
+            REGION.to_owned()
+        } else {
+            region.ok_or(Failure::NoRegion)?
+        };
         if region.is_empty() {
             return Err(Failure::other(format!(
                 "Invalid endpoint: https://{}..amazonaws.com",
@@ -44,9 +53,16 @@ impl Client {
             )));
         }
         if !is_host_label(&region) {
-            return Err(Failure::other(format!("Provided region_name '{region}' doesn't match a supported format.")));
+            return Err(Failure::other(format!(
+                "Provided region_name '{region}' doesn't match a supported format."
+            )));
         }
-        Ok(Self { operation, region, has_access_key, before: None })
+        Ok(Self {
+            operation,
+            region,
+            has_access_key,
+            before: None,
+        })
     }
 
     /// Validates a request, sends it, and returns the response.
@@ -64,15 +80,38 @@ impl Client {
             return Err(Failure::NoCredentials.into());
         }
         if !is_region(region) {
-            let url = format!("https://{}.{region}.amazonaws.com/", operation.service.name());
-            return Err(Failure::other(format!("Could not connect to the endpoint URL: \"{url}\"")).into());
+            let url = format!(
+                "https://{}.{region}.amazonaws.com/",
+                operation.service.name()
+            );
+            return Err(Failure::other(format!(
+                "Could not connect to the endpoint URL: \"{url}\""
+            ))
+            .into());
         }
         let real_time = context.real_time;
-        let Context { account, clock, salt, .. } = context;
-        self.before.get_or_insert(Before { clock: **clock, admitted_learner: account.admits_learner() });
+        let Context {
+            account,
+            clock,
+            salt,
+            ..
+        } = context;
+        self.before.get_or_insert(Before {
+            clock: **clock,
+            admitted_learner: account.admits_learner(),
+        });
 
         let job = &mut |job| replay.job(job).cloned();
-        let mut call = Call { account, clock, real_time, salt, region, has_role: !self.has_access_key, request, job };
+        let mut call = Call {
+            account,
+            clock,
+            real_time,
+            salt,
+            region,
+            has_role: !self.has_access_key,
+            request,
+            job,
+        };
         service::invoke(operation.service, operation.name, &mut call).map_err(|stop| match stop {
             replay::Stop::Waits(need) => Stop::Waits(need),
             replay::Stop::Ended(error) if error.is_not_simulated() => {
@@ -89,10 +128,17 @@ impl Client {
     /// Reports what the requests did, once for the whole command.
     pub fn finish(self, has_succeeded: bool, context: &mut Context) {
         let Some(before) = self.before else { return };
-        let Self { operation, region, .. } = self;
+        let Self {
+            operation, region, ..
+        } = self;
         let console = &mut *context.console;
-        if region != REGION && operation.service != Service::Sts && !operation.name.contains("Backup") {
-            console.notice(format!("This request went to the {region} Region, but the lab's network is in {REGION}."));
+        if region != REGION
+            && operation.service != Service::Sts
+            && !operation.name.contains("Backup")
+        {
+            console.notice(format!(
+                "This request went to the {region} Region, but the lab's network is in {REGION}."
+            ));
         }
         if before.admitted_learner && !context.account.admits_learner() {
             console.notice(format!(
@@ -109,14 +155,18 @@ impl Client {
             ));
         }
         if has_succeeded {
-            console.report(ToolEvent::ServiceAnswered { operation: operation.command() });
+            console.report(ToolEvent::ServiceAnswered {
+                operation: operation.command(),
+            });
         }
     }
 }
 
 fn is_host_label(name: &str) -> bool {
     name.len() <= HOST_LABEL_MAX
-        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
         && !name.bytes().all(|byte| byte.is_ascii_digit())
         && name.trim_matches('-') == name
 }

@@ -15,19 +15,28 @@ const QUESTIONS: [(&str, &str); 4] = [
 ];
 
 /// Runs `configure` with the words behind it.
-pub(super) fn run(words: &[String], profile: &str, replay: &mut Replay, home: &mut Home) -> Result<End, Stop> {
+pub(super) fn run(
+    words: &[String],
+    profile: &str,
+    replay: &mut Replay,
+    home: &mut Home,
+) -> Result<End, Stop> {
     // A name may say to which profile it belongs.
     let place = |name: &str| match name.split('.').collect::<Vec<_>>()[..] {
         [DEFAULT, name] => (DEFAULT.to_owned(), name.to_owned()),
         ["profile", profile, name] => (profile.to_owned(), name.to_owned()),
         _ => (profile.to_owned(), name.to_owned()),
     };
-    let missing = |names| Err(Failure::Usage(format!("the following arguments are required: {names}")).into());
+    let missing = |names| {
+        Err(Failure::Usage(format!("the following arguments are required: {names}")).into())
+    };
     match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         [] => ask(profile, replay, home)?,
         ["get", name] => {
             let (profile, name) = place(name);
-            let output = home.stored(&profile, &name).map(|value| format!("{value}\n"));
+            let output = home
+                .stored(&profile, &name)
+                .map(|value| format!("{value}\n"));
             return Ok(End {
                 status: i32::from(output.is_none()),
                 output: output.unwrap_or_default(),
@@ -59,7 +68,11 @@ fn ask(profile: &str, replay: &mut Replay, home: &mut Home) -> Result<(), Stop> 
         let shown = match home.stored(profile, name) {
             None => "None".to_owned(),
             Some(secret) if is_secret(name) => {
-                "*".repeat(16) + &secret.chars().skip(secret.chars().count().saturating_sub(4)).collect::<String>()
+                "*".repeat(16)
+                    + &secret
+                        .chars()
+                        .skip(secret.chars().count().saturating_sub(4))
+                        .collect::<String>()
             }
             Some(value) => value.to_owned(),
         };

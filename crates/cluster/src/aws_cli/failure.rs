@@ -12,7 +12,9 @@ pub(super) fn version_text(version: Version) -> &'static str {
         Version::V2_11 => {
             "aws-cli/2.11.21 Python/3.11.3 Linux/4.14.314-237.533.amzn2.x86_64 exe/x86_64.amzn.2 prompt/off"
         }
-        Version::V2_33 => "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 source/x86_64.amzn.2023",
+        Version::V2_33 => {
+            "aws-cli/2.33.15 Python/3.9.25 Linux/6.1.163-186.299.amzn2023.x86_64 source/x86_64.amzn.2023"
+        }
         Version::V2_36 => crate::inferred::AWS_VERSION_ON_WINDOWS,
     }
 }
@@ -60,7 +62,11 @@ impl Failure {
 
     pub fn choice(argument: &str, given: &str, valid: &[&str]) -> Self {
         let valid = valid.iter().map(|word| (*word).to_owned()).collect();
-        Self::Choice { argument: argument.to_owned(), given: given.to_owned(), valid }
+        Self::Choice {
+            argument: argument.to_owned(),
+            given: given.to_owned(),
+            valid,
+        }
     }
 
     /// Prints the failure of a command, and reports it.
@@ -88,13 +94,22 @@ impl Failure {
                 context.console.explain(notice);
             }
         }
-        context.console.report(ToolEvent::refused(PROGRAM, command, reason));
-        End { status, ..End::default() }
+        context
+            .console
+            .report(ToolEvent::refused(PROGRAM, command, reason));
+        End {
+            status,
+            ..End::default()
+        }
     }
 
     /// Returns what is printed after an empty line, without the last line break.
     fn text(self, version: Version) -> String {
-        let prefix = if version == Version::V2_36 { "aws: [ERROR]: " } else { "" };
+        let prefix = if version == Version::V2_36 {
+            "aws: [ERROR]: "
+        } else {
+            ""
+        };
         let classed = |class: &str, text: &str| match version {
             Version::V2_36 => format!("{prefix}An error occurred ({class}): {text}"),
             _ => text.to_owned(),
@@ -103,30 +118,49 @@ impl Failure {
             (Self::Usage(reason), Version::V2_11) => format!("{USAGE}\naws: error: {reason}\n"),
             (Self::Usage(reason), Version::V2_33) => format!("aws: [ERROR]: {reason}\n\n{USAGE}"),
             (Self::Usage(reason), Version::V2_36) => {
-                format!("{}\n\n{}", classed("ParamValidation", &reason), USAGE.trim_end())
+                format!(
+                    "{}\n\n{}",
+                    classed("ParamValidation", &reason),
+                    USAGE.trim_end()
+                )
             }
-            (Self::Choice { argument, given, valid }, _) => {
+            (
+                Self::Choice {
+                    argument,
+                    given,
+                    valid,
+                },
+                _,
+            ) => {
                 let valid: Vec<&str> = valid.iter().map(String::as_str).collect();
                 Self::Usage(choice(&argument, &given, &valid, version)).text(version)
             }
             (Self::Unknown(words), Version::V2_36) => {
                 format!("{USAGE}\n\n{prefix}Unknown options: {}", words.join(", "))
             }
-            (Self::Unknown(words), _) => format!("{USAGE}\nUnknown options: {}\n", words.join(", ")),
+            (Self::Unknown(words), _) => {
+                format!("{USAGE}\nUnknown options: {}\n", words.join(", "))
+            }
             (Self::Value(text), _) => classed("ParamValidation", &text),
             (Self::NoRegion, _) => classed(
                 "NoRegion",
                 "You must specify a region. You can also configure your region by running \"aws configure\".",
             ),
             (Self::NoCredentials, _) => {
-                let command = if version == Version::V2_11 { "configure" } else { "login" };
+                let command = if version == Version::V2_11 {
+                    "configure"
+                } else {
+                    "login"
+                };
                 let text = format!(
                     "Unable to locate credentials. You can configure credentials by running \"aws {command}\"."
                 );
                 classed("NoCredentials", &text)
             }
             (Self::Service(operation, ApiError { class, message, .. }), _) => {
-                format!("{prefix}An error occurred ({class}) when calling the {operation} operation: {message}")
+                format!(
+                    "{prefix}An error occurred ({class}) when calling the {operation} operation: {message}"
+                )
             }
             (Self::Other(text) | Self::NotSimulated(text) | Self::NotSimulatedInQuery(text), _) => {
                 format!("{prefix}{text}")
@@ -137,22 +171,45 @@ impl Failure {
 
 /// Returns the words that are near to one that was given, the nearest first.
 pub(super) fn near<'a>(given: &str, valid: &[&'a str]) -> Vec<&'a str> {
-    let likeness = |word: &str| (strsim::normalized_damerau_levenshtein(given, word) * 100.0) as u32;
-    let mut near: Vec<_> = valid.iter().copied().filter(|word| likeness(word) >= 78).collect();
+    let likeness =
+        |word: &str| (strsim::normalized_damerau_levenshtein(given, word) * 100.0) as u32;
+    let mut near: Vec<_> = valid
+        .iter()
+        .copied()
+        .filter(|word| likeness(word) >= 78)
+        .collect();
     near.sort_by_key(|word| std::cmp::Reverse(likeness(word)));
     near
 }
 
 /// Returns the reason for an argument that is none of the valid words.
 fn choice(argument: &str, given: &str, valid: &[&str], version: Version) -> String {
-    let near: String = near(given, valid).iter().map(|word| format!("\n  * {word}")).collect();
+    let near: String = near(given, valid)
+        .iter()
+        .map(|word| format!("\n  * {word}"))
+        .collect();
     if version != Version::V2_11 {
-        let advice = if near.is_empty() { near } else { format!("\nMaybe you meant:\n{near}") };
+        let advice = if near.is_empty() {
+            near
+        } else {
+            format!("\nMaybe you meant:\n{near}")
+        };
         return format!("argument {argument}: Found invalid choice '{given}'\n{advice}");
     }
-    let row = |pair: &[&str]| pair.iter().map(|word| format!("{word:<40}")).collect::<Vec<_>>().join(" | ");
+    let row = |pair: &[&str]| {
+        pair.iter()
+            .map(|word| format!("{word:<40}"))
+            .collect::<Vec<_>>()
+            .join(" | ")
+    };
     let rows: Vec<_> = valid.chunks(2).map(row).collect();
-    let advice =
-        if near.is_empty() { near } else { format!("\n\n\nInvalid choice: '{given}', maybe you meant:\n{near}") };
-    format!("argument {argument}: Invalid choice, valid choices are:\n\n{}{advice}", rows.join("\n"))
+    let advice = if near.is_empty() {
+        near
+    } else {
+        format!("\n\n\nInvalid choice: '{given}', maybe you meant:\n{near}")
+    };
+    format!(
+        "argument {argument}: Invalid choice, valid choices are:\n\n{}{advice}",
+        rows.join("\n")
+    )
 }

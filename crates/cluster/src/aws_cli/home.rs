@@ -39,43 +39,69 @@ impl Home {
     /// Returns the profile that `--profile` or else `AWS_PROFILE` selects.
     pub(super) fn profile(&self, option: Option<&str>) -> String {
         // CI environments often set AWS_PROFILE to a real profile that has nothing to do with the lab.
-        let variable = self.variable("profile").filter(|profile| self.has_learner || self.has_profile(profile));
-        option.filter(|profile| !profile.is_empty()).or(variable).unwrap_or(DEFAULT).to_owned()
+        let variable = self
+            .variable("profile")
+            .filter(|profile| self.has_learner || self.has_profile(profile));
+        option
+            .filter(|profile| !profile.is_empty())
+            .or(variable)
+            .unwrap_or(DEFAULT)
+            .to_owned()
     }
 
     pub(super) fn has_profile(&self, profile: &str) -> bool {
         let has = |text: &str, head: String| text.lines().any(|line| line.trim() == head);
-        profile == DEFAULT || has(&self.config, head(profile, false)) || has(&self.credentials, head(profile, true))
+        profile == DEFAULT
+            || has(&self.config, head(profile, false))
+            || has(&self.credentials, head(profile, true))
     }
 
     /// Returns true if there is an access key. The service takes any.
     pub(super) fn has_key(&self, profile: &str) -> bool {
-        [KEY_ID, SECRET_KEY].iter().all(|name| self.setting(profile, name).is_some())
+        [KEY_ID, SECRET_KEY]
+            .iter()
+            .all(|name| self.setting(profile, name).is_some())
     }
 
     /// Returns a setting: that of a variable, or else that of a file.
     pub(super) fn setting(&self, profile: &str, name: &str) -> Option<String> {
-        self.variable(name).or_else(|| self.stored(profile, name)).map(str::to_owned)
+        self.variable(name)
+            .or_else(|| self.stored(profile, name))
+            .map(str::to_owned)
     }
 
     /// Returns the configured Region. A script that has none gets the lab's Region.
     pub(super) fn region(&self, profile: &str) -> Option<String> {
-        self.setting(profile, "region").or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
+        self.setting(profile, "region")
+            .or_else(|| (!self.has_learner).then(|| REGION.to_owned()))
     }
 
     /// Returns the variable for a setting. Only an empty pager counts as set.
     pub(super) fn variable(&self, name: &str) -> Option<&str> {
-        let is_meant =
-            |(setting, value): &&(&str, String)| *setting == name && (!value.is_empty() || name == "cli_pager");
-        self.variables.iter().find(is_meant).map(|(_, value)| value.as_str())
+        let is_meant = |(setting, value): &&(&str, String)| {
+            *setting == name && (!value.is_empty() || name == "cli_pager")
+        };
+        self.variables
+            .iter()
+            .find(is_meant)
+            .map(|(_, value)| value.as_str())
     }
 
     /// Returns a setting of a file.
     pub(super) fn stored(&self, profile: &str, name: &str) -> Option<&str> {
-        let (text, head) =
-            (if is_secret(name) { &self.credentials } else { &self.config }, head(profile, is_secret(name)));
-        let section =
-            text.lines().skip_while(|line| line.trim() != head).skip(1).take_while(|line| !line.starts_with('['));
+        let (text, head) = (
+            if is_secret(name) {
+                &self.credentials
+            } else {
+                &self.config
+            },
+            head(profile, is_secret(name)),
+        );
+        let section = text
+            .lines()
+            .skip_while(|line| line.trim() != head)
+            .skip(1)
+            .take_while(|line| !line.starts_with('['));
         section
             .filter_map(|line| line.split_once('='))
             .find(|(key, _)| key.trim() == name)
@@ -92,16 +118,34 @@ impl Home {
             }
             return;
         }
-        let (text, head) =
-            (if is_secret(name) { &mut self.credentials } else { &mut self.config }, head(profile, is_secret(name)));
+        let (text, head) = (
+            if is_secret(name) {
+                &mut self.credentials
+            } else {
+                &mut self.config
+            },
+            head(profile, is_secret(name)),
+        );
         let mut lines: Vec<&str> = text.lines().collect();
-        let start = lines.iter().position(|line| line.trim() == head).unwrap_or_else(|| {
-            lines.push(&head);
-            lines.len() - 1
-        }) + 1;
-        let end = start + lines[start..].iter().take_while(|line| !line.starts_with('[')).count();
+        let start = lines
+            .iter()
+            .position(|line| line.trim() == head)
+            .unwrap_or_else(|| {
+                lines.push(&head);
+                lines.len() - 1
+            })
+            + 1;
+        let end = start
+            + lines[start..]
+                .iter()
+                .take_while(|line| !line.starts_with('['))
+                .count();
         let line = format!("{name} = {value}");
-        match (start..end).find(|index| lines[*index].split_once('=').is_some_and(|(key, _)| key.trim() == name)) {
+        match (start..end).find(|index| {
+            lines[*index]
+                .split_once('=')
+                .is_some_and(|(key, _)| key.trim() == name)
+        }) {
             Some(index) => lines[index] = &line,
             None => lines.insert(end, &line),
         }
@@ -121,7 +165,10 @@ pub fn take_variables(arguments: &mut Vec<String>) -> Vec<(String, String)> {
         let (name, value) = argument.strip_prefix(VARIABLE_MARK)?.split_once('=')?;
         Some((name.to_owned(), value.to_owned()))
     };
-    arguments.extract_if(.., |argument| argument.starts_with(VARIABLE_MARK)).filter_map(decode).collect()
+    arguments
+        .extract_if(.., |argument| argument.starts_with(VARIABLE_MARK))
+        .filter_map(decode)
+        .collect()
 }
 
 /// Returns true for a setting of the file `credentials`.
@@ -131,5 +178,9 @@ pub(super) fn is_secret(name: &str) -> bool {
 
 /// Returns the first line of a profile in one of the files.
 fn head(profile: &str, is_credentials: bool) -> String {
-    if is_credentials || profile == DEFAULT { format!("[{profile}]") } else { format!("[profile {profile}]") }
+    if is_credentials || profile == DEFAULT {
+        format!("[{profile}]")
+    } else {
+        format!("[profile {profile}]")
+    }
 }

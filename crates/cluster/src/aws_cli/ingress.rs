@@ -32,16 +32,23 @@ impl Shortcut {
 }
 
 pub(super) fn applies_to(operation: &Operation) -> bool {
-    operation.members.iter().any(|member| member.name == PERMISSIONS)
+    operation
+        .members
+        .iter()
+        .any(|member| member.name == PERMISSIONS)
 }
 
 /// Adds the permission that the shortcuts describe to `request`.
 pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Failure> {
-    let has_permissions = request.get(PERMISSIONS).is_some_and(|value| *value != json!([]));
+    let has_permissions = request
+        .get(PERMISSIONS)
+        .is_some_and(|value| *value != json!([]));
     let mut permission = Map::new();
     let mut group = Map::new();
     for (name, shortcut) in Shortcut::ALL {
-        let Some(value) = last_value(options, Meaning::Ingress(shortcut)).filter(|value| !value.is_empty()) else {
+        let Some(value) =
+            last_value(options, Meaning::Ingress(shortcut)).filter(|value| !value.is_empty())
+        else {
             continue;
         };
         if has_permissions {
@@ -51,14 +58,20 @@ pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Fail
             )));
         }
         match shortcut {
-            Shortcut::Protocol => permission.insert("IpProtocol".to_owned(), protocol(value)?.into()),
+            Shortcut::Protocol => {
+                permission.insert("IpProtocol".to_owned(), protocol(value)?.into())
+            }
             Shortcut::Port => {
                 let (from, to) = ports(value)?;
                 permission.insert("FromPort".to_owned(), from.into());
                 permission.insert("ToPort".to_owned(), to.into())
             }
-            Shortcut::Cidr => permission.insert("IpRanges".to_owned(), json!([{ "CidrIp": value }])),
-            Shortcut::SourceGroup if value.starts_with("sg-") => group.insert("GroupId".to_owned(), value.into()),
+            Shortcut::Cidr => {
+                permission.insert("IpRanges".to_owned(), json!([{ "CidrIp": value }]))
+            }
+            Shortcut::SourceGroup if value.starts_with("sg-") => {
+                group.insert("GroupId".to_owned(), value.into())
+            }
             Shortcut::SourceGroup => group.insert("GroupName".to_owned(), value.into()),
             Shortcut::GroupOwner => group.insert("UserId".to_owned(), value.into()),
         };
@@ -67,7 +80,10 @@ pub(super) fn apply(options: &Options, request: &mut Request) -> Result<(), Fail
         permission.insert("UserIdGroupPairs".to_owned(), json!([group]));
     }
     if !permission.is_empty() {
-        request.insert(PERMISSIONS.to_owned(), Value::Array(vec![permission.into()]));
+        request.insert(
+            PERMISSIONS.to_owned(),
+            Value::Array(vec![permission.into()]),
+        );
     }
     Ok(())
 }
@@ -76,8 +92,12 @@ fn protocol(value: &str) -> Result<&str, Failure> {
     let text = match (parse_integer(value), value) {
         (Some(-1..=255), _) | (None, "tcp" | "udp" | "icmp") => return Ok(value),
         (None, "all") => return Ok("-1"),
-        (Some(_), _) => "protocol numbers must be in the range 0-255 or -1 to specify all protocols",
-        (None, _) => "protocol parameter should be one of: tcp|udp|icmp|all or any valid protocol number.",
+        (Some(_), _) => {
+            "protocol numbers must be in the range 0-255 or -1 to specify all protocols"
+        }
+        (None, _) => {
+            "protocol parameter should be one of: tcp|udp|icmp|all or any valid protocol number."
+        }
     };
     Err(Failure::Value(text.to_owned()))
 }
@@ -87,6 +107,12 @@ fn ports(value: &str) -> Result<(i64, i64), Failure> {
         "-1" | "all" => ("-1", "-1"),
         _ => value.split_once('-').unwrap_or((value, value)),
     };
-    let malformed = || Failure::Value("port parameter should be of the form <from[-to]> (e.g. 22 or 22-25)".to_owned());
-    parse_integer(from).zip(parse_integer(to)).ok_or_else(malformed)
+    let malformed = || {
+        Failure::Value(
+            "port parameter should be of the form <from[-to]> (e.g. 22 or 22-25)".to_owned(),
+        )
+    };
+    parse_integer(from)
+        .zip(parse_integer(to))
+        .ok_or_else(malformed)
 }

@@ -102,19 +102,34 @@ impl AwsCli {
             Event::Line(line) => self.given.push(Given::Line(line)),
             Event::File(file) => self.given.push(Given::File(file.ok().map(Bytes))),
             Event::Job(output) => self.given.push(Given::Job(output)),
-            Event::Interrupt => return Some(End { status: INTERRUPTED, ..End::default() }),
-            Event::EndOfInput => return Some(Failure::other("EOF when reading a line").report("configure", context)),
+            Event::Interrupt => {
+                return Some(End {
+                    status: INTERRUPTED,
+                    ..End::default()
+                });
+            }
+            Event::EndOfInput => {
+                return Some(Failure::other("EOF when reading a line").report("configure", context));
+            }
             Event::Time | Event::Bytes(_) | Event::ProgramsEnded(_) => return None,
         }
         let line = arguments::read(&self.arguments, context.version);
         let name = match &line {
-            Ok(Line { command: Command::Operation(operation, _), .. }) => operation.command(),
+            Ok(Line {
+                command: Command::Operation(operation, _),
+                ..
+            }) => operation.command(),
             _ => String::new(),
         };
         let mut file_flaws = Vec::new();
-        let outcome = line
-            .map_err(Stop::Ended)
-            .and_then(|line| run(&line, &mut Replay::new(&self.given), &mut file_flaws, context));
+        let outcome = line.map_err(Stop::Ended).and_then(|line| {
+            run(
+                &line,
+                &mut Replay::new(&self.given),
+                &mut file_flaws,
+                context,
+            )
+        });
         match outcome {
             Ok(end) => Some(end),
             Err(Stop::Ended(failure)) => {
@@ -139,20 +154,28 @@ impl AwsCli {
 
 /// Returns `true` if a command line may look inside a backup, so that a front end can avoid loading backups otherwise.
 pub fn may_read_backups(arguments: &[String]) -> bool {
-    arguments.iter().any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
+    arguments
+        .iter()
+        .any(|word| ["create-cluster", "update-custom-key-store"].contains(&word.as_str()))
 }
 
 /// Runs a command. `file_flaws` collects notices about its input files, which are shown only if it fails.
-fn run(line: &Line, replay: &mut Replay, file_flaws: &mut Vec<String>, context: &mut Context) -> Result<End, Stop> {
+fn run(
+    line: &Line,
+    replay: &mut Replay,
+    file_flaws: &mut Vec<String>,
+    context: &mut Context,
+) -> Result<End, Stop> {
     let profile = context.home.profile(line.global("profile"));
     match &line.command {
-        Command::Version => {
-            Ok(End { output: format!("{}\n", failure::version_text(context.version)), ..End::default() })
-        }
+        Command::Version => Ok(End {
+            output: format!("{}\n", failure::version_text(context.version)),
+            ..End::default()
+        }),
         Command::Configure(words) => configure::run(words, &profile, replay, context.home),
-        Command::Operation(operation, options) => {
-            run_operation(line, operation, options, &profile, replay, file_flaws, context)
-        }
+        Command::Operation(operation, options) => run_operation(
+            line, operation, options, &profile, replay, file_flaws, context,
+        ),
     }
 }
 
@@ -168,30 +191,49 @@ fn run_operation(
     let query = line.global("query").map(Query::new).transpose()?;
     check_profile(profile, context)?;
     let home = &*context.home;
-    let output = line.global("output").map(str::to_owned).or_else(|| home.setting(profile, "output"));
+    let output = line
+        .global("output")
+        .map(str::to_owned)
+        .or_else(|| home.setting(profile, "output"));
     let format = line.format(output.as_deref(), context.version)?;
-    let region = line.global("region").map(str::to_owned).or_else(|| home.region(profile));
-    let is_paged =
-        !line.has("no-cli-pager") && home.setting(profile, "cli_pager").is_none_or(|pager| !pager.is_empty());
+    let region = line
+        .global("region")
+        .map(str::to_owned)
+        .or_else(|| home.region(profile));
+    let is_paged = !line.has("no-cli-pager")
+        && home
+            .setting(profile, "cli_pager")
+            .is_none_or(|pager| !pager.is_empty());
 
     let request = values::request(options, context.version, replay, file_flaws)?;
     let paginator = Paginator::new(operation, options, &request, line.has("no-paginate"))?;
     let mut client = Client::new(operation, region, home.has_key(profile))?;
     if let Some(query) = &query {
-        query.check_fields(&operation.omitted_fields(context.version.era(), context.has_windows_instance))?;
+        query.check_fields(
+            &operation.omitted_fields(context.version.era(), context.has_windows_instance),
+        )?;
     }
     let max_items = paginator.as_ref().and_then(|paginator| paginator.max_items);
     if max_items.is_some_and(|count| count <= 0) && context.version != Version::V2_11 {
-        context.console.error("warning: Non-positive values for --max-items may result in undefined behavior.\n");
+        context.console.error(
+            "warning: Non-positive values for --max-items may result in undefined behavior.\n",
+        );
     }
 
     let mut send = |request: &_| client.send(request, options, replay, context);
     let responses = match paginator {
-        Some(paginator) if format == Format::Text => paginator.collect(request, &mut send).map(Pages::separate),
-        Some(paginator) => paginator.collect(request, &mut send).map(|pages| vec![pages.merged()]),
+        Some(paginator) if format == Format::Text => {
+            paginator.collect(request, &mut send).map(Pages::separate)
+        }
+        Some(paginator) => paginator
+            .collect(request, &mut send)
+            .map(|pages| vec![pages.merged()]),
         None => send(&request).map(|response| vec![response]),
     };
-    if !matches!(responses, Err(Stop::Waits(_) | Stop::Ended(Failure::NotSimulated(_)))) {
+    if !matches!(
+        responses,
+        Err(Stop::Waits(_) | Stop::Ended(Failure::NotSimulated(_)))
+    ) {
         client.finish(responses.is_ok(), context);
     }
 
@@ -204,13 +246,25 @@ fn run_operation(
         match result {
             Ok(result) => output += &format.print(operation.name, &result),
             Err(Failure::NotSimulated(what)) => {
-                return Ok(End { output, ..Failure::NotSimulatedInQuery(what).report(&operation.command(), context) });
+                return Ok(End {
+                    output,
+                    ..Failure::NotSimulatedInQuery(what).report(&operation.command(), context)
+                });
             }
             // The real program has already printed the earlier pages by now.
-            Err(failure) => return Ok(End { output, ..failure.report(&operation.command(), context) }),
+            Err(failure) => {
+                return Ok(End {
+                    output,
+                    ..failure.report(&operation.command(), context)
+                });
+            }
         }
     }
-    Ok(End { status: 0, output, is_paged })
+    Ok(End {
+        status: 0,
+        output,
+        is_paged,
+    })
 }
 
 fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
@@ -224,7 +278,9 @@ fn check_profile(profile: &str, context: &mut Context) -> Result<(), Failure> {
              run: hsm-dojo aws configure set region {REGION} --profile {profile}"
         ));
     }
-    Err(Failure::other(format!("The config profile ({profile}) could not be found")))
+    Err(Failure::other(format!(
+        "The config profile ({profile}) could not be found"
+    )))
 }
 
 impl From<Failure> for Stop {

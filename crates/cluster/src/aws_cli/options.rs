@@ -38,18 +38,37 @@ impl Meaning {
 
 /// Returns `true` for a structure that only wraps a Boolean. For EC2, the CLI offers these as `--x` and `--no-x`.
 fn is_wrapped_boolean(shape: Shape) -> bool {
-    matches!(shape, Shape::Structure([Member { name: "Value", shape: Shape::Boolean, .. }]))
+    matches!(
+        shape,
+        Shape::Structure([Member {
+            name: "Value",
+            shape: Shape::Boolean,
+            ..
+        }])
+    )
 }
 
 fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
     let mut specs = Vec::new();
-    let mut add = |name: &str, arity, meaning| specs.push(Spec { name: name.to_owned(), arity, meaning });
-    for member in operation.members.iter().filter(|member| member.exists_in(version.era())) {
+    let mut add = |name: &str, arity, meaning| {
+        specs.push(Spec {
+            name: name.to_owned(),
+            arity,
+            meaning,
+        })
+    };
+    for member in operation
+        .members
+        .iter()
+        .filter(|member| member.exists_in(version.era()))
+    {
         let name = kebab_case(member.name);
         let arity = match member.shape {
             Shape::Boolean => Arity::Zero,
             Shape::List { .. } => Arity::Any,
-            shape if operation.service == Service::Ec2 && is_wrapped_boolean(shape) => Arity::ZeroOrOne,
+            shape if operation.service == Service::Ec2 && is_wrapped_boolean(shape) => {
+                Arity::ZeroOrOne
+            }
             _ => Arity::One,
         };
         add(&name, arity, Meaning::Member(member));
@@ -69,7 +88,11 @@ fn specs(operation: &Operation, version: Version) -> Vec<Spec<Meaning>> {
             add(name, arity, Meaning::Page(option));
         }
     }
-    add("generate-cli-skeleton", Arity::ZeroOrOne, Meaning::NotSimulated);
+    add(
+        "generate-cli-skeleton",
+        Arity::ZeroOrOne,
+        Meaning::NotSimulated,
+    );
     specs
 }
 
@@ -80,11 +103,18 @@ pub(super) fn help(supported: &str) -> Failure {
 
 /// Lists the options that work in the simulator, without the `--no-` forms.
 fn synopsis(operation: &Operation, specs: &[Spec<Meaning>]) -> String {
-    let options = specs.iter().filter_map(|Spec { name, meaning, .. }| match meaning {
-        Meaning::Member(Member { missing_feature: Some(_), .. }) | Meaning::Negated(_) | Meaning::NotSimulated => None,
-        Meaning::Member(member) if member.is_required => Some(format!(" --{name}")),
-        _ => Some(format!(" [--{name}]")),
-    });
+    let options = specs
+        .iter()
+        .filter_map(|Spec { name, meaning, .. }| match meaning {
+            Meaning::Member(Member {
+                missing_feature: Some(_),
+                ..
+            })
+            | Meaning::Negated(_)
+            | Meaning::NotSimulated => None,
+            Meaning::Member(member) if member.is_required => Some(format!(" --{name}")),
+            _ => Some(format!(" [--{name}]")),
+        });
     operation.command() + &options.collect::<String>()
 }
 
@@ -93,7 +123,11 @@ pub(super) fn not_simulated(option: &str) -> Failure {
 }
 
 /// Parses the words that are left after the global options and the names of the service and operation.
-pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -> Result<Options, Failure> {
+pub(super) fn parse(
+    operation: &Operation,
+    words: &[String],
+    version: Version,
+) -> Result<Options, Failure> {
     let specs = specs(operation, version);
     let (options, mut unknown) = scan(words, &specs)?;
     let first_value = take_positional(&mut unknown);
@@ -101,16 +135,30 @@ pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -
         return Err(help(&synopsis(operation, &specs)));
     }
     let has = |meaning| options.iter().any(|option| option.meaning == meaning);
-    if let Some(option) = options.iter().find(|option| option.meaning == Meaning::NotSimulated) {
+    if let Some(option) = options
+        .iter()
+        .find(|option| option.meaning == Meaning::NotSimulated)
+    {
         return Err(not_simulated(&option.name));
     }
 
     // A required Boolean has two spellings, so it's left to request validation. So is everything with JSON input.
-    let is_needed = |member: &&Member| member.is_required && member.shape != Shape::Boolean && !has(Meaning::InputJson);
-    let missing = operation.members.iter().filter(is_needed).filter(|member| !has(Meaning::Member(member)));
-    let missing: Vec<String> = missing.map(|member| format!("--{}", kebab_case(member.name))).collect();
+    let is_needed = |member: &&Member| {
+        member.is_required && member.shape != Shape::Boolean && !has(Meaning::InputJson)
+    };
+    let missing = operation
+        .members
+        .iter()
+        .filter(is_needed)
+        .filter(|member| !has(Meaning::Member(member)));
+    let missing: Vec<String> = missing
+        .map(|member| format!("--{}", kebab_case(member.name)))
+        .collect();
     if !missing.is_empty() {
-        return Err(Failure::Usage(format!("the following arguments are required: {}", missing.join(", "))));
+        return Err(Failure::Usage(format!(
+            "the following arguments are required: {}",
+            missing.join(", ")
+        )));
     }
 
     // The real parser sets the first stray value aside in case it's `help`, and so reports it last.
@@ -119,10 +167,16 @@ pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -
         return Err(Failure::Unknown(unknown));
     }
 
-    for member in operation.members.iter().filter(|member| is_wrapped_boolean(member.shape)) {
+    for member in operation
+        .members
+        .iter()
+        .filter(|member| is_wrapped_boolean(member.shape))
+    {
         if has(Meaning::Member(member)) && has(Meaning::Negated(member)) {
             let name = kebab_case(member.name);
-            let text = format!("Cannot specify both the \"--{name}\" option and the \"--no-{name}\" option.");
+            let text = format!(
+                "Cannot specify both the \"--{name}\" option and the \"--no-{name}\" option."
+            );
             return Err(Failure::Value(text));
         }
     }
@@ -131,12 +185,17 @@ pub(super) fn parse(operation: &Operation, words: &[String], version: Version) -
 
 /// Returns the value of the last option with this meaning.
 pub(super) fn last_value(options: &Options, meaning: Meaning) -> Option<&str> {
-    options.iter().rfind(|option| option.meaning == meaning).map(Parsed::value)
+    options
+        .iter()
+        .rfind(|option| option.meaning == meaning)
+        .map(Parsed::value)
 }
 
 /// Describes a feature that `member` needs and that isn't simulated, along with the option that set the member.
 pub(super) fn blame(options: &Options, member: &Member, feature: &str) -> String {
-    let find = |is_source: &dyn Fn(Meaning) -> bool| options.iter().rfind(|option| is_source(option.meaning));
+    let find = |is_source: &dyn Fn(Meaning) -> bool| {
+        options.iter().rfind(|option| is_source(option.meaning))
+    };
     if let Some(Parsed { name, .. }) = find(&|meaning| meaning.member() == Some(member)) {
         return if member.missing_feature.is_some() {
             format!("{feature}, so it can't handle --{name}")
@@ -145,6 +204,8 @@ pub(super) fn blame(options: &Options, member: &Member, feature: &str) -> String
         };
     }
     let shortcut = find(&|meaning| meaning == Meaning::Ingress(Shortcut::SourceGroup));
-    let name = shortcut.filter(|_| member.name == ingress::PERMISSIONS).map_or("cli-input-json", |option| &option.name);
+    let name = shortcut
+        .filter(|_| member.name == ingress::PERMISSIONS)
+        .map_or("cli-input-json", |option| &option.name);
     format!("{feature}, so it can't handle this --{name} value")
 }

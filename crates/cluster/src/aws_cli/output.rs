@@ -24,10 +24,14 @@ impl Format {
             "text" => Ok(Self::Text),
             "table" => Ok(Self::Table),
             "off" if version == Version::V2_36 => Ok(Self::Off),
-            name @ ("yaml" | "yaml-stream") => {
-                Err(Failure::NotSimulated(format!("--output {name}. It supports json, text and table")))
-            }
-            other => Err(Failure::choice("--output", other, &["json", "text", "table", "yaml", "yaml-stream"])),
+            name @ ("yaml" | "yaml-stream") => Err(Failure::NotSimulated(format!(
+                "--output {name}. It supports json, text and table"
+            ))),
+            other => Err(Failure::choice(
+                "--output",
+                other,
+                &["json", "text", "table", "yaml", "yaml-stream"],
+            )),
         }
     }
 
@@ -35,7 +39,9 @@ impl Format {
     pub fn print(self, operation: &str, result: &Value) -> String {
         match self {
             Self::Off => String::new(),
-            Self::Json if result.as_object().is_some_and(|members| members.is_empty()) => String::new(),
+            Self::Json if result.as_object().is_some_and(|members| members.is_empty()) => {
+                String::new()
+            }
             Self::Json => {
                 let mut output = String::new();
                 write_json(&mut output, result, 0);
@@ -51,7 +57,14 @@ impl Format {
 fn write_json(output: &mut String, value: &Value, depth: usize) {
     let (open, close, entries): (_, _, Vec<_>) = match value {
         Value::Array(items) => ('[', ']', items.iter().map(|item| (None, item)).collect()),
-        Value::Object(members) => ('{', '}', members.iter().map(|(name, value)| (Some(name), value)).collect()),
+        Value::Object(members) => (
+            '{',
+            '}',
+            members
+                .iter()
+                .map(|(name, value)| (Some(name), value))
+                .collect(),
+        ),
         Value::Number(_) => return output.push_str(&word(value)),
         _ => return output.push_str(&value.to_string()),
     };
@@ -89,14 +102,19 @@ pub(super) fn word(value: &Value) -> String {
 /// Returns the names of the members of some objects, sorted: those that are scalars, or the others.
 pub(super) fn names(objects: &[Value], of_scalars: bool) -> Vec<&str> {
     let members = objects.iter().filter_map(Value::as_object).flatten();
-    let names: BTreeSet<_> =
-        members.filter(|(_, value)| is_scalar(value) == of_scalars).map(|(name, _)| name.as_str()).collect();
+    let names: BTreeSet<_> = members
+        .filter(|(_, value)| is_scalar(value) == of_scalars)
+        .map(|(name, _)| name.as_str())
+        .collect();
     names.into_iter().collect()
 }
 
 /// Returns the members of an object under these names; empty for one that it lacks.
 pub(super) fn row(object: &Value, names: &[&str]) -> Vec<String> {
-    names.iter().map(|name| object.get(name).map(word).unwrap_or_default()).collect()
+    names
+        .iter()
+        .map(|name| object.get(name).map(word).unwrap_or_default())
+        .collect()
 }
 
 /// Returns a value as lines with tabs. `label` is the name of the member that it is. The objects of a list all have the
@@ -104,26 +122,48 @@ pub(super) fn row(object: &Value, names: &[&str]) -> Vec<String> {
 fn text(value: &Value, label: Option<&str>, columns: Option<&[&str]>) -> String {
     let line = |words: Vec<String>| match words.is_empty() {
         true => String::new(),
-        false => label.map(str::to_uppercase).into_iter().chain(words).collect::<Vec<_>>().join("\t") + "\n",
+        false => {
+            label
+                .map(str::to_uppercase)
+                .into_iter()
+                .chain(words)
+                .collect::<Vec<_>>()
+                .join("\t")
+                + "\n"
+        }
     };
     match value {
         Value::Object(members) => {
             let own = names(std::slice::from_ref(value), true);
             let columns = columns.unwrap_or(&own);
-            let others: BTreeSet<_> = members.keys().filter(|name| !columns.contains(&name.as_str())).collect();
+            let others: BTreeSet<_> = members
+                .keys()
+                .filter(|name| !columns.contains(&name.as_str()))
+                .collect();
             others
                 .into_iter()
-                .fold(line(row(value, columns)), |lines, name| lines + &text(&value[name], Some(name), None))
+                .fold(line(row(value, columns)), |lines, name| {
+                    lines + &text(&value[name], Some(name), None)
+                })
         }
         Value::Array(items) if items.iter().any(Value::is_object) => {
             let columns = names(items, true);
-            items.iter().map(|item| text(item, label, Some(&columns))).collect()
+            items
+                .iter()
+                .map(|item| text(item, label, Some(&columns)))
+                .collect()
         }
         Value::Array(items) => {
             let words = items.iter().filter(|item| is_scalar(item)).map(word);
-            let first =
-                if label.is_some() { words.map(|word| line(vec![word])).collect() } else { line(words.collect()) };
-            items.iter().filter(|item| !is_scalar(item)).fold(first, |lines, item| lines + &text(item, label, None))
+            let first = if label.is_some() {
+                words.map(|word| line(vec![word])).collect()
+            } else {
+                line(words.collect())
+            };
+            items
+                .iter()
+                .filter(|item| !is_scalar(item))
+                .fold(first, |lines, item| lines + &text(item, label, None))
         }
         scalar => word(scalar) + "\n",
     }

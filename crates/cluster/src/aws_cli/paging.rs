@@ -61,9 +61,14 @@ impl<'a> Paginator<'a> {
         request: &Request,
         no_paginate: bool,
     ) -> Result<Option<Self>, Failure> {
-        let Some(paging) = &operation.paging else { return Ok(None) };
+        let Some(paging) = &operation.paging else {
+            return Ok(None);
+        };
         let value = |option| last_value(options, Meaning::Page(option));
-        if !no_paginate && !request.contains_key(paging.input_token) && !request.contains_key(paging.limit) {
+        if !no_paginate
+            && !request.contains_key(paging.input_token)
+            && !request.contains_key(paging.limit)
+        {
             return Ok(Some(Self {
                 paging,
                 starting_token: value(PageOption::StartingToken),
@@ -71,14 +76,17 @@ impl<'a> Paginator<'a> {
                 max_items: value(PageOption::MaxItems).and_then(parse_integer),
             }));
         }
-        let conflicts =
-            PageOption::ALL.iter().filter(|(.., option)| value(*option).is_some_and(|text| !text.is_empty()));
+        let conflicts = PageOption::ALL
+            .iter()
+            .filter(|(.., option)| value(*option).is_some_and(|text| !text.is_empty()));
         let conflicts: Vec<String> = conflicts.map(|(name, ..)| format!("--{name}")).collect();
         if conflicts.is_empty() {
             return Ok(None);
         }
         let names = conflicts.join(", ");
-        Err(Failure::Value(format!("Cannot specify --no-paginate along with pagination arguments: {names}")))
+        Err(Failure::Value(format!(
+            "Cannot specify --no-paginate along with pagination arguments: {names}"
+        )))
     }
 
     /// Calls `send` for each page.
@@ -87,12 +95,22 @@ impl<'a> Paginator<'a> {
         mut request: Request,
         send: &mut dyn FnMut(&Request) -> Result<Value, Stop>,
     ) -> Result<Pages, Stop> {
-        let Paging { items: key, input_token, output_token, limit, .. } = *self.paging;
-        let (mut token, mut skip) = self.starting_token.map_or((Value::Null, 0), |text| decode(text, input_token));
+        let Paging {
+            items: key,
+            input_token,
+            output_token,
+            limit,
+            ..
+        } = *self.paging;
+        let (mut token, mut skip) = self
+            .starting_token
+            .map_or((Value::Null, 0), |text| decode(text, input_token));
         if let Some(size) = self.page_size {
             request.insert(limit.to_owned(), size.into());
         }
-        let mut remaining = self.max_items.map(|count| usize::try_from(count.max(0)).unwrap_or(usize::MAX));
+        let mut remaining = self
+            .max_items
+            .map(|count| usize::try_from(count.max(0)).unwrap_or(usize::MAX));
         let mut pages = Vec::new();
         let resume_token = loop {
             // A shell loop gets the word `None` from text output when there's no token. It means the first page.
@@ -100,12 +118,18 @@ impl<'a> Paginator<'a> {
                 request.insert(input_token.to_owned(), token.clone());
             }
             let mut response = send(&request)?;
-            let mut items = response[key].as_array_mut().map(std::mem::take).unwrap_or_default();
+            let mut items = response[key]
+                .as_array_mut()
+                .map(std::mem::take)
+                .unwrap_or_default();
             items.drain(..skip.min(items.len()));
             if let Some(count) = remaining.filter(|count| *count < items.len()) {
                 items.truncate(count);
                 pages.push(items);
-                break Some(format!("{{\"{input_token}\": {token}, \"{SKIP_FIELD}\": {}}}", skip + count));
+                break Some(format!(
+                    "{{\"{input_token}\": {token}, \"{SKIP_FIELD}\": {}}}",
+                    skip + count
+                ));
             }
             remaining = remaining.map(|count| count - items.len());
             pages.push(items);
@@ -118,7 +142,11 @@ impl<'a> Paginator<'a> {
                 break Some(format!("{{\"{input_token}\": {token}}}"));
             }
         };
-        Ok(Pages { key, pages, resume_token: resume_token.map(|text| STANDARD.encode(text)) })
+        Ok(Pages {
+            key,
+            pages,
+            resume_token: resume_token.map(|text| STANDARD.encode(text)),
+        })
     }
 }
 
@@ -127,7 +155,9 @@ impl<'a> Paginator<'a> {
 fn decode(text: &str, input_token: &str) -> (Value, usize) {
     let split = || {
         let fields = saved::parse(&String::from_utf8(STANDARD.decode(text).ok()?).ok()?).ok()?;
-        let skip = fields.get(SKIP_FIELD).map_or(Some(0), |count| usize::try_from(count.as_u64()?).ok())?;
+        let skip = fields
+            .get(SKIP_FIELD)
+            .map_or(Some(0), |count| usize::try_from(count.as_u64()?).ok())?;
         Some((fields.get(input_token)?.clone(), skip))
     };
     split().unwrap_or_else(|| (text.into(), 0))
@@ -145,7 +175,13 @@ impl Pages {
 
     /// Returns one response for each page and one for the token. Text output queries and prints them separately.
     pub fn separate(self) -> Vec<Value> {
-        let token = self.resume_token.map(|token| json!({ "NextToken": { "NextToken": token } }));
-        self.pages.into_iter().map(|items| json!({ self.key: items })).chain(token).collect()
+        let token = self
+            .resume_token
+            .map(|token| json!({ "NextToken": { "NextToken": token } }));
+        self.pages
+            .into_iter()
+            .map(|items| json!({ self.key: items }))
+            .chain(token)
+            .collect()
     }
 }

@@ -40,7 +40,9 @@ enum Error {
 
 impl Error {
     fn too_deep() -> Self {
-        Self::Unsupported(format!("a --query that's nested more than {DEPTH_MAX} levels deep"))
+        Self::Unsupported(format!(
+            "a --query that's nested more than {DEPTH_MAX} levels deep"
+        ))
     }
 
     fn too_much_data() -> Self {
@@ -56,11 +58,15 @@ impl Query {
     /// Parses an expression. As in the AWS CLI, unknown functions and wrong arguments go unnoticed until the search.
     pub fn new(text: &str) -> Result<Self, Failure> {
         if text.len() > LENGTH_MAX {
-            return Err(Failure::NotSimulated(format!("a --query longer than {LENGTH_MAX} bytes")));
+            return Err(Failure::NotSimulated(format!(
+                "a --query longer than {LENGTH_MAX} bytes"
+            )));
         }
         match parser::parse(text) {
             Ok(root) => Ok(Self { root }),
-            Err(Error::Raised(message)) => Err(Failure::Value(format!("Bad value for --query {text}: {message}"))),
+            Err(Error::Raised(message)) => Err(Failure::Value(format!(
+                "Bad value for --query {text}: {message}"
+            ))),
             Err(Error::Unsupported(what)) => Err(Failure::NotSimulated(what)),
         }
     }
@@ -68,7 +74,9 @@ impl Query {
     /// Fails if the expression reads one of the `omitted` fields, because it would silently get null.
     pub fn check_fields(&self, omitted: &[Vec<&str>]) -> Result<(), Failure> {
         match fields::first_read(&self.root, omitted)? {
-            Some(name) => Err(Failure::NotSimulated(format!("the {name} field that this --query reads"))),
+            Some(name) => Err(Failure::NotSimulated(format!(
+                "the {name} field that this --query reads"
+            ))),
             None => Ok(()),
         }
     }

@@ -38,7 +38,10 @@ impl<T> Parsed<T> {
 }
 
 /// Splits `words` into the options that `specs` describe and everything else. Both keep their order.
-pub(super) fn scan<T: Copy>(words: &[String], specs: &[Spec<T>]) -> Result<(Vec<Parsed<T>>, Vec<String>), Failure> {
+pub(super) fn scan<T: Copy>(
+    words: &[String],
+    specs: &[Spec<T>],
+) -> Result<(Vec<Parsed<T>>, Vec<String>), Failure> {
     let mut options = Vec::new();
     let mut others = Vec::new();
     let mut words = words.iter().peekable();
@@ -48,24 +51,35 @@ pub(super) fn scan<T: Copy>(words: &[String], specs: &[Spec<T>]) -> Result<(Vec<
             continue;
         };
         let name = &spec.name;
-        let is_value = |word: &&String| !looks_like_option(word) && matches!(find(word, specs), Ok(None));
+        let is_value =
+            |word: &&String| !looks_like_option(word) && matches!(find(word, specs), Ok(None));
         let mut next_value = || words.next_if(is_value).cloned();
         let values: Vec<String> = match (spec.arity, word.split_once('=')) {
             (Arity::Zero, Some((_, value))) => {
-                return Err(Failure::Usage(format!("argument --{name}: ignored explicit argument '{value}'")));
+                return Err(Failure::Usage(format!(
+                    "argument --{name}: ignored explicit argument '{value}'"
+                )));
             }
             (_, Some((_, value))) => vec![value.to_owned()],
             (Arity::Zero, None) => Vec::new(),
             (Arity::ZeroOrOne, None) => next_value().into_iter().collect(),
             (Arity::Any, None) => std::iter::from_fn(next_value).collect(),
             (Arity::One | Arity::Integer, None) => {
-                let missing = || Failure::Usage(format!("argument --{}: expected one argument", spec.name));
+                let missing =
+                    || Failure::Usage(format!("argument --{}: expected one argument", spec.name));
                 vec![next_value().ok_or_else(missing)?]
             }
         };
-        let option = Parsed { name: name.clone(), meaning: spec.meaning, values };
+        let option = Parsed {
+            name: name.clone(),
+            meaning: spec.meaning,
+            values,
+        };
         if spec.arity == Arity::Integer && parse_integer(option.value()).is_none() {
-            return Err(Failure::Usage(format!("argument --{name}: invalid int value: '{}'", option.value())));
+            return Err(Failure::Usage(format!(
+                "argument --{name}: invalid int value: '{}'",
+                option.value()
+            )));
         }
         options.push(option);
     }
@@ -75,23 +89,40 @@ pub(super) fn scan<T: Copy>(words: &[String], specs: &[Spec<T>]) -> Result<(Vec<
 /// Finds the option that `word` names, in full or by an unambiguous prefix.
 fn find<'a, T>(word: &str, specs: &'a [Spec<T>]) -> Result<Option<&'a Spec<T>>, Failure> {
     let name = word.split_once('=').map_or(word, |(name, _)| name);
-    let Some(name) = name.strip_prefix("--").filter(|name| !name.is_empty()) else { return Ok(None) };
+    let Some(name) = name.strip_prefix("--").filter(|name| !name.is_empty()) else {
+        return Ok(None);
+    };
     if let Some(exact) = specs.iter().find(|spec| spec.name == name) {
         return Ok(Some(exact));
     }
-    let candidates: Vec<&Spec<T>> = specs.iter().filter(|spec| spec.name.starts_with(name)).collect();
+    let candidates: Vec<&Spec<T>> = specs
+        .iter()
+        .filter(|spec| spec.name.starts_with(name))
+        .collect();
     if candidates.len() > 1 {
-        let names: Vec<String> = candidates.iter().map(|spec| format!("--{}", spec.name)).collect();
-        return Err(Failure::Usage(format!("ambiguous option: {word} could match {}", names.join(", "))));
+        let names: Vec<String> = candidates
+            .iter()
+            .map(|spec| format!("--{}", spec.name))
+            .collect();
+        return Err(Failure::Usage(format!(
+            "ambiguous option: {word} could match {}",
+            names.join(", ")
+        )));
     }
     Ok(candidates.first().copied())
 }
 
 /// Returns `true` if an unknown word counts as an option. Negative numbers and words with a space don't.
 fn looks_like_option(word: &str) -> bool {
-    let Some(rest) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else { return false };
+    let Some(rest) = word.strip_prefix('-').filter(|rest| !rest.is_empty()) else {
+        return false;
+    };
     let (whole, fraction) = rest.split_once('.').unwrap_or(("", rest));
-    let is_number = !fraction.is_empty() && whole.chars().chain(fraction.chars()).all(|digit| digit.is_ascii_digit());
+    let is_number = !fraction.is_empty()
+        && whole
+            .chars()
+            .chain(fraction.chars())
+            .all(|digit| digit.is_ascii_digit());
     !is_number && !word.contains(' ')
 }
 
@@ -105,9 +136,16 @@ pub(super) fn take_positional(words: &mut Vec<String>) -> Option<String> {
 pub(super) fn parse_integer(text: &str) -> Option<i64> {
     let text = text.trim();
     let digits = text.strip_prefix(['+', '-']).unwrap_or(text);
-    if !digits.split('_').all(|group| !group.is_empty() && group.bytes().all(|byte| byte.is_ascii_digit())) {
+    if !digits
+        .split('_')
+        .all(|group| !group.is_empty() && group.bytes().all(|byte| byte.is_ascii_digit()))
+    {
         return None;
     }
-    let nearest = if text.starts_with('-') { i64::MIN } else { i64::MAX };
+    let nearest = if text.starts_with('-') {
+        i64::MIN
+    } else {
+        i64::MAX
+    };
     Some(text.replace('_', "").parse().unwrap_or(nearest))
 }

@@ -26,7 +26,14 @@ pub(super) fn parse<E>(
     version: Version,
     load: &mut dyn FnMut(String) -> Result<String, E>,
 ) -> Result<Value, Error<E>> {
-    let mut parser = Parser { text, position: 0, depth: 0, loads_files: false, version, load };
+    let mut parser = Parser {
+        text,
+        position: 0,
+        depth: 0,
+        loads_files: false,
+        version,
+        load,
+    };
     parser.top_level().map_err(|problem| match problem {
         Problem::Expected { expected, received, position } => {
             let indent = if version == Version::V2_11 { "" } else { " " };
@@ -46,15 +53,29 @@ pub(super) fn parse<E>(
 /// Returns `text` with a caret on a line below the byte at `position`.
 fn mark(text: &str, position: usize) -> String {
     let (before, after) = text.split_at(position);
-    let column = before.chars().rev().take_while(|character| *character != '\n').count();
+    let column = before
+        .chars()
+        .rev()
+        .take_while(|character| *character != '\n')
+        .count();
     let (rest_of_line, later_lines) = after.split_at(after.find('\n').unwrap_or(after.len()));
-    format!("{before}{rest_of_line}\n{}^{later_lines}", " ".repeat(column))
+    format!(
+        "{before}{rest_of_line}\n{}^{later_lines}",
+        " ".repeat(column)
+    )
 }
 
 /// An [`Error`] without its message, which is costly to build and is discarded when the parser backtracks.
 enum Problem<E> {
-    Expected { expected: String, received: String, position: usize },
-    DuplicateKey { key: String, position: usize },
+    Expected {
+        expected: String,
+        received: String,
+        position: usize,
+    },
+    DuplicateKey {
+        key: String,
+        position: usize,
+    },
     TooDeep,
     Load(E),
 }
@@ -90,9 +111,14 @@ impl<'a, E> Parser<'a, E> {
                 _ => self.comma_separated()?,
             };
             if object.insert(key.to_owned(), value).is_some() {
-                return Err(Problem::DuplicateKey { key: key.to_owned(), position: pair_start });
+                return Err(Problem::DuplicateKey {
+                    key: key.to_owned(),
+                    position: pair_start,
+                });
             }
-            let Some(next) = self.peek() else { return Ok(object.into()) };
+            let Some(next) = self.peek() else {
+                return Ok(object.into());
+            };
             pair_start = self.position + next.len_utf8();
             self.expect_padded(',')?;
         }
@@ -101,8 +127,11 @@ impl<'a, E> Parser<'a, E> {
     /// Reads a key and the `=` or `@=` after it.
     fn key(&mut self) -> Result<&'a str, Problem<E>> {
         let rest = self.rest();
-        let is_key_character = |character: char| character.is_ascii_alphanumeric() || "-_.#/:".contains(character);
-        let key = &rest[..rest.find(|character| !is_key_character(character)).unwrap_or(rest.len())];
+        let is_key_character =
+            |character: char| character.is_ascii_alphanumeric() || "-_.#/:".contains(character);
+        let key = &rest[..rest
+            .find(|character| !is_key_character(character))
+            .unwrap_or(rest.len())];
         self.position += key.len();
         self.loads_files = self.version != Version::V2_11 && self.expect_padded('@').is_ok();
         self.expect_padded('=')?;
@@ -125,7 +154,8 @@ impl<'a, E> Parser<'a, E> {
                     }
                     Err(Problem::Expected { .. }) if self.peek().is_some() => {
                         if self.peek() != Some(',') {
-                            self.position = self.text[..self.position].rfind(',').unwrap_or_default();
+                            self.position =
+                                self.text[..self.position].rfind(',').unwrap_or_default();
                         }
                         break;
                     }
@@ -133,7 +163,11 @@ impl<'a, E> Parser<'a, E> {
                 }
             }
         }
-        Ok(if values.len() == 1 { values.remove(0) } else { values.into() })
+        Ok(if values.len() == 1 {
+            values.remove(0)
+        } else {
+            values.into()
+        })
     }
 
     /// Reads an item of a list without brackets and the comma after it. Also returns whether the text ends there.
@@ -152,7 +186,9 @@ impl<'a, E> Parser<'a, E> {
         match self.peek() {
             Some('[') => {
                 let mut list = Vec::new();
-                self.bracketed('[', ']', |parser| parser.nested_value().map(|value| list.push(value)))?;
+                self.bracketed('[', ']', |parser| {
+                    parser.nested_value().map(|value| list.push(value))
+                })?;
                 Ok(list.into())
             }
             Some('{') => {
@@ -194,24 +230,39 @@ impl<'a, E> Parser<'a, E> {
     fn scalar(&mut self, place: Place) -> Result<Value, Problem<E>> {
         let text = match self.peek() {
             // "singled" is the real program's spelling.
-            Some('\'') => self.quoted('\'').ok_or_else(|| self.no_match("singled quoted"))?,
-            Some('"') => self.quoted('"').ok_or_else(|| self.no_match("double quoted"))?,
+            Some('\'') => self
+                .quoted('\'')
+                .ok_or_else(|| self.no_match("singled quoted"))?,
+            Some('"') => self
+                .quoted('"')
+                .ok_or_else(|| self.no_match("double quoted"))?,
             _ => match self.unquoted(place) {
                 "" if place == Place::Later => return Err(self.no_match("second")),
                 text => text.replace("\\,", ",").trim_end().to_owned(),
             },
         };
-        Ok(if self.loads_files { (self.load)(text).map_err(Problem::Load)? } else { text }.into())
+        Ok(if self.loads_files {
+            (self.load)(text).map_err(Problem::Load)?
+        } else {
+            text
+        }
+        .into())
     }
 
     /// Reads a quoted string. It ends at the first quote that doesn't follow a backslash, or else at the last quote.
     fn quoted(&mut self, quote: char) -> Option<String> {
         let inside = &self.rest()[1..];
-        let unescaped =
-            inside.match_indices(quote).map(|(index, _)| index).find(|index| !inside[..*index].ends_with('\\'));
+        let unescaped = inside
+            .match_indices(quote)
+            .map(|(index, _)| index)
+            .find(|index| !inside[..*index].ends_with('\\'));
         let end = unescaped.or_else(|| inside.rfind(quote))?;
         self.position += end + 2;
-        Some(inside[..end].replace(&format!("\\{quote}"), &quote.to_string()).replace("\\\\", "\\"))
+        Some(
+            inside[..end]
+                .replace(&format!("\\{quote}"), &quote.to_string())
+                .replace("\\\\", "\\"),
+        )
     }
 
     fn unquoted(&mut self, place: Place) -> &'a str {
@@ -229,7 +280,11 @@ impl<'a, E> Parser<'a, E> {
             if !is_allowed {
                 break;
             }
-            self.position += if self.rest().starts_with("\\,") { 2 } else { character.len_utf8() };
+            self.position += if self.rest().starts_with("\\,") {
+                2
+            } else {
+                character.len_utf8()
+            };
         }
         &self.text[start..self.position]
     }
@@ -239,7 +294,11 @@ impl<'a, E> Parser<'a, E> {
         self.skip_whitespace();
         if self.peek() != Some(wanted) {
             let received = self.peek().map_or_else(|| "EOF".to_owned(), String::from);
-            return Err(Problem::Expected { expected: wanted.into(), received, position: self.position });
+            return Err(Problem::Expected {
+                expected: wanted.into(),
+                received,
+                position: self.position,
+            });
         }
         self.position += wanted.len_utf8();
         self.skip_whitespace();
@@ -247,11 +306,17 @@ impl<'a, E> Parser<'a, E> {
     }
 
     fn no_match(&self, kind: &str) -> Problem<E> {
-        Problem::Expected { expected: format!("<{kind}>"), received: "<none>".to_owned(), position: self.position }
+        Problem::Expected {
+            expected: format!("<{kind}>"),
+            received: "<none>".to_owned(),
+            position: self.position,
+        }
     }
 
     fn skip_whitespace(&mut self) {
-        let rest = self.rest().trim_start_matches([' ', '\t', '\n', '\r', '\x0b', '\x0c']);
+        let rest = self
+            .rest()
+            .trim_start_matches([' ', '\t', '\n', '\r', '\x0b', '\x0c']);
         self.position = self.text.len() - rest.len();
     }
 
@@ -285,7 +350,10 @@ mod tests {
             ("a=", json!({ "a": "" })),
             ("a=b,c,d=e f", json!({ "a": ["b", "c"], "d": "e f" })),
             ("a=[b, c],d=[]", json!({ "a": ["b", "c"], "d": [] })),
-            ("a=[{b=1/2,c='x,y'}],d=é", json!({ "a": [{ "b": "1/2", "c": "x,y" }], "d": "é" })),
+            (
+                "a=[{b=1/2,c='x,y'}],d=é",
+                json!({ "a": [{ "b": "1/2", "c": "x,y" }], "d": "é" }),
+            ),
             ("Key=k,Value = v ", json!({ "Key": "k", "Value": "v" })),
             (r"Value=a\,b", json!({ "Value": "a,b" })),
             (r"Value='a\'b'", json!({ "Value": "a'b" })),
@@ -299,21 +367,35 @@ mod tests {
 
     #[test]
     fn only_values_after_an_at_sign_are_loaded() {
-        assert_eq!(parse("a@=x,b=y,c @= [z]"), Ok(json!({ "a": "<x>", "b": "y", "c": ["<z>"] })));
+        assert_eq!(
+            parse("a@=x,b=y,c @= [z]"),
+            Ok(json!({ "a": "<x>", "b": "y", "c": ["<z>"] }))
+        );
         assert!(parse_as(Version::V2_11, "a@=x").is_err());
     }
 
     #[test]
     fn an_error_points_at_its_cause() {
         let syntax = |text: &str| Err(Error::Syntax(text.to_owned()));
-        assert_eq!(parse("ab"), syntax("Expected: '=', received: 'EOF' for input:\n ab\n  ^"));
-        assert_eq!(parse("a=é'"), syntax("Expected: ',', received: ''' for input:\n a=é'\n   ^"));
+        assert_eq!(
+            parse("ab"),
+            syntax("Expected: '=', received: 'EOF' for input:\n ab\n  ^")
+        );
+        assert_eq!(
+            parse("a=é'"),
+            syntax("Expected: ',', received: ''' for input:\n a=é'\n   ^")
+        );
         let duplicate = "Second instance of key \"a\" encountered for input:\na=1,a=2\n    ^\n\
             This is often because there is a preceding \",\" instead of a space.";
         assert_eq!(parse("a=1,a=2"), syntax(duplicate));
-        for text in ["", "é", "a=[b", "a={b=c", "a=[b]c", "a=b,", "a='b", "a=b,,c"] {
+        for text in [
+            "", "é", "a=[b", "a={b=c", "a=[b]c", "a=b,", "a='b", "a=b,,c",
+        ] {
             assert!(matches!(parse(text), Err(Error::Syntax(_))), "{text}");
         }
-        assert_eq!(parse(&format!("a={}", "[".repeat(100_000))), Err(Error::TooDeep));
+        assert_eq!(
+            parse(&format!("a={}", "[".repeat(100_000))),
+            Err(Error::TooDeep)
+        );
     }
 }

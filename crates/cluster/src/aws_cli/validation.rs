@@ -10,10 +10,20 @@ use crate::service::{
     validation::{Constraint, Step, Violation, violations},
 };
 
-pub(super) fn check(operation: &Operation, request: &Request, version: Version) -> Result<(), Failure> {
-    let lines: Vec<String> =
-        violations(operation.members, request, version.era()).iter().filter_map(describe).collect();
-    if lines.is_empty() { Ok(()) } else { Err(failure(&lines.join("\n"))) }
+pub(super) fn check(
+    operation: &Operation,
+    request: &Request,
+    version: Version,
+) -> Result<(), Failure> {
+    let lines: Vec<String> = violations(operation.members, request, version.era())
+        .iter()
+        .filter_map(describe)
+        .collect();
+    if lines.is_empty() {
+        Ok(())
+    } else {
+        Err(failure(&lines.join("\n")))
+    }
 }
 
 /// Returns the failure for a `fileb://` value, which no simulated member accepts.
@@ -31,22 +41,35 @@ fn describe(violation: &Violation) -> Option<String> {
     let name = path_name(&violation.path);
     let value = &violation.value;
     Some(match &violation.constraint {
-        Constraint::Required(member) => format!("Missing required parameter in {name}: \"{member}\""),
+        Constraint::Required(member) => {
+            format!("Missing required parameter in {name}: \"{member}\"")
+        }
         Constraint::KnownMembers { unknown, known } => {
-            format!("Unknown parameter in {name}: \"{unknown}\", must be one of: {}", known.join(", "))
+            format!(
+                "Unknown parameter in {name}: \"{unknown}\", must be one of: {}",
+                known.join(", ")
+            )
         }
         Constraint::Type(shape) => {
-            let text = value.as_str().map_or_else(|| python_literal(value), str::to_owned);
+            let text = value
+                .as_str()
+                .map_or_else(|| python_literal(value), str::to_owned);
             wrong_type(&name, &text, python_type(value), *shape)
         }
         Constraint::MinLength(min) => {
-            let length = value.as_str().map(|text| text.chars().count()).or(value.as_array().map(Vec::len))?;
+            let length = value
+                .as_str()
+                .map(|text| text.chars().count())
+                .or(value.as_array().map(Vec::len))?;
             format!("Invalid length for parameter {name}, value: {length}, valid min length: {min}")
         }
         Constraint::MinValue(min) => {
             format!("Invalid value for parameter {name}, value: {value}, valid min value: {min}")
         }
-        Constraint::MaxLength(_) | Constraint::MaxValue(_) | Constraint::Pattern(_) | Constraint::Enum(_) => {
+        Constraint::MaxLength(_)
+        | Constraint::MaxValue(_)
+        | Constraint::Pattern(_)
+        | Constraint::Enum(_) => {
             return None;
         }
     })
@@ -59,7 +82,11 @@ fn path_name(path: &[Step]) -> String {
         Step::Key(key) => format!(" (key: {key})"),
         Step::Entry(key) => format!(".{key}"),
     });
-    steps.collect::<String>().strip_prefix('.').unwrap_or("input").to_owned()
+    steps
+        .collect::<String>()
+        .strip_prefix('.')
+        .unwrap_or("input")
+        .to_owned()
 }
 
 fn wrong_type(name: &str, value: &str, actual: &str, shape: Shape) -> String {
@@ -71,7 +98,9 @@ fn wrong_type(name: &str, value: &str, actual: &str, shape: Shape) -> String {
         Shape::List { .. } => "<class 'list'>, <class 'tuple'>",
         Shape::Map { .. } | Shape::Structure(_) => "<class 'dict'>",
     };
-    format!("Invalid type for parameter {name}, value: {value}, type: {actual}, valid types: {valid}")
+    format!(
+        "Invalid type for parameter {name}, value: {value}, type: {actual}, valid types: {valid}"
+    )
 }
 
 pub(super) fn python_type(value: &Value) -> &'static str {
@@ -89,9 +118,18 @@ pub(super) fn python_type(value: &Value) -> &'static str {
 fn python_literal(value: &Value) -> String {
     match value {
         Value::String(text) => format!("'{text}'"),
-        Value::Array(items) => format!("[{}]", items.iter().map(python_literal).collect::<Vec<_>>().join(", ")),
+        Value::Array(items) => format!(
+            "[{}]",
+            items
+                .iter()
+                .map(python_literal)
+                .collect::<Vec<_>>()
+                .join(", ")
+        ),
         Value::Object(members) => {
-            let entries = members.iter().map(|(key, value)| format!("'{key}': {}", python_literal(value)));
+            let entries = members
+                .iter()
+                .map(|(key, value)| format!("'{key}': {}", python_literal(value)));
             format!("{{{}}}", entries.collect::<Vec<_>>().join(", "))
         }
         scalar => super::output::word(scalar),

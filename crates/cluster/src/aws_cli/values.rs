@@ -31,9 +31,21 @@ pub(super) fn request(
     let mut request = Request::new();
     // Read files in command-line order, even for overridden options, because saved commands replay them in that order.
     for (index, option) in options.iter().enumerate() {
-        let Some(member) = option.meaning.member() else { continue };
-        let is_overridden = options[index + 1..].iter().any(|later| later.meaning.member() == Some(member));
-        match (Reader { option, member, version, replay, file_flaws }).value() {
+        let Some(member) = option.meaning.member() else {
+            continue;
+        };
+        let is_overridden = options[index + 1..]
+            .iter()
+            .any(|later| later.meaning.member() == Some(member));
+        match (Reader {
+            option,
+            member,
+            version,
+            replay,
+            file_flaws,
+        })
+        .value()
+        {
             Ok(value) => _ = request.insert(member.name.to_owned(), value),
             Err(Stop::Ended(_)) if is_overridden => {}
             Err(stop) => return Err(stop),
@@ -51,10 +63,16 @@ pub(super) fn request(
 /// Replaces `~` with the home directory in `file://` paths, where a shell leaves it alone.
 pub fn with_home(arguments: Vec<String>, home: &str) -> Vec<String> {
     let expand = |word: String| {
-        let Some((before, path)) = word.split_once("file://~") else { return word };
+        let Some((before, path)) = word.split_once("file://~") else {
+            return word;
+        };
         let is_option_name = before.starts_with("--") && before.find('=') == Some(before.len() - 1);
         let starts_a_value = before.is_empty() || is_option_name || before.ends_with("@=");
-        if starts_a_value && path.starts_with(['/', '\\']) { format!("{before}file://{home}{path}") } else { word }
+        if starts_a_value && path.starts_with(['/', '\\']) {
+            format!("{before}file://{home}{path}")
+        } else {
+            word
+        }
     };
     arguments.into_iter().map(expand).collect()
 }
@@ -79,12 +97,22 @@ fn load<'a>(
     replay: &mut Replay<'a>,
     file_flaws: &mut Vec<String>,
 ) -> Result<Loaded<'a>, Stop> {
-    let Some(path) = word.strip_prefix("file://").or(word.strip_prefix("fileb://")) else { return Ok(Loaded::Itself) };
+    let Some(path) = word
+        .strip_prefix("file://")
+        .or(word.strip_prefix("fileb://"))
+    else {
+        return Ok(Loaded::Itself);
+    };
     let Some(bytes) = replay.read(path)? else {
-        let reason = format!("Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'");
+        let reason = format!(
+            "Unable to load paramfile {word}: [Errno 2] No such file or directory: '{path}'"
+        );
         return Ok(Loaded::Unreadable(reason));
     };
-    file_flaws.extend(diagnosis::explain(path, bytes, expected).or_else(|| explain_extra_text(path, bytes, expected)));
+    file_flaws.extend(
+        diagnosis::explain(path, bytes, expected)
+            .or_else(|| explain_extra_text(path, bytes, expected)),
+    );
     Ok(match std::str::from_utf8(bytes) {
         _ if word.starts_with("fileb") => Loaded::Binary(bytes),
         // Python converts every kind of line ending when it reads text.
@@ -106,7 +134,11 @@ fn explain_extra_text(path: &str, bytes: &[u8], expected: Expected) -> Option<St
     })
 }
 
-fn input_json(word: &str, replay: &mut Replay, file_flaws: &mut Vec<String>) -> Result<Request, Stop> {
+fn input_json(
+    word: &str,
+    replay: &mut Replay,
+    file_flaws: &mut Vec<String>,
+) -> Result<Request, Stop> {
     let text = match load(word, Expected::Json, replay, file_flaws)? {
         Loaded::Itself => word.to_owned(),
         Loaded::Text(text) => text,
@@ -116,7 +148,10 @@ fn input_json(word: &str, replay: &mut Replay, file_flaws: &mut Vec<String>) -> 
     match saved::parse(&text) {
         Ok(Value::Object(members)) => Ok(members),
         Ok(other) => {
-            let reason = format!("Invalid type: expecting map, received {}", validation::python_type(&other));
+            let reason = format!(
+                "Invalid type: expecting map, received {}",
+                validation::python_type(&other)
+            );
             Err(unparsable("--cli-input-json", &reason).into())
         }
         Err(_) => Err(unparsable("cli-input-json", "Invalid JSON received.").into()),
@@ -138,7 +173,12 @@ impl Reader<'_, '_> {
         let words = &self.option.values;
         let is_set = matches!(self.option.meaning, Meaning::Member(_));
         let file = match &words[..] {
-            [word] => match load(word, expected_in_file(self.member), self.replay, self.file_flaws)? {
+            [word] => match load(
+                word,
+                expected_in_file(self.member),
+                self.replay,
+                self.file_flaws,
+            )? {
                 Loaded::Itself => None,
                 Loaded::Text(text) => Some(text),
                 Loaded::Binary(bytes) => {
@@ -154,26 +194,43 @@ impl Reader<'_, '_> {
             Shape::Structure(_) if words.is_empty() => Ok(json!({ "Value": is_set })),
             Shape::String { .. } | Shape::Enum(_) | Shape::Blob => Ok(text.into()),
             Shape::Integer(_) => Ok(integer(text)?),
-            Shape::Structure(_) | Shape::Map { .. } if looks_like_json(text) => self.json_object(text),
-            Shape::Structure([Member { name: "Value", shape: Shape::String { .. }, .. }]) if !text.contains('=') => {
-                Ok(json!({ "Value": text }))
+            Shape::Structure(_) | Shape::Map { .. } if looks_like_json(text) => {
+                self.json_object(text)
             }
+            Shape::Structure(
+                [
+                    Member {
+                        name: "Value",
+                        shape: Shape::String { .. },
+                        ..
+                    },
+                ],
+            ) if !text.contains('=') => Ok(json!({ "Value": text })),
             Shape::Structure(_) | Shape::Map { .. } => self.shorthand(text, &shape),
-            Shape::List { .. } if words.len() == 1 && text.trim_start().starts_with('[') => self.json(text),
+            Shape::List { .. } if words.len() == 1 && text.trim_start().starts_with('[') => {
+                self.json(text)
+            }
             // A file has to hold the whole list as JSON. Anything else fails validation because it isn't a list.
             Shape::List { .. } if file.is_some() => Ok(text.into()),
-            Shape::List { item: Shape::Structure(_), .. } if looks_like_json(text) => {
-                words.iter().map(|word| self.json_object(word)).collect()
-            }
-            Shape::List { item: item @ Shape::Structure(_), .. } => {
-                words.iter().map(|word| self.shorthand(word, item)).collect()
-            }
+            Shape::List {
+                item: Shape::Structure(_),
+                ..
+            } if looks_like_json(text) => words.iter().map(|word| self.json_object(word)).collect(),
+            Shape::List {
+                item: item @ Shape::Structure(_),
+                ..
+            } => words
+                .iter()
+                .map(|word| self.shorthand(word, item))
+                .collect(),
             Shape::List { .. } => Ok(words.iter().map(String::as_str).collect()),
         }
     }
 
     fn json(&self, text: &str) -> Result<Value, Stop> {
-        saved::parse(text).map_err(|error| self.unparsable(&format!("Invalid JSON: {error}\nJSON received: {text}")))
+        saved::parse(text).map_err(|error| {
+            self.unparsable(&format!("Invalid JSON: {error}\nJSON received: {text}"))
+        })
     }
 
     fn json_object(&self, text: &str) -> Result<Value, Stop> {
@@ -193,7 +250,9 @@ impl Reader<'_, '_> {
         )? {
             Loaded::Itself => Ok(word),
             Loaded::Text(text) => Ok(text),
-            Loaded::Binary(_) => Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into()),
+            Loaded::Binary(_) => {
+                Err(Failure::NotSimulated("fileb:// inside shorthand syntax".to_owned()).into())
+            }
             Loaded::Unreadable(reason) => Err(Failure::Other(reason).into()),
         });
         let mut value = parsed.map_err(|error| match error {
@@ -238,11 +297,25 @@ fn coerce(value: &mut Value, shape: &Shape) -> Result<(), Failure> {
                 }
             }
         }
-        (Shape::Map { value: entry_shape, .. }, Value::Object(entries)) => {
-            entries.values_mut().try_for_each(|entry| coerce(entry, entry_shape))?;
+        (
+            Shape::Map {
+                value: entry_shape, ..
+            },
+            Value::Object(entries),
+        ) => {
+            entries
+                .values_mut()
+                .try_for_each(|entry| coerce(entry, entry_shape))?;
         }
-        (Shape::List { item: item_shape, .. }, Value::Array(items)) => {
-            items.iter_mut().try_for_each(|item| coerce(item, item_shape))?;
+        (
+            Shape::List {
+                item: item_shape, ..
+            },
+            Value::Array(items),
+        ) => {
+            items
+                .iter_mut()
+                .try_for_each(|item| coerce(item, item_shape))?;
         }
         (Shape::List { .. }, single) => *single = Value::Array(vec![single.take()]),
         (Shape::Integer(_), Value::String(text)) => *value = integer(text)?,

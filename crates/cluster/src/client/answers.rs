@@ -13,7 +13,10 @@ pub fn succeeded(answers: &Answers) -> Result<(), HsmError> {
     if answers.is_empty() {
         return Err(HsmError::SessionLost);
     }
-    answers.iter().find_map(|answer| answer.as_ref().err()).map_or(Ok(()), |error| Err(*error))
+    answers
+        .iter()
+        .find_map(|answer| answer.as_ref().err())
+        .map_or(Ok(()), |error| Err(*error))
 }
 
 /// Like [`succeeded`], but tolerates HSMs that return `done` because they've already applied the change.
@@ -21,6 +24,14 @@ pub fn succeeded(answers: &Answers) -> Result<(), HsmError> {
 /// # Errors
 /// The first error other than `done`, or `done` itself if every HSM returned it.
 pub fn finished(answers: &Answers, done: HsmError) -> Result<(), HsmError> {
-    let news: Answers = answers.iter().filter(|answer| **answer != Err(done)).cloned().collect();
-    if news.is_empty() && !answers.is_empty() { Err(done) } else { succeeded(&news) }
+    let news: Answers = answers
+        .iter()
+        .filter(|answer| **answer != Err(done))
+        .cloned()
+        .collect();
+    if news.is_empty() && !answers.is_empty() {
+        Err(done)
+    } else {
+        succeeded(&news)
+    }
 }

@@ -61,21 +61,36 @@ impl Connections {
 
     /// Returns the lab time at which an attempt to connect, started now, has succeeded or failed.
     pub fn opening_ends_at(&self, index: usize, network: &Network) -> LabTime {
-        let delay = network.cluster.opening_delay(&self.servers[index].hostname, self.servers[index].port);
-        network.clock.plus_micros(MICROS_PER_SERVER.saturating_add(delay))
+        let delay = network
+            .cluster
+            .opening_delay(&self.servers[index].hostname, self.servers[index].port);
+        network
+            .clock
+            .plus_micros(MICROS_PER_SERVER.saturating_add(delay))
     }
 
     /// Opens a session on a server. `port` is the one on which an HSM speaks with this tool.
     ///
     /// # Errors
     /// [`OpenError`] if the address does not answer, or if nothing listens on the server's port.
-    pub fn open(&mut self, index: usize, port: u16, network: &mut Network) -> Result<(), OpenError> {
+    pub fn open(
+        &mut self,
+        index: usize,
+        port: u16,
+        network: &mut Network,
+    ) -> Result<(), OpenError> {
         let server = &mut self.servers[index];
         if !network.cluster.is_reached(&server.hostname, server.port) {
             return Err(OpenError::TimedOut);
         }
         let listens = server.port == port;
-        let session = listens.then(|| network.cluster.open_session(&server.hostname, network.client)).flatten();
+        let session = listens
+            .then(|| {
+                network
+                    .cluster
+                    .open_session(&server.hostname, network.client)
+            })
+            .flatten();
         server.set_session(session.ok_or(OpenError::Refused)?);
         Ok(())
     }
@@ -100,12 +115,22 @@ impl Connections {
     /// # Errors
     /// Why the device refuses. A connection that is lost is given up: a tool does not connect again
     /// (`docs/reference/errors.md` 4).
-    pub fn perform(&mut self, index: usize, operation: &Operation, network: &mut Network) -> Result<Reply, HsmError> {
+    pub fn perform(
+        &mut self,
+        index: usize,
+        operation: &Operation,
+        network: &mut Network,
+    ) -> Result<Reply, HsmError> {
         network.pass(MICROS_PER_SERVER);
         self.perform_now(index, operation, network)
     }
 
-    fn perform_now(&mut self, index: usize, operation: &Operation, network: &mut Network) -> Result<Reply, HsmError> {
+    fn perform_now(
+        &mut self,
+        index: usize,
+        operation: &Operation,
+        network: &mut Network,
+    ) -> Result<Reply, HsmError> {
         let outcome = network.perform(&self.servers[index], operation);
         self.give_up_lost(index, network, outcome)
     }
@@ -118,19 +143,29 @@ impl Connections {
         network: &mut Network,
     ) -> Vec<Result<Reply, HsmError>> {
         network.pass(MICROS_PER_SERVER);
-        servers.iter().map(|index| self.perform_now(*index, operation, network)).collect()
+        servers
+            .iter()
+            .map(|index| self.perform_now(*index, operation, network))
+            .collect()
     }
 
     /// Returns the servers on which there is a session that was not given up.
     pub fn connected(&self) -> Vec<usize> {
-        (0..self.len()).filter(|index| self.servers[*index].session().is_some()).collect()
+        (0..self.len())
+            .filter(|index| self.servers[*index].session().is_some())
+            .collect()
     }
 
     /// Reads from the device of a server for a command.
     ///
     /// # Errors
     /// As [`Connections::perform`].
-    pub fn read<'n>(&mut self, index: usize, command: &str, network: &'n mut Network) -> Result<&'n Hsm, HsmError> {
+    pub fn read<'n>(
+        &mut self,
+        index: usize,
+        command: &str,
+        network: &'n mut Network,
+    ) -> Result<&'n Hsm, HsmError> {
         network.pass(MICROS_PER_SERVER);
         self.read_now(index, command, network)
     }
@@ -138,15 +173,31 @@ impl Connections {
     /// Reads from all connected servers at once for a command. Returns the refusals.
     pub fn read_all(&mut self, command: &str, network: &mut Network) -> Vec<HsmError> {
         network.pass(MICROS_PER_SERVER);
-        self.connected().into_iter().filter_map(|index| self.read_now(index, command, network).err()).collect()
+        self.connected()
+            .into_iter()
+            .filter_map(|index| self.read_now(index, command, network).err())
+            .collect()
     }
 
-    fn read_now<'n>(&mut self, index: usize, command: &str, network: &'n mut Network) -> Result<&'n Hsm, HsmError> {
+    fn read_now<'n>(
+        &mut self,
+        index: usize,
+        command: &str,
+        network: &'n mut Network,
+    ) -> Result<&'n Hsm, HsmError> {
         let server = &self.servers[index];
-        let read = |session| network.cluster.read(&server.hostname, *network.clock, session, command).map(|_| ());
+        let read = |session| {
+            network
+                .cluster
+                .read(&server.hostname, *network.clock, session, command)
+                .map(|_| ())
+        };
         let outcome = server.session().ok_or(HsmError::SessionLost).and_then(read);
         self.give_up_lost(index, network, outcome)?;
-        network.cluster.at(&self.servers[index].hostname).ok_or(HsmError::SessionLost)
+        network
+            .cluster
+            .at(&self.servers[index].hostname)
+            .ok_or(HsmError::SessionLost)
     }
 
     /// Refuses if no user, or no officer, is logged in on a server. The tool knows that by itself, so the server is not
@@ -155,11 +206,22 @@ impl Connections {
     /// # Errors
     /// [`HsmError::NotLoggedIn`], [`HsmError::NotPermitted`], or [`HsmError::SessionLost`]; the connection is given up
     /// then.
-    pub fn require_login(&mut self, index: usize, officer: bool, network: &mut Network) -> Result<(), HsmError> {
-        let outcome = self.servers[index].device(network.cluster).and_then(|(hsm, session)| {
-            let user = hsm.logged_in(session).ok_or(HsmError::NotLoggedIn)?;
-            if officer && !user.user_type().is_officer() { Err(HsmError::NotPermitted) } else { Ok(()) }
-        });
+    pub fn require_login(
+        &mut self,
+        index: usize,
+        officer: bool,
+        network: &mut Network,
+    ) -> Result<(), HsmError> {
+        let outcome = self.servers[index]
+            .device(network.cluster)
+            .and_then(|(hsm, session)| {
+                let user = hsm.logged_in(session).ok_or(HsmError::NotLoggedIn)?;
+                if officer && !user.user_type().is_officer() {
+                    Err(HsmError::NotPermitted)
+                } else {
+                    Ok(())
+                }
+            });
         self.give_up_lost(index, network, outcome)
     }
 
@@ -167,12 +229,19 @@ impl Connections {
     /// a lost connection.
     pub fn latency(&self, index: usize, network: &Network) -> u64 {
         let server = &self.servers[index];
-        if server.is_connected(network.cluster) { network.cluster.delay(&server.hostname) } else { 0 }
+        if server.is_connected(network.cluster) {
+            network.cluster.delay(&server.hostname)
+        } else {
+            0
+        }
     }
 
     /// Returns the longest latency of all servers.
     pub fn longest_latency(&self, network: &Network) -> u64 {
-        (0..self.len()).map(|index| self.latency(index, network)).max().unwrap_or(0)
+        (0..self.len())
+            .map(|index| self.latency(index, network))
+            .max()
+            .unwrap_or(0)
     }
 
     /// Lets the latency of a server pass at once.
@@ -187,7 +256,9 @@ impl Connections {
 
     /// Closes all sessions.
     pub fn close(&mut self, closing: Closing, network: &mut Network) {
-        self.servers.iter_mut().for_each(|server| network.close(server, closing));
+        self.servers
+            .iter_mut()
+            .for_each(|server| network.close(server, closing));
     }
 
     /// Gives up a connection that was lost during an operation.
@@ -204,7 +275,11 @@ impl Connections {
     }
 }
 
-fn encrypt(server: &Server, file: Option<&[u8]>, network: &mut Network) -> Result<Encryption, HsmError> {
+fn encrypt(
+    server: &Server,
+    file: Option<&[u8]>,
+    network: &mut Network,
+) -> Result<Encryption, HsmError> {
     let (hsm, session) = server.device(network.cluster)?;
     let refused = match file.map(|file| hsm.verify_trust_anchor(file)) {
         _ if hsm.is_encrypted(session) => None,
@@ -215,7 +290,9 @@ fn encrypt(server: &Server, file: Option<&[u8]>, network: &mut Network) -> Resul
     };
     match refused {
         Some(refused) => Ok(refused),
-        None => network.perform(server, &Operation::Encrypt).map(|_| Encryption::Done),
+        None => network
+            .perform(server, &Operation::Encrypt)
+            .map(|_| Encryption::Done),
     }
 }
 
@@ -234,55 +311,110 @@ mod tests {
     const IP: &str = "10.0.2.9";
 
     fn cluster() -> Clusters {
-        let officer = (UserType::Co, "admin", Secret::new(&Salt::from_seed(1), "co12345"));
+        let officer = (
+            UserType::Co,
+            "admin",
+            Secret::new(&Salt::from_seed(1), "co12345"),
+        );
         let hsm = Hsm::initialized("hsm-1", Policy::default(), officer);
         Cluster::new("cluster-1", vec![Node::new(IP, "us-west-2a", hsm)]).into()
     }
 
     fn connections(port: u16) -> Connections {
-        Connections::new(vec![Server::new("one".into(), IP.into(), port, Server::OWNER_CERT_PATH.into())])
+        Connections::new(vec![Server::new(
+            "one".into(),
+            IP.into(),
+            port,
+            Server::OWNER_CERT_PATH.into(),
+        )])
     }
 
     #[test]
     fn a_connection_opens_encrypts_and_closes() {
         let (mut cluster, mut clock) = (cluster(), LabTime::default());
-        let network = &mut Network { cluster: &mut cluster, clock: &mut clock, client: Client(1) };
+        let network = &mut Network {
+            cluster: &mut cluster,
+            clock: &mut clock,
+            client: Client(1),
+        };
         let mut connections = connections(PORT);
         connections.open(0, PORT, network).unwrap();
         assert!(connections.has_plain(network.cluster));
-        assert_eq!(connections.encrypt(0, None, network), Ok(Encryption::NoFile));
-        assert_eq!(connections.encrypt(0, Some(b"text"), network), Ok(Encryption::NotACertificate));
+        assert_eq!(
+            connections.encrypt(0, None, network),
+            Ok(Encryption::NoFile)
+        );
+        assert_eq!(
+            connections.encrypt(0, Some(b"text"), network),
+            Ok(Encryption::NotACertificate)
+        );
         let anchor = assets::installed(assets::CUSTOMER_CA).map(str::as_bytes);
-        assert_eq!(connections.encrypt(0, anchor, network), Ok(Encryption::Done));
-        assert_eq!(connections.encrypt(0, None, network), Ok(Encryption::Done), "it stays encrypted");
-        assert_eq!(connections.require_login(0, false, network), Err(HsmError::NotLoggedIn));
-        assert_eq!(connections.read(0, "listUsers", network).map(Hsm::id), Ok("hsm-1"));
+        assert_eq!(
+            connections.encrypt(0, anchor, network),
+            Ok(Encryption::Done)
+        );
+        assert_eq!(
+            connections.encrypt(0, None, network),
+            Ok(Encryption::Done),
+            "it stays encrypted"
+        );
+        assert_eq!(
+            connections.require_login(0, false, network),
+            Err(HsmError::NotLoggedIn)
+        );
+        assert_eq!(
+            connections.read(0, "listUsers", network).map(Hsm::id),
+            Ok("hsm-1")
+        );
         connections.close(Closing::Quit, network);
-        assert!(network.cluster.clients().is_empty() && !connections.servers()[0].is_connected(network.cluster));
+        assert!(
+            network.cluster.clients().is_empty()
+                && !connections.servers()[0].is_connected(network.cluster)
+        );
         assert_eq!(*network.clock, LabTime::from_micros(MICROS_PER_SERVER));
     }
 
     #[test]
     fn a_connection_that_cannot_be_opened_says_why() {
         let (mut cluster, mut clock) = (cluster(), LabTime::default());
-        let network = &mut Network { cluster: &mut cluster, clock: &mut clock, client: Client(1) };
-        assert_eq!(connections(1).open(0, PORT, network), Err(OpenError::Refused));
+        let network = &mut Network {
+            cluster: &mut cluster,
+            clock: &mut clock,
+            client: Client(1),
+        };
+        assert_eq!(
+            connections(1).open(0, PORT, network),
+            Err(OpenError::Refused)
+        );
         network.cluster.set_fault(IP, Fault::Unreachable);
-        assert_eq!(connections(PORT).open(0, PORT, network), Err(OpenError::TimedOut));
+        assert_eq!(
+            connections(PORT).open(0, PORT, network),
+            Err(OpenError::TimedOut)
+        );
     }
 
     #[test]
     fn a_lost_connection_is_given_up_and_not_waited_for() {
         let (mut cluster, mut clock) = (cluster(), LabTime::default());
-        let network = &mut Network { cluster: &mut cluster, clock: &mut clock, client: Client(1) };
+        let network = &mut Network {
+            cluster: &mut cluster,
+            clock: &mut clock,
+            client: Client(1),
+        };
         let mut connections = connections(PORT);
         connections.open(0, PORT, network).unwrap();
         network.cluster.set_fault(IP, Fault::Unreachable);
         assert!(connections.latency(0, network) > 0);
-        assert_eq!(connections.perform(0, &Operation::Logout, network), Err(HsmError::SessionLost));
+        assert_eq!(
+            connections.perform(0, &Operation::Logout, network),
+            Err(HsmError::SessionLost)
+        );
         network.cluster.set_fault(IP, Fault::Slow);
         assert_eq!(connections.latency(0, network), 0);
-        assert_eq!(connections.read(0, "listUsers", network).map(Hsm::id), Err(HsmError::SessionLost));
+        assert_eq!(
+            connections.read(0, "listUsers", network).map(Hsm::id),
+            Err(HsmError::SessionLost)
+        );
         assert!(network.cluster.clients().is_empty());
     }
 }

@@ -6,10 +6,14 @@
 use dojo_base::console::Console;
 
 use super::{
-    Answered, ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, key_event, number_keys, succeeded,
+    Answered, ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, key_event,
+    number_keys, succeeded,
 };
 use crate::{
-    hsm::{Change, Closing, Hsm, HsmError, Key, KeyOperation, Operation, SessionHandle, Source, UserType},
+    hsm::{
+        Change, Closing, Hsm, HsmError, Key, KeyOperation, Operation, SessionHandle, Source,
+        UserType,
+    },
     secret::Secret,
 };
 
@@ -67,13 +71,30 @@ impl<'a> DaemonClient<'a> {
         program: &'static str,
         single: bool,
     ) -> Self {
-        let options = ClientOptions { skips_availability: true, takes_weak_hashes: true };
-        Self { client: ClusterClient { connections, network, options, program, single, console }, credentials }
+        let options = ClientOptions {
+            skips_availability: true,
+            takes_weak_hashes: true,
+        };
+        Self {
+            client: ClusterClient {
+                connections,
+                network,
+                options,
+                program,
+                single,
+                console,
+            },
+            credentials,
+        }
     }
 
     /// Updates the sessions to match the daemon, which has one on every HSM that responds and none once it stops.
     pub fn refresh(&mut self, daemon: Daemon) {
-        let ClusterClient { connections, network, .. } = &mut self.client;
+        let ClusterClient {
+            connections,
+            network,
+            ..
+        } = &mut self.client;
         if daemon == Daemon::Stopped {
             *self.credentials = None;
             connections.close(Closing::Lost, network);
@@ -81,13 +102,22 @@ impl<'a> DaemonClient<'a> {
         }
 
         let server_at = |address: &String| {
-            let is_open = |server: &&Server| server.hostname == *address && server.is_connected(network.cluster);
+            let is_open = |server: &&Server| {
+                server.hostname == *address && server.is_connected(network.cluster)
+            };
             let open = connections.servers().iter().find(is_open).cloned();
-            open.unwrap_or_else(|| Server::new(address.clone(), address.clone(), SDK_PORT, String::new()))
+            open.unwrap_or_else(|| {
+                Server::new(address.clone(), address.clone(), SDK_PORT, String::new())
+            })
         };
         let mut nodes: Vec<_> = network.cluster.nodes().iter().collect();
         nodes.sort_by_key(|node| node.hsm().node_id());
-        **connections = Connections::new(nodes.into_iter().map(|node| server_at(&node.eni_ip)).collect());
+        **connections = Connections::new(
+            nodes
+                .into_iter()
+                .map(|node| server_at(&node.eni_ip))
+                .collect(),
+        );
 
         let connected = connections.connected();
         if connected.is_empty() && daemon == Daemon::Lost {
@@ -96,7 +126,9 @@ impl<'a> DaemonClient<'a> {
         let trust_anchor = network.cluster.trust_anchor().to_owned();
         for index in (0..connections.len()).filter(|index| !connected.contains(index)) {
             if connections.open(index, SDK_PORT, network).is_ok()
-                && connections.encrypt(index, Some(trust_anchor.as_bytes()), network).is_ok()
+                && connections
+                    .encrypt(index, Some(trust_anchor.as_bytes()), network)
+                    .is_ok()
                 && let Some((name, password)) = &self.credentials
             {
                 // If this fails, the next command reports it in this HSM's result.
@@ -120,7 +152,10 @@ impl<'a> DaemonClient<'a> {
         attempts: &mut usize,
     ) -> Result<NodeResults, DaemonError> {
         let can_log_in = |index: &usize| {
-            self.device(*index).is_ok_and(|(hsm, _)| hsm.user(user_type, name).is_some_and(|user| !hsm.is_locked(user)))
+            self.device(*index).is_ok_and(|(hsm, _)| {
+                hsm.user(user_type, name)
+                    .is_some_and(|user| !hsm.is_locked(user))
+            })
         };
         let mut candidates = self.responding(self.client.connections.connected());
         if candidates.iter().any(can_log_in) {
@@ -137,15 +172,26 @@ impl<'a> DaemonClient<'a> {
             let (_, session) = self.device(first).map_err(DaemonError::Rejected)?;
             let address = self.server(first).hostname.clone();
             let Network { cluster, clock, .. } = &mut self.client.network;
-            cluster.change_device(&address, |hsm| hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied));
+            cluster.change_device(&address, |hsm| {
+                hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied)
+            });
             return Err(DaemonError::Rejected(HsmError::UserTypeDenied));
         }
 
-        self.perform(first, &operation).map_err(DaemonError::Rejected)?;
+        self.perform(first, &operation)
+            .map_err(DaemonError::Rejected)?;
         let mut answers = vec![(first, Ok(()))];
-        for index in self.all_servers().into_iter().filter(|index| *index != first) {
+        for index in self
+            .all_servers()
+            .into_iter()
+            .filter(|index| *index != first)
+        {
             // Don't leave the previous user logged in on an HSM that rejects this login.
-            if self.server(index).logged_in(self.client.network.cluster).is_some() {
+            if self
+                .server(index)
+                .logged_in(self.client.network.cluster)
+                .is_some()
+            {
                 _ = self.perform(index, &Operation::Logout);
             }
             answers.push((index, self.perform(index, &operation)));
@@ -187,8 +233,18 @@ impl<'a> DaemonClient<'a> {
     /// An HSM rejected the command, or none responded.
     pub fn read_first_hsm(&mut self, command: &str) -> Result<(&Hsm, &str), DaemonError> {
         self.read(command)?;
-        let with_address = |index| Some((self.device(index).ok()?.0, self.server(index).hostname.as_str()));
-        self.client.connections.connected().into_iter().find_map(with_address).ok_or(DaemonError::NotConnected)
+        let with_address = |index| {
+            Some((
+                self.device(index).ok()?.0,
+                self.server(index).hostname.as_str(),
+            ))
+        };
+        self.client
+            .connections
+            .connected()
+            .into_iter()
+            .find_map(with_address)
+            .ok_or(DaemonError::NotConnected)
     }
 
     /// Contacts every HSM for a `command` that reads keys, after any key synchronization that's due.
@@ -206,7 +262,10 @@ impl<'a> DaemonClient<'a> {
     /// Returns the handles of the user's keys that pass `filter`, in ascending order, without contacting an HSM.
     pub fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
         let mut keys = self.client.connections.keys(self.client.network.cluster);
-        keys.retain(|found| self.device(found.servers()[0]).is_ok_and(|(hsm, _)| filter(hsm, found.key())));
+        keys.retain(|found| {
+            self.device(found.servers()[0])
+                .is_ok_and(|(hsm, _)| filter(hsm, found.key()))
+        });
         keys.iter().map(|found| found.key().handle).collect()
     }
 
@@ -226,7 +285,10 @@ impl<'a> DaemonClient<'a> {
     pub fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
         let answers = self.locate(handle);
         let nodes = self.node_results(&answers);
-        match first_success(&answers).err().or_else(|| first_rejection(&answers)) {
+        match first_success(&answers)
+            .err()
+            .or_else(|| first_rejection(&answers))
+        {
             Some(error) => Err(DaemonError::Failed(error, nodes)),
             None => Ok(nodes),
         }
@@ -239,7 +301,10 @@ impl<'a> DaemonClient<'a> {
     pub fn key_creator(&self) -> Result<usize, DaemonError> {
         let connections = &self.client.connections;
         let candidates = connections.makers(&connections.connected(), self.client.network.cluster);
-        self.responding(candidates).first().copied().ok_or(DaemonError::NotConnected)
+        self.responding(candidates)
+            .first()
+            .copied()
+            .ok_or(DaemonError::NotConnected)
     }
 
     /// Returns the HSM behind a server, and the application's session on it.
@@ -264,11 +329,18 @@ impl<'a> DaemonClient<'a> {
         number_keys(keys, self.client.network.cluster);
         let operation = KeyOperation::Create(keys, Source::Generated);
         let origin = self.client.origin(creator);
-        let event = self.device(creator).ok().and_then(|(hsm, _)| key_event(operation, hsm, &origin));
+        let event = self
+            .device(creator)
+            .ok()
+            .and_then(|(hsm, _)| key_event(operation, hsm, &origin));
         self.perform(creator, &Operation::Key(operation))?;
 
         let answers = if keys.iter().all(Key::is_token) {
-            self.client.connections.spread_keys(keys.iter().map(|key| key.handle), creator, &mut self.client.network)
+            self.client.connections.spread_keys(
+                keys.iter().map(|key| key.handle),
+                creator,
+                &mut self.client.network,
+            )
         } else {
             vec![(creator, Ok(()))]
         };
@@ -282,7 +354,11 @@ impl<'a> DaemonClient<'a> {
         } else if let Some(event) = event {
             self.client.console.report(event);
         }
-        Ok(CreatedKeys { nodes, targets: answers.len(), rolled_back })
+        Ok(CreatedKeys {
+            nodes,
+            targets: answers.len(),
+            rolled_back,
+        })
     }
 
     /// Turns a session key into a token key and copies it to the other HSMs.
@@ -292,8 +368,12 @@ impl<'a> DaemonClient<'a> {
     pub fn persist_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
         let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
         let operation = Operation::Key(KeyOperation::Change(handle, &Change::Persist));
-        self.perform(index, &operation).map_err(DaemonError::Rejected)?;
-        let answers = self.client.connections.spread_keys([handle], index, &mut self.client.network);
+        self.perform(index, &operation)
+            .map_err(DaemonError::Rejected)?;
+        let answers =
+            self.client
+                .connections
+                .spread_keys([handle], index, &mut self.client.network);
         Ok(self.node_results(&answers))
     }
 
@@ -304,7 +384,10 @@ impl<'a> DaemonClient<'a> {
     pub fn delete_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
         let mut answers = self.locate(handle);
         if first_success(&answers) == Err(HsmError::BadObjectHandle) {
-            return Err(DaemonError::Failed(HsmError::BadObjectHandle, self.node_results(&answers)));
+            return Err(DaemonError::Failed(
+                HsmError::BadObjectHandle,
+                self.node_results(&answers),
+            ));
         }
         let operation = Operation::Key(KeyOperation::Delete(handle));
         for (index, answer) in answers.iter_mut().filter(|(_, answer)| answer.is_ok()) {
@@ -316,15 +399,26 @@ impl<'a> DaemonClient<'a> {
 
     /// Returns the error for a request that every connected HSM rejects with `error`.
     pub fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
-        let answers = self.client.connections.connected().into_iter().map(|index| (index, Err(error))).collect();
+        let answers = self
+            .client
+            .connections
+            .connected()
+            .into_iter()
+            .map(|index| (index, Err(error)))
+            .collect();
         DaemonError::Failed(self.reported(error), self.node_results(&answers))
     }
 
     /// Contacts each HSM in turn for a read-only `command`.
     fn read(&mut self, command: &str) -> Result<Answered, DaemonError> {
-        let ClusterClient { connections, network, .. } = &mut self.client;
-        let answers: Answered =
-            (0..connections.len()).map(|index| (index, connections.read(index, command, network).map(drop))).collect();
+        let ClusterClient {
+            connections,
+            network,
+            ..
+        } = &mut self.client;
+        let answers: Answered = (0..connections.len())
+            .map(|index| (index, connections.read(index, command, network).map(drop)))
+            .collect();
         if connections.connected().is_empty() {
             return Err(DaemonError::NotConnected);
         }
@@ -336,10 +430,24 @@ impl<'a> DaemonClient<'a> {
 
     /// Checks each HSM for a key that the user can use. For a session key, only the HSM that has it is listed.
     fn locate(&self, handle: u32) -> Answered {
-        let answer = |index| self.copy_on(index, handle).map(drop).map_err(|error| self.reported(error));
-        let answers: Answered = self.all_servers().into_iter().map(|index| (index, answer(index))).collect();
+        let answer = |index| {
+            self.copy_on(index, handle)
+                .map(drop)
+                .map_err(|error| self.reported(error))
+        };
+        let answers: Answered = self
+            .all_servers()
+            .into_iter()
+            .map(|index| (index, answer(index)))
+            .collect();
         match first_success(&answers) {
-            Ok(index) if self.copy_on(index, handle).is_ok_and(|(_, key)| !key.is_token()) => vec![(index, Ok(()))],
+            Ok(index)
+                if self
+                    .copy_on(index, handle)
+                    .is_ok_and(|(_, key)| !key.is_token()) =>
+            {
+                vec![(index, Ok(()))]
+            }
             _ => answers,
         }
     }
@@ -350,19 +458,32 @@ impl<'a> DaemonClient<'a> {
     }
 
     fn perform(&mut self, index: usize, operation: &Operation) -> Result<(), HsmError> {
-        self.client.connections.perform(index, operation, &mut self.client.network).map(drop)
+        self.client
+            .connections
+            .perform(index, operation, &mut self.client.network)
+            .map(drop)
     }
 
     fn perform_on_all(&mut self, operation: &Operation) -> Answered {
         let servers = self.all_servers();
-        let answers = self.client.connections.perform_on(&servers, operation, &mut self.client.network);
-        answers.into_iter().map(|answer| answer.map(drop)).enumerate().collect()
+        let answers =
+            self.client
+                .connections
+                .perform_on(&servers, operation, &mut self.client.network);
+        answers
+            .into_iter()
+            .map(|answer| answer.map(drop))
+            .enumerate()
+            .collect()
     }
 
     /// Converts server indexes to node IDs, skipping HSMs that no longer exist.
     fn node_results(&self, answers: &Answered) -> NodeResults {
         let node = |(index, answer): &(usize, Result<(), HsmError>)| {
-            let hsm = self.client.connections.hsm(*index, self.client.network.cluster)?;
+            let hsm = self
+                .client
+                .connections
+                .hsm(*index, self.client.network.cluster)?;
             Some((hsm.node_id(), answer.map_err(|error| self.reported(error))))
         };
         let mut nodes: NodeResults = answers.iter().filter_map(node).collect();
@@ -372,11 +493,20 @@ impl<'a> DaemonClient<'a> {
 
     /// Returns the error that the daemon reports. On an HSM that rejected the login, every command fails the same way.
     fn reported(&self, error: HsmError) -> HsmError {
-        if error == HsmError::NotLoggedIn && self.credentials.is_some() { HsmError::LoginFailure } else { error }
+        if error == HsmError::NotLoggedIn && self.credentials.is_some() {
+            HsmError::LoginFailure
+        } else {
+            error
+        }
     }
 
     fn responding(&self, mut servers: Vec<usize>) -> Vec<usize> {
-        servers.retain(|index| self.client.network.cluster.answers(&self.server(*index).hostname));
+        servers.retain(|index| {
+            self.client
+                .network
+                .cluster
+                .answers(&self.server(*index).hostname)
+        });
         servers
     }
 
@@ -390,7 +520,12 @@ impl<'a> DaemonClient<'a> {
 }
 
 fn login<'a>(user_type: UserType, name: &'a str, password: &'a Secret) -> Operation<'a> {
-    Operation::Login { user_type, name, password, second_factor: None }
+    Operation::Login {
+        user_type,
+        name,
+        password,
+        second_factor: None,
+    }
 }
 
 /// Returns the first server that succeeded, or else the most specific error.
@@ -398,8 +533,11 @@ fn first_success(answers: &Answered) -> Result<usize, HsmError> {
     if let Some((index, _)) = answers.iter().find(|(_, answer)| answer.is_ok()) {
         return Ok(*index);
     }
-    let specific = errors(answers).find(|error| !matches!(error, HsmError::SessionLost | HsmError::BadObjectHandle));
-    Err(specific.or_else(|| first_rejection(answers)).unwrap_or(HsmError::SessionLost))
+    let specific = errors(answers)
+        .find(|error| !matches!(error, HsmError::SessionLost | HsmError::BadObjectHandle));
+    Err(specific
+        .or_else(|| first_rejection(answers))
+        .unwrap_or(HsmError::SessionLost))
 }
 
 /// Returns the first error from an HSM that's still reachable.

@@ -5,7 +5,9 @@
 
 use dojo_base::{
     bytes::Bytes,
-    crypto::keys::{Algorithm, Answer, Curve, Hash, Material, Message, Reading, Scheme, Task, Wrapping},
+    crypto::keys::{
+        Algorithm, Answer, Curve, Hash, Material, Message, Reading, Scheme, Task, Wrapping,
+    },
     event::HsmChange,
     replay::{Given, Replay, Stop},
 };
@@ -39,7 +41,10 @@ impl ClusterClient<'_> {
         self.require_available(found)?;
         let key = found.key();
         let is_fips = self.connections.device_kind(self.network.cluster) == DeviceKind::Hsm2m;
-        if is_fips && !self.options.takes_weak_hashes && is_weak(message.scheme, key.material.algorithm) {
+        if is_fips
+            && !self.options.takes_weak_hashes
+            && is_weak(message.scheme, key.material.algorithm)
+        {
             return Err(ClientError::WeakHash.into());
         }
         let operation = KeyOperation::Use(key.handle, Flag::Sign);
@@ -47,7 +52,13 @@ impl ClusterClient<'_> {
         let Answer::Made(Bytes(output)) = replay.job((&task).into())?.into() else {
             return Err(self.mismatch(found, operation));
         };
-        Ok(Prepared { output, operation, servers: found.servers(), keys: vec![key], service: Service::KeyUsage })
+        Ok(Prepared {
+            output,
+            operation,
+            servers: found.servers(),
+            keys: vec![key],
+            service: Service::KeyUsage,
+        })
     }
 
     /// Verifies a signature with a public key.
@@ -65,14 +76,20 @@ impl ClusterClient<'_> {
         let key = found.key();
         let operation = KeyOperation::Use(key.handle, Flag::Verify);
         let task = Task::Verify(key.material.public_half(), message, signature);
-        let (Answer::Verified(is_valid), Class::Public) = (replay.job((&task).into())?.into(), key.class) else {
+        let (Answer::Verified(is_valid), Class::Public) =
+            (replay.job((&task).into())?.into(), key.class)
+        else {
             return Err(self.mismatch(found, operation));
         };
         let server = self.perform_once(&found.servers(), operation, &[])?;
         if !is_valid {
             return Err(ClientError::Hsm(HsmError::BadSignature).into());
         }
-        self.console.report(event_about(HsmChange::KeyVerified, key, &self.origin(server)));
+        self.console.report(event_about(
+            HsmChange::KeyVerified,
+            key,
+            &self.origin(server),
+        ));
         Ok(())
     }
 
@@ -91,9 +108,17 @@ impl ClusterClient<'_> {
         self.require_available(payload)?;
         self.require_available(with)?;
         self.check_mechanism(&mechanism)?;
-        let operation = KeyOperation::Wrap { payload: payload.key().handle, with: with.key().handle };
+        let operation = KeyOperation::Wrap {
+            payload: payload.key().handle,
+            with: with.key().handle,
+        };
         let secret = payload.key().material.secret.clone();
-        let task = Task::Wrap((*with.key().material).clone(), mechanism, secret, Bytes(seed.to_vec()));
+        let task = Task::Wrap(
+            (*with.key().material).clone(),
+            mechanism,
+            secret,
+            Bytes(seed.to_vec()),
+        );
         let Answer::Made(Bytes(output)) = replay.job((&task).into())?.into() else {
             return Err(self.mismatch(payload, operation));
         };
@@ -134,19 +159,30 @@ impl ClusterClient<'_> {
     ///
     /// # Errors
     /// A key's quorum isn't met, or the HSM rejects the operation.
-    pub fn authorize(&mut self, prepared: &Prepared, approvals: &[Option<Approvals>]) -> Result<(), ClientError> {
+    pub fn authorize(
+        &mut self,
+        prepared: &Prepared,
+        approvals: &[Option<Approvals>],
+    ) -> Result<(), ClientError> {
         let guard = |(index, &key)| {
             let approvals = approvals.get(index).and_then(Option::as_ref);
-            Guard { key, service: prepared.service, approvals }
+            Guard {
+                key,
+                service: prepared.service,
+                approvals,
+            }
         };
         let guards: Vec<_> = prepared.keys.iter().enumerate().map(guard).collect();
         self.approve_keys(&guards)?;
-        self.perform_once(&prepared.servers, prepared.operation, &guards).map(drop)
+        self.perform_once(&prepared.servers, prepared.operation, &guards)
+            .map(drop)
     }
 
     fn check_mechanism(&self, mechanism: &Wrapping) -> Result<(), ClientError> {
         let servers = self.connections.connected();
-        let mut hsms = servers.iter().filter_map(|index| self.connections.hsm(*index, self.network.cluster));
+        let mut hsms = servers
+            .iter()
+            .filter_map(|index| self.connections.hsm(*index, self.network.cluster));
         hsms.try_for_each(|hsm| hsm.offers_wrapping(*self.network.clock, mechanism))
             .map_err(ClientError::MechanismNotAllowed)
     }
@@ -154,9 +190,12 @@ impl ClusterClient<'_> {
     /// Explains a failed job: the HSM would have rejected the operation anyway, or else the key and data don't fit.
     fn mismatch(&self, found: &FoundKey, operation: KeyOperation) -> Stop<ClientError> {
         let device = self.connections.servers()[found.servers()[0]].device(self.network.cluster);
-        let allowed =
-            device.and_then(|(hsm, session)| hsm.authorise(*self.network.clock, session, &Operation::Key(operation)));
-        let error = allowed.err().filter(|error| *error != HsmError::QuorumMissing);
+        let allowed = device.and_then(|(hsm, session)| {
+            hsm.authorise(*self.network.clock, session, &Operation::Key(operation))
+        });
+        let error = allowed
+            .err()
+            .filter(|error| *error != HsmError::QuorumMissing);
         ClientError::KeyOperation(error.unwrap_or(HsmError::InvalidInput)).into()
     }
 }
@@ -164,7 +203,9 @@ impl ClusterClient<'_> {
 /// Returns `true` for ECDSA with a hash function that has fewer bits of security than its key
 /// (`docs/reference/cloudhsm-cli-keys.md` 2).
 fn is_weak(scheme: Scheme, algorithm: Algorithm) -> bool {
-    let (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) = (scheme, algorithm) else { return false };
+    let (Scheme::Ecdsa(hash), Algorithm::Ec(curve)) = (scheme, algorithm) else {
+        return false;
+    };
     let least = match curve {
         Curve::P224 => Hash::Sha224,
         Curve::P256 | Curve::K256 | Curve::Ed25519 => Hash::Sha256,

@@ -65,23 +65,42 @@ impl KeyOrder {
     pub fn check(self, hsm: &Hsm) -> Result<(), HsmError> {
         let is_odd = self.exponent % 2 == 1 && EXPONENTS.contains(&self.exponent);
         hsm.offers(self.algorithm, self.size)?;
-        if is_odd || self.algorithm != Algorithm::Rsa { Ok(()) } else { Err(HsmError::InvalidInput) }
+        if is_odd || self.algorithm != Algorithm::Rsa {
+            Ok(())
+        } else {
+            Err(HsmError::InvalidInput)
+        }
     }
 
     /// Has the numbers of the key made. The program goes on with a search by itself, and records only its end.
     ///
     /// # Errors
     /// The job that is waited for.
-    pub fn make<T>(self, seed: [u8; 32], replay: &mut Replay<Given<T>>) -> Result<Option<Material>, Need> {
+    pub fn make<T>(
+        self,
+        seed: [u8; 32],
+        replay: &mut Replay<Given<T>>,
+    ) -> Result<Option<Material>, Need> {
         let task = match self.algorithm {
             Algorithm::Rsa => {
-                let search = Search { exponent: Some(self.exponent), ..Search::new(self.size as u32, seed) };
-                let JobOutput::Found { key, .. } = replay.job(Job::Search(search))? else { return Ok(None) };
+                let search = Search {
+                    exponent: Some(self.exponent),
+                    ..Search::new(self.size as u32, seed)
+                };
+                let JobOutput::Found { key, .. } = replay.job(Job::Search(search))? else {
+                    return Ok(None);
+                };
                 Task::Read(Reading::RsaPrivate, key.clone())
             }
             algorithm => Task::Generate(algorithm, self.size, Bytes(seed.to_vec())),
         };
-        Ok(if let Answer::Key(material) = replay.job((&task).into())?.into() { Some(material) } else { None })
+        Ok(
+            if let Answer::Key(material) = replay.job((&task).into())?.into() {
+                Some(material)
+            } else {
+                None
+            },
+        )
     }
 }
 
@@ -90,22 +109,40 @@ impl Connections {
     pub fn keys(&self, cluster: &Cluster) -> Vec<FoundKey> {
         let mut copies = Vec::new();
         for (index, server) in self.servers().iter().enumerate() {
-            let found = server.device(cluster).and_then(|(hsm, session)| hsm.keys_found(session));
-            copies.extend(found.into_iter().flatten().map(|key| (index, Rc::clone(key))));
+            let found = server
+                .device(cluster)
+                .and_then(|(hsm, session)| hsm.keys_found(session));
+            copies.extend(
+                found
+                    .into_iter()
+                    .flatten()
+                    .map(|key| (index, Rc::clone(key))),
+            );
         }
         copies.sort_by_key(|(_, key)| key.handle);
-        copies.chunk_by(|(_, one), (_, other)| one.handle == other.handle).map(|same| FoundKey(same.to_vec())).collect()
+        copies
+            .chunk_by(|(_, one), (_, other)| one.handle == other.handle)
+            .map(|same| FoundKey(same.to_vec()))
+            .collect()
     }
 
     /// Returns the one with this handle.
     pub fn key(&self, handle: u32, cluster: &Cluster) -> Option<FoundKey> {
-        self.keys(cluster).into_iter().find(|found| found.key().handle == handle)
+        self.keys(cluster)
+            .into_iter()
+            .find(|found| found.key().handle == handle)
     }
 
     /// Returns these servers in the order in which they are asked to make a new key: the highest node id first.
     pub fn makers(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
-        servers.sort_by_key(|index| Reverse(cluster.at(&self.servers()[*index].hostname).map(Hsm::node_id)));
+        servers.sort_by_key(|index| {
+            Reverse(
+                cluster
+                    .at(&self.servers()[*index].hostname)
+                    .map(Hsm::node_id),
+            )
+        });
         servers
     }
 
@@ -117,7 +154,16 @@ impl Connections {
         network: &mut Network,
     ) -> Answered {
         let connected = self.connected();
-        let reached = |index| (index, if connected.contains(&index) { Ok(()) } else { Err(HsmError::SessionLost) });
+        let reached = |index| {
+            (
+                index,
+                if connected.contains(&index) {
+                    Ok(())
+                } else {
+                    Err(HsmError::SessionLost)
+                },
+            )
+        };
         let mut answers: Vec<_> = (0..self.len()).map(reached).collect();
         for handle in handles {
             for (index, answer) in self.spread_key(handle, from, network) {
@@ -130,20 +176,36 @@ impl Connections {
     /// Copies a token key from a server to the other connected ones that lack it. Returns their answers.
     pub fn spread_key(&mut self, handle: u32, from: usize, network: &mut Network) -> Answered {
         let lacks = |index: &usize| {
-            network.cluster.at(&self.servers()[*index].hostname).is_some_and(|hsm| hsm.key(handle).is_none())
+            network
+                .cluster
+                .at(&self.servers()[*index].hostname)
+                .is_some_and(|hsm| hsm.key(handle).is_none())
         };
         let others: Vec<_> = self.connected().into_iter().filter(lacks).collect();
-        let answers = match self.perform(from, &Operation::Key(KeyOperation::Extract(handle)), network) {
-            Ok(Reply::MaskedKey(key)) => self.perform_on(&others, &Operation::Key(KeyOperation::Insert(&key)), network),
+        let answers = match self.perform(
+            from,
+            &Operation::Key(KeyOperation::Extract(handle)),
+            network,
+        ) {
+            Ok(Reply::MaskedKey(key)) => self.perform_on(
+                &others,
+                &Operation::Key(KeyOperation::Insert(&key)),
+                network,
+            ),
             other => vec![other.and(Err(HsmError::InvalidInput)); others.len()],
         };
-        others.into_iter().zip(answers.into_iter().map(|answer| answer.map(|_| ()))).collect()
+        others
+            .into_iter()
+            .zip(answers.into_iter().map(|answer| answer.map(|_| ())))
+            .collect()
     }
 }
 
 /// Gives new keys their handles. A pair takes two, the public key first.
 pub fn number_keys(keys: &mut [Key], cluster: &Cluster) {
-    keys.iter_mut().zip(0..).for_each(|(key, offset)| key.handle = cluster.next_key().saturating_add(offset));
+    keys.iter_mut()
+        .zip(0..)
+        .for_each(|(key, offset)| key.handle = cluster.next_key().saturating_add(offset));
 }
 
 /// One of the [`HsmChange`] variants that are about a key.
@@ -157,15 +219,24 @@ pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Op
         KeyOperation::Create(keys, Source::Imported) => (HsmChange::KeyImported, keys.last()),
         KeyOperation::Create(keys, Source::Unwrapped(_)) => (HsmChange::KeyUnwrapped, keys.last()),
         KeyOperation::Delete(key) => (HsmChange::KeyDeleted, stored(key)),
-        KeyOperation::Share { key, begins: true, .. } => (HsmChange::KeyShared, stored(key)),
-        KeyOperation::Share { key, begins: false, .. } => (HsmChange::KeyUnshared, stored(key)),
+        KeyOperation::Share {
+            key, begins: true, ..
+        } => (HsmChange::KeyShared, stored(key)),
+        KeyOperation::Share {
+            key, begins: false, ..
+        } => (HsmChange::KeyUnshared, stored(key)),
         KeyOperation::Change(key, Change::Flag(..) | Change::Label(_) | Change::Id(_)) => {
             (HsmChange::KeyChanged, stored(key))
         }
         KeyOperation::Use(key, Flag::Sign) => (HsmChange::KeySigned, stored(key)),
         KeyOperation::Wrap { payload, .. } => (HsmChange::KeyWrapped, stored(payload)),
         KeyOperation::GetToken(_, service) => {
-            return Some(ToolEvent::Changed(HsmChange::TokenIssued { service: service.number() }, origin.clone()));
+            return Some(ToolEvent::Changed(
+                HsmChange::TokenIssued {
+                    service: service.number(),
+                },
+                origin.clone(),
+            ));
         }
         _ => return None,
     };
@@ -179,5 +250,11 @@ pub fn event_about(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> To
         Class::Public => "public",
         Class::Private => "private",
     };
-    ToolEvent::Changed(change(EventKey { label: key.label.clone(), class }), origin.clone())
+    ToolEvent::Changed(
+        change(EventKey {
+            label: key.label.clone(),
+            class,
+        }),
+        origin.clone(),
+    )
 }

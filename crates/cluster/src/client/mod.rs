@@ -49,12 +49,21 @@ pub struct Network<'a> {
 impl Network<'_> {
     /// Borrows the network for a shorter lifetime.
     pub fn reborrow(&mut self) -> Network<'_> {
-        Network { cluster: self.cluster, clock: self.clock, client: self.client }
+        Network {
+            cluster: self.cluster,
+            clock: self.clock,
+            client: self.client,
+        }
     }
 
     /// Selects the cluster that these servers belong to.
     pub fn select(&mut self, connections: &Connections) {
-        self.cluster.select_by_address(connections.servers().iter().map(|server| server.hostname.as_str()));
+        self.cluster.select_by_address(
+            connections
+                .servers()
+                .iter()
+                .map(|server| server.hostname.as_str()),
+        );
     }
 
     /// Moves lab time on.
@@ -65,7 +74,8 @@ impl Network<'_> {
     /// Performs an operation on a server. Costs no time.
     fn perform(&mut self, server: &Server, operation: &Operation) -> Result<Reply, HsmError> {
         let session = server.session().ok_or(HsmError::SessionLost)?;
-        self.cluster.perform(&server.hostname, *self.clock, session, operation)
+        self.cluster
+            .perform(&server.hostname, *self.clock, session, operation)
     }
 
     /// Closes the session on a server, if there is one.

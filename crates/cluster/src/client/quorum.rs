@@ -6,7 +6,10 @@ use sha2::{Digest, Sha256};
 use super::{ClientError, ClusterClient, Connections, succeeded};
 use crate::{
     cloud::Cluster,
-    hsm::{Approval, HsmError, Key, KeyOperation, Operation, Proof, PublicKey, RECORD_LENGTH, Service, User, UserType},
+    hsm::{
+        Approval, HsmError, Key, KeyOperation, Operation, Proof, PublicKey, RECORD_LENGTH, Service,
+        User, UserType,
+    },
 };
 
 /// The signatures on a token, checked against each HSM's copy of the approvers' public keys.
@@ -34,15 +37,28 @@ impl Approvals {
         for server in connections.connected() {
             let mut approvals = Vec::new();
             for (name, signature) in signatures {
-                let user = connections.hsm(server, cluster).and_then(|hsm| hsm.user(approvers, name));
-                let key = user.and_then(User::quorum_key).and_then(PublicKey::pem).unwrap_or_default();
+                let user = connections
+                    .hsm(server, cluster)
+                    .and_then(|hsm| hsm.user(approvers, name));
+                let key = user
+                    .and_then(User::quorum_key)
+                    .and_then(PublicKey::pem)
+                    .unwrap_or_default();
                 let output = replay.job(Proof::job(key, digest.clone(), signature.clone()))?;
                 let proof = Proof::new(key, digest.clone(), output);
-                approvals.push(Approval { user_type: approvers, name: (*name).to_owned(), proof });
+                approvals.push(Approval {
+                    user_type: approvers,
+                    name: (*name).to_owned(),
+                    proof,
+                });
             }
             by_server.push((server, approvals));
         }
-        Ok(Self { records, by_server, approvers })
+        Ok(Self {
+            records,
+            by_server,
+            approvers,
+        })
     }
 }
 
@@ -63,11 +79,15 @@ impl ClusterClient<'_> {
         let records = &checked.records;
         let mut is_known = false;
         for (server, approvals) in &checked.by_server {
-            match succeeded(&self.perform_on(&[*server], &Operation::ApproveToken { records, approvals })) {
+            match succeeded(
+                &self.perform_on(&[*server], &Operation::ApproveToken { records, approvals }),
+            ) {
                 Ok(()) => is_known = true,
                 // An HSM that has already carried out the operation has spent its token.
                 Err(HsmError::NoSuchToken) => {}
-                Err(error) => return Err(self.approval_error(error, *server, records, approvals.len())),
+                Err(error) => {
+                    return Err(self.approval_error(error, *server, records, approvals.len()));
+                }
             }
         }
         match checked.approvers {
@@ -77,12 +97,22 @@ impl ClusterClient<'_> {
         }
     }
 
-    fn approval_error(&self, error: HsmError, server: usize, records: &[u8], given: usize) -> ClientError {
+    fn approval_error(
+        &self,
+        error: HsmError,
+        server: usize,
+        records: &[u8],
+        given: usize,
+    ) -> ClientError {
         match (error, self.connections.hsm(server, self.network.cluster)) {
             (HsmError::QuorumMissing, Some(hsm)) => {
-                let is_meant = |record: &[u8]| records.chunks(RECORD_LENGTH).any(|other| other == record);
+                let is_meant =
+                    |record: &[u8]| records.chunks(RECORD_LENGTH).any(|other| other == record);
                 let token = hsm.tokens().iter().find(|token| is_meant(token.record()));
-                ClientError::TooFewApprovals { given, needed: token.map_or(0, |token| hsm.approvals_for(token)) }
+                ClientError::TooFewApprovals {
+                    given,
+                    needed: token.map_or(0, |token| hsm.approvals_for(token)),
+                }
             }
             (HsmError::BadSignature | HsmError::NoSuchUser | HsmError::InvalidInput, _) => {
                 ClientError::InvalidApproval(error)
@@ -97,12 +127,18 @@ impl ClusterClient<'_> {
         for guard in guards.iter().filter(|guard| guard.approvals.is_none()) {
             self.spend_tokens(guard, &self.connections.connected());
         }
-        guards.iter().filter_map(|guard| guard.approvals).try_for_each(|approvals| self.approve(approvals))
+        guards
+            .iter()
+            .filter_map(|guard| guard.approvals)
+            .try_for_each(|approvals| self.approve(approvals))
     }
 
     fn spend_tokens(&mut self, &Guard { key, service, .. }: &Guard, servers: &[usize]) {
         if key.approvals(service) > 1 {
-            self.perform_on(servers, &Operation::Key(KeyOperation::SpendToken(key.handle, service)));
+            self.perform_on(
+                servers,
+                &Operation::Key(KeyOperation::SpendToken(key.handle, service)),
+            );
         }
     }
 
@@ -128,6 +164,11 @@ impl ClusterClient<'_> {
                 }
             }
         }
-        Err(if servers.is_empty() { HsmError::BadObjectHandle } else { HsmError::SessionLost }.into())
+        Err(if servers.is_empty() {
+            HsmError::BadObjectHandle
+        } else {
+            HsmError::SessionLost
+        }
+        .into())
     }
 }

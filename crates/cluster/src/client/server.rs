@@ -43,7 +43,13 @@ impl Server {
 
     /// Returns a server without a session.
     pub fn new(name: String, hostname: String, port: u16, owner_cert_path: String) -> Self {
-        Self { name, hostname, port, owner_cert_path, session: None }
+        Self {
+            name,
+            hostname,
+            port,
+            owner_cert_path,
+            session: None,
+        }
     }
 
     /// Returns the id of the HSM at the address, which the tool has from its connection; empty if there is no HSM. The
@@ -64,7 +70,8 @@ impl Server {
 
     /// Returns true if there is a session, and it is not encrypted end to end. A lost session is not one.
     pub fn is_plain(&self, cluster: &Cluster) -> bool {
-        self.device(cluster).is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
+        self.device(cluster)
+            .is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
     }
 
     /// Returns the device and the session on it. The server is not asked.
@@ -73,7 +80,10 @@ impl Server {
     /// [`HsmError::SessionLost`] where the session is not open.
     pub fn device<'c>(&self, cluster: &'c Cluster) -> Result<(&'c Hsm, SessionHandle), HsmError> {
         let hsm = cluster.at(&self.hostname).ok_or(HsmError::SessionLost)?;
-        let session = self.session.filter(|handle| hsm.has_session(*handle)).ok_or(HsmError::SessionLost)?;
+        let session = self
+            .session
+            .filter(|handle| hsm.has_session(*handle))
+            .ok_or(HsmError::SessionLost)?;
         Ok((hsm, session))
     }
 
@@ -99,8 +109,14 @@ pub fn is_host(text: &str) -> bool {
     }
     let labels: Vec<&str> = text.split('.').collect();
     let is_label = |label: &&str| {
-        let permitted = label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-        permitted && !label.is_empty() && label.len() < 64 && !label.starts_with('-') && !label.ends_with('-')
+        let permitted = label
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+        permitted
+            && !label.is_empty()
+            && label.len() < 64
+            && !label.starts_with('-')
+            && !label.ends_with('-')
     };
     text.len() < 254 && labels.iter().all(is_label)
 }

@@ -101,13 +101,20 @@ impl Connections {
 
     /// Returns the kind of the connected HSMs.
     pub fn device_kind(&self, cluster: &Cluster) -> DeviceKind {
-        let mut devices = self.connected().into_iter().filter_map(|index| self.hsm(index, cluster));
-        devices.next().map_or_else(DeviceKind::default, |hsm| hsm.policy().kind)
+        let mut devices = self
+            .connected()
+            .into_iter()
+            .filter_map(|index| self.hsm(index, cluster));
+        devices
+            .next()
+            .map_or_else(DeviceKind::default, |hsm| hsm.policy().kind)
     }
 
     /// Returns the user who's logged in.
     pub fn user<'c>(&self, cluster: &'c Cluster) -> Option<&'c User> {
-        self.servers().iter().find_map(|server| server.logged_in(cluster))
+        self.servers()
+            .iter()
+            .find_map(|server| server.logged_in(cluster))
     }
 
     /// Checks, without contacting an HSM, that a crypto user is logged in. With `admins`, an admin will do too.
@@ -116,14 +123,20 @@ impl Connections {
     /// [`HsmError::NotLoggedIn`] or [`HsmError::NotPermitted`].
     pub fn require_user(&self, admins: bool, cluster: &Cluster) -> Result<(), HsmError> {
         let user = self.user(cluster).ok_or(HsmError::NotLoggedIn)?;
-        if admins || !user.user_type().is_officer() { Ok(()) } else { Err(HsmError::NotPermitted) }
+        if admins || !user.user_type().is_officer() {
+            Ok(())
+        } else {
+            Err(HsmError::NotPermitted)
+        }
     }
 
     /// Returns `true` if a user exists on all of the connected HSMs or on none of them.
     pub fn is_user_consistent(&self, user_type: UserType, name: &str, cluster: &Cluster) -> bool {
         let servers = self.connected();
-        let has_user =
-            |index: &&usize| self.hsm(**index, cluster).is_some_and(|hsm| hsm.user(user_type, name).is_some());
+        let has_user = |index: &&usize| {
+            self.hsm(**index, cluster)
+                .is_some_and(|hsm| hsm.user(user_type, name).is_some())
+        };
         let count = servers.iter().filter(has_user).count();
         count == 0 || count == servers.len()
     }
@@ -131,7 +144,13 @@ impl Connections {
     /// Returns unopened connections to every HSM of a cluster, which Client SDK 5 discovers by itself.
     pub fn to_every_hsm(cluster: &Cluster) -> Self {
         let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
-        Self::new(cluster.nodes().iter().map(|node| server(&node.eni_ip)).collect())
+        Self::new(
+            cluster
+                .nodes()
+                .iter()
+                .map(|node| server(&node.eni_ip))
+                .collect(),
+        )
     }
 }
 
@@ -142,11 +161,20 @@ impl ClusterClient<'_> {
     /// # Errors
     /// No session stays open after an error.
     pub fn connect(&mut self, trust_anchor: &[u8], issuers: &[String]) -> Result<(), ConnectError> {
-        let Self { connections, network, .. } = self;
+        let Self {
+            connections,
+            network,
+            ..
+        } = self;
         network.select(connections);
-        let is_found = (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
+        let is_found =
+            (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
         connections.close(Closing::Quit, network);
-        **connections = if is_found { Connections::to_every_hsm(network.cluster) } else { Connections::default() };
+        **connections = if is_found {
+            Connections::to_every_hsm(network.cluster)
+        } else {
+            Connections::default()
+        };
         let mut failure = None;
         for index in 0..connections.len() {
             if connections.open(index, SDK_PORT, network).is_err() {
@@ -154,7 +182,11 @@ impl ClusterClient<'_> {
             }
             for issuer in issuers {
                 // An HSM that lacks this trust anchor treats the client as having no certificate.
-                _ = connections.perform(index, &Operation::Mtls(MtlsOperation::Present(issuer)), network);
+                _ = connections.perform(
+                    index,
+                    &Operation::Mtls(MtlsOperation::Present(issuer)),
+                    network,
+                );
             }
             match connections.encrypt(index, Some(trust_anchor), network) {
                 Ok(Encryption::Done) => {}
@@ -162,8 +194,13 @@ impl ClusterClient<'_> {
                 Err(_) => failure = Some(ConnectError::NotAdmitted),
             }
         }
-        let nobody = connections.connected().is_empty().then_some(ConnectError::Unreachable);
-        let Some(failure) = failure.or(nobody) else { return Ok(()) };
+        let nobody = connections
+            .connected()
+            .is_empty()
+            .then_some(ConnectError::Unreachable);
+        let Some(failure) = failure.or(nobody) else {
+            return Ok(());
+        };
         connections.close(Closing::Quit, network);
         Err(failure)
     }
@@ -176,22 +213,37 @@ impl ClusterClient<'_> {
     /// # Errors
     /// A login that fails on any HSM is undone on the others.
     pub fn log_in(&mut self, login: &Login, attempts: &mut usize) -> Result<(), LoginError> {
-        let Login { user_type, name, password, factors } = *login;
+        let Login {
+            user_type,
+            name,
+            password,
+            factors,
+        } = *login;
         if self.connections.user(self.network.cluster).is_some() {
             return Err(LoginError::AlreadyLoggedIn);
         }
-        if !self.connections.is_user_consistent(user_type, name, self.network.cluster) {
+        if !self
+            .connections
+            .is_user_consistent(user_type, name, self.network.cluster)
+        {
             return Err(LoginError::Inconsistent);
         }
         let mut others = self.connections.connected();
         if others.is_empty() {
             return Err(LoginError::Rejected(HsmError::SessionLost));
         }
-        let was_locked = others.iter().any(|index| self.user_passes(*index, login, Hsm::is_locked));
+        let was_locked = others
+            .iter()
+            .any(|index| self.user_passes(*index, login, Hsm::is_locked));
         let first = others.remove(*attempts % others.len());
         *attempts = attempts.wrapping_add(1);
 
-        let operation = |index| Operation::Login { user_type, name, password, second_factor: factors.get(&index) };
+        let operation = |index| Operation::Login {
+            user_type,
+            name,
+            password,
+            second_factor: factors.get(&index),
+        };
         let mut outcome = succeeded(&self.perform_on(&[first], &operation(first)));
         let is_locked = outcome.is_err() && self.user_passes(first, login, Hsm::is_locked);
         if outcome.is_ok() && !others.is_empty() {
@@ -199,7 +251,9 @@ impl ClusterClient<'_> {
                 succeeded(&self.perform_on(&others, &operation(first)))
             } else {
                 // Each HSM needs its own signature.
-                others.into_iter().try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index))))
+                others
+                    .into_iter()
+                    .try_for_each(|index| succeeded(&self.perform_on(&[index], &operation(index))))
             };
             if outcome.is_err() {
                 _ = self.log_out();
@@ -208,14 +262,23 @@ impl ClusterClient<'_> {
 
         let Err(error) = outcome else { return Ok(()) };
         // A client doesn't reveal whether the username or the password was wrong.
-        let hidden = if error == HsmError::NoSuchUser { HsmError::LoginFailure } else { error };
-        let needs_factor = |_: &Hsm, user: &User| user.has_two_factor() && user.has_password(password);
+        let hidden = if error == HsmError::NoSuchUser {
+            HsmError::LoginFailure
+        } else {
+            error
+        };
+        let needs_factor =
+            |_: &Hsm, user: &User| user.has_two_factor() && user.has_password(password);
         let lacks_factor = error == HsmError::LoginFailure
             && factors.is_empty()
             && !was_locked
             && self.user_passes(first, login, needs_factor);
         Err(if is_locked {
-            LoginError::LockedOut { error: hidden, is_new: !was_locked, lacks_factor }
+            LoginError::LockedOut {
+                error: hidden,
+                is_new: !was_locked,
+                lacks_factor,
+            }
         } else if lacks_factor {
             LoginError::FactorMissing
         } else {
@@ -223,9 +286,17 @@ impl ClusterClient<'_> {
         })
     }
 
-    fn user_passes(&self, server: usize, login: &Login, test: impl FnOnce(&Hsm, &User) -> bool) -> bool {
+    fn user_passes(
+        &self,
+        server: usize,
+        login: &Login,
+        test: impl FnOnce(&Hsm, &User) -> bool,
+    ) -> bool {
         let hsm = self.connections.hsm(server, self.network.cluster);
-        hsm.is_some_and(|hsm| hsm.user(login.user_type, login.name).is_some_and(|user| test(hsm, user)))
+        hsm.is_some_and(|hsm| {
+            hsm.user(login.user_type, login.name)
+                .is_some_and(|user| test(hsm, user))
+        })
     }
 
     /// Logs out on every HSM.
@@ -243,7 +314,10 @@ impl ClusterClient<'_> {
     pub fn read(&mut self, command: &str) -> Result<Vec<usize>, HsmError> {
         let errors = self.connections.read_all(command, &mut self.network);
         let responding = self.connections.connected();
-        match errors.into_iter().find(|error| *error != HsmError::SessionLost) {
+        match errors
+            .into_iter()
+            .find(|error| *error != HsmError::SessionLost)
+        {
             Some(error) => Err(error),
             None if responding.is_empty() => Err(HsmError::SessionLost),
             None => Ok(responding),
@@ -253,8 +327,13 @@ impl ClusterClient<'_> {
     /// Performs an operation on several servers at once, and returns their responses in the same order.
     pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Answers {
         // An event describes its key as it was before the operation.
-        let events: Vec<_> = servers.iter().map(|index| self.event(*index, operation)).collect();
-        let answers = self.connections.perform_on(servers, operation, &mut self.network);
+        let events: Vec<_> = servers
+            .iter()
+            .map(|index| self.event(*index, operation))
+            .collect();
+        let answers = self
+            .connections
+            .perform_on(servers, operation, &mut self.network);
         for (event, answer) in events.into_iter().zip(&answers) {
             if let (Some(event), Ok(_)) = (event, answer) {
                 self.console.report(event);
@@ -266,18 +345,32 @@ impl ClusterClient<'_> {
     /// Describes the user and HSM of one server, for an event.
     pub fn origin(&self, index: usize) -> EventOrigin {
         let server = &self.connections.servers()[index];
-        let by = server.logged_in(self.network.cluster).map_or("", User::name).to_owned();
-        EventOrigin { program: self.program, by, address: server.hostname.clone(), alone: false, single: self.single }
+        let by = server
+            .logged_in(self.network.cluster)
+            .map_or("", User::name)
+            .to_owned();
+        EventOrigin {
+            program: self.program,
+            by,
+            address: server.hostname.clone(),
+            alone: false,
+            single: self.single,
+        }
     }
 
     fn event(&self, index: usize, operation: &Operation) -> Option<ToolEvent> {
         match *operation {
-            Operation::Key(operation) => {
-                key_event(operation, self.connections.hsm(index, self.network.cluster)?, &self.origin(index))
-            }
-            Operation::ApproveToken { approvals, .. } => {
-                Some(ToolEvent::Changed(HsmChange::TokenApproved { approvals: approvals.len() }, self.origin(index)))
-            }
+            Operation::Key(operation) => key_event(
+                operation,
+                self.connections.hsm(index, self.network.cluster)?,
+                &self.origin(index),
+            ),
+            Operation::ApproveToken { approvals, .. } => Some(ToolEvent::Changed(
+                HsmChange::TokenApproved {
+                    approvals: approvals.len(),
+                },
+                self.origin(index),
+            )),
             _ => None,
         }
     }

@@ -81,7 +81,14 @@ pub const COMMANDS: &[&str] = &[
 ];
 
 /// Those of them that are about a user.
-const ABOUT_USER: &[&str] = &["loginHSM", "logoutHSM", "createUser", "deleteUser", "changePswd", "syncUser"];
+const ABOUT_USER: &[&str] = &[
+    "loginHSM",
+    "logoutHSM",
+    "createUser",
+    "deleteUser",
+    "changePswd",
+    "syncUser",
+];
 
 /// Returns the command for an operation; empty for one that has none.
 pub(super) fn command_of(operation: &Operation) -> &'static str {
@@ -124,20 +131,33 @@ impl Trigger {
             _ => return None,
         };
         let command = COMMANDS.iter().copied().find(|known| *known == command)?;
-        Some(Self { command: Some(command), user })
+        Some(Self {
+            command: Some(command),
+            user,
+        })
     }
 
     /// Returns true for an operation that is meant.
     fn fits(&self, asked: &Asked) -> bool {
-        let Some(command) = self.command else { return true };
-        let is_user = |name: &String| asked.user.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(name));
+        let Some(command) = self.command else {
+            return true;
+        };
+        let is_user = |name: &String| {
+            asked
+                .user
+                .as_ref()
+                .is_some_and(|user| user.eq_ignore_ascii_case(name))
+        };
         asked.permitted && command == asked.command && self.user.as_ref().is_none_or(is_user)
     }
 
     /// Returns the words, each after a blank.
     fn words(&self) -> String {
         let words = [self.command, self.user.as_deref()];
-        words.into_iter().flatten().fold(String::new(), |words, word| words + " " + word)
+        words
+            .into_iter()
+            .flatten()
+            .fold(String::new(), |words, word| words + " " + word)
     }
 
     /// Returns the same in a sentence: `createUser operation for payments`.
@@ -177,18 +197,29 @@ impl Fault {
             ["healthy"] => Self::Healthy,
             ["slow"] => Self::Slow,
             ["unreachable"] => Self::Unreachable,
-            ["drops", "done", on @ ..] => Self::Drops { done: true, on: Trigger::find(on)? },
-            ["drops", on @ ..] => Self::Drops { done: false, on: Trigger::find(on)? },
-            ["fails", on @ .., times, error] => {
-                Self::Fails { times: Self::times(times)?, error: HsmError::named(error)?, on: Trigger::find(on)? }
-            }
+            ["drops", "done", on @ ..] => Self::Drops {
+                done: true,
+                on: Trigger::find(on)?,
+            },
+            ["drops", on @ ..] => Self::Drops {
+                done: false,
+                on: Trigger::find(on)?,
+            },
+            ["fails", on @ .., times, error] => Self::Fails {
+                times: Self::times(times)?,
+                error: HsmError::named(error)?,
+                on: Trigger::find(on)?,
+            },
             _ => return None,
         })
     }
 
     /// Parses one fault, or several with `; ` between them. They are set one after the other.
     pub fn find_all(words: &str) -> Option<Vec<Self>> {
-        words.split(';').map(|words| Self::find(words.trim_matches(' '))).collect()
+        words
+            .split(';')
+            .map(|words| Self::find(words.trim_matches(' ')))
+            .collect()
     }
 
     /// Parses a number of refusals: at least one, digits only.
@@ -199,12 +230,25 @@ impl Fault {
 
     /// Returns a fault that refuses any operation.
     pub const fn fails(times: u32, error: HsmError) -> Self {
-        Self::Fails { times, error, on: Trigger { command: None, user: None } }
+        Self::Fails {
+            times,
+            error,
+            on: Trigger {
+                command: None,
+                user: None,
+            },
+        }
     }
 
     /// Returns a fault that loses the connection at any operation.
     pub const fn drops(done: bool) -> Self {
-        Self::Drops { done, on: Trigger { command: None, user: None } }
+        Self::Drops {
+            done,
+            on: Trigger {
+                command: None,
+                user: None,
+            },
+        }
     }
 
     /// Returns the words that [`Fault::find`] parses.
@@ -215,7 +259,9 @@ impl Fault {
             Self::Unreachable => "unreachable".to_owned(),
             Self::Drops { done: false, on } => "drops".to_owned() + on.words().as_str(),
             Self::Drops { done: true, on } => "drops done".to_owned() + on.words().as_str(),
-            Self::Fails { times, error, on } => format!("fails{} {times} {}", on.words(), error.id()),
+            Self::Fails { times, error, on } => {
+                format!("fails{} {times} {}", on.words(), error.id())
+            }
         }
     }
 
@@ -228,9 +274,14 @@ impl Fault {
     /// with another count.
     pub(super) fn replaces(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Fails { error, on, .. }, Self::Fails { error: other, on: others, .. }) => {
-                error == other && on == others
-            }
+            (
+                Self::Fails { error, on, .. },
+                Self::Fails {
+                    error: other,
+                    on: others,
+                    ..
+                },
+            ) => error == other && on == others,
             _ => self == other || self.lasts() && other.lasts(),
         }
     }
@@ -267,10 +318,19 @@ impl fmt::Display for Fault {
             Self::Healthy | Self::Slow | Self::Unreachable => f.write_str(&self.words()),
             Self::Drops { done, on } => {
                 let when = if *done { "after" } else { "before" };
-                write!(f, "will drop the connection {when} performing its next {}", on.sentence(1))
+                write!(
+                    f,
+                    "will drop the connection {when} performing its next {}",
+                    on.sentence(1)
+                )
             }
             Self::Fails { times, error, on } => {
-                write!(f, "will reject its next {} ({})", on.sentence(*times), error.id())
+                write!(
+                    f,
+                    "will reject its next {} ({})",
+                    on.sentence(*times),
+                    error.id()
+                )
             }
         }
     }

@@ -55,7 +55,9 @@ impl Faults {
     /// Returns true if something is left of one of these faults.
     pub fn has_planned(&self, words: &str) -> bool {
         let planned = Fault::find_all(words).unwrap_or_default();
-        planned.iter().any(|planned| self.0.iter().any(|fault| fault.is_rest_of(planned)))
+        planned
+            .iter()
+            .any(|planned| self.0.iter().any(|fault| fault.is_rest_of(planned)))
     }
 
     /// Returns true if there is none.
@@ -66,7 +68,11 @@ impl Faults {
     /// Describes the faults as a sentence about the HSM at `address`, without a final period.
     pub fn describe(&self, address: &str) -> String {
         let starts_with_state = self.0.first().is_none_or(Fault::lasts);
-        if starts_with_state { format!("{address} is {self}") } else { format!("{address} {self}") }
+        if starts_with_state {
+            format!("{address} is {self}")
+        } else {
+            format!("{address} {self}")
+        }
     }
 
     /// Returns true if the address answers at all.
@@ -97,7 +103,9 @@ impl Faults {
         if !self.answers() {
             return Delivery::Unanswered;
         }
-        let Some(index) = self.0.iter().position(|fault| fault.takes(asked)) else { return Delivery::Answered };
+        let Some(index) = self.0.iter().position(|fault| fault.takes(asked)) else {
+            return Delivery::Answered;
+        };
         if let Fault::Fails { times, error, .. } = &mut self.0[index]
             && *times > 1
         {
@@ -123,7 +131,11 @@ impl From<Vec<Fault>> for Faults {
 impl From<Faults> for String {
     fn from(faults: Faults) -> Self {
         let words: Vec<_> = faults.0.iter().map(Fault::words).collect();
-        if words.is_empty() { Fault::Healthy.words() } else { words.join("; ") }
+        if words.is_empty() {
+            Fault::Healthy.words()
+        } else {
+            words.join("; ")
+        }
     }
 }
 
@@ -131,7 +143,9 @@ impl TryFrom<String> for Faults {
     type Error = &'static str;
 
     fn try_from(words: String) -> Result<Self, Self::Error> {
-        Fault::find_all(&words).map(Self::from).ok_or("invalid HSM fault")
+        Fault::find_all(&words)
+            .map(Self::from)
+            .ok_or("invalid HSM fault")
     }
 }
 
@@ -179,16 +193,24 @@ impl Node {
             (_, false) if operation.is_about_session() => return Err(HsmError::SessionLost),
             // Nothing would change, so the device stays shared with its snapshots.
             (Operation::Encrypt, _) if self.hsm().is_encrypted(handle) => return Ok(Reply::Done),
-            _ if operation.is_about_session() => return self.device_mut().perform(at, handle, operation),
+            _ if operation.is_about_session() => {
+                return self.device_mut().perform(at, handle, operation);
+            }
             _ => {}
         }
         let delivery = match self.faults.is_healthy() {
             true => Delivery::Answered,
             false => {
                 let (hsm, command) = (self.hsm(), command_of(operation));
-                let (user, permitted) =
-                    (hsm.user_named(handle, operation), hsm.authorise(at, handle, operation).is_ok());
-                self.faults.deliver(&Asked { command, user, permitted })
+                let (user, permitted) = (
+                    hsm.user_named(handle, operation),
+                    hsm.authorise(at, handle, operation).is_ok(),
+                );
+                self.faults.deliver(&Asked {
+                    command,
+                    user,
+                    permitted,
+                })
             }
         };
         match delivery {
@@ -212,11 +234,20 @@ impl Node {
     /// Lets a client read from the device for a command, as far as the condition of the HSM lets it. A fault affects
     /// reading as it affects any operation. Reading leaves nothing in the audit log (`docs/reference/hsm-model.md`
     /// 10.6), and does not change the device.
-    pub(super) fn read(&mut self, at: LabTime, handle: SessionHandle, command: &str) -> Result<&Hsm, HsmError> {
+    pub(super) fn read(
+        &mut self,
+        at: LabTime,
+        handle: SessionHandle,
+        command: &str,
+    ) -> Result<&Hsm, HsmError> {
         if !self.hsm().has_session(handle) {
             return Err(HsmError::SessionLost);
         }
-        match self.faults.deliver(&Asked { command, user: None, permitted: true }) {
+        match self.faults.deliver(&Asked {
+            command,
+            user: None,
+            permitted: true,
+        }) {
             Delivery::Answered => Ok(self.hsm()),
             Delivery::Refused(error) => Err(error),
             Delivery::Unanswered => Err(HsmError::SessionLost),
@@ -228,7 +259,8 @@ impl Node {
     }
 
     fn lose(&mut self, at: LabTime, handle: SessionHandle) -> Result<Reply, HsmError> {
-        self.device_mut().perform(at, handle, &Operation::Close(Closing::Lost))
+        self.device_mut()
+            .perform(at, handle, &Operation::Close(Closing::Lost))
     }
 }
 
@@ -252,10 +284,16 @@ mod tests {
 
     /// A cluster of one HSM in a condition, with a session on it.
     fn cluster(fault: Fault) -> (Cluster, SessionHandle) {
-        let hsm = Hsm::initialized("hsm-1", Policy::default(), (UserType::Co, "admin", secret("co12345")));
+        let hsm = Hsm::initialized(
+            "hsm-1",
+            Policy::default(),
+            (UserType::Co, "admin", secret("co12345")),
+        );
         let mut cluster = Cluster::new("cluster-1", vec![Node::new(IP, "us-west-2a", hsm)]);
         let handle = cluster.open_session(IP, Client(1)).unwrap();
-        cluster.perform(IP, AT, handle, &Operation::Encrypt).unwrap();
+        cluster
+            .perform(IP, AT, handle, &Operation::Encrypt)
+            .unwrap();
         assert!(cluster.set_fault(IP, fault));
         (cluster, handle)
     }
@@ -266,7 +304,12 @@ mod tests {
             IP,
             AT,
             handle,
-            &Operation::Login { user_type: UserType::Co, name: "Admin", password, second_factor: None },
+            &Operation::Login {
+                user_type: UserType::Co,
+                name: "Admin",
+                password,
+                second_factor: None,
+            },
         )
     }
 
@@ -284,7 +327,13 @@ mod tests {
 
     /// The operations in the log, with their codes, after the set-up and the start of the session.
     fn log(cluster: &Cluster) -> Vec<(Opcode, u16)> {
-        cluster.at(IP).unwrap().audit_log().since(5).map(|event| (event.opcode, event.response.code)).collect()
+        cluster
+            .at(IP)
+            .unwrap()
+            .audit_log()
+            .since(5)
+            .map(|event| (event.opcode, event.response.code))
+            .collect()
     }
 
     #[test]
@@ -292,7 +341,11 @@ mod tests {
         for (fault, delay) in [(Fault::Healthy, 0), (Fault::Slow, 4_000_000)] {
             let (mut cluster, handle) = cluster(fault);
             assert_eq!(
-                (login(&mut cluster, handle), cluster.delay(IP), cluster.answers(IP)),
+                (
+                    login(&mut cluster, handle),
+                    cluster.delay(IP),
+                    cluster.answers(IP)
+                ),
                 (Ok(Reply::Done), delay, true)
             );
         }
@@ -303,15 +356,32 @@ mod tests {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
         cluster.set_fault(IP, Fault::Unreachable);
-        assert_eq!(cluster.perform(IP, AT, handle, &Operation::Logout), Err(HsmError::SessionLost));
-        assert_eq!(cluster.read(IP, AT, handle, "listUsers"), Err(HsmError::SessionLost));
+        assert_eq!(
+            cluster.perform(IP, AT, handle, &Operation::Logout),
+            Err(HsmError::SessionLost)
+        );
+        assert_eq!(
+            cluster.read(IP, AT, handle, "listUsers"),
+            Err(HsmError::SessionLost)
+        );
         assert_eq!(cluster.open_session(IP, Client(2)), None);
         assert_eq!((cluster.answers(IP), cluster.delay(IP)), (false, 3_000_000));
         cluster.set_fault(IP, Fault::Healthy);
-        assert!(cluster.read(IP, AT, handle, "listUsers").unwrap().logged_in(handle).is_some());
+        assert!(
+            cluster
+                .read(IP, AT, handle, "listUsers")
+                .unwrap()
+                .logged_in(handle)
+                .is_some()
+        );
         cluster.set_fault(IP, Fault::Unreachable);
-        cluster.perform(IP, AT, handle, &Operation::Close(Closing::Quit)).unwrap();
-        assert_eq!(log(&cluster), [(Opcode::Login, 0), (Opcode::AppFinalize, 0)]);
+        cluster
+            .perform(IP, AT, handle, &Operation::Close(Closing::Quit))
+            .unwrap();
+        assert_eq!(
+            log(&cluster),
+            [(Opcode::Login, 0), (Opcode::AppFinalize, 0)]
+        );
     }
 
     #[test]
@@ -319,10 +389,24 @@ mod tests {
         for done in [false, true] {
             let (mut cluster, handle) = cluster(Fault::drops(done));
             assert_eq!(login(&mut cluster, handle), Err(HsmError::SessionLost));
-            let expected: &[_] = if done { &[(Opcode::Login, 0), (Opcode::AppFinalize, 0)] } else { &[] };
+            let expected: &[_] = if done {
+                &[(Opcode::Login, 0), (Opcode::AppFinalize, 0)]
+            } else {
+                &[]
+            };
             assert_eq!(log(&cluster), expected);
-            assert_eq!((words(&cluster).as_str(), cluster.at(IP).unwrap().clients().count()), ("healthy", 0));
-            assert_eq!(login(&mut cluster, handle), Err(HsmError::SessionLost), "the session stays lost");
+            assert_eq!(
+                (
+                    words(&cluster).as_str(),
+                    cluster.at(IP).unwrap().clients().count()
+                ),
+                ("healthy", 0)
+            );
+            assert_eq!(
+                login(&mut cluster, handle),
+                Err(HsmError::SessionLost),
+                "the session stays lost"
+            );
         }
     }
 
@@ -331,8 +415,14 @@ mod tests {
         let (mut cluster, handle) = cluster(Fault::fails(2, HsmError::InvalidInput));
         assert_eq!(login(&mut cluster, handle), Err(HsmError::InvalidInput));
         assert_eq!(words(&cluster), "fails 1 invalid-input");
-        assert_eq!(cluster.read(IP, AT, handle, "listUsers"), Err(HsmError::InvalidInput));
-        assert_eq!((login(&mut cluster, handle), words(&cluster).as_str()), (Ok(Reply::Done), "healthy"));
+        assert_eq!(
+            cluster.read(IP, AT, handle, "listUsers"),
+            Err(HsmError::InvalidInput)
+        );
+        assert_eq!(
+            (login(&mut cluster, handle), words(&cluster).as_str()),
+            (Ok(Reply::Done), "healthy")
+        );
         assert_eq!(log(&cluster), [(Opcode::Login, 0xd3), (Opcode::Login, 0)]);
         let refused = &cluster.at(IP).unwrap().audit_log()[5];
         assert_eq!(refused.about, Some(("Admin".to_owned(), UserType::Co)));
@@ -367,7 +457,10 @@ mod tests {
                 "Nobody",
             ),
         ] {
-            assert_eq!(cluster.perform(IP, AT, handle, &operation), Err(HsmError::UserBusy));
+            assert_eq!(
+                cluster.perform(IP, AT, handle, &operation),
+                Err(HsmError::UserBusy)
+            );
             let last = cluster.at(IP).unwrap().audit_log().last().unwrap();
             assert_eq!((last.opcode, last.response.code), (opcode, 0xd2));
             assert_eq!(last.about, Some((name.to_owned(), UserType::Co)));
@@ -378,18 +471,45 @@ mod tests {
     fn a_fault_that_names_a_command_and_a_user_takes_no_other_operation() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         login(&mut cluster, handle).unwrap();
-        set(&mut cluster, "fails createUser Payments 1 invalid-input; fails deleteUser 1 user-busy; drops getCert");
+        set(
+            &mut cluster,
+            "fails createUser Payments 1 invalid-input; fails deleteUser 1 user-busy; drops getCert",
+        );
         let password = &secret("password1");
-        let create = |name| Operation::CreateUser { user_type: UserType::Cu, name, password, second_factor: None };
+        let create = |name| Operation::CreateUser {
+            user_type: UserType::Cu,
+            name,
+            password,
+            second_factor: None,
+        };
         let mut act = |operation| cluster.perform(IP, AT, handle, &operation).map(|_| ());
         assert_eq!(act(create("bob")), Ok(()));
-        assert_eq!(act(create("payments")), Err(HsmError::InvalidInput), "names have no case");
+        assert_eq!(
+            act(create("payments")),
+            Err(HsmError::InvalidInput),
+            "names have no case"
+        );
         assert_eq!(act(create("payments")), Ok(()), "it is used up");
-        assert_eq!(act(Operation::DeleteUser { user_type: UserType::Cu, name: "bob" }), Err(HsmError::UserBusy));
-        assert_eq!(act(Operation::DeleteUser { user_type: UserType::Cu, name: "bob" }), Ok(()));
+        assert_eq!(
+            act(Operation::DeleteUser {
+                user_type: UserType::Cu,
+                name: "bob"
+            }),
+            Err(HsmError::UserBusy)
+        );
+        assert_eq!(
+            act(Operation::DeleteUser {
+                user_type: UserType::Cu,
+                name: "bob"
+            }),
+            Ok(())
+        );
         assert!(cluster.read(IP, AT, handle, "listUsers").is_ok());
         assert_eq!(words(&cluster), "drops getCert");
-        assert_eq!(cluster.read(IP, AT, handle, "getCert"), Err(HsmError::SessionLost));
+        assert_eq!(
+            cluster.read(IP, AT, handle, "getCert"),
+            Err(HsmError::SessionLost)
+        );
         assert!(cluster.faults(IP).unwrap().is_healthy());
     }
 
@@ -400,19 +520,45 @@ mod tests {
         let password = &secret("password1");
         let (user_type, name) = (UserType::Cu, "bob");
         cluster
-            .perform(IP, AT, handle, &Operation::CreateUser { user_type, name, password, second_factor: None })
+            .perform(
+                IP,
+                AT,
+                handle,
+                &Operation::CreateUser {
+                    user_type,
+                    name,
+                    password,
+                    second_factor: None,
+                },
+            )
             .unwrap();
-        let user = cluster.at(IP).unwrap().user(user_type, name).unwrap().clone();
+        let user = cluster
+            .at(IP)
+            .unwrap()
+            .user(user_type, name)
+            .unwrap()
+            .clone();
         let extract = Operation::ExtractUser { id: user.id() };
-        let Ok(Reply::MaskedUser(masked)) = cluster.perform(IP, AT, handle, &extract) else { panic!() };
+        let Ok(Reply::MaskedUser(masked)) = cluster.perform(IP, AT, handle, &extract) else {
+            panic!()
+        };
         let mut refused = |command: &str, operation: Operation| {
             cluster.set_fault(IP, Fault::Healthy);
             set(&mut cluster, &format!("fails {command} 1 168"));
-            assert_eq!(cluster.perform(IP, AT, handle, &operation), Err(HsmError::BadObjectHandle), "{command}");
+            assert_eq!(
+                cluster.perform(IP, AT, handle, &operation),
+                Err(HsmError::BadObjectHandle),
+                "{command}"
+            );
         };
         refused(
             "changePswd BOB",
-            Operation::ChangePassword { user_type, name, password, keys: KeyChange::EndTwoFactor },
+            Operation::ChangePassword {
+                user_type,
+                name,
+                password,
+                keys: KeyChange::EndTwoFactor,
+            },
         );
         refused("syncUser bob", extract);
         refused("deleteUser bob", Operation::DeleteUser { user_type, name });
@@ -427,12 +573,19 @@ mod tests {
             },
         );
         cluster.set_fault(IP, Fault::Healthy);
-        cluster.perform(IP, AT, handle, &Operation::DeleteUser { user_type, name }).unwrap();
-        for (command, operation) in
-            [("createUser bob", Operation::RestoreUser(&user)), ("syncUser bob", Operation::InsertUser(&masked))]
-        {
+        cluster
+            .perform(IP, AT, handle, &Operation::DeleteUser { user_type, name })
+            .unwrap();
+        for (command, operation) in [
+            ("createUser bob", Operation::RestoreUser(&user)),
+            ("syncUser bob", Operation::InsertUser(&masked)),
+        ] {
             set(&mut cluster, &format!("fails {command} 1 168"));
-            assert_eq!(cluster.perform(IP, AT, handle, &operation), Err(HsmError::BadObjectHandle), "{command}");
+            assert_eq!(
+                cluster.perform(IP, AT, handle, &operation),
+                Err(HsmError::BadObjectHandle),
+                "{command}"
+            );
         }
     }
 
@@ -441,10 +594,21 @@ mod tests {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         set(&mut cluster, "fails createUser 1 user-exists");
         let password = &secret("password1");
-        let create = Operation::CreateUser { user_type: UserType::Cu, name: "bob", password, second_factor: None };
-        assert_eq!(cluster.perform(IP, AT, handle, &create), Err(HsmError::NotLoggedIn));
+        let create = Operation::CreateUser {
+            user_type: UserType::Cu,
+            name: "bob",
+            password,
+            second_factor: None,
+        };
+        assert_eq!(
+            cluster.perform(IP, AT, handle, &create),
+            Err(HsmError::NotLoggedIn)
+        );
         login(&mut cluster, handle).unwrap();
-        assert_eq!(cluster.perform(IP, AT, handle, &create), Err(HsmError::UserExists));
+        assert_eq!(
+            cluster.perform(IP, AT, handle, &create),
+            Err(HsmError::UserExists)
+        );
         assert_eq!(cluster.perform(IP, AT, handle, &create), Ok(Reply::Done));
     }
 
@@ -452,11 +616,23 @@ mod tests {
     fn faults_are_set_side_by_side_and_healthy_ends_them() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         for (change, now) in [
-            ("fails createUser bob 1 user-exists", "fails createUser bob 1 user-exists"),
+            (
+                "fails createUser bob 1 user-exists",
+                "fails createUser bob 1 user-exists",
+            ),
             ("slow", "slow; fails createUser bob 1 user-exists"),
-            ("drops done", "slow; fails createUser bob 1 user-exists; drops done"),
-            ("unreachable", "unreachable; fails createUser bob 1 user-exists; drops done"),
-            ("fails createUser bob 3 user-exists", "unreachable; fails createUser bob 3 user-exists; drops done"),
+            (
+                "drops done",
+                "slow; fails createUser bob 1 user-exists; drops done",
+            ),
+            (
+                "unreachable",
+                "unreachable; fails createUser bob 1 user-exists; drops done",
+            ),
+            (
+                "fails createUser bob 3 user-exists",
+                "unreachable; fails createUser bob 3 user-exists; drops done",
+            ),
             ("slow; healthy; fails 2 206", "fails 2 user-missing"),
             ("drops; drops", "fails 2 user-missing; drops"),
             ("slow", "slow; fails 2 user-missing; drops"),
@@ -469,21 +645,34 @@ mod tests {
             "slow, will reject its next 2 operations (user-missing), and will drop the connection before performing \
              its next operation"
         );
-        assert_eq!((login(&mut cluster, handle), cluster.delay(IP)), (Err(HsmError::NoSuchUser), 4_000_000));
+        assert_eq!(
+            (login(&mut cluster, handle), cluster.delay(IP)),
+            (Err(HsmError::NoSuchUser), 4_000_000)
+        );
         assert_eq!(words(&cluster), "slow; fails 1 user-missing; drops");
         cluster.set_fault(IP, Fault::fails(0, HsmError::NoSuchUser));
         assert_eq!(login(&mut cluster, handle), Err(HsmError::SessionLost));
         assert_eq!(words(&cluster), "slow");
         set(&mut cluster, "healthy");
         assert!(cluster.faults(IP).unwrap().list().is_empty());
-        set(&mut cluster, "fails createUser Bob 1 user-exists; fails createUser bob 2 user-exists");
-        assert_eq!(words(&cluster), "fails createUser bob 2 user-exists", "capitals do not count");
+        set(
+            &mut cluster,
+            "fails createUser Bob 1 user-exists; fails createUser bob 2 user-exists",
+        );
+        assert_eq!(
+            words(&cluster),
+            "fails createUser bob 2 user-exists",
+            "capitals do not count"
+        );
     }
 
     #[test]
     fn a_planned_fault_is_described_with_its_command_and_user() {
         for (words, described) in [
-            ("fails createUser 1 user-exists", "will reject its next createUser operation (user-exists)"),
+            (
+                "fails createUser 1 user-exists",
+                "will reject its next createUser operation (user-exists)",
+            ),
             (
                 "fails createUser bob 2 RET_MXN_AUTH_FAILED",
                 "will reject its next 2 createUser operations for bob (quorum-missing)",
@@ -501,9 +690,14 @@ mod tests {
     fn opening_and_closing_a_session_uses_no_fault_up() {
         for fault in [Fault::drops(true), Fault::fails(1, HsmError::UserBusy)] {
             let (mut cluster, handle) = cluster(fault.clone());
-            cluster.perform(IP, AT, handle, &Operation::Close(Closing::Quit)).unwrap();
+            cluster
+                .perform(IP, AT, handle, &Operation::Close(Closing::Quit))
+                .unwrap();
             assert!(cluster.open_session(IP, Client(1)).is_some());
-            assert_eq!(cluster.perform(IP, AT, handle, &Operation::Logout), Err(HsmError::SessionLost));
+            assert_eq!(
+                cluster.perform(IP, AT, handle, &Operation::Logout),
+                Err(HsmError::SessionLost)
+            );
             assert_eq!(words(&cluster), fault.words());
         }
     }
@@ -512,8 +706,14 @@ mod tests {
     fn an_address_without_an_hsm_has_no_condition_and_does_not_answer() {
         let (mut cluster, handle) = cluster(Fault::Healthy);
         assert!(!cluster.set_fault("10.9.9.9", Fault::Slow) && !cluster.answers("10.9.9.9"));
-        assert_eq!((cluster.faults("10.9.9.9"), cluster.delay("10.9.9.9")), (None, 3_000_000));
-        assert_eq!(cluster.read("10.9.9.9", AT, handle, "listUsers"), Err(HsmError::SessionLost));
+        assert_eq!(
+            (cluster.faults("10.9.9.9"), cluster.delay("10.9.9.9")),
+            (None, 3_000_000)
+        );
+        assert_eq!(
+            cluster.read("10.9.9.9", AT, handle, "listUsers"),
+            Err(HsmError::SessionLost)
+        );
         cluster.set_fault(IP, Fault::fails(0, HsmError::UserBusy));
         assert_eq!(words(&cluster), "healthy");
     }

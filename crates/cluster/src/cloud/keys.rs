@@ -14,12 +14,18 @@ pub const SYNCHRONIZATION_MINUTES: u64 = 20;
 impl Cluster {
     /// Returns a handle that no HSM has given.
     pub fn next_key(&self) -> u32 {
-        self.nodes.iter().map(|node| node.hsm().next_key()).max().unwrap_or_default()
+        self.nodes
+            .iter()
+            .map(|node| node.hsm().next_key())
+            .max()
+            .unwrap_or_default()
     }
 
     /// Returns true if any HSM has a key.
     pub fn has_keys(&self) -> bool {
-        self.nodes.iter().any(|node| !node.hsm().key_list().is_empty())
+        self.nodes
+            .iter()
+            .any(|node| !node.hsm().key_list().is_empty())
     }
 
     /// Returns true if its HSMs can read the masked objects of another cluster: both go back to one initialization.
@@ -33,11 +39,21 @@ impl Cluster {
         let answers = |node: &&Node| node.faults.answers();
         let is_due = |key: &&Rc<Key>| {
             key.is_token()
-                && key.created.plus_micros(SYNCHRONIZATION_MINUTES * 60_000_000) <= now
+                && key
+                    .created
+                    .plus_micros(SYNCHRONIZATION_MINUTES * 60_000_000)
+                    <= now
                 && !self.deleted_keys.contains(&key.handle)
         };
-        let keys = self.nodes.iter().filter(answers).flat_map(|node| node.hsm().keys());
-        let due: Vec<_> = merged(keys.filter(is_due)).into_iter().map(|copies| Rc::clone(copies[0])).collect();
+        let keys = self
+            .nodes
+            .iter()
+            .filter(answers)
+            .flat_map(|node| node.hsm().keys());
+        let due: Vec<_> = merged(keys.filter(is_due))
+            .into_iter()
+            .map(|copies| Rc::clone(copies[0]))
+            .collect();
         for node in self.nodes.iter_mut().filter(|node| node.faults.answers()) {
             for key in &due {
                 if node.hsm().takes(key) {
@@ -60,5 +76,7 @@ impl Cluster {
 pub fn merged<'a>(keys: impl Iterator<Item = &'a Rc<Key>>) -> Vec<Vec<&'a Rc<Key>>> {
     let mut keys: Vec<_> = keys.collect();
     keys.sort_by_key(|key| key.handle);
-    keys.chunk_by(|one, other| one.handle == other.handle).map(<[_]>::to_vec).collect()
+    keys.chunk_by(|one, other| one.handle == other.handle)
+        .map(<[_]>::to_vec)
+        .collect()
 }

@@ -18,8 +18,8 @@ use serde::{Deserialize, Serialize};
 use crate::{
     assets,
     hsm::{
-        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, UserType, Verdict,
-        first_certificate,
+        Card, Client, Hsm, HsmError, KeyOperation, Operation, Reply, SessionHandle, UserType,
+        Verdict, first_certificate,
     },
 };
 
@@ -59,7 +59,10 @@ impl ClusterState {
 
     /// Returns true if the service has accepted the certificates of an owner.
     pub const fn is_claimed(self) -> bool {
-        matches!(self, Self::InitializeInProgress | Self::Initialized | Self::Active)
+        matches!(
+            self,
+            Self::InitializeInProgress | Self::Initialized | Self::Active
+        )
     }
 }
 
@@ -85,9 +88,18 @@ pub struct Node {
 
 impl Node {
     /// Returns a healthy HSM: a device behind an address.
-    pub fn new(eni_ip: impl Into<String>, availability_zone: impl Into<String>, device: Hsm) -> Self {
+    pub fn new(
+        eni_ip: impl Into<String>,
+        availability_zone: impl Into<String>,
+        device: Hsm,
+    ) -> Self {
         let (eni_ip, availability_zone) = (eni_ip.into(), availability_zone.into());
-        Self { eni_ip, availability_zone, faults: Faults::default(), device: Rc::new(device) }
+        Self {
+            eni_ip,
+            availability_zone,
+            faults: Faults::default(),
+            device: Rc::new(device),
+        }
     }
 
     /// Returns the device.
@@ -114,7 +126,10 @@ impl Node {
 pub const HSMS_MAX: usize = 28;
 
 /// Returns true for a count that is left out of the record.
-#[allow(clippy::trivially_copy_pass_by_ref, reason = "the form that serde asks for")]
+#[allow(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "the form that serde asks for"
+)]
 fn is_zero(count: &u32) -> bool {
     *count == 0
 }
@@ -150,7 +165,12 @@ impl Cluster {
     /// Returns a cluster of initialized devices: ACTIVE unless one of them still has its PRECO.
     pub fn new(id: impl Into<String>, nodes: Vec<Node>) -> Self {
         let (id, state) = (id.into(), ClusterState::Initialized);
-        let mut cluster = Self { id, state, nodes, ..Self::none() };
+        let mut cluster = Self {
+            id,
+            state,
+            nodes,
+            ..Self::none()
+        };
         cluster.update_state();
         cluster
     }
@@ -172,8 +192,16 @@ impl Cluster {
 
     /// Returns the cluster as a backup of its first HSM has it: without HSMs. `None` where it has none.
     pub(crate) fn backed_up(&self, at: LabTime) -> Option<Self> {
-        let device = self.nodes.first()?.hsm().restored(String::new(), Card::default(), at);
-        Some(Self { nodes: Vec::new(), backup: vec![Node::new("", "", device)], ..self.clone() })
+        let device = self
+            .nodes
+            .first()?
+            .hsm()
+            .restored(String::new(), Card::default(), at);
+        Some(Self {
+            nodes: Vec::new(),
+            backup: vec![Node::new("", "", device)],
+            ..self.clone()
+        })
     }
 
     /// Sets a state to which the service has brought it.
@@ -206,7 +234,11 @@ impl Cluster {
 
     /// Returns the lab time, in microseconds, that opening such a connection takes longer than usual.
     pub fn opening_delay(&self, eni_ip: &str, port: u16) -> u64 {
-        if self.admits(port) { self.delay(eni_ip) } else { faults::GIVEN_UP_MICROS }
+        if self.admits(port) {
+            self.delay(eni_ip)
+        } else {
+            faults::GIVEN_UP_MICROS
+        }
     }
 
     /// Returns the identifier, such as `cluster-igklspoyj5v`.
@@ -226,19 +258,25 @@ impl Cluster {
 
     /// Returns the owner's certificate in PEM.
     pub fn trust_anchor(&self) -> &str {
-        self.own_trust_anchor().or(assets::installed(assets::CUSTOMER_CA)).unwrap_or_default()
+        self.own_trust_anchor()
+            .or(assets::installed(assets::CUSTOMER_CA))
+            .unwrap_or_default()
     }
 
     /// Makes all HSMs trust the first certificate in a text. Nothing changes if it has none.
     pub fn trust(&mut self, pem: &str) {
-        let Some(certificate) = first_certificate(pem) else { return };
+        let Some(certificate) = first_certificate(pem) else {
+            return;
+        };
         self.devices_mut().for_each(|hsm| hsm.trust(&certificate));
         self.trust_anchor = Some(pem.to_owned());
     }
 
     /// Returns true if a file has the trust anchor of every HSM.
     pub fn is_owned_by(&self, file: &[u8]) -> bool {
-        self.nodes.iter().all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right)
+        self.nodes
+            .iter()
+            .all(|node| node.hsm().verify_trust_anchor(file) == Verdict::Right)
     }
 
     /// Returns the state.
@@ -253,7 +291,12 @@ impl Cluster {
 
     /// Returns true if an HSM has a user of this name.
     pub fn has_user(&self, name: &str) -> bool {
-        self.nodes.iter().any(|node| node.hsm().users().iter().any(|user| user.name().eq_ignore_ascii_case(name)))
+        self.nodes.iter().any(|node| {
+            node.hsm()
+                .users()
+                .iter()
+                .any(|user| user.name().eq_ignore_ascii_case(name))
+        })
     }
 
     /// Returns the device at an address.
@@ -268,12 +311,16 @@ impl Cluster {
 
     /// Sets a fault of the HSM at an address, as [`Faults::set`]. Returns false where there is no HSM.
     pub fn set_fault(&mut self, eni_ip: &str, fault: Fault) -> bool {
-        self.node_mut(eni_ip).map(|node| node.faults.set(fault)).is_some()
+        self.node_mut(eni_ip)
+            .map(|node| node.faults.set(fault))
+            .is_some()
     }
 
     /// Replaces all faults of the HSM at an address. Returns false where there is no HSM.
     pub fn set_faults(&mut self, eni_ip: &str, faults: Faults) -> bool {
-        self.node_mut(eni_ip).map(|node| node.faults = faults).is_some()
+        self.node_mut(eni_ip)
+            .map(|node| node.faults = faults)
+            .is_some()
     }
 
     /// Ends the planned faults of the HSM at an address that have these words, as [`Faults::end`].
@@ -286,7 +333,8 @@ impl Cluster {
     /// Returns the lab time, in microseconds, that an answer from an address takes longer than usual. Where none comes,
     /// it is the time until a client gives up.
     pub fn delay(&self, eni_ip: &str) -> u64 {
-        self.faults(eni_ip).map_or(faults::GIVEN_UP_MICROS, Faults::delay)
+        self.faults(eni_ip)
+            .map_or(faults::GIVEN_UP_MICROS, Faults::delay)
     }
 
     /// Returns true if an HSM answers at an address.
@@ -305,8 +353,16 @@ impl Cluster {
     ///
     /// # Errors
     /// Why the device refuses; [`HsmError::SessionLost`] where no device answers, or the session is gone.
-    pub fn read(&mut self, eni_ip: &str, at: LabTime, handle: SessionHandle, command: &str) -> Result<&Hsm, HsmError> {
-        self.node_mut(eni_ip).ok_or(HsmError::SessionLost)?.read(at, handle, command)
+    pub fn read(
+        &mut self,
+        eni_ip: &str,
+        at: LabTime,
+        handle: SessionHandle,
+        command: &str,
+    ) -> Result<&Hsm, HsmError> {
+        self.node_mut(eni_ip)
+            .ok_or(HsmError::SessionLost)?
+            .read(at, handle, command)
     }
 
     /// Carries an operation out on the device at an address, as far as its faults let it, and updates the cluster's
@@ -327,9 +383,14 @@ impl Cluster {
             }
             _ => None,
         };
-        let outcome = self.node_mut(eni_ip).ok_or(HsmError::SessionLost)?.perform(at, handle, operation);
+        let outcome = self
+            .node_mut(eni_ip)
+            .ok_or(HsmError::SessionLost)?
+            .perform(at, handle, operation);
         // The answer does not tell: a connection may be lost after the work.
-        if let Some(key) = deleted.filter(|key| self.at(eni_ip).is_some_and(|hsm| hsm.key(*key).is_none())) {
+        if let Some(key) =
+            deleted.filter(|key| self.at(eni_ip).is_some_and(|hsm| hsm.key(*key).is_none()))
+        {
             self.note_deleted(key);
         }
         self.update_state();
@@ -350,7 +411,9 @@ impl Cluster {
 
     /// Removes the HSM at an address, and keeps a backup of the last one. Returns false where there is no HSM.
     pub fn remove(&mut self, eni_ip: &str) -> bool {
-        let Some(index) = self.nodes.iter().position(|node| node.eni_ip == eni_ip) else { return false };
+        let Some(index) = self.nodes.iter().position(|node| node.eni_ip == eni_ip) else {
+            return false;
+        };
         let removed = self.nodes.remove(index);
         self.sessions_given = self.sessions_given.max(removed.hsm().next_session());
         if self.nodes.is_empty() {
@@ -366,7 +429,10 @@ impl Cluster {
 
     /// Returns all devices, the one in the backup too, so that the saver can detach and attach chunks of the log.
     pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
-        self.nodes.iter_mut().chain(&mut self.backup).map(Node::device_mut)
+        self.nodes
+            .iter_mut()
+            .chain(&mut self.backup)
+            .map(Node::device_mut)
     }
 
     /// Returns the clients that hold a session on any device, each once.
@@ -391,15 +457,27 @@ impl Cluster {
 
     /// Ends the sessions of all clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its own.
     pub fn drop_lost_clients(&mut self, at: LabTime, alive: &dyn Fn(Client) -> bool) {
-        for client in self.clients().into_iter().filter(|client| *client != Client::ELSEWHERE && !alive(*client)) {
+        for client in self
+            .clients()
+            .into_iter()
+            .filter(|client| *client != Client::ELSEWHERE && !alive(*client))
+        {
             self.drop_client(at, client);
         }
     }
 
     /// Makes the cluster ACTIVE once no device has a PRECO. It stays ACTIVE.
     fn update_state(&mut self) {
-        let has_preco = |node: &Node| node.hsm().users().iter().any(|user| user.user_type() == UserType::Preco);
-        if self.state == ClusterState::Initialized && !self.nodes.is_empty() && !self.nodes.iter().any(has_preco) {
+        let has_preco = |node: &Node| {
+            node.hsm()
+                .users()
+                .iter()
+                .any(|user| user.user_type() == UserType::Preco)
+        };
+        if self.state == ClusterState::Initialized
+            && !self.nodes.is_empty()
+            && !self.nodes.iter().any(has_preco)
+        {
             self.state = ClusterState::Active;
         }
     }

@@ -17,17 +17,26 @@ const RSA_PKCS_DEPRECATED: &str = "As of January 1, 2024, clusters in FIPS mode 
 impl From<ClientError> for Refusal {
     fn from(error: ClientError) -> Self {
         match error {
-            ClientError::KeyOperation(error @ HsmError::QuorumMissing) => Self::new(error.id(), "Quorum Failed"),
+            ClientError::KeyOperation(error @ HsmError::QuorumMissing) => {
+                Self::new(error.id(), "Quorum Failed")
+            }
             ClientError::KeyOperation(error @ HsmError::KeyAccessDenied) => {
                 Self::new(error.id(), inferred::CLI_NOT_PERMITTED)
             }
             ClientError::Hsm(error) | ClientError::KeyOperation(error) => error.into(),
             ClientError::KeyUnavailable => Self::new("key-unavailable", UNAVAILABLE),
             ClientError::WeakHash => Self::new("weak-hash", inferred::CLI_INVALID_MECHANISM),
-            ClientError::MechanismNotAllowed(error) => Self::from(error).explained(RSA_PKCS_DEPRECATED.to_owned()),
-            ClientError::TooFewApprovals { given: approvals, needed } => Self::new(
+            ClientError::MechanismNotAllowed(error) => {
+                Self::from(error).explained(RSA_PKCS_DEPRECATED.to_owned())
+            }
+            ClientError::TooFewApprovals {
+                given: approvals,
+                needed,
+            } => Self::new(
                 "approval-too-few",
-                format!("Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"),
+                format!(
+                    "Too few quorum approvals: currently {approvals} approvals, but {needed} approvals required"
+                ),
             ),
             ClientError::InvalidApproval(error) => Self::new(error.id(), BAD_PAIR),
         }

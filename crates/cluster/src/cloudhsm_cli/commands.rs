@@ -9,7 +9,10 @@ use dojo_base::event::{HsmChange, ToolEvent};
 use super::{
     CloudhsmCli, Context, PROGRAM,
     given::{Replay, Stop},
-    reply::{HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users, role_word, success},
+    reply::{
+        HsmRow, Hsms, INCONSISTENT, NamedUser, Refusal, Replicated, Strategy, UserRow, Users,
+        role_word, success,
+    },
     request::{Action, PASSWORD_LENGTH, Request, Role},
     table::CLUSTER_IDS,
 };
@@ -35,7 +38,13 @@ impl CloudhsmCli {
         if self.single && request.action.needs_login() && replay.is_caught_up() {
             let environment = context.environment;
             if let Some(login) = environment.credentials()? {
-                self.log_in(login.role, login.username, login.password, &Factors::new(), context)?;
+                self.log_in(
+                    login.role,
+                    login.username,
+                    login.password,
+                    &Factors::new(),
+                    context,
+                )?;
             }
         }
         let role = request.role.unwrap_or(Role::Admin);
@@ -47,10 +56,14 @@ impl CloudhsmCli {
             Action::ListUsers => return Ok(self.list_users(context)?),
             Action::ReplicateUser => return Ok(self.replicate_user(request, user_type, context)?),
             Action::ListKeys => return self.list_keys(request, context),
-            Action::GenerateSecret | Action::GeneratePair => return self.generate(request, replay, context),
+            Action::GenerateSecret | Action::GeneratePair => {
+                return self.generate(request, replay, context);
+            }
             Action::ImportKey => return self.import(request, replay, context),
             Action::DeleteKey => return self.delete_key(request, replay, context),
-            Action::ShareKey | Action::UnshareKey => return self.share_key(request, replay, context),
+            Action::ShareKey | Action::UnshareKey => {
+                return self.share_key(request, replay, context);
+            }
             Action::SetAttribute => return self.set_attribute(request, replay, context),
             Action::GenerateFile => return self.generate_file(request, replay, context),
             Action::Wrap => return self.wrap(request, replay, context),
@@ -74,7 +87,10 @@ impl CloudhsmCli {
             }
             Action::RegisterKey => {
                 let (username, user_type) = self.register_key(request, replay, context)?;
-                return Ok(success(&NamedUser { username, role: role_word(user_type) }));
+                return Ok(success(&NamedUser {
+                    username,
+                    role: role_word(user_type),
+                }));
             }
             Action::Logout => {
                 self.client(context).log_out()?;
@@ -87,8 +103,15 @@ impl CloudhsmCli {
             Action::CreateUser => {
                 let password = checked(password()?)?;
                 self.approve(request, replay, context)?;
-                let answers =
-                    self.perform(&Operation::CreateUser { user_type, name, password, second_factor: None }, context);
+                let answers = self.perform(
+                    &Operation::CreateUser {
+                        user_type,
+                        name,
+                        password,
+                        second_factor: None,
+                    },
+                    context,
+                );
                 finished(&answers, HsmError::UserExists)?;
             }
             Action::ChangePassword | Action::ChangeFactor => {
@@ -104,7 +127,10 @@ impl CloudhsmCli {
             }
             Action::Quit => {}
         }
-        Ok(success(&NamedUser { username: name.to_ascii_lowercase(), role: role.word() }))
+        Ok(success(&NamedUser {
+            username: name.to_ascii_lowercase(),
+            role: role.word(),
+        }))
     }
 
     /// Performs an operation on all connected HSMs, and reports where it has succeeded.
@@ -113,21 +139,43 @@ impl CloudhsmCli {
         self.perform_on(&servers, operation, context)
     }
 
-    pub(super) fn perform_on(&mut self, servers: &[usize], operation: &Operation, context: &mut Context) -> Answers {
+    pub(super) fn perform_on(
+        &mut self,
+        servers: &[usize],
+        operation: &Operation,
+        context: &mut Context,
+    ) -> Answers {
         // Before anything changes: the event tells who did it, and whether the password is a new one.
-        let events: Vec<_> = servers.iter().map(|index| self.event(*index, operation, context)).collect();
+        let events: Vec<_> = servers
+            .iter()
+            .map(|index| self.event(*index, operation, context))
+            .collect();
         let answers = self.client(context).perform_on(servers, operation);
-        let done = events.into_iter().zip(&answers).filter(|(_, answer)| answer.is_ok());
-        done.filter_map(|(event, _)| event).for_each(|event| context.console.report(event));
+        let done = events
+            .into_iter()
+            .zip(&answers)
+            .filter(|(_, answer)| answer.is_ok());
+        done.filter_map(|(event, _)| event)
+            .for_each(|event| context.console.report(event));
         answers
     }
 
     /// Returns the event for an operation on users or quorum settings, whose fields use this tool's role names.
-    fn event(&mut self, index: usize, operation: &Operation, context: &mut Context) -> Option<ToolEvent> {
+    fn event(
+        &mut self,
+        index: usize,
+        operation: &Operation,
+        context: &mut Context,
+    ) -> Option<ToolEvent> {
         let origin = self.client(context).origin(index);
         let word = |user_type: UserType| role_word(user_type).to_owned();
         Some(match *operation {
-            Operation::CreateUser { user_type, name, password, .. } => ToolEvent::Changed(
+            Operation::CreateUser {
+                user_type,
+                name,
+                password,
+                ..
+            } => ToolEvent::Changed(
                 HsmChange::UserCreated {
                     user_type: word(user_type),
                     user: name.to_owned(),
@@ -135,11 +183,24 @@ impl CloudhsmCli {
                 },
                 origin,
             ),
-            Operation::DeleteUser { user_type, name } => {
-                ToolEvent::Changed(HsmChange::UserDeleted { user_type: word(user_type), user: name.to_owned() }, origin)
-            }
-            Operation::ChangePassword { user_type, name, password, .. } => {
-                let user = context.network.cluster.at(&origin.address).and_then(|hsm| hsm.user(user_type, name));
+            Operation::DeleteUser { user_type, name } => ToolEvent::Changed(
+                HsmChange::UserDeleted {
+                    user_type: word(user_type),
+                    user: name.to_owned(),
+                },
+                origin,
+            ),
+            Operation::ChangePassword {
+                user_type,
+                name,
+                password,
+                ..
+            } => {
+                let user = context
+                    .network
+                    .cluster
+                    .at(&origin.address)
+                    .and_then(|hsm| hsm.user(user_type, name));
                 ToolEvent::Changed(
                     HsmChange::PasswordSet {
                         user_type: word(user_type),
@@ -150,15 +211,25 @@ impl CloudhsmCli {
                     origin,
                 )
             }
-            Operation::RegisterQuorumKey { name, .. } => {
-                ToolEvent::Changed(HsmChange::QuorumKeyRegistered { user: name.to_owned() }, origin)
-            }
-            Operation::SetMValue { service, value } => {
-                ToolEvent::Changed(HsmChange::MValueSet { service: service.number(), value }, origin)
-            }
-            Operation::GetToken { service } => {
-                ToolEvent::Changed(HsmChange::TokenIssued { service: service.number() }, origin)
-            }
+            Operation::RegisterQuorumKey { name, .. } => ToolEvent::Changed(
+                HsmChange::QuorumKeyRegistered {
+                    user: name.to_owned(),
+                },
+                origin,
+            ),
+            Operation::SetMValue { service, value } => ToolEvent::Changed(
+                HsmChange::MValueSet {
+                    service: service.number(),
+                    value,
+                },
+                origin,
+            ),
+            Operation::GetToken { service } => ToolEvent::Changed(
+                HsmChange::TokenIssued {
+                    service: service.number(),
+                },
+                origin,
+            ),
             Operation::DeleteTokens(_) => ToolEvent::Changed(HsmChange::TokenDeleted, origin),
             _ => return None,
         })
@@ -169,20 +240,36 @@ impl CloudhsmCli {
         let (user_type, (name, initial)) = (UserType::Preco, UNACTIVATED);
         let servers = self.client(context).read("")?;
         let is_new = |hsm: &Hsm| hsm.users().iter().any(|user| user.user_type() == user_type);
-        let new: Vec<_> = servers.into_iter().filter(|index| self.hsm(*index, context).is_some_and(is_new)).collect();
+        let new: Vec<_> = servers
+            .into_iter()
+            .filter(|index| self.hsm(*index, context).is_some_and(is_new))
+            .collect();
         if new.is_empty() {
-            return Err(Refusal::new("already-activated", "Cluster has already been activated"));
+            return Err(Refusal::new(
+                "already-activated",
+                "Cluster has already been activated",
+            ));
         }
         let password = checked(password)?;
         let initial = &Secret::new(context.salt, initial);
         succeeded(&self.perform_on(
             &new,
-            &Operation::Login { user_type, name, password: initial, second_factor: None },
+            &Operation::Login {
+                user_type,
+                name,
+                password: initial,
+                second_factor: None,
+            },
             context,
         ))?;
         let changed = self.perform_on(
             &new,
-            &Operation::ChangePassword { user_type, name, password, keys: KeyChange::Keep },
+            &Operation::ChangePassword {
+                user_type,
+                name,
+                password,
+                keys: KeyChange::Keep,
+            },
             context,
         );
         self.perform_on(&new, &Operation::Logout, context);
@@ -198,20 +285,40 @@ impl CloudhsmCli {
         factors: &Factors,
         context: &mut Context,
     ) -> Result<(), Refusal> {
-        let login = Login { user_type: role.user_type(), name, password, factors };
+        let login = Login {
+            user_type: role.user_type(),
+            name,
+            password,
+            factors,
+        };
         let mut attempts = self.logins;
         let outcome = self.client(context).log_in(&login, &mut attempts);
         self.logins = attempts;
-        let factor_missing = || Refusal { id: "2fa-required", ..HsmError::LoginFailure.into() };
+        let factor_missing = || Refusal {
+            id: "2fa-required",
+            ..HsmError::LoginFailure.into()
+        };
         outcome.map_err(|error| match error {
             LoginError::AlreadyLoggedIn => Refusal::new("logged-in", inferred::CLI_LOGGED_IN),
             LoginError::Inconsistent => inconsistent_user(),
             LoginError::Rejected(error) => error.into(),
             LoginError::FactorMissing => factor_missing(),
-            LoginError::LockedOut { error, is_new, lacks_factor } => {
+            LoginError::LockedOut {
+                error,
+                is_new,
+                lacks_factor,
+            } => {
                 let (user_type, user) = (role.word().to_owned(), name.to_owned());
-                context.console.report(ToolEvent::LockedOut { user_type, user, new: is_new });
-                if lacks_factor { factor_missing() } else { error.into() }
+                context.console.report(ToolEvent::LockedOut {
+                    user_type,
+                    user,
+                    new: is_new,
+                });
+                if lacks_factor {
+                    factor_missing()
+                } else {
+                    error.into()
+                }
             }
         })
     }
@@ -224,7 +331,10 @@ impl CloudhsmCli {
         factors: &Factors,
         context: &mut Context,
     ) -> Result<(), Refusal> {
-        let (user_type, name) = (request.role.unwrap_or(Role::Admin).user_type(), &*request.username);
+        let (user_type, name) = (
+            request.role.unwrap_or(Role::Admin).user_type(),
+            &*request.username,
+        );
         self.check_coverage(user_type, name, context)?;
         let gives = |option| request.option(option).is_some_and(|value| value != "false");
         let removed = KeyChange::Remove {
@@ -232,10 +342,18 @@ impl CloudhsmCli {
             quorum: gives("deregister-quorum"),
         };
         let keys = |index| match factors.get(&index) {
-            Some(proof) => KeyChange::Register { proof, rotates_quorum: gives("change-quorum") },
+            Some(proof) => KeyChange::Register {
+                proof,
+                rotates_quorum: gives("change-quorum"),
+            },
             None => removed,
         };
-        let operation = |index| Operation::ChangePassword { user_type, name, password, keys: keys(index) };
+        let operation = |index| Operation::ChangePassword {
+            user_type,
+            name,
+            password,
+            keys: keys(index),
+        };
         if factors.is_empty() {
             return Ok(succeeded(&self.perform(&operation(0), context))?);
         }
@@ -246,9 +364,20 @@ impl CloudhsmCli {
     }
 
     /// Refuses a user who exists on some of the HSMs only.
-    fn check_coverage(&self, user_type: UserType, name: &str, context: &Context) -> Result<(), Refusal> {
-        let is_consistent = self.connections.is_user_consistent(user_type, name, context.network.cluster);
-        if is_consistent { Ok(()) } else { Err(inconsistent_user()) }
+    fn check_coverage(
+        &self,
+        user_type: UserType,
+        name: &str,
+        context: &Context,
+    ) -> Result<(), Refusal> {
+        let is_consistent =
+            self.connections
+                .is_user_consistent(user_type, name, context.network.cluster);
+        if is_consistent {
+            Ok(())
+        } else {
+            Err(inconsistent_user())
+        }
     }
 
     /// Copies a user from the first HSM of the source that has it to the HSMs of the destination that lack it
@@ -261,38 +390,62 @@ impl CloudhsmCli {
     ) -> Result<String, Refusal> {
         let (name, servers) = (&*request.username, self.connections.connected());
         for index in &servers {
-            self.connections.require_login(*index, true, &mut context.network)?;
+            self.connections
+                .require_login(*index, true, &mut context.network)?;
         }
         // Within one cluster it repairs just that.
         if request.option(CLUSTER_IDS[0]) != request.option(CLUSTER_IDS[1]) {
             self.check_coverage(user_type, name, context)?;
         }
-        let id_on = |index: usize| Some((index, self.hsm(index, context)?.user(user_type, name)?.id()));
-        let (source, id) = servers.into_iter().find_map(id_on).ok_or(HsmError::NoSuchUser)?;
-        let extracted = self.perform_on(&[source], &Operation::ExtractUser { id }, context).remove(0)?;
-        let Reply::MaskedUser(user) = extracted else { return Err(HsmError::NoSuchUser.into()) };
+        let id_on =
+            |index: usize| Some((index, self.hsm(index, context)?.user(user_type, name)?.id()));
+        let (source, id) = servers
+            .into_iter()
+            .find_map(id_on)
+            .ok_or(HsmError::NoSuchUser)?;
+        let extracted = self
+            .perform_on(&[source], &Operation::ExtractUser { id }, context)
+            .remove(0)?;
+        let Reply::MaskedUser(user) = extracted else {
+            return Err(HsmError::NoSuchUser.into());
+        };
         let is_clone = self.turn_to_destination(request, context)?;
         self.require_officer(context)?;
         let servers = self.connections.connected();
         let lacks = |index: &usize| {
-            !is_clone || self.hsm(*index, context).is_none_or(|hsm| hsm.user(user_type, name).is_none())
+            !is_clone
+                || self
+                    .hsm(*index, context)
+                    .is_none_or(|hsm| hsm.user(user_type, name).is_none())
         };
         let lacking: Vec<_> = servers.iter().copied().filter(lacks).collect();
         let answers = match is_clone {
             true => self.perform_on(&lacking, &Operation::InsertUser(&user), context),
             false => vec![Err(HsmError::ForeignMaskedObject); lacking.len()],
         };
-        let (failed, all) = (answers.iter().filter(|answer| answer.is_err()).count(), servers.len());
+        let (failed, all) = (
+            answers.iter().filter(|answer| answer.is_err()).count(),
+            servers.len(),
+        );
         if failed > 0 {
             return Err(Refusal::new(
                 "not-replicated",
                 format!("User replicate failed on {failed} of {all} connections"),
             ));
         }
-        let is_meant = |row: &UserRow| row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type);
-        let mut user = self.user_rows(&servers, context).into_iter().find(is_meant).ok_or(HsmError::NoSuchUser)?;
+        let is_meant = |row: &UserRow| {
+            row.username.eq_ignore_ascii_case(name) && row.role == role_word(user_type)
+        };
+        let mut user = self
+            .user_rows(&servers, context)
+            .into_iter()
+            .find(is_meant)
+            .ok_or(HsmError::NoSuchUser)?;
         user.quorum.get_or_insert_default();
-        Ok(success(&Replicated { user, message: "Successfully replicated user" }))
+        Ok(success(&Replicated {
+            user,
+            message: "Successfully replicated user",
+        }))
     }
 
     fn list_users(&mut self, context: &mut Context) -> Result<String, Refusal> {
@@ -300,7 +453,10 @@ impl CloudhsmCli {
         let users = self.user_rows(&servers, context);
         for index in servers {
             let address = self.connections.servers()[index].hostname.clone();
-            context.console.report(ToolEvent::UsersListed { program: PROGRAM, address: address.to_owned() });
+            context.console.report(ToolEvent::UsersListed {
+                program: PROGRAM,
+                address: address.to_owned(),
+            });
         }
         Ok(success(&Users { users }))
     }
@@ -313,33 +469,51 @@ impl CloudhsmCli {
             let key = |user: &User| (rank(user.user_type()), user.name().to_ascii_lowercase());
             let keys = |user: &User| (user.has_two_factor(), user.has_quorum_key());
             let users = hsm.users().iter();
-            found.extend(users.map(|user| (key(user), role_word(user.user_type()), hsm.is_locked(user), keys(user))));
+            found.extend(users.map(|user| {
+                (
+                    key(user),
+                    role_word(user.user_type()),
+                    hsm.is_locked(user),
+                    keys(user),
+                )
+            }));
             has_quorum |= hsm.users().iter().any(|user| user.has_quorum_key());
-            has_quorum |= hsm.services().iter().any(|service| hsm.m_value(*service) > 1);
+            has_quorum |= hsm
+                .services()
+                .iter()
+                .any(|service| hsm.m_value(*service) > 1);
         }
         found.sort_by(|(one, ..), (other, ..)| one.cmp(other));
-        let users = found.chunk_by(|(one, ..), (other, ..)| one == other).map(|same| {
-            let ((_, name), role, locked, _) = &same[0];
-            let count = |has: fn(&(bool, bool)) -> bool| same.iter().filter(|(.., keys)| has(keys)).count();
-            let agree = |agrees: bool, word| if agrees { word } else { INCONSISTENT };
-            UserRow {
-                username: name.clone(),
-                role: agree(same.iter().all(|(_, other, ..)| other == role), *role),
-                locked: agree(
-                    same.iter().all(|(_, _, other, _)| other == locked),
-                    if *locked { "true" } else { "false" },
-                ),
-                mfa: Strategy::list(count(|(factor, _)| *factor), same.len()),
-                quorum: has_quorum.then(|| Strategy::list(count(|(_, quorum)| *quorum), same.len())),
-                cluster_coverage: agree(same.len() == servers.len(), "full"),
-            }
-        });
+        let users = found
+            .chunk_by(|(one, ..), (other, ..)| one == other)
+            .map(|same| {
+                let ((_, name), role, locked, _) = &same[0];
+                let count = |has: fn(&(bool, bool)) -> bool| {
+                    same.iter().filter(|(.., keys)| has(keys)).count()
+                };
+                let agree = |agrees: bool, word| if agrees { word } else { INCONSISTENT };
+                UserRow {
+                    username: name.clone(),
+                    role: agree(same.iter().all(|(_, other, ..)| other == role), *role),
+                    locked: agree(
+                        same.iter().all(|(_, _, other, _)| other == locked),
+                        if *locked { "true" } else { "false" },
+                    ),
+                    mfa: Strategy::list(count(|(factor, _)| *factor), same.len()),
+                    quorum: has_quorum
+                        .then(|| Strategy::list(count(|(_, quorum)| *quorum), same.len())),
+                    cluster_coverage: agree(same.len() == servers.len(), "full"),
+                }
+            });
         users.collect()
     }
 
     fn hsm_info(&mut self, context: &mut Context) -> Result<String, Refusal> {
         let servers = self.client(context).read("getHSMInfo")?;
-        let row = |index: &usize| self.hsm(*index, context).map(|hsm| HsmRow::new(hsm.serial_number()));
+        let row = |index: &usize| {
+            self.hsm(*index, context)
+                .map(|hsm| HsmRow::new(hsm.serial_number()))
+        };
         let hsms = servers.iter().filter_map(row).collect();
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(success(&Hsms { hsms }))
@@ -351,7 +525,10 @@ impl CloudhsmCli {
 }
 
 fn inconsistent_user() -> Refusal {
-    Refusal::new("user-inconsistent", "Specified user is inconsistent across the cluster")
+    Refusal::new(
+        "user-inconsistent",
+        "Specified user is inconsistent across the cluster",
+    )
 }
 
 /// Returns the place of a user in the list: officers first.
@@ -365,5 +542,9 @@ fn rank(user_type: UserType) -> u8 {
 
 /// Refuses a new password of another length.
 fn checked(password: &Secret) -> Result<&Secret, HsmError> {
-    if PASSWORD_LENGTH.contains(&password.length()) { Ok(password) } else { Err(HsmError::PasswordLength) }
+    if PASSWORD_LENGTH.contains(&password.length()) {
+        Ok(password)
+    } else {
+        Err(HsmError::PasswordLength)
+    }
 }

@@ -55,9 +55,15 @@ struct Logging {
 impl Config {
     /// Returns the file as `configure-cli` writes it for HSMs at these addresses.
     pub fn new(trust_anchor: &str, log_file: &str, addresses: &[&str]) -> Self {
-        let cluster = Cluster { hsm_ca_file: trust_anchor.to_owned(), servers: hosts(addresses) };
+        let cluster = Cluster {
+            hsm_ca_file: trust_anchor.to_owned(),
+            servers: hosts(addresses),
+        };
         Self {
-            clusters: vec![Entry { r#type: HSM_TYPES[0].to_owned(), cluster }],
+            clusters: vec![Entry {
+                r#type: HSM_TYPES[0].to_owned(),
+                cluster,
+            }],
             logging: Logging {
                 log_type: "file".to_owned(),
                 log_file: log_file.to_owned(),
@@ -90,7 +96,11 @@ impl Config {
     /// # Errors
     /// What the tool says of a file that it cannot use.
     pub fn servers(self) -> Result<(Vec<Server>, String), String> {
-        self.clusters.into_iter().next().ok_or_else(|| invalid("clusters", "[]"))?.servers()
+        self.clusters
+            .into_iter()
+            .next()
+            .ok_or_else(|| invalid("clusters", "[]"))?
+            .servers()
     }
 
     /// Returns the HSMs for each cluster.
@@ -98,36 +108,60 @@ impl Config {
         if self.clusters.is_empty() {
             return Err(invalid("clusters", "[]"));
         }
-        self.clusters.into_iter().map(|entry| Ok(entry.servers()?.0)).collect()
+        self.clusters
+            .into_iter()
+            .map(|entry| Ok(entry.servers()?.0))
+            .collect()
     }
 }
 
 impl Entry {
     fn servers(self) -> Result<(Vec<Server>, String), String> {
-        let Cluster { hsm_ca_file: trust_anchor, mut servers } = self.cluster;
+        let Cluster {
+            hsm_ca_file: trust_anchor,
+            mut servers,
+        } = self.cluster;
         if let Some(wrong) = servers.iter().find(|host| !is_host(&host.hostname)) {
             return Err(invalid("hostname", &wrong.hostname));
         }
         servers.retain(|host| host.enable && HSM_TYPES.contains(&self.r#type.as_str()));
-        let server = |host: Host| Server::new(host.hostname.clone(), host.hostname, host.port, trust_anchor.clone());
+        let server = |host: Host| {
+            Server::new(
+                host.hostname.clone(),
+                host.hostname,
+                host.port,
+                trust_anchor.clone(),
+            )
+        };
         Ok((servers.into_iter().map(server).collect(), trust_anchor))
     }
 }
 
 /// Returns what the tool says of a value that it cannot use (`docs/reference/cloudhsm-cli.md` 9).
 fn invalid(key: &str, value: &str) -> String {
-    fill("Config key {key} has invalid value {value}", &[("key", key), ("value", value)])
+    fill(
+        "Config key {key} has invalid value {value}",
+        &[("key", key), ("value", value)],
+    )
 }
 
 fn hosts(addresses: &[&str]) -> Vec<Host> {
-    let host = |address: &&str| Host { hostname: (*address).to_owned(), port: SDK_PORT, enable: true };
+    let host = |address: &&str| Host {
+        hostname: (*address).to_owned(),
+        port: SDK_PORT,
+        enable: true,
+    };
     addresses.iter().map(host).collect()
 }
 
 /// Returns the addresses that a configuration file lists; empty where the tool cannot use it.
 pub fn configured_hosts(text: &str) -> Vec<String> {
-    let servers = Config::read(text).ok().and_then(|config| config.servers().ok());
-    servers.map_or_else(Vec::new, |(servers, _)| servers.into_iter().map(|server| server.hostname).collect())
+    let servers = Config::read(text)
+        .ok()
+        .and_then(|config| config.servers().ok());
+    servers.map_or_else(Vec::new, |(servers, _)| {
+        servers.into_iter().map(|server| server.hostname).collect()
+    })
 }
 
 /// Returns what the tool says of a file that it cannot read.

@@ -57,7 +57,10 @@ impl Environment {
             ROLE => *role = Some(value.to_owned()).filter(|_| !value.is_empty()),
             PIN => {
                 let (name, password) = value.split_once(':').unwrap_or(("", value));
-                let pin = Pin { name: name.to_owned(), password: Secret::new(salt, password) };
+                let pin = Pin {
+                    name: name.to_owned(),
+                    password: Secret::new(salt, password),
+                };
                 *kept = Some(pin).filter(|_| !value.is_empty());
             }
             _ => return false,
@@ -81,7 +84,9 @@ impl Environment {
     /// The first variable that is missing or has another form.
     pub(super) fn credentials(&self) -> Result<Option<Credentials<'_>>, Refusal> {
         let is_set = self.role.is_some() || self.pin.is_some();
-        is_set.then(|| credentials("", self.role.as_deref(), self.pin.as_ref())).transpose()
+        is_set
+            .then(|| credentials("", self.role.as_deref(), self.pin.as_ref()))
+            .transpose()
     }
 
     /// Returns who logs in on the destination of a replication.
@@ -89,14 +94,35 @@ impl Environment {
     /// # Errors
     /// As [`Environment::credentials`], also where neither variable is set.
     pub(super) fn destination(&self) -> Result<Credentials<'_>, Refusal> {
-        credentials(DESTINATION, self.destination_role.as_deref(), self.destination_pin.as_ref())
+        credentials(
+            DESTINATION,
+            self.destination_role.as_deref(),
+            self.destination_pin.as_ref(),
+        )
     }
 }
 
-fn credentials<'a>(prefix: &str, role: Option<&str>, pin: Option<&'a Pin>) -> Result<Credentials<'a>, Refusal> {
-    let invalid =
-        |name| Refusal::new("environment", fill(inferred::CLI_ENVIRONMENT, &[("name", &format!("{prefix}{name}"))]));
+fn credentials<'a>(
+    prefix: &str,
+    role: Option<&str>,
+    pin: Option<&'a Pin>,
+) -> Result<Credentials<'a>, Refusal> {
+    let invalid = |name| {
+        Refusal::new(
+            "environment",
+            fill(
+                inferred::CLI_ENVIRONMENT,
+                &[("name", &format!("{prefix}{name}"))],
+            ),
+        )
+    };
     let role = role.and_then(Role::find).ok_or_else(|| invalid(ROLE))?;
-    let pin = pin.filter(|pin| !pin.name.is_empty()).ok_or_else(|| invalid(PIN))?;
-    Ok(Credentials { role, username: &pin.name, password: &pin.password })
+    let pin = pin
+        .filter(|pin| !pin.name.is_empty())
+        .ok_or_else(|| invalid(PIN))?;
+    Ok(Credentials {
+        role,
+        username: &pin.name,
+        password: &pin.password,
+    })
 }

@@ -43,7 +43,9 @@ impl From<HsmError> for Stop {
 
 /// Reads a file, or refuses the command.
 pub(super) fn read<'a>(replay: &mut Replay<'a>, path: &str) -> Result<&'a [u8], Stop> {
-    replay.read(path)?.ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
+    replay
+        .read(path)?
+        .ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
 }
 
 /// Returns the digest of a file, or fails the command if the file can't be read.
@@ -54,12 +56,19 @@ pub(super) fn digest(replay: &mut Replay, path: &str, hash: Hash) -> Result<Vec<
         Given::File(file) => Some(file.as_ref().map(|file| hash.digest(&file.0))),
         _ => None,
     });
-    let digest = answer.ok_or_else(|| Need::Digest { path: path.to_owned(), hash })?;
+    let digest = answer.ok_or_else(|| Need::Digest {
+        path: path.to_owned(),
+        hash,
+    })?;
     digest.ok_or_else(|| failed("file-read", inferred::CLI_FILE_NOT_READ, path))
 }
 
 /// Writes a file, or refuses the command.
-pub(super) fn write(replay: &mut Replay, path: &str, bytes: impl Into<Vec<u8>>) -> Result<(), Stop> {
+pub(super) fn write(
+    replay: &mut Replay,
+    path: &str,
+    bytes: impl Into<Vec<u8>>,
+) -> Result<(), Stop> {
     replay
         .write(path, bytes.into())?
         .then_some(())
@@ -71,22 +80,39 @@ pub(super) fn keep(
     replay: &mut Replay,
     ask: impl FnOnce() -> Result<Vec<(usize, Vec<u8>)>, HsmError>,
 ) -> Result<Vec<(usize, Vec<u8>)>, Stop> {
-    if let Some(kept) =
-        replay.take(|given| if let Given::Other(Remembered::Kept(kept)) = given { Some(kept) } else { None })
-    {
-        return Ok(kept.iter().map(|(server, bytes)| (*server, bytes.0.clone())).collect());
+    if let Some(kept) = replay.take(|given| {
+        if let Given::Other(Remembered::Kept(kept)) = given {
+            Some(kept)
+        } else {
+            None
+        }
+    }) {
+        return Ok(kept
+            .iter()
+            .map(|(server, bytes)| (*server, bytes.0.clone()))
+            .collect());
     }
     let made = ask()?;
-    let kept = made.iter().map(|(server, bytes)| (*server, Bytes(bytes.clone()))).collect();
+    let kept = made
+        .iter()
+        .map(|(server, bytes)| (*server, Bytes(bytes.clone())))
+        .collect();
     replay.keep(Given::Other(Remembered::Kept(kept)));
     Ok(made)
 }
 
 /// Does something once, and keeps the text that it gives.
-pub(super) fn once(replay: &mut Replay, act: impl FnOnce() -> Result<String, Refusal>) -> Result<String, Stop> {
-    if let Some(kept) =
-        replay.take(|given| if let Given::Other(Remembered::Noted(kept)) = given { Some(kept) } else { None })
-    {
+pub(super) fn once(
+    replay: &mut Replay,
+    act: impl FnOnce() -> Result<String, Refusal>,
+) -> Result<String, Stop> {
+    if let Some(kept) = replay.take(|given| {
+        if let Given::Other(Remembered::Noted(kept)) = given {
+            Some(kept)
+        } else {
+            None
+        }
+    }) {
         return Ok(kept.clone());
     }
     let made = act()?;

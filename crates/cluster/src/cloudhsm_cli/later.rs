@@ -8,8 +8,16 @@ use crate::cloud::Cluster;
 /// The options that every command takes, at any place of its line.
 pub(super) static GLOBAL: CommandSpec = CommandSpec {
     options: &[
-        Opt { name: "cluster-id", value: Value::One("CLUSTER_ID"), ..Opt::PLAIN },
-        Opt { name: "config", value: Value::One("CONFIG"), ..Opt::PLAIN },
+        Opt {
+            name: "cluster-id",
+            value: Value::One("CLUSTER_ID"),
+            ..Opt::PLAIN
+        },
+        Opt {
+            name: "config",
+            value: Value::One("CONFIG"),
+            ..Opt::PLAIN
+        },
     ],
     ..CommandSpec::PLAIN
 };
@@ -19,10 +27,17 @@ pub(super) static GLOBAL: CommandSpec = CommandSpec {
 /// # Errors
 /// What the parser says of a global option.
 pub(super) fn take_global(words: &[String]) -> Result<(Matches, Vec<String>), EarlyExit> {
-    let (mut global, mut others, mut words) = (Vec::new(), Vec::new(), words.iter().cloned().peekable());
+    let (mut global, mut others, mut words) =
+        (Vec::new(), Vec::new(), words.iter().cloned().peekable());
     while let Some(word) = words.next() {
-        let name = word.strip_prefix("--").and_then(|option| option.split('=').next());
-        if GLOBAL.options.iter().any(|option| name == Some(option.name)) {
+        let name = word
+            .strip_prefix("--")
+            .and_then(|option| option.split('=').next());
+        if GLOBAL
+            .options
+            .iter()
+            .any(|option| name == Some(option.name))
+        {
             let value = words.next_if(|next| !word.contains('=') && !next.starts_with('-'));
             global.extend([word].into_iter().chain(value));
         } else {
@@ -34,7 +49,11 @@ pub(super) fn take_global(words: &[String]) -> Result<(Matches, Vec<String>), Ea
 
 /// Returns the value of a global option among the arguments of the tool.
 pub(super) fn named(arguments: &[String], option: &str) -> Option<String> {
-    take_global(arguments).ok()?.0.get(option).map(str::to_owned)
+    take_global(arguments)
+        .ok()?
+        .0
+        .get(option)
+        .map(str::to_owned)
 }
 
 /// Returns the path of the configuration that the arguments of the tool name.

@@ -15,7 +15,8 @@ use crate::{
 };
 
 /// More than one cluster in the file, and none is named (`docs/reference/cloudhsm-cli.md` 14).
-pub const SEVERAL_CLUSTERS: &str = "multiple clusters provided in configuration file. Please specify `cluster-id`";
+pub const SEVERAL_CLUSTERS: &str =
+    "multiple clusters provided in configuration file. Please specify `cluster-id`";
 
 /// The members of the configuration that name the certificate of the client, and its key.
 pub const CLIENT_FILES: [&str; 2] = ["client_cert_hsm_tls_path", "client_key_hsm_tls_path"];
@@ -40,7 +41,10 @@ impl Link {
         Self {
             id: text("cluster_id"),
             trust_anchor: text("hsm_ca_file"),
-            client: CLIENT_FILES.iter().any(|member| cluster[member].is_string()).then(|| CLIENT_FILES.map(text)),
+            client: CLIENT_FILES
+                .iter()
+                .any(|member| cluster[member].is_string())
+                .then(|| CLIENT_FILES.map(text)),
             skips_availability: is_on("disable_key_availability_check"),
             takes_weak_hashes: is_on("enable_ecdsa_with_weak_hash_function"),
         }
@@ -54,11 +58,18 @@ impl Link {
 impl CloudhsmCli {
     /// Returns the client for the cluster that the tool is working with.
     pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> ClusterClient<'a> {
-        let Link { skips_availability, takes_weak_hashes, .. } = self.link;
+        let Link {
+            skips_availability,
+            takes_weak_hashes,
+            ..
+        } = self.link;
         ClusterClient {
             connections: &mut self.connections,
             network: context.network.reborrow(),
-            options: ClientOptions { skips_availability, takes_weak_hashes },
+            options: ClientOptions {
+                skips_availability,
+                takes_weak_hashes,
+            },
             program: PROGRAM,
             single: self.single,
             console: context.console,
@@ -93,7 +104,11 @@ impl CloudhsmCli {
     }
 
     /// Works with the cluster that has this id, or else with the one that was named at the start.
-    pub(super) fn choose(&mut self, id: Option<&str>, context: &mut Context) -> Result<(), Refusal> {
+    pub(super) fn choose(
+        &mut self,
+        id: Option<&str>,
+        context: &mut Context,
+    ) -> Result<(), Refusal> {
         let Some(id) = id.map(str::to_owned).or(self.named.clone()) else {
             return if self.others.is_empty() {
                 Ok(())
@@ -107,12 +122,19 @@ impl CloudhsmCli {
             }
             self.turn(context);
         }
-        Err(Refusal::new("other-cluster", fill(inferred::CLI_NO_CLUSTER, &[("id", &id)])))
+        Err(Refusal::new(
+            "other-cluster",
+            fill(inferred::CLI_NO_CLUSTER, &[("id", &id)]),
+        ))
     }
 
     /// Goes on from the source of a replication to its destination, where somebody must be logged in. Returns true if
     /// that can read the masked objects of the source.
-    pub(super) fn turn_to_destination(&mut self, request: &Request, context: &mut Context) -> Result<bool, Refusal> {
+    pub(super) fn turn_to_destination(
+        &mut self,
+        request: &Request,
+        context: &mut Context,
+    ) -> Result<bool, Refusal> {
         let source = Cluster::clone(context.network.cluster);
         self.choose(request.option(CLUSTER_IDS[1]), context)?;
         if self.connections.connected().is_empty() {
@@ -121,9 +143,16 @@ impl CloudhsmCli {
         if self.single && self.connections.user(context.network.cluster).is_none() {
             let environment = context.environment;
             let login = environment.destination()?;
-            self.log_in(login.role, login.username, login.password, &Factors::new(), context)?;
+            self.log_in(
+                login.role,
+                login.username,
+                login.password,
+                &Factors::new(),
+                context,
+            )?;
         }
-        self.connections.require_user(true, context.network.cluster)?;
+        self.connections
+            .require_user(true, context.network.cluster)?;
         Ok(context.network.cluster.is_clone_of(&source))
     }
 }

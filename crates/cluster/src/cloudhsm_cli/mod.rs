@@ -114,21 +114,39 @@ enum State {
     /// Wants its configuration file. A single command is carried out after the start.
     Configuring { path: String, then: Option<Request> },
     /// Connecting to the cluster; the outcome is known at `due`.
-    Connecting { trust_anchor: String, due: LabTime, then: Option<Request> },
+    Connecting {
+        trust_anchor: String,
+        due: LabTime,
+        then: Option<Request>,
+    },
     /// Wants the trust anchor, to encrypt its sessions.
-    Encrypting { trust_anchor: String, then: Option<Request> },
+    Encrypting {
+        trust_anchor: String,
+        then: Option<Request>,
+    },
     /// Wants the other files of its configuration, or a job about them.
-    Starting { then: Option<Request>, given: Vec<Given>, wants: Need },
+    Starting {
+        then: Option<Request>,
+        given: Vec<Given>,
+        wants: Need,
+    },
     /// At the prompt of interactive mode.
     Ready,
     /// Wants the rest of a command whose last line has ended with a backslash.
     Continuing(String),
     /// Asks for the password of a command.
-    Asking { request: Request, entries: Vec<Secret> },
+    Asking {
+        request: Request,
+        entries: Vec<Secret>,
+    },
     /// Waits for the slowest HSM.
     Working { request: Request, due: LabTime },
     /// In the middle of a command that needs more: with what it was given so far.
-    Replaying { request: Request, given: Vec<Given>, wants: Need },
+    Replaying {
+        request: Request,
+        given: Vec<Given>,
+        wants: Need,
+    },
 }
 
 impl CloudhsmCli {
@@ -155,9 +173,13 @@ impl CloudhsmCli {
             State::Configuring { path, .. } => read(path),
             State::Encrypting { trust_anchor, .. } => read(trust_anchor),
             State::Connecting { due, .. } | State::Working { due, .. } => Waiting::Time(*due),
-            State::Ready => Waiting::Line(Prompt::command(self.prompt.as_deref().unwrap_or(PROMPT))),
+            State::Ready => {
+                Waiting::Line(Prompt::command(self.prompt.as_deref().unwrap_or(PROMPT)))
+            }
             State::Continuing(_) => Waiting::Line(Prompt::answer("")),
-            State::Asking { request, entries } => Waiting::Line(Prompt::hidden(request.prompt(entries.len()))),
+            State::Asking { request, entries } => {
+                Waiting::Line(Prompt::hidden(request.prompt(entries.len())))
+            }
             State::Starting { wants, .. } | State::Replaying { wants, .. } => wants.clone().into(),
         }
     }
@@ -168,7 +190,10 @@ impl CloudhsmCli {
             State::Ready => Some(InputKind::Command),
             State::Continuing(_) => Some(InputKind::Rest),
             State::Asking { .. } => Some(InputKind::Hidden),
-            State::Replaying { wants: Need::Line(_), .. } => Some(InputKind::Answer),
+            State::Replaying {
+                wants: Need::Line(_),
+                ..
+            } => Some(InputKind::Answer),
             _ => None,
         }
     }
@@ -181,22 +206,32 @@ impl CloudhsmCli {
     /// Returns who is logged in on each HSM that it is connected to, by address.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
-        self.connections.servers().iter().filter(|server| server.is_connected(cluster)).map(login).collect()
+        self.connections
+            .servers()
+            .iter()
+            .filter(|server| server.is_connected(cluster))
+            .map(login)
+            .collect()
     }
 
     fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.command(line, context),
             State::Continuing(start) => self.command(&(start + line), context),
-            State::Asking { request, mut entries } => {
+            State::Asking {
+                request,
+                mut entries,
+            } => {
                 // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
                 context.console.print("\n");
                 entries.push(Secret::new(context.salt, line));
                 self.ask(request, entries, context)
             }
-            State::Replaying { request, given, wants: Need::Line(_) } => {
-                self.carry_on(request, given, Given::Line(line.to_owned()), context)
-            }
+            State::Replaying {
+                request,
+                given,
+                wants: Need::Line(_),
+            } => self.carry_on(request, given, Given::Line(line.to_owned()), context),
             other => self.stay(other),
         }
     }
@@ -211,11 +246,19 @@ impl CloudhsmCli {
             Ok(words) => words,
             Err(error) => {
                 context.console.error(&format!("{error}\n"));
-                context.console.report(ToolEvent::refused(PROGRAM, "", "usage"));
+                context
+                    .console
+                    .report(ToolEvent::refused(PROGRAM, "", "usage"));
                 return Outcome::Running;
             }
         };
-        match parse(&ROOT, &words, Name::Hidden, &line::password_texts(line), context) {
+        match parse(
+            &ROOT,
+            &words,
+            Name::Hidden,
+            &line::password_texts(line),
+            context,
+        ) {
             Ok(Some(request)) if request.action == Action::Quit => self.quit(0, context),
             Ok(Some(request)) => self.begin(request, context),
             Ok(None) | Err(_) => Outcome::Running,
@@ -231,7 +274,12 @@ impl CloudhsmCli {
     }
 
     /// Asks for the password of a command as often as it wants it, and then carries the command out.
-    fn ask(&mut self, mut request: Request, entries: Vec<Secret>, context: &mut Context) -> Outcome {
+    fn ask(
+        &mut self,
+        mut request: Request,
+        entries: Vec<Secret>,
+        context: &mut Context,
+    ) -> Outcome {
         if request.password.is_none() && entries.len() < request.action.entries() {
             return self.stay(State::Asking { request, entries });
         }
@@ -241,12 +289,20 @@ impl CloudhsmCli {
         request.password = request.password.or(entries.into_iter().next());
         match self.connections.longest_latency(&context.network) {
             0 => self.carry_out(request, Vec::new(), context),
-            latency => self.stay(State::Working { request, due: context.network.clock.plus_micros(latency) }),
+            latency => self.stay(State::Working {
+                request,
+                due: context.network.clock.plus_micros(latency),
+            }),
         }
     }
 
     /// Carries a command out, up to what it needs next.
-    fn carry_out(&mut self, request: Request, mut given: Vec<Given>, context: &mut Context) -> Outcome {
+    fn carry_out(
+        &mut self,
+        request: Request,
+        mut given: Vec<Given>,
+        context: &mut Context,
+    ) -> Outcome {
         let mut replay = Replay::new(&given);
         let outcome = self.run(&request, &mut replay, context);
         let kept = replay.into_kept();
@@ -254,22 +310,39 @@ impl CloudhsmCli {
         match outcome {
             Ok(answer) => self.finish(&request, Ok(answer), context),
             Err(Stop::Ended(refusal)) => self.finish(&request, Err(refusal), context),
-            Err(Stop::Waits(wants)) => self.stay(State::Replaying { request, given, wants }),
+            Err(Stop::Waits(wants)) => self.stay(State::Replaying {
+                request,
+                given,
+                wants,
+            }),
         }
     }
 
-    fn carry_on(&mut self, request: Request, mut given: Vec<Given>, next: Given, context: &mut Context) -> Outcome {
+    fn carry_on(
+        &mut self,
+        request: Request,
+        mut given: Vec<Given>,
+        next: Given,
+        context: &mut Context,
+    ) -> Outcome {
         given.push(next);
         self.carry_out(request, given, context)
     }
 
     /// Prints the answer to a command. A tool for one command ends.
-    fn finish(&mut self, request: &Request, outcome: Result<String, Refusal>, context: &mut Context) -> Outcome {
+    fn finish(
+        &mut self,
+        request: &Request,
+        outcome: Result<String, Refusal>,
+        context: &mut Context,
+    ) -> Outcome {
         let status = i32::from(outcome.is_err());
         match outcome {
             Ok(answer) => context.console.line(&answer),
             Err(refusal) => {
-                context.console.report(request.refused(PROGRAM, &refusal, context.network.cluster));
+                context
+                    .console
+                    .report(request.refused(PROGRAM, &refusal, context.network.cluster));
                 context.console.line(&reply::failure(&refusal));
                 context.console.explain(refusal.notice);
             }
@@ -282,16 +355,29 @@ impl CloudhsmCli {
                 .user(context.network.cluster)
                 .map(|user| format!("{}@{} > ", user.name().to_ascii_lowercase(), self.link.id));
         }
-        if self.single { self.quit(status, context) } else { Outcome::Running }
+        if self.single {
+            self.quit(status, context)
+        } else {
+            Outcome::Running
+        }
     }
 
     /// The end of a pipe, or Ctrl-D. At a password it gives the command up.
     fn end_of_input(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
             State::Ready => self.quit(0, context),
-            State::Continuing(_) | State::Asking { .. } | State::Replaying { wants: Need::Line(_), .. } => {
+            State::Continuing(_)
+            | State::Asking { .. }
+            | State::Replaying {
+                wants: Need::Line(_),
+                ..
+            } => {
                 context.console.print("\n");
-                if self.single { self.quit(1, context) } else { Outcome::Running }
+                if self.single {
+                    self.quit(1, context)
+                } else {
+                    Outcome::Running
+                }
             }
             other => self.stay(other),
         }
@@ -300,7 +386,9 @@ impl CloudhsmCli {
     /// Continues when the time has come for which it waits.
     fn time(&mut self, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Connecting { trust_anchor, then, .. } => self.stay(State::Encrypting { trust_anchor, then }),
+            State::Connecting {
+                trust_anchor, then, ..
+            } => self.stay(State::Encrypting { trust_anchor, then }),
             State::Working { request, .. } => self.carry_out(request, Vec::new(), context),
             other => self.stay(other),
         }
@@ -313,27 +401,47 @@ impl CloudhsmCli {
                 self.link.trust_anchor = trust_anchor;
                 self.go_on_starting(then, vec![Given::File(file.map(Bytes))], context)
             }
-            State::Starting { then, mut given, wants: Need::Read(_) } => {
+            State::Starting {
+                then,
+                mut given,
+                wants: Need::Read(_),
+            } => {
                 given.push(Given::File(file.map(Bytes)));
                 self.go_on_starting(then, given, context)
             }
-            State::Replaying { request, given, wants: Need::Read(_) | Need::Write { .. } } => {
-                self.carry_on(request, given, Given::File(file.map(Bytes)), context)
-            }
-            State::Replaying { request, given, wants: Need::Digest { .. } } => {
-                self.carry_on(request, given, Given::Digest(file.map(Bytes)), context)
-            }
+            State::Replaying {
+                request,
+                given,
+                wants: Need::Read(_) | Need::Write { .. },
+            } => self.carry_on(request, given, Given::File(file.map(Bytes)), context),
+            State::Replaying {
+                request,
+                given,
+                wants: Need::Digest { .. },
+            } => self.carry_on(request, given, Given::Digest(file.map(Bytes)), context),
             other => self.stay(other),
         }
     }
 
     fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
         match std::mem::replace(&mut self.state, State::Ready) {
-            State::Replaying { request, given, wants: Need::Job(_) } => match answer.next_job() {
-                Some(job) => self.stay(State::Replaying { request, given, wants: Need::Job(job) }),
+            State::Replaying {
+                request,
+                given,
+                wants: Need::Job(_),
+            } => match answer.next_job() {
+                Some(job) => self.stay(State::Replaying {
+                    request,
+                    given,
+                    wants: Need::Job(job),
+                }),
                 None => self.carry_on(request, given, Given::Job(answer), context),
             },
-            State::Starting { then, mut given, wants: Need::Job(_) } => {
+            State::Starting {
+                then,
+                mut given,
+                wants: Need::Job(_),
+            } => {
                 given.push(Given::Job(answer));
                 self.go_on_starting(then, given, context)
             }
@@ -356,14 +464,19 @@ impl CloudhsmCli {
                 | State::Working { .. }
                 | State::Replaying { .. }
         ) {
-            context.console.report(ToolEvent::ProgramEnded { program: PROGRAM, status });
+            context.console.report(ToolEvent::ProgramEnded {
+                program: PROGRAM,
+                status,
+            });
         }
         self.close(closing, context);
         Outcome::Ended(status)
     }
 
     fn close(&mut self, closing: Closing, context: &mut Context) {
-        self.with_each(context, |cli, context| cli.connections.close(closing, &mut context.network));
+        self.with_each(context, |cli, context| {
+            cli.connections.close(closing, &mut context.network)
+        });
     }
 
     fn stay(&mut self, state: State) -> Outcome {
@@ -384,36 +497,65 @@ fn parse(
     let early_exit = |EarlyExit { text, status }, context: &mut Context| {
         if status == 0 {
             let (older, newer) = help::LATER_SERVICES;
-            context.console.print(&if context.version >= ClientSdk::V5_17 { text.replace(older, newer) } else { text });
+            context
+                .console
+                .print(&if context.version >= ClientSdk::V5_17 {
+                    text.replace(older, newer)
+                } else {
+                    text
+                });
         } else {
-            context.console.ask(Effect::PrintError(output_hiding(&text, passwords.iter().map(String::as_str))));
+            context.console.ask(Effect::PrintError(output_hiding(
+                &text,
+                passwords.iter().map(String::as_str),
+            )));
             // No command of this tool has capitals. Most commands of CMU have.
-            let has_capitals = words.first().is_some_and(|word| word.contains(char::is_uppercase));
-            let reason = if has_capitals { "wrong-capitals" } else { "usage" };
-            context.console.report(ToolEvent::refused(PROGRAM, &command_of(root, words), reason));
+            let has_capitals = words
+                .first()
+                .is_some_and(|word| word.contains(char::is_uppercase));
+            let reason = if has_capitals {
+                "wrong-capitals"
+            } else {
+                "usage"
+            };
+            context.console.report(ToolEvent::refused(
+                PROGRAM,
+                &command_of(root, words),
+                reason,
+            ));
         }
         status
     };
     let (global, words) = later::take_global(words).map_err(|exit| early_exit(exit, context))?;
     let at_prompt = matches!(name, Name::Hidden);
     if at_prompt && global.has("config") {
-        return Err(not_yet(&format!("{} --config", command_of(root, &words)), context));
+        return Err(not_yet(
+            &format!("{} --config", command_of(root, &words)),
+            context,
+        ));
     }
     let matches = arguments::parse(root, &words, name).map_err(|exit| early_exit(exit, context))?;
     if matches.command() == "interactive" {
         return Ok(None);
     }
-    let mut request = Request::new(&matches, context.salt).map_err(|name| not_yet(&name, context))?;
-    request.options.extend(global.get("cluster-id").map(|id| ("cluster-id".to_owned(), id.to_owned())));
+    let mut request =
+        Request::new(&matches, context.salt).map_err(|name| not_yet(&name, context))?;
+    request.options.extend(
+        global
+            .get("cluster-id")
+            .map(|id| ("cluster-id".to_owned(), id.to_owned())),
+    );
     Ok(Some(request))
 }
 
 /// Says that a command or an option is not simulated, and returns the exit status.
 fn not_yet(name: &str, context: &mut Context) -> i32 {
+    context.console.not_simulated(format!(
+        "HSM Dojo doesn't simulate {name} in CloudHSM CLI. Nothing was sent to the cluster."
+    ));
     context
         .console
-        .not_simulated(format!("HSM Dojo doesn't simulate {name} in CloudHSM CLI. Nothing was sent to the cluster."));
-    context.console.report(ToolEvent::refused(PROGRAM, name, "not-yet"));
+        .report(ToolEvent::refused(PROGRAM, name, "not-yet"));
     1
 }
 
@@ -421,7 +563,9 @@ fn not_yet(name: &str, context: &mut Context) -> i32 {
 fn command_of(root: &CommandSpec, words: &[String]) -> String {
     let (mut command, mut known) = (root, Vec::new());
     for word in words {
-        let Some(next) = command.find(word) else { break };
+        let Some(next) = command.find(word) else {
+            break;
+        };
         command = next;
         known.push(next.name);
     }

@@ -20,12 +20,19 @@ pub(super) struct Refusal {
 
 impl Refusal {
     pub fn new(id: &'static str, text: impl Into<String>) -> Self {
-        Self { id, text: text.into(), notice: None }
+        Self {
+            id,
+            text: text.into(),
+            notice: None,
+        }
     }
 
     /// Attaches a notice, which is shown after the tool's own error.
     pub fn explained(self, notice: impl Into<Option<String>>) -> Self {
-        Self { notice: notice.into(), ..self }
+        Self {
+            notice: notice.into(),
+            ..self
+        }
     }
 
     /// Returns the refusal of two entries that differ.
@@ -109,7 +116,14 @@ impl Strategy {
     /// Returns what `user list` shows of a key that is on so many of the HSMs that have the user.
     pub fn list(count: usize, of: usize) -> Vec<Self> {
         let status = if count == of { "enabled" } else { INCONSISTENT };
-        if count == 0 { Vec::new() } else { vec![Self { strategy: "token-sign", status }] }
+        if count == 0 {
+            Vec::new()
+        } else {
+            vec![Self {
+                strategy: "token-sign",
+                status,
+            }]
+        }
     }
 }
 
@@ -131,7 +145,13 @@ pub(super) struct TokenRow {
 }
 
 impl TokenRow {
-    pub fn new(username: String, service: &'static str, hsm: &Hsm, token: &Token, now: LabTime) -> Self {
+    pub fn new(
+        username: String,
+        service: &'static str,
+        hsm: &Hsm,
+        token: &Token,
+        now: LabTime,
+    ) -> Self {
         Self {
             username,
             service,
@@ -149,7 +169,10 @@ impl TokenRow {
 
     /// Returns the same token, where not every HSM has it.
     pub fn on_some(self) -> Self {
-        Self { cluster_coverage: INCONSISTENT, ..self }
+        Self {
+            cluster_coverage: INCONSISTENT,
+            ..self
+        }
     }
 }
 
@@ -162,7 +185,10 @@ pub(super) struct Timeouts {
 
 impl Default for Timeouts {
     fn default() -> Self {
-        Self { generated: VALIDITY, approved: VALIDITY }
+        Self {
+            generated: VALIDITY,
+            approved: VALIDITY,
+        }
     }
 }
 
@@ -207,7 +233,10 @@ struct Reply<'a, T: ?Sized> {
 
 /// Returns what the tool prints after a success, without the line break at its end.
 pub(super) fn success<T: Serialize + ?Sized>(data: &T) -> String {
-    saved::write_indented(&Reply { error_code: 0, data })
+    saved::write_indented(&Reply {
+        error_code: 0,
+        data,
+    })
 }
 
 /// Returns the same for an answer that is one sentence.
@@ -222,7 +251,10 @@ pub(super) const fn coverage(is_full: bool) -> &'static str {
 
 /// Returns what the tool prints after a refusal, without the line break at its end.
 pub(super) fn failure(refusal: &Refusal) -> String {
-    saved::write_indented(&Reply { error_code: 1, data: refusal.text.as_str() })
+    saved::write_indented(&Reply {
+        error_code: 1,
+        data: refusal.text.as_str(),
+    })
 }
 
 /// The word of a value that is not the same on all HSMs.

@@ -124,7 +124,10 @@ impl Action {
         (Self::RegisterKey, "user change-quorum token-sign register"),
         (Self::GenerateToken, "quorum token-sign generate"),
         (Self::ListTokens, "quorum token-sign list"),
-        (Self::ListQuorumValues, "quorum token-sign list-quorum-values"),
+        (
+            Self::ListQuorumValues,
+            "quorum token-sign list-quorum-values",
+        ),
         (Self::SetQuorumValue, "quorum token-sign set-quorum-value"),
         (Self::ListTimeouts, "quorum token-sign list-timeouts"),
         (Self::DeleteTokens, "quorum token-sign delete"),
@@ -143,7 +146,10 @@ impl Action {
         (Self::Sign, "crypto sign"),
         (Self::Verify, "crypto verify"),
         (Self::RegisterAnchor, "cluster mtls register-trust-anchor"),
-        (Self::DeregisterAnchor, "cluster mtls deregister-trust-anchor"),
+        (
+            Self::DeregisterAnchor,
+            "cluster mtls deregister-trust-anchor",
+        ),
         (Self::ListAnchors, "cluster mtls list-trust-anchors"),
         (Self::GetEnforcement, "cluster mtls get-enforcement"),
         (Self::SetEnforcement, "cluster mtls set-enforcement"),
@@ -152,8 +158,17 @@ impl Action {
 
     /// Returns the action of a command, and the word that follows it.
     pub fn find(command: &str) -> Option<(Self, &str)> {
-        let named = |words| Self::ALL.iter().find(|(_, name)| *name == words).map(|(action, _)| *action);
-        let with_kind = || command.rsplit_once(' ').and_then(|(words, kind)| Some((named(words)?, kind)));
+        let named = |words| {
+            Self::ALL
+                .iter()
+                .find(|(_, name)| *name == words)
+                .map(|(action, _)| *action)
+        };
+        let with_kind = || {
+            command
+                .rsplit_once(' ')
+                .and_then(|(words, kind)| Some((named(words)?, kind)))
+        };
         named(command).map(|action| (action, "")).or_else(with_kind)
     }
 
@@ -164,7 +179,10 @@ impl Action {
 
     /// Returns the words of the command.
     pub fn command(self) -> &'static str {
-        Self::ALL.iter().find(|(action, _)| *action == self).map_or("", |(_, name)| name)
+        Self::ALL
+            .iter()
+            .find(|(action, _)| *action == self)
+            .map_or("", |(_, name)| name)
     }
 
     /// Returns how often the password is asked for.
@@ -207,7 +225,9 @@ pub enum Role {
 impl Role {
     /// Finds a role by its word.
     pub fn find(word: &str) -> Option<Self> {
-        [Self::Admin, Self::CryptoUser].into_iter().find(|role| role.word() == word)
+        [Self::Admin, Self::CryptoUser]
+            .into_iter()
+            .find(|role| role.word() == word)
     }
 
     /// Returns its word.
@@ -253,26 +273,42 @@ impl Request {
     /// The words of a command that is not simulated.
     pub fn new(matches: &Matches, salt: &Salt) -> Result<Self, String> {
         let command = matches.command();
-        let Some((action, kind)) = Action::find(&command) else { return Err(command) };
+        let Some((action, kind)) = Action::find(&command) else {
+            return Err(command);
+        };
         if let Some(template) = matches.get("name").filter(|name| TEMPLATES.contains(name)) {
             return Err(format!("the {template} attribute"));
         }
         let username = matches.get("username").unwrap_or_default();
-        let password = matches.get("password").or_else(|| matches.get("change-password"));
+        let password = matches
+            .get("password")
+            .or_else(|| matches.get("change-password"));
         let is_list = |name: &&str| {
             let mut options = matches.path.iter().flat_map(|command| command.options);
-            options.any(|option| option.name == *name && matches!(option.value, Value::Several(_) | Value::Any(_)))
+            options.any(|option| {
+                option.name == *name && matches!(option.value, Value::Several(_) | Value::Any(_))
+            })
         };
-        let (lists, others): (Vec<_>, Vec<_>) =
-            matches.given().filter(|name| !FIELDS.contains(name)).partition(is_list);
-        let option = |name: &str| (name.to_owned(), matches.get(name).unwrap_or_default().to_owned());
+        let (lists, others): (Vec<_>, Vec<_>) = matches
+            .given()
+            .filter(|name| !FIELDS.contains(name))
+            .partition(is_list);
+        let option = |name: &str| {
+            (
+                name.to_owned(),
+                matches.get(name).unwrap_or_default().to_owned(),
+            )
+        };
         Ok(Self {
             action,
             username: username.to_owned(),
             role: matches.get("role").and_then(Role::find),
             password: password.map(|text| Secret::new(salt, text)),
             options: others.into_iter().map(option).collect(),
-            lists: lists.into_iter().map(|name| (name.to_owned(), matches.all(name).to_vec())).collect(),
+            lists: lists
+                .into_iter()
+                .map(|name| (name.to_owned(), matches.all(name).to_vec()))
+                .collect(),
             kind: kind.to_owned(),
         })
     }
@@ -299,16 +335,29 @@ impl Request {
 
     /// Returns the prompt of an entry of the password (`docs/reference/cloudhsm-cli.md` 5).
     pub fn prompt(&self, entry: usize) -> &'static str {
-        if entry == 0 { "Enter password:" } else { "Confirm password:" }
+        if entry == 0 {
+            "Enter password:"
+        } else {
+            "Confirm password:"
+        }
     }
 
     /// Returns the event of a refusal.
-    pub fn refused(&self, program: &'static str, refusal: &Refusal, cluster: &Cluster) -> ToolEvent {
+    pub fn refused(
+        &self,
+        program: &'static str,
+        refusal: &Refusal,
+        cluster: &Cluster,
+    ) -> ToolEvent {
         let user = self.role.map(|role| {
             let on = |node: &Node| node.hsm().user(role.user_type(), &self.username).cloned();
             cluster.nodes().iter().filter_map(on).collect::<Vec<_>>()
         });
-        let right = |password: &Secret| user.iter().flatten().any(|user| user.has_password(password));
+        let right = |password: &Secret| {
+            user.iter()
+                .flatten()
+                .any(|user| user.has_password(password))
+        };
         ToolEvent::CommandRefused(Rejection {
             program,
             command: self.action.command().to_owned(),

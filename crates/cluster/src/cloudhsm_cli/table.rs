@@ -13,17 +13,32 @@ use super::{
 use crate::inferred;
 
 /// The commands at the prompt of interactive mode.
-pub static ROOT: CommandSpec =
-    CommandSpec { commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT], ..TOOL };
+pub static ROOT: CommandSpec = CommandSpec {
+    commands: &[CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO, QUIT],
+    ..TOOL
+};
 
 /// The commands in a shell.
-pub static PROGRAM: CommandSpec =
-    CommandSpec { commands: &[INTERACTIVE, CLUSTER, LOGIN, LOGOUT, QUORUM, USER, KEY, CRYPTO], ..TOOL };
+pub static PROGRAM: CommandSpec = CommandSpec {
+    commands: &[
+        INTERACTIVE,
+        CLUSTER,
+        LOGIN,
+        LOGOUT,
+        QUORUM,
+        USER,
+        KEY,
+        CRYPTO,
+    ],
+    ..TOOL
+};
 
 /// Returns true if HSM Dojo has the command that these words lead to.
 pub fn is_simulated(path: &[&CommandSpec]) -> bool {
     let words = words(path);
-    let Some(last) = path.last().filter(|last| !last.is_group()) else { return false };
+    let Some(last) = path.last().filter(|last| !last.is_group()) else {
+        return false;
+    };
     ["help", "interactive"].contains(&&*words) || !last.is_help() && Action::find(&words).is_some()
 }
 
@@ -34,16 +49,26 @@ pub(super) fn leads_to_simulated(path: &[&CommandSpec]) -> bool {
 }
 
 fn words(path: &[&CommandSpec]) -> String {
-    path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ")
+    path.iter()
+        .map(|command| command.name)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
-const TOOL: CommandSpec = CommandSpec { name: "cloudhsm-cli", version: "5.8.0", ..CommandSpec::PLAIN };
+const TOOL: CommandSpec = CommandSpec {
+    name: "cloudhsm-cli",
+    version: "5.8.0",
+    ..CommandSpec::PLAIN
+};
 
 const INTERACTIVE: CommandSpec = plain("interactive", inferred::ABOUT_INTERACTIVE);
 
 const CLUSTER: CommandSpec = CommandSpec {
     commands: &[
-        CommandSpec { options: &[PASSWORD], ..published("activate", help::CLUSTER_ACTIVATE) },
+        CommandSpec {
+            options: &[PASSWORD],
+            ..published("activate", help::CLUSTER_ACTIVATE)
+        },
         plain("hsm-info", "List info about each HSM in the cluster"),
         MTLS,
     ],
@@ -58,7 +83,14 @@ const MTLS: CommandSpec = CommandSpec {
             paged(
                 "register-trust-anchor",
                 "Register a trust anchor for mtls",
-                &[CLUSTER_ID, told(required("path", "PATH"), "Filepath of the trust anchor to register"), APPROVAL],
+                &[
+                    CLUSTER_ID,
+                    told(
+                        required("path", "PATH"),
+                        "Filepath of the trust anchor to register",
+                    ),
+                    APPROVAL,
+                ],
             ),
         ),
         CommandSpec {
@@ -72,8 +104,16 @@ const MTLS: CommandSpec = CommandSpec {
             ],
             ..published("deregister-trust-anchor", help::MTLS_DEREGISTER)
         },
-        paged("list-trust-anchors", "List all trust anchors for mtls", &[CLUSTER_ID]),
-        paged("get-enforcement", "Get the status of mtls enforcement in the cluster", &[CLUSTER_ID]),
+        paged(
+            "list-trust-anchors",
+            "List all trust anchors for mtls",
+            &[CLUSTER_ID],
+        ),
+        paged(
+            "get-enforcement",
+            "Get the status of mtls enforcement in the cluster",
+            &[CLUSTER_ID],
+        ),
         with_usage(
             "cluster mtls set-enforcement [OPTIONS] --level [<LEVEL>...]",
             paged(
@@ -83,7 +123,10 @@ const MTLS: CommandSpec = CommandSpec {
                     CLUSTER_ID,
                     Opt {
                         possible: &["none", "cluster"],
-                        ..told(required("level", "LEVEL"), "Level to be set for mtls in the cluster")
+                        ..told(
+                            required("level", "LEVEL"),
+                            "Level to be set for mtls in the cluster",
+                        )
                     },
                     APPROVAL,
                 ],
@@ -107,7 +150,10 @@ const LOGOUT: CommandSpec = published("logout", help::LOGOUT);
 const USER: CommandSpec = CommandSpec {
     commands: &[
         published("list", help::USER_LIST),
-        CommandSpec { options: &[USERNAME, ROLE, PASSWORD, APPROVAL], ..published("create", help::USER_CREATE) },
+        CommandSpec {
+            options: &[USERNAME, ROLE, PASSWORD, APPROVAL],
+            ..published("create", help::USER_CREATE)
+        },
         CommandSpec {
             options: &[
                 USERNAME,
@@ -119,7 +165,10 @@ const USER: CommandSpec = CommandSpec {
             ],
             ..published("change-password", help::USER_CHANGE_PASSWORD)
         },
-        CommandSpec { options: &[USERNAME, ROLE, APPROVAL], ..published("delete", help::USER_DELETE) },
+        CommandSpec {
+            options: &[USERNAME, ROLE, APPROVAL],
+            ..published("delete", help::USER_DELETE)
+        },
         CHANGE_MFA,
         CHANGE_QUORUM,
         CommandSpec {
@@ -141,9 +190,15 @@ const CHANGE_MFA: CommandSpec = CommandSpec {
             USERNAME,
             ROLE,
             option("change-password", "CHANGE_PASSWORD"),
-            Opt { either: Some("one"), ..option("token", "TOKEN") },
+            Opt {
+                either: Some("one"),
+                ..option("token", "TOKEN")
+            },
             APPROVAL,
-            Opt { either: Some("one"), ..flag("deregister") },
+            Opt {
+                either: Some("one"),
+                ..flag("deregister")
+            },
             flag("change-quorum"),
         ],
         ..published("token-sign", help::USER_CHANGE_MFA_TOKEN_SIGN)
@@ -154,7 +209,10 @@ const CHANGE_MFA: CommandSpec = CommandSpec {
 const CHANGE_QUORUM: CommandSpec = CommandSpec {
     commands: &[CommandSpec {
         commands: &[CommandSpec {
-            options: &[required("public-key", "PUBLIC_KEY"), required("signed-token", "SIGNED_TOKEN")],
+            options: &[
+                required("public-key", "PUBLIC_KEY"),
+                required("signed-token", "SIGNED_TOKEN"),
+            ],
             ..published("register", help::USER_CHANGE_QUORUM_REGISTER)
         }],
         ..plain("token-sign", inferred::ABOUT_CHANGE_QUORUM_TOKEN_SIGN)
@@ -168,7 +226,14 @@ const QUORUM: CommandSpec = CommandSpec {
             CommandSpec {
                 options: &[
                     Opt {
-                        possible: &["user", "quorum", "cluster", "registration", "key-usage", "key-management"],
+                        possible: &[
+                            "user",
+                            "quorum",
+                            "cluster",
+                            "registration",
+                            "key-usage",
+                            "key-management",
+                        ],
                         ..required("service", "SERVICE")
                     },
                     required("token", "TOKEN"),
@@ -180,7 +245,10 @@ const QUORUM: CommandSpec = CommandSpec {
             published("list-quorum-values", help::QUORUM_LIST_VALUES),
             CommandSpec {
                 options: &[
-                    Opt { possible: &["user", "quorum", "cluster"], ..required("service", "SERVICE") },
+                    Opt {
+                        possible: &["user", "quorum", "cluster"],
+                        ..required("service", "SERVICE")
+                    },
                     required("value", "VALUE"),
                     APPROVAL,
                 ],
@@ -189,13 +257,22 @@ const QUORUM: CommandSpec = CommandSpec {
             published("list-timeouts", help::QUORUM_LIST_TIMEOUTS),
             CommandSpec {
                 options: &[
-                    Opt { either: Some("one"), ..option("generated", "GENERATED") },
-                    Opt { either: Some("one"), ..option("approved", "APPROVED") },
+                    Opt {
+                        either: Some("one"),
+                        ..option("generated", "GENERATED")
+                    },
+                    Opt {
+                        either: Some("one"),
+                        ..option("approved", "APPROVED")
+                    },
                 ],
                 ..published("set-timeout", help::QUORUM_SET_TIMEOUT)
             },
             CommandSpec {
-                options: &[Opt { possible: &["user", "all"], ..required("scope", "SCOPE") }],
+                options: &[Opt {
+                    possible: &["user", "all"],
+                    ..required("scope", "SCOPE")
+                }],
                 ..published("delete", help::QUORUM_DELETE)
             },
         ],
@@ -220,8 +297,10 @@ pub(super) const ROLE: Opt = Opt {
     )
 };
 const PASSWORD: Opt = option("password", "PASSWORD");
-pub(super) const APPROVAL: Opt =
-    told(option("approval", "APPROVAL"), "Filepath of signed quorum token file to approve operation");
+pub(super) const APPROVAL: Opt = told(
+    option("approval", "APPROVAL"),
+    "Filepath of signed quorum token file to approve operation",
+);
 
 /// The global option, as a help lists it.
 pub(super) const CLUSTER_ID: Opt = told(
@@ -230,16 +309,35 @@ pub(super) const CLUSTER_ID: Opt = told(
      fall back to the value provided when interactive mode was started, or error",
 );
 
-pub(super) const PAGE: Page = Page { usage: None, in_lines: false, is_bare: false, is_tight: false };
+pub(super) const PAGE: Page = Page {
+    usage: None,
+    in_lines: false,
+    is_bare: false,
+    is_tight: false,
+};
 
 /// Returns a command whose published help follows from its options.
-pub(super) const fn paged(name: &'static str, about: &'static str, options: &'static [Opt]) -> CommandSpec {
-    CommandSpec { options, page: Some(PAGE), ..plain(name, about) }
+pub(super) const fn paged(
+    name: &'static str,
+    about: &'static str,
+    options: &'static [Opt],
+) -> CommandSpec {
+    CommandSpec {
+        options,
+        page: Some(PAGE),
+        ..plain(name, about)
+    }
 }
 
 /// Returns such a command with another usage line in its help.
 pub(super) const fn with_usage(usage: &'static str, command: CommandSpec) -> CommandSpec {
-    CommandSpec { page: Some(Page { usage: Some(usage), ..PAGE }), ..command }
+    CommandSpec {
+        page: Some(Page {
+            usage: Some(usage),
+            ..PAGE
+        }),
+        ..command
+    }
 }
 
 pub(super) const fn told(option: Opt, help: &'static str) -> Opt {
@@ -247,11 +345,18 @@ pub(super) const fn told(option: Opt, help: &'static str) -> Opt {
 }
 
 pub(super) const fn number(option: Opt) -> Opt {
-    Opt { check: Some(|text| text.parse::<u32>().map(drop).map_err(|why| why.to_string())), ..option }
+    Opt {
+        check: Some(|text| text.parse::<u32>().map(drop).map_err(|why| why.to_string())),
+        ..option
+    }
 }
 
 pub(super) const fn plain(name: &'static str, about: &'static str) -> CommandSpec {
-    CommandSpec { name, about, ..CommandSpec::PLAIN }
+    CommandSpec {
+        name,
+        about,
+        ..CommandSpec::PLAIN
+    }
 }
 
 /// Returns a command whose help is published. Its first line says what the command does.
@@ -260,7 +365,10 @@ pub(super) const fn published(name: &'static str, help: &'static str) -> Command
     while help.as_bytes()[end] != b'\n' {
         end += 1;
     }
-    CommandSpec { help: Some(help), ..plain(name, help.split_at(end).0) }
+    CommandSpec {
+        help: Some(help),
+        ..plain(name, help.split_at(end).0)
+    }
 }
 
 pub(super) const fn flag(name: &'static str) -> Opt {
@@ -268,11 +376,17 @@ pub(super) const fn flag(name: &'static str) -> Opt {
 }
 
 pub(super) const fn option(name: &'static str, value: &'static str) -> Opt {
-    Opt { value: Value::One(value), ..flag(name) }
+    Opt {
+        value: Value::One(value),
+        ..flag(name)
+    }
 }
 
 pub(super) const fn required(name: &'static str, value: &'static str) -> Opt {
-    Opt { required: true, ..option(name, value) }
+    Opt {
+        required: true,
+        ..option(name, value)
+    }
 }
 
 #[cfg(test)]
@@ -282,16 +396,33 @@ mod tests {
     /// Checks each command below one, and counts those that HSM Dojo has.
     fn check(path: &[&'static CommandSpec], options: &[&str]) -> usize {
         let command = path[path.len() - 1];
-        let names: Vec<&str> =
-            options.iter().copied().chain(command.options.iter().map(|option| option.name)).collect();
+        let names: Vec<&str> = options
+            .iter()
+            .copied()
+            .chain(command.options.iter().map(|option| option.name))
+            .collect();
         for (index, name) in names.iter().enumerate() {
-            assert!(!names[..index].contains(name), "--{name} has two meanings in one line");
+            assert!(
+                !names[..index].contains(name),
+                "--{name} has two meanings in one line"
+            );
         }
-        for either in command.options.iter().filter(|option| option.either.is_some()) {
-            let both = command.options.iter().filter(|option| option.either == either.either).count();
+        for either in command
+            .options
+            .iter()
+            .filter(|option| option.either.is_some())
+        {
+            let both = command
+                .options
+                .iter()
+                .filter(|option| option.either == either.either)
+                .count();
             assert_eq!(both, 2, "{}: errors name two options", command.name);
         }
-        let below = command.commands.iter().map(|sub| check(&[path, &[sub]].concat(), &names));
+        let below = command
+            .commands
+            .iter()
+            .map(|sub| check(&[path, &[sub]].concat(), &names));
         usize::from(is_simulated(&path[1..])) + below.sum::<usize>()
     }
 

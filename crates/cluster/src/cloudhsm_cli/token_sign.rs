@@ -21,12 +21,15 @@ use super::{
 };
 use crate::{
     client::{Approvals, Factors, succeeded},
-    hsm::{Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, Token, TokenScope, UserType},
+    hsm::{
+        Hsm, HsmError, KeyOperation, Operation, Proof, Reply, Service, Token, TokenScope, UserType,
+    },
     inferred,
 };
 
 /// Question for the file with the signatures (`docs/reference/cloudhsm-cli.md` 6.10).
-const SIGNED_PATH: &str = "Enter signed token file path (press enter if same as the unsigned token file):";
+const SIGNED_PATH: &str =
+    "Enter signed token file path (press enter if same as the unsigned token file):";
 /// Question for the new key.
 const KEY_PATH: &str = "Enter public key PEM file path:";
 
@@ -79,10 +82,15 @@ fn text_of(file: &impl Serialize) -> String {
 }
 
 fn bad_token_file(notice: String) -> Stop {
-    Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE).explained(notice).into()
+    Refusal::new("token-file", inferred::CLI_BAD_TOKEN_FILE)
+        .explained(notice)
+        .into()
 }
 
-fn read_token_file<T: serde::de::DeserializeOwned>(replay: &mut Replay, path: &str) -> Result<T, Stop> {
+fn read_token_file<T: serde::de::DeserializeOwned>(
+    replay: &mut Replay,
+    path: &str,
+) -> Result<T, Stop> {
     let bytes = given::read(replay, path)?;
     saved::read(&String::from_utf8_lossy(bytes)).map_err(|error| {
         let wrong_shape =
@@ -93,7 +101,12 @@ fn read_token_file<T: serde::de::DeserializeOwned>(replay: &mut Replay, path: &s
 
 /// Returns the service that an option names.
 fn service(request: &Request) -> Service {
-    let others = [Service::Quorum, Service::Cluster, Service::KeyUsage, Service::KeyManagement];
+    let others = [
+        Service::Quorum,
+        Service::Cluster,
+        Service::KeyUsage,
+        Service::KeyManagement,
+    ];
     others
         .into_iter()
         .find(|service| request.option("service") == Some(service_word(*service)))
@@ -139,18 +152,31 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<Factors, Stop> {
-        let Some(path) = request.option("token") else { return Ok(Factors::new()) };
-        let records =
-            given::keep(replay, || self.records(self.connections.connected(), &Operation::Challenge, context))?;
+        let Some(path) = request.option("token") else {
+            return Ok(Factors::new());
+        };
+        let records = given::keep(replay, || {
+            self.records(self.connections.connected(), &Operation::Challenge, context)
+        })?;
         let unsigned = |(_, record): &(usize, Vec<u8>)| UnsignedToken {
             approval_data: String::new(),
             unsigned: BASE64_STANDARD.encode(digest(record)),
             signed: String::new(),
         };
-        let file = TokenFile { version: VERSION.to_owned(), tokens: records.iter().map(unsigned).collect() };
+        let file = TokenFile {
+            version: VERSION.to_owned(),
+            tokens: records.iter().map(unsigned).collect(),
+        };
         given::write(replay, path, text_of(&file))?;
         let answer = replay.line(SIGNED_PATH)?;
-        let signed: TokenFile = read_token_file(replay, if answer.trim().is_empty() { path } else { answer.trim() })?;
+        let signed: TokenFile = read_token_file(
+            replay,
+            if answer.trim().is_empty() {
+                path
+            } else {
+                answer.trim()
+            },
+        )?;
         let key_file = if registers {
             let path = replay.line(KEY_PATH)?.trim();
             Some((path, given::read(replay, path)?))
@@ -161,12 +187,24 @@ impl CloudhsmCli {
         let mut notice = None;
         let mut factors = Factors::new();
         for (server, record) in records {
-            let Some(key) = new_key.clone().or_else(|| self.factor_key(server, request, context)) else { continue };
+            let Some(key) = new_key
+                .clone()
+                .or_else(|| self.factor_key(server, request, context))
+            else {
+                continue;
+            };
             let digest = digest(&record);
             let own = BASE64_STANDARD.encode(&digest);
-            let signature =
-                signed.tokens.iter().find(|token| token.unsigned == own).map(|token| Proof::decoded(&token.signed));
-            let answer = replay.job(Proof::job(&key, digest.clone(), signature.unwrap_or_default()))?;
+            let signature = signed
+                .tokens
+                .iter()
+                .find(|token| token.unsigned == own)
+                .map(|token| Proof::decoded(&token.signed));
+            let answer = replay.job(Proof::job(
+                &key,
+                digest.clone(),
+                signature.unwrap_or_default(),
+            ))?;
             notice = key_file.and_then(|(path, bytes)| Proof::explain_key(path, bytes, answer));
             factors.insert(server, Proof::new(&key, digest, answer));
         }
@@ -179,7 +217,9 @@ impl CloudhsmCli {
 
     /// Returns the key of the second factor that the user of a request has on a server.
     fn factor_key(&self, server: usize, request: &Request, context: &Context) -> Option<String> {
-        let user = self.hsm(server, context)?.user(request.role?.user_type(), &request.username)?;
+        let user = self
+            .hsm(server, context)?
+            .user(request.role?.user_type(), &request.username)?;
         user.two_factor()?.pem().map(str::to_owned)
     }
 
@@ -190,7 +230,9 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<(), Stop> {
-        let Some(path) = request.option("approval") else { return Ok(()) };
+        let Some(path) = request.option("approval") else {
+            return Ok(());
+        };
         let approvals = self.read_approvals(path, UserType::Co, replay, context)?;
         Ok(self.client(context).approve(&approvals)?)
     }
@@ -208,9 +250,19 @@ impl CloudhsmCli {
             return Err(Refusal::new("approval-too-few", "No token signatures provided").into());
         }
         let records = Proof::decoded(&file.approval_data);
-        let signatures: Vec<_> =
-            file.signatures.iter().map(|one| (&*one.username, Proof::decoded(&one.signature))).collect();
-        Ok(Approvals::check(records, &signatures, approvers, &self.connections, context.network.cluster, replay)?)
+        let signatures: Vec<_> = file
+            .signatures
+            .iter()
+            .map(|one| (&*one.username, Proof::decoded(&one.signature)))
+            .collect();
+        Ok(Approvals::check(
+            records,
+            &signatures,
+            approvers,
+            &self.connections,
+            context.network.cluster,
+            replay,
+        )?)
     }
 
     /// `quorum token-sign generate`.
@@ -222,11 +274,13 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         let path = request.option("token").unwrap_or_default();
         let registers = request.option("service") == Some("registration");
-        let (service, mut servers, mut key) = (service(request), self.connections.connected(), None);
+        let (service, mut servers, mut key) =
+            (service(request), self.connections.connected(), None);
         let operation = match service {
-            _ if registers => {
-                self.connections.require_user(true, context.network.cluster).map(|()| Operation::Challenge)?
-            }
+            _ if registers => self
+                .connections
+                .require_user(true, context.network.cluster)
+                .map(|()| Operation::Challenge)?,
             Service::KeyUsage | Service::KeyManagement => {
                 if request.list("filter").is_empty() {
                     return Err(Refusal::new("no-filter", inferred::CLI_TOKEN_WITHOUT_KEY).into());
@@ -235,24 +289,46 @@ impl CloudhsmCli {
                 (servers, key) = (found.servers(), Some(reference(found.key().handle)));
                 Operation::Key(KeyOperation::GetToken(found.key().handle, service))
             }
-            _ => self.require_officer(context).map(|()| Operation::GetToken { service })?,
+            _ => self
+                .require_officer(context)
+                .map(|()| Operation::GetToken { service })?,
         };
         let records = given::keep(replay, || self.records(servers, &operation, context))?;
         let records: Vec<u8> = records.into_iter().flat_map(|(_, record)| record).collect();
-        let (approval_data, token) = (BASE64_STANDARD.encode(&records), BASE64_STANDARD.encode(digest(&records)));
+        let (approval_data, token) = (
+            BASE64_STANDARD.encode(&records),
+            BASE64_STANDARD.encode(digest(&records)),
+        );
         let version = VERSION.to_owned();
         let text = match registers {
             true => {
-                let tokens = vec![UnsignedToken { approval_data, unsigned: token, signed: String::new() }];
+                let tokens = vec![UnsignedToken {
+                    approval_data,
+                    unsigned: token,
+                    signed: String::new(),
+                }];
                 text_of(&TokenFile { version, tokens })
             }
             false => {
-                let (service, key_reference) = (key.as_ref().map(|_| service_word(service).to_owned()), key.clone());
-                text_of(&QuorumFile { version, service, key_reference, approval_data, token, signatures: Vec::new() })
+                let (service, key_reference) = (
+                    key.as_ref().map(|_| service_word(service).to_owned()),
+                    key.clone(),
+                );
+                text_of(&QuorumFile {
+                    version,
+                    service,
+                    key_reference,
+                    approval_data,
+                    token,
+                    signatures: Vec::new(),
+                })
             }
         };
         given::write(replay, path, text)?;
-        Ok(success(&BTreeMap::from([(if key.is_some() { "path" } else { "filepath" }, path)])))
+        Ok(success(&BTreeMap::from([(
+            if key.is_some() { "path" } else { "filepath" },
+            path,
+        )])))
     }
 
     /// `user change-quorum token-sign register`.
@@ -266,14 +342,30 @@ impl CloudhsmCli {
         let key_file = given::read(replay, path("public-key"))?;
         let key = String::from_utf8_lossy(key_file);
         let file: TokenFile = read_token_file(replay, path("signed-token"))?;
-        let no_tokens = || bad_token_file(format!("The list of tokens in {} is empty.", path("signed-token")));
+        let no_tokens = || {
+            bad_token_file(format!(
+                "The list of tokens in {} is empty.",
+                path("signed-token")
+            ))
+        };
         let token = file.tokens.first().ok_or_else(no_tokens)?;
         let digest = Proof::decoded(&token.unsigned);
-        let answer = replay.job(Proof::job(&key, digest.clone(), Proof::decoded(&token.signed)))?;
+        let answer = replay.job(Proof::job(
+            &key,
+            digest.clone(),
+            Proof::decoded(&token.signed),
+        ))?;
         let proof = &Proof::new(&key, digest, answer);
-        let user = self.connections.user(context.network.cluster).ok_or(HsmError::NotLoggedIn)?;
+        let user = self
+            .connections
+            .user(context.network.cluster)
+            .ok_or(HsmError::NotLoggedIn)?;
         let (name, user_type) = (user.name().to_owned(), user.user_type());
-        let operation = Operation::RegisterQuorumKey { user_type, name: &name, proof };
+        let operation = Operation::RegisterQuorumKey {
+            user_type,
+            name: &name,
+            proof,
+        };
         succeeded(&self.perform(&operation, context)).map_err(|error| {
             Refusal::from(error).explained(Proof::explain_key(path("public-key"), key_file, answer))
         })?;
@@ -290,15 +382,36 @@ impl CloudhsmCli {
     }
 
     /// `quorum token-sign set-quorum-value`.
-    pub(super) fn set_quorum_value(&mut self, request: &Request, context: &mut Context) -> Result<String, Stop> {
-        let value = request.option("value").and_then(|value| value.parse().ok()).ok_or(HsmError::InvalidInput)?;
-        succeeded(&self.perform(&Operation::SetMValue { service: service(request), value }, context))?;
+    pub(super) fn set_quorum_value(
+        &mut self,
+        request: &Request,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let value = request
+            .option("value")
+            .and_then(|value| value.parse().ok())
+            .ok_or(HsmError::InvalidInput)?;
+        succeeded(&self.perform(
+            &Operation::SetMValue {
+                service: service(request),
+                value,
+            },
+            context,
+        ))?;
         Ok(success("Set Quorum Value successful"))
     }
 
     /// `quorum token-sign delete`.
-    pub(super) fn delete_tokens(&mut self, request: &Request, context: &mut Context) -> Result<String, Stop> {
-        let scope = if request.option("scope") == Some("all") { TokenScope::All } else { TokenScope::Own };
+    pub(super) fn delete_tokens(
+        &mut self,
+        request: &Request,
+        context: &mut Context,
+    ) -> Result<String, Stop> {
+        let scope = if request.option("scope") == Some("all") {
+            TokenScope::All
+        } else {
+            TokenScope::Own
+        };
         succeeded(&self.perform(&Operation::DeleteTokens(scope), context))?;
         Ok(success("Deletion of quorum token(s) successful"))
     }
@@ -307,18 +420,26 @@ impl CloudhsmCli {
     pub(super) fn list_quorum_values(&mut self, context: &mut Context) -> Result<String, Stop> {
         let servers = self.client(context).read("getMValue")?;
         let mut values = Vec::new();
-        let services = servers.first().and_then(|index| self.hsm(*index, context)).map_or(&[][..], Hsm::services);
+        let services = servers
+            .first()
+            .and_then(|index| self.hsm(*index, context))
+            .map_or(&[][..], Hsm::services);
         for service in services.iter().copied() {
             let of = |index: &usize| self.hsm(*index, context).map(|hsm| hsm.m_value(service));
             let found: Vec<u32> = servers.iter().filter_map(of).collect();
             let agree = found.windows(2).all(|pair| pair[0] == pair[1]);
-            let value = if agree { found.first().copied().into() } else { saved::Value::from(INCONSISTENT) };
+            let value = if agree {
+                found.first().copied().into()
+            } else {
+                saved::Value::from(INCONSISTENT)
+            };
             values.push((service_word(service).to_owned(), value));
             for index in &servers {
                 let address = self.connections.servers()[*index].hostname.clone();
-                context
-                    .console
-                    .report(ToolEvent::MValueShown { service: service.number(), address: address.to_owned() });
+                context.console.report(ToolEvent::MValueShown {
+                    service: service.number(),
+                    address: address.to_owned(),
+                });
             }
         }
         Ok(success(&saved::Value::Object(values.into_iter().collect())))
@@ -332,16 +453,25 @@ impl CloudhsmCli {
 
     /// `quorum token-sign list`. A token is on every HSM that has one for the same user and service at the same place.
     pub(super) fn list_tokens(&mut self, context: &mut Context) -> Result<String, Stop> {
-        self.connections.user(context.network.cluster).ok_or(HsmError::NotLoggedIn)?;
-        let (servers, now) = (self.client(context).read("listTokens")?, *context.network.clock);
+        self.connections
+            .user(context.network.cluster)
+            .ok_or(HsmError::NotLoggedIn)?;
+        let (servers, now) = (
+            self.client(context).read("listTokens")?,
+            *context.network.clock,
+        );
         let mut rows: Vec<(usize, TokenRow)> = Vec::new();
         for hsm in servers.iter().filter_map(|index| self.hsm(*index, context)) {
             let mut passed: Vec<(u32, Service)> = Vec::new();
             for token in hsm.tokens().iter().filter(|token| token.key().is_none()) {
-                let same = |(user, service): &&(u32, Service)| (*user, *service) == (token.user(), token.service());
+                let same = |(user, service): &&(u32, Service)| {
+                    (*user, *service) == (token.user(), token.service())
+                };
                 let place = passed.iter().filter(same).count();
                 passed.push((token.user(), token.service()));
-                let username = hsm.user_by_id(token.user()).map_or_else(String::new, |user| user.name().to_owned());
+                let username = hsm
+                    .user_by_id(token.user())
+                    .map_or_else(String::new, |user| user.name().to_owned());
                 let row = TokenRow::new(username, service_word(token.service()), hsm, token, now);
                 let is_it = |(_, other): &&mut (usize, TokenRow)| other.is_for(&row);
                 match rows.iter_mut().filter(is_it).nth(place) {
@@ -352,11 +482,22 @@ impl CloudhsmCli {
         }
         for index in &servers {
             let address = self.connections.servers()[*index].hostname.clone();
-            context.console.report(ToolEvent::TokensListed { program: PROGRAM, address: address.to_owned() });
+            context.console.report(ToolEvent::TokensListed {
+                program: PROGRAM,
+                address: address.to_owned(),
+            });
         }
-        let covered = |(count, row): (usize, TokenRow)| if count == servers.len() { row } else { row.on_some() };
+        let covered = |(count, row): (usize, TokenRow)| {
+            if count == servers.len() {
+                row
+            } else {
+                row.on_some()
+            }
+        };
         let rows = rows.into_iter().map(|row| saved::write_tree(&covered(row)));
-        Ok(success(&TokenRows { tokens: rows.chain(self.key_tokens(&servers, context)).collect() }))
+        Ok(success(&TokenRows {
+            tokens: rows.chain(self.key_tokens(&servers, context)).collect(),
+        }))
     }
 
     /// Returns a row for the tokens that a user has for one key and service. It counts those that every HSM has
@@ -369,12 +510,19 @@ impl CloudhsmCli {
             };
             hsm.tokens().iter().filter_map(about).collect::<Vec<_>>()
         };
-        let each: Vec<_> = servers.iter().filter_map(|index| self.hsm(*index, context)).map(of).collect();
+        let each: Vec<_> = servers
+            .iter()
+            .filter_map(|index| self.hsm(*index, context))
+            .map(of)
+            .collect();
         let mut all = each.concat();
         all.sort();
         all.dedup();
         let row = |about: &(String, &str, u32)| {
-            let count = each.iter().map(|tokens| tokens.iter().filter(|other| *other == about).count()).min();
+            let count = each
+                .iter()
+                .map(|tokens| tokens.iter().filter(|other| *other == about).count())
+                .min();
             json!({ "username": about.0, "service": about.1, "key-reference": reference(about.2), "minimum-token-count": count })
         };
         all.iter().map(row).collect()

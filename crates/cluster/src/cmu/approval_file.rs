@@ -25,14 +25,22 @@ pub(super) struct Approver {
 impl ApprovalFile {
     /// Parses the text of a file; `None` for one that lacks something, or has something else.
     pub fn parse(text: &str) -> Option<Self> {
-        let text: String = text.lines().map(|line| line.split('#').next().unwrap_or_default()).collect();
-        let mut values = text.split(';').map(|statement| statement.split_once('=').unwrap_or((statement, "")));
+        let text: String = text
+            .lines()
+            .map(|line| line.split('#').next().unwrap_or_default())
+            .collect();
+        let mut values = text
+            .split(';')
+            .map(|statement| statement.split_once('=').unwrap_or((statement, "")));
         let mut next = |name: &str| {
             let (key, value) = values.next()?;
             (key.trim() == name).then(|| value.trim().to_owned())
         };
         let (several, one) = (next("Multi Token File Path")?, next("Token File Path")?);
-        let count = next("Number of Approvals")?.parse().ok().filter(|count| *count <= APPROVALS_MAX)?;
+        let count = next("Number of Approvals")?
+            .parse()
+            .ok()
+            .filter(|count| *count <= APPROVALS_MAX)?;
         let mut approvers = Vec::new();
         for _ in 0..count {
             let user_type = match &*next("Approver Type")? {
@@ -40,11 +48,18 @@ impl ApprovalFile {
                 "2" => UserType::Co,
                 _ => return None,
             };
-            approvers.push(Approver { user_type, name: next("Approver Name")?, signature: next("Approval File")? });
+            approvers.push(Approver {
+                user_type,
+                name: next("Approver Name")?,
+                signature: next("Approval File")?,
+            });
         }
         let token = if several.is_empty() { one } else { several };
         let is_whole = values.all(|(key, _)| key.trim().is_empty());
-        let has_paths = !token.is_empty() && approvers.iter().all(|approver| !approver.signature.is_empty());
+        let has_paths = !token.is_empty()
+            && approvers
+                .iter()
+                .all(|approver| !approver.signature.is_empty());
         (is_whole && has_paths).then_some(Self { token, approvers })
     }
 }
@@ -76,13 +91,24 @@ Approval File = officer1.token.sig2;
             name: name.to_owned(),
             signature: signature.to_owned(),
         };
-        let approvers = vec![approver("officer1", "officer1.token.sig1"), approver("officer2", "officer1.token.sig2")];
-        let file = ApprovalFile { token: "officer1.token".to_owned(), approvers };
+        let approvers = vec![
+            approver("officer1", "officer1.token.sig1"),
+            approver("officer2", "officer1.token.sig2"),
+        ];
+        let file = ApprovalFile {
+            token: "officer1.token".to_owned(),
+            approvers,
+        };
         assert_eq!(ApprovalFile::parse(EXAMPLE), Some(file));
         let other = EXAMPLE
             .replace("Path = officer1.token;", "Path = ;")
             .replace("\nToken File Path = ;", "\nToken File Path = a;");
-        assert_eq!(ApprovalFile::parse(&other).map(|file| file.token).as_deref(), Some("a"));
+        assert_eq!(
+            ApprovalFile::parse(&other)
+                .map(|file| file.token)
+                .as_deref(),
+            Some("a")
+        );
     }
 
     #[test]

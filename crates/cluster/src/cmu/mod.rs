@@ -119,14 +119,26 @@ impl Cmu {
             State::Ready => Waiting::Line(Prompt::command(wording::prompt(self.server_mode))),
             State::Running { task, waits_for } => match waits_for {
                 WaitsFor::Confirm => Waiting::Line(Prompt::answer(wording::CONFIRM)),
-                WaitsFor::Failure => Waiting::Line(Prompt::answer(wording::retry(task.failure_prompt()))),
-                WaitsFor::Latency { due } => Waiting::Time(*due),
-                WaitsFor::Line { prompt, hidden: false } => Waiting::Line(Prompt::answer(prompt)),
-                WaitsFor::Line { prompt, hidden: true } => Waiting::Line(Prompt::hidden(prompt)),
-                WaitsFor::Read { path } => Waiting::File(FileRequest::Read { path: path.clone() }),
-                WaitsFor::Write { path, bytes: Bytes(bytes) } => {
-                    Waiting::File(FileRequest::Write { path: path.clone(), bytes: bytes.clone() })
+                WaitsFor::Failure => {
+                    Waiting::Line(Prompt::answer(wording::retry(task.failure_prompt())))
                 }
+                WaitsFor::Latency { due } => Waiting::Time(*due),
+                WaitsFor::Line {
+                    prompt,
+                    hidden: false,
+                } => Waiting::Line(Prompt::answer(prompt)),
+                WaitsFor::Line {
+                    prompt,
+                    hidden: true,
+                } => Waiting::Line(Prompt::hidden(prompt)),
+                WaitsFor::Read { path } => Waiting::File(FileRequest::Read { path: path.clone() }),
+                WaitsFor::Write {
+                    path,
+                    bytes: Bytes(bytes),
+                } => Waiting::File(FileRequest::Write {
+                    path: path.clone(),
+                    bytes: bytes.clone(),
+                }),
                 WaitsFor::Job(job) => Waiting::Job(Job::clone(job)),
             },
         }
@@ -141,7 +153,10 @@ impl Cmu {
                 WaitsFor::Failure => Some(task.failure_prompt().input_kind()),
                 WaitsFor::Line { hidden: true, .. } => Some(InputKind::Hidden),
                 WaitsFor::Line { hidden: false, .. } => Some(InputKind::Answer),
-                WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => None,
+                WaitsFor::Latency { .. }
+                | WaitsFor::Read { .. }
+                | WaitsFor::Write { .. }
+                | WaitsFor::Job(_) => None,
             },
             _ => None,
         }
@@ -150,7 +165,9 @@ impl Cmu {
     /// Returns true if it asks what to do about a deletion, and the command has deleted a user on another server.
     pub fn can_restore(&self) -> bool {
         match &self.state {
-            State::Running { task, .. } => self.input_kind() == Some(InputKind::Rollback) && !task.collected.is_empty(),
+            State::Running { task, .. } => {
+                self.input_kind() == Some(InputKind::Rollback) && !task.collected.is_empty()
+            }
             _ => false,
         }
     }
@@ -177,7 +194,9 @@ impl Cmu {
     }
 
     fn trust_anchor(&self, index: usize) -> FileRequest {
-        FileRequest::Read { path: self.servers()[index].owner_cert_path.clone() }
+        FileRequest::Read {
+            path: self.servers()[index].owner_cert_path.clone(),
+        }
     }
 
     fn line(&mut self, line: &str, context: &mut Context) -> Outcome {
@@ -201,7 +220,10 @@ impl Cmu {
     fn time(&mut self, context: &mut Context) -> Outcome {
         match self.take_state() {
             State::Connecting { next, .. } => self.connected(next, context),
-            State::Running { task, waits_for: WaitsFor::Latency { .. } } => self.proceed(task, context),
+            State::Running {
+                task,
+                waits_for: WaitsFor::Latency { .. },
+            } => self.proceed(task, context),
             other => self.stay(other),
         }
     }
@@ -210,18 +232,20 @@ impl Cmu {
         match self.take_state() {
             State::Configuring { path } => self.configured(&path, file, context),
             State::Encrypting { next } => self.encrypted(next, file, context),
-            State::Running { task, waits_for: WaitsFor::Read { .. } | WaitsFor::Write { .. } } => {
-                self.proceed(task.with(Given::File(file.map(Bytes))), context)
-            }
+            State::Running {
+                task,
+                waits_for: WaitsFor::Read { .. } | WaitsFor::Write { .. },
+            } => self.proceed(task.with(Given::File(file.map(Bytes))), context),
             other => self.stay(other),
         }
     }
 
     fn job(&mut self, answer: crypto::JobOutput, context: &mut Context) -> Outcome {
         match self.take_state() {
-            State::Running { task, waits_for: WaitsFor::Job(_) } => {
-                self.proceed(task.with(Given::Job(answer)), context)
-            }
+            State::Running {
+                task,
+                waits_for: WaitsFor::Job(_),
+            } => self.proceed(task.with(Given::Job(answer)), context),
             other => self.stay(other),
         }
     }
@@ -250,11 +274,23 @@ mod tests {
 
     #[test]
     fn every_prompt_has_its_input_kind() {
-        let input_kind = |state: State| Cmu { state, ..Cmu::default() }.input_kind();
-        let running = |command: &'static CmuCommand, waits: WaitsFor| {
-            input_kind(State::Running { task: Task::new(Request::bare(command)), waits_for: waits })
+        let input_kind = |state: State| {
+            Cmu {
+                state,
+                ..Cmu::default()
+            }
+            .input_kind()
         };
-        let line = |hidden: bool| WaitsFor::Line { prompt: String::new(), hidden };
+        let running = |command: &'static CmuCommand, waits: WaitsFor| {
+            input_kind(State::Running {
+                task: Task::new(Request::bare(command)),
+                waits_for: waits,
+            })
+        };
+        let line = |hidden: bool| WaitsFor::Line {
+            prompt: String::new(),
+            hidden,
+        };
         let kinds = [
             input_kind(State::Ready),
             running(&users::CREATE_USER, line(true)),
@@ -264,6 +300,9 @@ mod tests {
             running(&users::CREATE_USER, line(false)),
         ];
         use InputKind::{Answer, Command, Confirm, Hidden, Retry, Rollback};
-        assert_eq!(kinds, [Command, Hidden, Confirm, Retry, Rollback, Answer].map(Some));
+        assert_eq!(
+            kinds,
+            [Command, Hidden, Confirm, Retry, Rollback, Answer].map(Some)
+        );
     }
 }

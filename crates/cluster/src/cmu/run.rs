@@ -13,8 +13,8 @@ use super::{
     line::{self, Parsed},
     table::{Availability, FailurePrompt, Run, Servers},
     task::{
-        Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Remembered, Stage, Stop, Target, Task,
-        WaitsFor,
+        Collected, ConfirmAnswer, FailureAnswer, Given, Item, Next, Refusal, Remembered, Stage,
+        Stop, Target, Task, WaitsFor,
     },
     wording,
 };
@@ -27,7 +27,9 @@ impl Cmu {
             Parsed::Empty => {}
             Parsed::Request(request) => return self.begin(request, context),
             Parsed::Unknown { word } => commands::unknown(&word, context),
-            Parsed::Ambiguous { word, candidates } => commands::ambiguous(&word, &candidates, context),
+            Parsed::Ambiguous { word, candidates } => {
+                commands::ambiguous(&word, &candidates, context)
+            }
             Parsed::Usage { command } => commands::usage(command, context),
         }
         Outcome::Running
@@ -47,7 +49,10 @@ impl Cmu {
     fn check(&self, request: &Request, context: &Context) -> Result<(), Refusal> {
         let command = request.command;
         let refuse = |id, text, key, value: &str| {
-            Err(Refusal { id, reason: inferred::fill(text, &[("cmd", command.name), (key, value)]) })
+            Err(Refusal {
+                id,
+                reason: inferred::fill(text, &[("cmd", command.name), (key, value)]),
+            })
         };
         if command.availability == Availability::RefusedInGlobalMode && self.server_mode.is_none() {
             return refuse("server-mode-only", inferred::SERVER_MODE_ONLY, "", "");
@@ -55,13 +60,29 @@ impl Cmu {
         if let Some(word) = request.server_word()
             && self.server_number(word).is_none()
         {
-            return refuse("bad-server-number", inferred::BAD_SERVER_NUMBER, "value", word);
+            return refuse(
+                "bad-server-number",
+                inferred::BAD_SERVER_NUMBER,
+                "value",
+                word,
+            );
         }
         let cluster = &*context.network.cluster;
-        match self.targets().find(|index| !command.limited && self.servers()[*index].is_plain(cluster)) {
+        match self
+            .targets()
+            .find(|index| !command.limited && self.servers()[*index].is_plain(cluster))
+        {
             Some(index) => {
-                let reason = wording::failed(command.name, inferred::NOT_ENCRYPTED, index, &self.servers()[index]);
-                Err(Refusal { id: "limited-mode", reason })
+                let reason = wording::failed(
+                    command.name,
+                    inferred::NOT_ENCRYPTED,
+                    index,
+                    &self.servers()[index],
+                );
+                Err(Refusal {
+                    id: "limited-mode",
+                    reason,
+                })
             }
             None => Ok(()),
         }
@@ -75,8 +96,12 @@ impl Cmu {
                 (Stage::Password, _) => Ok(enter_password(&mut task, context)),
                 (Stage::Prepare, _) => (command.prepare)(self, &mut task, context),
                 (_, Run::Once(run)) => run(self, &mut task, context),
-                (Stage::Before, Run::Servers(servers)) => (servers.before)(self, &mut task, context),
-                (Stage::Server(index), Run::Servers(servers)) => Ok(self.run_on(index, servers, &mut task, context)),
+                (Stage::Before, Run::Servers(servers)) => {
+                    (servers.before)(self, &mut task, context)
+                }
+                (Stage::Server(index), Run::Servers(servers)) => {
+                    Ok(self.run_on(index, servers, &mut task, context))
+                }
                 (Stage::After, Run::Servers(servers)) => (servers.after)(self, &mut task, context),
             };
             let next = next.unwrap_or_else(|stop| match stop {
@@ -105,12 +130,19 @@ impl Cmu {
     /// Moves to the stage that follows the present one. Returns false where none does.
     fn enter_next(&self, task: &mut Task, context: &mut Context) -> bool {
         let targets = self.targets();
-        let on = |index: usize| if targets.contains(&index) { Stage::Server(index) } else { Stage::After };
+        let on = |index: usize| {
+            if targets.contains(&index) {
+                Stage::Server(index)
+            } else {
+                Stage::After
+            }
+        };
         let stage = match (task.stage, &task.request.command.run) {
             (Stage::Password, _) => Stage::Prepare,
             (Stage::Prepare, run) => {
                 if let Run::Servers(servers) = run {
-                    let opening = (servers.opening)(&task.request, targets.len(), self.server_mode.is_some());
+                    let opening =
+                        (servers.opening)(&task.request, targets.len(), self.server_mode.is_some());
                     context.console.print(&opening);
                 }
                 Stage::Before
@@ -125,14 +157,26 @@ impl Cmu {
 
     /// Moves to the stage that follows the present one, and continues there.
     fn proceed_to_next(&mut self, mut task: Task, context: &mut Context) -> Outcome {
-        if self.enter_next(&mut task, context) { self.proceed(task, context) } else { Outcome::Running }
+        if self.enter_next(&mut task, context) {
+            self.proceed(task, context)
+        } else {
+            Outcome::Running
+        }
     }
 
     /// Runs a command on one server, after the latency of that server. A failure may ask.
-    fn run_on(&mut self, index: usize, servers: &Servers, task: &mut Task, context: &mut Context) -> Next {
+    fn run_on(
+        &mut self,
+        index: usize,
+        servers: &Servers,
+        task: &mut Task,
+        context: &mut Context,
+    ) -> Next {
         let latency = self.connections.latency(index, &context.network);
         if !std::mem::replace(&mut task.waited, true) && latency > 0 {
-            return Next::Wait(WaitsFor::Latency { due: context.network.clock.plus_micros(latency) });
+            return Next::Wait(WaitsFor::Latency {
+                due: context.network.clock.plus_micros(latency),
+            });
         }
         let next = match (servers.each)(&mut self.target(index), task, context) {
             Ok(next) => next,
@@ -149,7 +193,10 @@ impl Cmu {
         };
         match next {
             Next::Done if servers.prints_success => {
-                context.console.line(&wording::success(task.request.command.name, &self.target(index)));
+                context.console.line(&wording::success(
+                    task.request.command.name,
+                    &self.target(index),
+                ));
             }
             Next::Failed => task.failed = true,
             _ => {}
@@ -158,7 +205,13 @@ impl Cmu {
     }
 
     /// Takes the answer to a question of a command.
-    pub(super) fn answer(&mut self, task: Task, waits_for: WaitsFor, line: &str, context: &mut Context) -> Outcome {
+    pub(super) fn answer(
+        &mut self,
+        task: Task,
+        waits_for: WaitsFor,
+        line: &str,
+        context: &mut Context,
+    ) -> Outcome {
         match waits_for {
             WaitsFor::Confirm => self.confirmed(task, ConfirmAnswer::parse(line), context),
             WaitsFor::Failure => {
@@ -168,21 +221,40 @@ impl Cmu {
             WaitsFor::Line { hidden: true, .. } => {
                 // The terminal does not echo the Enter of a hidden entry, so the tool moves to the next line itself.
                 context.console.print("\n");
-                self.proceed(task.with(Given::Other(Remembered::Secret(Secret::new(context.salt, line)))), context)
+                self.proceed(
+                    task.with(Given::Other(Remembered::Secret(Secret::new(
+                        context.salt,
+                        line,
+                    )))),
+                    context,
+                )
             }
             WaitsFor::Line { hidden: false, .. } => {
-                let answer = if line.trim().is_empty() { "blank" } else { "given" };
-                context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::Answer, answer });
+                let answer = if line.trim().is_empty() {
+                    "blank"
+                } else {
+                    "given"
+                };
+                context.console.report(ToolEvent::PromptAnswered {
+                    prompt: InputKind::Answer,
+                    answer,
+                });
                 self.proceed(task.with(Given::Line(line.to_owned())), context)
             }
-            WaitsFor::Latency { .. } | WaitsFor::Read { .. } | WaitsFor::Write { .. } | WaitsFor::Job(_) => {
-                self.wait(task, waits_for)
-            }
+            WaitsFor::Latency { .. }
+            | WaitsFor::Read { .. }
+            | WaitsFor::Write { .. }
+            | WaitsFor::Job(_) => self.wait(task, waits_for),
         }
     }
 
     /// Takes the end of input at a question of a command, which is the answer that changes least.
-    pub(super) fn no_answer(&mut self, task: Task, waits_for: WaitsFor, context: &mut Context) -> Outcome {
+    pub(super) fn no_answer(
+        &mut self,
+        task: Task,
+        waits_for: WaitsFor,
+        context: &mut Context,
+    ) -> Outcome {
         context.console.print("\n");
         match waits_for {
             WaitsFor::Confirm => self.confirmed(task, ConfirmAnswer::No, context),
@@ -192,7 +264,10 @@ impl Cmu {
     }
 
     fn confirmed(&mut self, task: Task, answer: ConfirmAnswer, context: &mut Context) -> Outcome {
-        context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::Confirm, answer: answer.word() });
+        context.console.report(ToolEvent::PromptAnswered {
+            prompt: InputKind::Confirm,
+            answer: answer.word(),
+        });
         match answer {
             ConfirmAnswer::Yes => self.proceed_to_next(task, context),
             ConfirmAnswer::No => Outcome::Running,
@@ -204,10 +279,18 @@ impl Cmu {
     }
 
     /// Does what the answer to a failure says; `None` is an answer that the question does not offer.
-    fn failure_answered(&mut self, mut task: Task, answer: Option<FailureAnswer>, context: &mut Context) -> Outcome {
+    fn failure_answered(
+        &mut self,
+        mut task: Task,
+        answer: Option<FailureAnswer>,
+        context: &mut Context,
+    ) -> Outcome {
         let word = answer.map_or(ConfirmAnswer::Invalid.word(), FailureAnswer::word);
         let prompt = task.failure_prompt().input_kind();
-        context.console.report(ToolEvent::PromptAnswered { prompt, answer: word });
+        context.console.report(ToolEvent::PromptAnswered {
+            prompt,
+            answer: word,
+        });
         match answer {
             Some(FailureAnswer::Retry) => {
                 task.enter(task.stage);
@@ -226,17 +309,33 @@ impl Cmu {
     /// Restores the users that the command has deleted. It prints nothing of its own
     /// (`docs/reference/README.md`, "Words and checks"), except where that fails.
     fn roll_back(&mut self, request: &Request, collected: Vec<Collected>, context: &mut Context) {
-        for Collected { server: index, item } in collected {
+        for Collected {
+            server: index,
+            item,
+        } in collected
+        {
             let Item::User(user) = item else { continue };
             self.connections.wait(index, &mut context.network);
-            match self.target(index).perform(&Operation::RestoreUser(&user), context) {
+            match self
+                .target(index)
+                .perform(&Operation::RestoreUser(&user), context)
+            {
                 Ok(_) => {
                     let origin = self.target(index).origin(context);
-                    context
-                        .console
-                        .report(ToolEvent::Changed(HsmChange::UserRestored { user: user.name().to_owned() }, origin));
+                    context.console.report(ToolEvent::Changed(
+                        HsmChange::UserRestored {
+                            user: user.name().to_owned(),
+                        },
+                        origin,
+                    ));
                 }
-                Err(error) => self.fail(request, Some(wording::FAILED_ON_SERVER), &error.into(), index, context),
+                Err(error) => self.fail(
+                    request,
+                    Some(wording::FAILED_ON_SERVER),
+                    &error.into(),
+                    index,
+                    context,
+                ),
             }
         }
     }
@@ -252,14 +351,22 @@ impl Cmu {
     ) {
         let second_line = second_line.filter(|_| self.server_mode.is_none());
         let server = &self.servers()[index];
-        let lines = wording::failure(request.command.name, second_line, &refusal.reason, index, server);
+        let lines = wording::failure(
+            request.command.name,
+            second_line,
+            &refusal.reason,
+            index,
+            server,
+        );
         context.console.print(&lines);
         commands::refused(request, refusal.id, context);
     }
 
     /// Returns the number of the server that a word names, where it is the number of one (`docs/reference/cmu.md` 5).
     pub(super) fn server_number(&self, word: &str) -> Option<usize> {
-        line::number(word).and_then(|number| usize::try_from(number).ok()).filter(|index| *index < self.servers().len())
+        line::number(word)
+            .and_then(|number| usize::try_from(number).ok())
+            .filter(|index| *index < self.servers().len())
     }
 
     /// Returns the server that a word names, with its number.
@@ -277,7 +384,11 @@ impl Cmu {
     }
 
     pub(super) fn target(&mut self, index: usize) -> Target<'_> {
-        Target { index, server_mode: self.server_mode.is_some(), connections: &mut self.connections }
+        Target {
+            index,
+            server_mode: self.server_mode.is_some(),
+            connections: &mut self.connections,
+        }
     }
 
     fn wait(&mut self, task: Task, waits_for: WaitsFor) -> Outcome {
@@ -294,10 +405,16 @@ fn enter_password(task: &mut Task, context: &mut Context) -> Next {
     }
     let entries = task.stage_answers();
     if let Some(prompt) = request.command.hidden_prompts.get(entries.len()) {
-        return Next::Wait(WaitsFor::Line { prompt: (*prompt).to_owned(), hidden: true });
+        return Next::Wait(WaitsFor::Line {
+            prompt: (*prompt).to_owned(),
+            hidden: true,
+        });
     }
     if entries.windows(2).any(|pair| pair[0] != pair[1]) {
-        let refusal = Refusal { id: "hpswd-mismatch", reason: inferred::HPSWD_MISMATCH.to_owned() };
+        let refusal = Refusal {
+            id: "hpswd-mismatch",
+            reason: inferred::HPSWD_MISMATCH.to_owned(),
+        };
         return commands::stop(request, &refusal, context);
     }
     task.request.secret = match entries.last() {

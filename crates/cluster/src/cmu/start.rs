@@ -34,10 +34,23 @@ impl Cmu {
     }
 
     /// Reads the configuration and connects to the first server.
-    pub(super) fn configured(&mut self, path: &str, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
-        let Some(servers) = file.as_ref().and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok()) else {
-            context.console.line(&inferred::fill(inferred::CONFIG_UNREADABLE, &[("path", path)]));
-            context.console.explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
+    pub(super) fn configured(
+        &mut self,
+        path: &str,
+        file: Option<Vec<u8>>,
+        context: &mut Context,
+    ) -> Outcome {
+        let Some(servers) = file
+            .as_ref()
+            .and_then(|file| config::parse(&String::from_utf8_lossy(file)).ok())
+        else {
+            context.console.line(&inferred::fill(
+                inferred::CONFIG_UNREADABLE,
+                &[("path", path)],
+            ));
+            context
+                .console
+                .explain(file.and_then(|file| diagnosis::explain(path, &file, Expected::Text)));
             commands::report_start("config-file", context);
             return Outcome::Ended(1);
         };
@@ -53,7 +66,9 @@ impl Cmu {
             // During the start, a session that is not encrypted is one whose encryption has failed.
             let failed = self.connections.has_plain(context.network.cluster);
             encryption::conclude(&Request::bare(&encryption::ENABLE_E2E), failed, context);
-            context.console.report(ToolEvent::ProgramStarted { program: PROGRAM });
+            context
+                .console
+                .report(ToolEvent::ProgramStarted { program: PROGRAM });
             return Outcome::Running;
         };
         context.console.print(&wording::connecting(server));
@@ -71,7 +86,9 @@ impl Cmu {
                 OpenError::TimedOut => wording::TIMED_OUT,
                 OpenError::Refused => inferred::CONNECTION_REFUSED,
             };
-            context.console.print(&wording::connection_failed(server, cause));
+            context
+                .console
+                .print(&wording::connection_failed(server, cause));
             self.connections.close(Closing::Quit, &mut context.network);
             return Outcome::Ended(1);
         }
@@ -81,10 +98,22 @@ impl Cmu {
     }
 
     /// Encrypts the session with a server, and connects to the next one.
-    pub(super) fn encrypted(&mut self, next: usize, file: Option<Vec<u8>>, context: &mut Context) -> Outcome {
+    pub(super) fn encrypted(
+        &mut self,
+        next: usize,
+        file: Option<Vec<u8>>,
+        context: &mut Context,
+    ) -> Outcome {
         let request = Request::bare(&encryption::ENABLE_E2E);
-        if let Err(refusal) = encryption::encrypt(&mut self.target(next), file.as_deref(), context) {
-            self.fail(&request, Some(wording::FAILED_ON_SERVER), &refusal, next, context);
+        if let Err(refusal) = encryption::encrypt(&mut self.target(next), file.as_deref(), context)
+        {
+            self.fail(
+                &request,
+                Some(wording::FAILED_ON_SERVER),
+                &refusal,
+                next,
+                context,
+            );
         }
         self.connect(next + 1, context)
     }

@@ -100,7 +100,13 @@ pub enum ParamKind {
 impl ParamKind {
     /// Returns true if it may be left out.
     pub(super) fn is_optional(self) -> bool {
-        matches!(self, Self::OptionalCommandName | Self::TwoFactor | Self::OptionalFile | Self::OptionalLiteral(_))
+        matches!(
+            self,
+            Self::OptionalCommandName
+                | Self::TwoFactor
+                | Self::OptionalFile
+                | Self::OptionalLiteral(_)
+        )
     }
 
     /// Returns true if a request keeps what was typed among its words.
@@ -181,7 +187,11 @@ impl CmuCommand {
 
     /// Returns the syntax line.
     pub fn syntax(&self) -> String {
-        self.params.iter().fold(self.name.to_owned(), |line, param| line + " " + param.syntax)
+        self.params
+            .iter()
+            .fold(self.name.to_owned(), |line, param| {
+                line + " " + param.syntax
+            })
     }
 
     /// Returns true if there is such a command in the present mode.
@@ -239,7 +249,10 @@ fn names() -> impl Iterator<Item = &'static str> {
 
 /// Returns the record of a command by its full name.
 pub fn find(name: &str) -> Option<&'static CmuCommand> {
-    let found = COMMANDS.iter().copied().find(|command| command.name == name);
+    let found = COMMANDS
+        .iter()
+        .copied()
+        .find(|command| command.name == name);
     // Saved as any command, the one of the tests opens again.
     #[cfg(test)]
     let found = found.or_else(|| Some(&commands::COLLECT).filter(|command| command.name == name));
@@ -265,7 +278,11 @@ pub fn resembling(word: &str) -> Option<&'static str> {
 pub fn meant(word: &str) -> Vec<&'static str> {
     let exact = candidates(word);
     let slip = || names().find(|name| is_slip(word, name));
-    if exact.is_empty() { resembling(word).or_else(slip).into_iter().collect() } else { exact }
+    if exact.is_empty() {
+        resembling(word).or_else(slip).into_iter().collect()
+    } else {
+        exact
+    }
 }
 
 /// Returns true for letters that differ from a long name in one place, and lack two of its letters at most: `loginHMS`,
@@ -274,7 +291,12 @@ fn is_slip(word: &str, name: &str) -> bool {
     let (word, name) = (word.as_bytes(), name.as_bytes());
     let is_same = |(one, other): &(&u8, &u8)| one.eq_ignore_ascii_case(other);
     let start = word.iter().zip(name).take_while(is_same).count();
-    let end = word.iter().rev().zip(name.iter().rev()).take_while(is_same).count();
+    let end = word
+        .iter()
+        .rev()
+        .zip(name.iter().rev())
+        .take_while(is_same)
+        .count();
     name.len() >= 8 && word.iter().all(u8::is_ascii_alphabetic) && start + end + 2 >= name.len()
 }
 
@@ -291,11 +313,31 @@ mod tests {
 
     #[test]
     fn a_command_is_recognized_behind_a_slip_and_a_password_is_not_taken_for_one() {
-        let takes_password = |word| matches!(meant(word)[..], ["loginHSM" | "createUser" | "changePswd"]);
-        for word in ["loginHSM", "loginHMS", "lgoinHSM", "LOGINHSM", "login", "crea", "changePasswd", "createUsr"] {
+        let takes_password =
+            |word| matches!(meant(word)[..], ["loginHSM" | "createUser" | "changePswd"]);
+        for word in [
+            "loginHSM",
+            "loginHMS",
+            "lgoinHSM",
+            "LOGINHSM",
+            "login",
+            "crea",
+            "changePasswd",
+            "createUsr",
+        ] {
             assert!(takes_password(word), "{word}");
         }
-        for word in ["log", "listUsers", "quit", "", "hunter2", "changeme", "changeme1", "login12345", "logan"] {
+        for word in [
+            "log",
+            "listUsers",
+            "quit",
+            "",
+            "hunter2",
+            "changeme",
+            "changeme1",
+            "login12345",
+            "logan",
+        ] {
             assert!(!takes_password(word), "{word}");
         }
         assert_eq!(meant("listUser5"), [""; 0]);
@@ -304,26 +346,57 @@ mod tests {
     #[test]
     fn names_are_unique() {
         for (position, name) in names().enumerate() {
-            assert!(names().take(position).all(|other| other != name), "{name} twice");
-            assert!(name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'), "{name}");
+            assert!(
+                names().take(position).all(|other| other != name),
+                "{name} twice"
+            );
+            assert!(
+                name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'),
+                "{name}"
+            );
         }
     }
 
     #[test]
     fn parameters_are_well_formed() {
         for command in COMMANDS {
-            let passwords = command.params.iter().filter(|param| param.kind == ParamKind::Password).count();
-            assert_eq!(passwords > 0, !command.hidden_prompts.is_empty(), "{}: -hpswd needs its prompts", command.name);
+            let passwords = command
+                .params
+                .iter()
+                .filter(|param| param.kind == ParamKind::Password)
+                .count();
+            assert_eq!(
+                passwords > 0,
+                !command.hidden_prompts.is_empty(),
+                "{}: -hpswd needs its prompts",
+                command.name
+            );
             assert!(passwords <= 1, "{}", command.name);
             assert!(command.description.ends_with('.'), "{}", command.name);
             let optional = |param: &&Param| param.kind.is_optional();
             // A literal such as `-k` is known wherever it stands.
-            let is_placed = |param: &Param| optional(&param) && !matches!(param.kind, ParamKind::OptionalLiteral(_));
-            let first = command.params.iter().position(is_placed).unwrap_or(command.params.len());
-            assert!(command.params[first..].iter().all(|param| optional(&param)), "{}: optional last", command.name);
+            let is_placed = |param: &Param| {
+                optional(&param) && !matches!(param.kind, ParamKind::OptionalLiteral(_))
+            };
+            let first = command
+                .params
+                .iter()
+                .position(is_placed)
+                .unwrap_or(command.params.len());
+            assert!(
+                command.params[first..].iter().all(|param| optional(&param)),
+                "{}: optional last",
+                command.name
+            );
             for param in command.params {
                 let bracketed = param.syntax.starts_with('[') && param.syntax.ends_with(']');
-                assert_eq!(bracketed, optional(&param), "{}: {}", command.name, param.syntax);
+                assert_eq!(
+                    bracketed,
+                    optional(&param),
+                    "{}: {}",
+                    command.name,
+                    param.syntax
+                );
             }
         }
     }
@@ -332,7 +405,10 @@ mod tests {
     fn a_full_name_wins_over_longer_ones_and_short_words_match_over_all_names() {
         assert_eq!(candidates("listU"), ["listUsers"]);
         assert_eq!(candidates("logout"), ["logoutHSM"]);
-        assert_eq!(candidates("list"), ["listUsers", "listAttributes", "listTokens"]);
+        assert_eq!(
+            candidates("list"),
+            ["listUsers", "listAttributes", "listTokens"]
+        );
         assert_eq!(candidates("getAttribute"), ["getAttribute"]);
         assert!(candidates("LISTUSERS").is_empty());
     }

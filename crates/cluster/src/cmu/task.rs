@@ -97,10 +97,16 @@ pub(super) enum WaitsFor {
 impl From<Need> for WaitsFor {
     fn from(need: Need) -> Self {
         match need {
-            Need::Line(prompt) => Self::Line { prompt, hidden: false },
+            Need::Line(prompt) => Self::Line {
+                prompt,
+                hidden: false,
+            },
             Need::Read(path) => Self::Read { path },
             Need::Digest { .. } => unreachable!("no CMU command asks for the digest of a file"),
-            Need::Write { path, bytes } => Self::Write { path, bytes: Bytes(bytes.0) },
+            Need::Write { path, bytes } => Self::Write {
+                path,
+                bytes: Bytes(bytes.0),
+            },
             Need::Job(job) => Self::Job(Box::new(job)),
         }
     }
@@ -232,7 +238,10 @@ impl From<HsmError> for Refusal {
             HsmError::PasswordLength => wording::PASSWORD_LENGTH,
             other => hsm_text::error_text(other),
         };
-        Self { id: error.id(), reason: reason.to_owned() }
+        Self {
+            id: error.id(),
+            reason: reason.to_owned(),
+        }
     }
 }
 
@@ -278,7 +287,11 @@ impl Task {
 
     /// Returns the bytes of the files that it was given, in their order.
     pub fn files(&self) -> Vec<&[u8]> {
-        self.answers.iter().filter_map(Given::file).flatten().collect()
+        self.answers
+            .iter()
+            .filter_map(Given::file)
+            .flatten()
+            .collect()
     }
 
     pub fn with(mut self, answer: Given) -> Self {
@@ -314,33 +327,62 @@ impl Target<'_> {
         self.server_mode || self.index == 0
     }
 
-    pub fn perform(&mut self, operation: &Operation, context: &mut Context) -> Result<Reply, HsmError> {
-        self.connections.perform(self.index, operation, &mut context.network)
+    pub fn perform(
+        &mut self,
+        operation: &Operation,
+        context: &mut Context,
+    ) -> Result<Reply, HsmError> {
+        self.connections
+            .perform(self.index, operation, &mut context.network)
     }
 
     /// Reads from the server for a command.
-    pub fn read<'n>(&mut self, command: &str, context: &'n mut Context) -> Result<&'n Hsm, HsmError> {
-        self.connections.read(self.index, command, &mut context.network)
+    pub fn read<'n>(
+        &mut self,
+        command: &str,
+        context: &'n mut Context,
+    ) -> Result<&'n Hsm, HsmError> {
+        self.connections
+            .read(self.index, command, &mut context.network)
     }
 
     /// Returns a user as the simulator knows it, for what is noted about an operation. The utility does not ask the
     /// server for it, so no fault has an effect and no time passes.
-    pub fn known_user<'n>(&self, user_type: UserType, name: &str, context: &'n Context) -> Option<&'n User> {
-        context.network.cluster.at(&self.server().hostname)?.user(user_type, name)
+    pub fn known_user<'n>(
+        &self,
+        user_type: UserType,
+        name: &str,
+        context: &'n Context,
+    ) -> Option<&'n User> {
+        context
+            .network
+            .cluster
+            .at(&self.server().hostname)?
+            .user(user_type, name)
     }
 
     /// Returns who is logged in on the server, and its address, for what is noted about an operation.
     pub fn origin(&self, context: &Context) -> EventOrigin {
         let server = self.server();
-        let by = server.logged_in(context.network.cluster).map_or("", User::name).to_owned();
-        EventOrigin { program: PROGRAM, by, address: server.hostname.clone(), alone: self.server_mode, single: false }
+        let by = server
+            .logged_in(context.network.cluster)
+            .map_or("", User::name)
+            .to_owned();
+        EventOrigin {
+            program: PROGRAM,
+            by,
+            address: server.hostname.clone(),
+            alone: self.server_mode,
+            single: false,
+        }
     }
 
     /// Refuses if no user, or no officer, is logged in. The server is asked for that, so its faults have an effect, but
     /// not one that is planned for a command.
     pub fn require_login(&mut self, officer: bool, context: &mut Context) -> Result<(), HsmError> {
         self.read("", context)?;
-        self.connections.require_login(self.index, officer, &mut context.network)
+        self.connections
+            .require_login(self.index, officer, &mut context.network)
     }
 }
 

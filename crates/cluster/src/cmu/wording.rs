@@ -16,8 +16,7 @@ pub fn prompt(server_mode: Option<usize>) -> String {
 }
 
 /// First lines of the start-up (`docs/reference/cmu.md` 3.2).
-pub const START: &str =
-    "Connecting to the server(s), it may take time\ndepending on the server(s) load, please wait...\n";
+pub const START: &str = "Connecting to the server(s), it may take time\ndepending on the server(s) load, please wait...\n";
 
 /// Cause of a failure to connect: the address does not answer (`docs/reference/host.md` 11.1).
 pub const TIMED_OUT: &str = "Connection timed out";
@@ -89,13 +88,23 @@ pub const USERS_HEADING: &str = "    User Id             User Type       User Na
 
 /// Returns the line before a connection is tried, with the empty line before it.
 pub fn connecting(server: &Server) -> String {
-    let Server { name, hostname, port, .. } = server;
+    let Server {
+        name,
+        hostname,
+        port,
+        ..
+    } = server;
     format!("\nConnecting to server '{name}': hostname '{hostname}', port {port}...\n")
 }
 
 /// Returns the line of a server that is connected.
 pub fn connected(server: &Server) -> String {
-    let Server { name, hostname, port, .. } = server;
+    let Server {
+        name,
+        hostname,
+        port,
+        ..
+    } = server;
     format!("Connected to server '{name}': hostname '{hostname}', port {port}.\n")
 }
 
@@ -106,13 +115,20 @@ pub fn encrypted(index: usize, server: &Server) -> String {
 
 /// Returns the lines of a missing trust anchor (`docs/reference/cmu.md` 3.4).
 pub fn missing_certificate(server: &Server) -> String {
-    format!("{},\npartition owner certificate not exist at given path", server.owner_cert_path)
+    format!(
+        "{},\npartition owner certificate not exist at given path",
+        server.owner_cert_path
+    )
 }
 
 /// Returns the lines of a server whose session is not encrypted; `missing` where there is no certificate to verify
 /// with.
 pub fn unencrypted(index: usize, server: &Server, cause: &str, missing: bool) -> String {
-    let error = if missing { "Error: partition owner certificate doesn't exist at given path.\n" } else { "" };
+    let error = if missing {
+        "Error: partition owner certificate doesn't exist at given path.\n"
+    } else {
+        ""
+    };
     format!(
         "{cause}\nServer {index}({}) is in unencrypted mode now...\nrunning in limited commands mode\n\
          {error}Failed to create client ssl ctx\nE2E Session failed: E2E setup failed\n",
@@ -133,24 +149,46 @@ pub fn connection_failed(server: &Server, cause: &str) -> String {
 pub fn success(command: &str, target: &Target) -> String {
     match target.server_mode {
         true => format!("{command} success"),
-        false => format!("{command} success on server {}({})", target.index, target.server().name),
+        false => format!(
+            "{command} success on server {}({})",
+            target.index,
+            target.server().name
+        ),
     }
 }
 
 /// Returns the first line of a failure.
 pub fn failed(command: &str, reason: &str, index: usize, server: &Server) -> String {
-    format!("{command} failed: {}", filled(reason, command, index, server))
+    format!(
+        "{command} failed: {}",
+        filled(reason, command, index, server)
+    )
 }
 
 /// Returns the lines of a failure on one server (`docs/reference/errors.md` 6).
-pub fn failure(command: &str, second_line: Option<&str>, reason: &str, index: usize, server: &Server) -> String {
+pub fn failure(
+    command: &str,
+    second_line: Option<&str>,
+    reason: &str,
+    index: usize,
+    server: &Server,
+) -> String {
     let first = failed(command, reason, index, server) + "\n";
-    second_line.map_or(first.clone(), |second| first + &filled(second, command, index, server) + "\n")
+    second_line.map_or(first.clone(), |second| {
+        first + &filled(second, command, index, server) + "\n"
+    })
 }
 
 /// Fills the keys of a text for a command and a server.
 fn filled(text: &str, command: &str, index: usize, server: &Server) -> String {
-    inferred::fill(text, &[("cmd", command), ("i", &index.to_string()), ("name", &server.name)])
+    inferred::fill(
+        text,
+        &[
+            ("cmd", command),
+            ("i", &index.to_string()),
+            ("name", &server.name),
+        ],
+    )
 }
 
 /// Returns the line that opens createUser, with the words as typed.
@@ -209,25 +247,45 @@ fn blanks(row: &mut String, word: &str, width: usize) {
 
 /// Returns the two lines of `info server`; rows are `"%-8u%-24s%-16s%-8u%-16s%-24s%s\n"` in the notation of
 /// `docs/reference/cmu.md` 9.2.
-pub fn server_info(index: usize, server: &Server, partition: &str, user: Option<&User>, connected: bool) -> String {
+pub fn server_info(
+    index: usize,
+    server: &Server,
+    partition: &str,
+    user: Option<&User>,
+    connected: bool,
+) -> String {
     let login = user.map_or_else(
         || inferred::NOT_LOGGED_IN_STATE.to_owned(),
-        |user| format!("Logged in as '{}({})'", user.name(), user_type_word(user.user_type())),
+        |user| {
+            format!(
+                "Logged in as '{}({})'",
+                user.name(),
+                user_type_word(user.user_type())
+            )
+        },
     );
-    let state = if connected { "Connected" } else { inferred::NOT_CONNECTED };
+    let state = if connected {
+        "Connected"
+    } else {
+        inferred::NOT_CONNECTED
+    };
     let mut row = String::from(SERVER_INFO_HEADING);
     let (number, port) = (index.to_string(), server.port.to_string());
-    for (word, width) in
-        [(&*number, 8), (&server.name, 24), (&server.hostname, 16), (&port, 8), (state, 16), (partition, 24)]
-    {
+    for (word, width) in [
+        (&*number, 8),
+        (&server.name, 24),
+        (&server.hostname, 16),
+        (&port, 8),
+        (state, 16),
+        (partition, 24),
+    ] {
         left(&mut row, word, width);
     }
     row + &login + "\n"
 }
 
 /// Heading of `info server`.
-const SERVER_INFO_HEADING: &str =
-    "Id      Name                    Hostname         Port   State           Partition               LoginState\n";
+const SERVER_INFO_HEADING: &str = "Id      Name                    Hostname         Port   State           Partition               LoginState\n";
 
 /// Question for the file with the signatures of a second factor (`docs/reference/cmu.md` 9.10.1).
 pub const ENTER_FILENAME: &str = "Enter filename:";
@@ -247,10 +305,15 @@ pub fn authentication_data(path: &str) -> String {
 /// Returns the text of that file: the id of each HSM with its digest (`docs/reference/cmu.md` 9.10.1).
 pub fn authentication_file(data: &[(String, String)]) -> String {
     let entry = |(hsm, digest): &(String, String)| {
-        format!(" {{\n \"HsmId\": \"{hsm}\",\n \"Digest\": \"{digest}\",\n \"Signature\": \"\"\n }}")
+        format!(
+            " {{\n \"HsmId\": \"{hsm}\",\n \"Digest\": \"{digest}\",\n \"Signature\": \"\"\n }}"
+        )
     };
     let entries: Vec<String> = data.iter().map(entry).collect();
-    format!("{{\n \"Version\":\"1.0\",\n \"PublicKey\":\"\",\n \"Data\":[\n{}\n ]\n}}\n", entries.join(",\n"))
+    format!(
+        "{{\n \"Version\":\"1.0\",\n \"PublicKey\":\"\",\n \"Data\":[\n{}\n ]\n}}\n",
+        entries.join(",\n")
+    )
 }
 
 /// Returns the line that opens setMValue (`docs/reference/cmu.md` 9.24), with the words as typed.
@@ -264,7 +327,10 @@ pub fn m_value(service: Service, index: usize, value: u32) -> String {
         Service::Users => "USER_MGMT",
         _ => "MISC_CO",
     };
-    format!("MValue of service {}[{name}] on server {index} : [{value}]", service.number())
+    format!(
+        "MValue of service {}[{name}] on server {index} : [{value}]",
+        service.number()
+    )
 }
 
 /// Returns the lines of a token (`docs/reference/cmu.md` 9.26).
@@ -309,6 +375,13 @@ pub fn getting_hsm_info(nodes: usize) -> String {
 /// Returns the block of one server of getHSMInfo (`docs/reference/cmu.md` 9.21), with an empty line between servers.
 pub fn hsm_info(target: &Target, serial: &str) -> String {
     let index = target.index;
-    let between = if index > 0 && !target.server_mode { "\n" } else { "" };
-    format!("{between}                *** Server {index} HSM Info ***\n\n{}", hardware_lines(serial))
+    let between = if index > 0 && !target.server_mode {
+        "\n"
+    } else {
+        ""
+    };
+    format!(
+        "{between}                *** Server {index} HSM Info ***\n\n{}",
+        hardware_lines(serial)
+    )
 }

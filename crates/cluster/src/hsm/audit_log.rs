@@ -46,7 +46,10 @@ pub struct AuditLog {
 impl AuditLog {
     /// Puts a log together from what [`AuditLog::sealed`] and [`AuditLog::tail`] gave.
     pub fn from_parts(sealed: Vec<Rc<AuditChunk>>, tail: Vec<AuditEvent>) -> Self {
-        let mut log = Self { sealed, tail: Vec::new() };
+        let mut log = Self {
+            sealed,
+            tail: Vec::new(),
+        };
         log.extend(tail);
         log
     }
@@ -65,7 +68,9 @@ impl AuditLog {
     pub fn get(&self, index: usize) -> Option<&AuditEvent> {
         match self.sealed.get(index / CHUNK_EVENTS) {
             Some(chunk) => chunk.0.get(index % CHUNK_EVENTS),
-            None => self.tail.get(index.checked_sub(self.sealed.len() * CHUNK_EVENTS)?),
+            None => self
+                .tail
+                .get(index.checked_sub(self.sealed.len() * CHUNK_EVENTS)?),
         }
     }
 
@@ -88,7 +93,8 @@ impl AuditLog {
     pub fn push(&mut self, event: AuditEvent) {
         self.tail.push(event);
         if self.tail.len() == CHUNK_EVENTS {
-            self.sealed.push(Rc::new(AuditChunk(std::mem::take(&mut self.tail))));
+            self.sealed
+                .push(Rc::new(AuditChunk(std::mem::take(&mut self.tail))));
         }
     }
 
@@ -142,7 +148,8 @@ impl Index<usize> for AuditLog {
     /// # Panics
     /// Where there is no record with this number, as with any list.
     fn index(&self, index: usize) -> &AuditEvent {
-        self.get(index).expect("the caller asks for a record that exists")
+        self.get(index)
+            .expect("the caller asks for a record that exists")
     }
 }
 
@@ -154,7 +161,11 @@ mod tests {
     use crate::hsm::{AuditResponse, Opcode, SessionHandle};
 
     fn event(sequence: u64) -> AuditEvent {
-        let (at, session, response) = (LabTime::from_micros(sequence), SessionHandle(1), AuditResponse::success());
+        let (at, session, response) = (
+            LabTime::from_micros(sequence),
+            SessionHandle(1),
+            AuditResponse::success(),
+        );
         AuditEvent {
             at,
             sequence,
@@ -177,7 +188,10 @@ mod tests {
             let log = log(count);
             let all: Vec<_> = (0..count).map(event).collect();
             assert_eq!((log.len(), log.is_empty()), (all.len(), count == 0));
-            assert!(log.iter().eq(&all) && log.iter().rev().eq(all.iter().rev()), "{count}");
+            assert!(
+                log.iter().eq(&all) && log.iter().rev().eq(all.iter().rev()),
+                "{count}"
+            );
             assert!(log.since(64).eq(all.iter().skip(64)), "{count}");
             assert_eq!((log.get(all.len()), log.last()), (None, all.last()));
             assert_eq!(saved::write(&log), saved::write(&all));
@@ -190,8 +204,16 @@ mod tests {
         let one = log(200);
         let mut other = one.clone();
         other.push(event(200));
-        assert!(one.sealed().iter().zip(other.sealed()).all(|(one, other)| Rc::ptr_eq(one, other)));
+        assert!(
+            one.sealed()
+                .iter()
+                .zip(other.sealed())
+                .all(|(one, other)| Rc::ptr_eq(one, other))
+        );
         assert_eq!((one.sealed().len(), one.tail().len()), (3, 8));
-        assert_eq!(AuditLog::from_parts(one.sealed().to_vec(), one.tail().to_vec()), one);
+        assert_eq!(
+            AuditLog::from_parts(one.sealed().to_vec(), one.tail().to_vec()),
+            one
+        );
     }
 }

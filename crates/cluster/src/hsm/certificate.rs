@@ -122,13 +122,13 @@ pub enum Verdict {
 
 /// SHA-256 of the owner's certificate in DER.
 const TRUST_ANCHOR: [u8; 32] = [
-    0xf5, 0x4b, 0xb9, 0x1e, 0xa3, 0xd4, 0x4d, 0x7d, 0xff, 0x0b, 0x3b, 0x87, 0xb3, 0x50, 0x69, 0x2c, 0x2e, 0x2d, 0x27,
-    0x62, 0x0a, 0x51, 0x81, 0xc2, 0xa7, 0x18, 0x72, 0x81, 0xcf, 0x74, 0x87, 0x95,
+    0xf5, 0x4b, 0xb9, 0x1e, 0xa3, 0xd4, 0x4d, 0x7d, 0xff, 0x0b, 0x3b, 0x87, 0xb3, 0x50, 0x69, 0x2c,
+    0x2e, 0x2d, 0x27, 0x62, 0x0a, 0x51, 0x81, 0xc2, 0xa7, 0x18, 0x72, 0x81, 0xcf, 0x74, 0x87, 0x95,
 ];
 /// SHA-256 of the owner's certificate in labs saved before `scripts/chain` existed, which hold it in a file.
 const TRUST_ANCHOR_BEFORE: [u8; 32] = [
-    0x82, 0x2a, 0xbd, 0xef, 0x0b, 0x15, 0x9a, 0xad, 0x80, 0x22, 0x6b, 0xcb, 0x2c, 0x5f, 0x38, 0x6b, 0xbe, 0xa5, 0xe0,
-    0x66, 0xcc, 0x7f, 0xeb, 0x19, 0x13, 0xfd, 0x48, 0x37, 0xe4, 0x73, 0xbb, 0x86,
+    0x82, 0x2a, 0xbd, 0xef, 0x0b, 0x15, 0x9a, 0xad, 0x80, 0x22, 0x6b, 0xcb, 0x2c, 0x5f, 0x38, 0x6b,
+    0xbe, 0xa5, 0xe0, 0x66, 0xcc, 0x7f, 0xeb, 0x19, 0x13, 0xfd, 0x48, 0x37, 0xe4, 0x73, 0xbb, 0x86,
 ];
 
 impl Hsm {
@@ -167,7 +167,9 @@ impl Hsm {
     /// may have any line endings and other text around the certificate. Only its first certificate counts.
     pub fn verify_trust_anchor(&self, file: &[u8]) -> Verdict {
         let der = first_certificate(&String::from_utf8_lossy(file));
-        der.map_or(Verdict::NotACertificate, |der| self.verdict(Sha256::digest(der).into()))
+        der.map_or(Verdict::NotACertificate, |der| {
+            self.verdict(Sha256::digest(der).into())
+        })
     }
 
     /// Makes the device trust this certificate in DER, in place of that of the lab.
@@ -177,7 +179,12 @@ impl Hsm {
 
     fn verdict(&self, digest: [u8; 32]) -> Verdict {
         let of_lab = || [TRUST_ANCHOR, TRUST_ANCHOR_BEFORE].contains(&digest);
-        match self.owner.as_ref().map_or_else(of_lab, |owner| owner.0 == digest) && !self.unclaimed {
+        match self
+            .owner
+            .as_ref()
+            .map_or_else(of_lab, |owner| owner.0 == digest)
+            && !self.unclaimed
+        {
             true => Verdict::Right,
             false => Verdict::Foreign,
         }
@@ -189,7 +196,8 @@ pub fn first_certificate(text: &str) -> Option<Vec<u8>> {
     let mut lines = text.lines().map(str::trim_end);
     lines.find(|line| *line == "-----BEGIN CERTIFICATE-----")?;
     // Where the end line is missing, a part of the certificate is missing too.
-    base64(lines.take_while(|line| *line != "-----END CERTIFICATE-----")).filter(|der| is_sequence(der))
+    base64(lines.take_while(|line| *line != "-----END CERTIFICATE-----"))
+        .filter(|der| is_sequence(der))
 }
 
 /// Returns the certificates in PEM text exactly as written, without anything else, such as a private key.
@@ -200,24 +208,36 @@ pub fn only_certificates(text: &str) -> String {
         // The next marker must be the end line. Otherwise the block would run on into whatever follows it.
         let (body, rest) = after_begin.split_at(after_begin.find("-----")?);
         let rest = rest.strip_prefix(END)?;
-        let line_break = ["\r\n", "\n"].into_iter().find(|line_break| rest.starts_with(line_break));
-        Some(format!("{BEGIN}{body}{END}{}", line_break.unwrap_or_default()))
+        let line_break = ["\r\n", "\n"]
+            .into_iter()
+            .find(|line_break| rest.starts_with(line_break));
+        Some(format!(
+            "{BEGIN}{body}{END}{}",
+            line_break.unwrap_or_default()
+        ))
     };
     text.split(BEGIN).skip(1).filter_map(block).collect()
 }
 
 /// Decodes base64 up to its padding, and skips blanks. The caller checks whether the content is complete.
 fn base64<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Vec<u8>> {
-    const LENIENT: GeneralPurpose =
-        GeneralPurpose::new(&alphabet::STANDARD, NO_PAD.with_decode_allow_trailing_bits(true));
-    let digits = lines.flat_map(str::bytes).filter(|byte| *byte != b' ').take_while(|byte| *byte != b'=');
+    const LENIENT: GeneralPurpose = GeneralPurpose::new(
+        &alphabet::STANDARD,
+        NO_PAD.with_decode_allow_trailing_bits(true),
+    );
+    let digits = lines
+        .flat_map(str::bytes)
+        .filter(|byte| *byte != b' ')
+        .take_while(|byte| *byte != b'=');
     LENIENT.decode(digits.collect::<Vec<_>>()).ok()
 }
 
 /// Returns true if the bytes are one SEQUENCE of DER and nothing else, as a certificate is.
 fn is_sequence(der: &[u8]) -> bool {
     let (length, content) = match der {
-        [0x30, 0x82, high, low, content @ ..] => (usize::from(u16::from_be_bytes([*high, *low])), content),
+        [0x30, 0x82, high, low, content @ ..] => {
+            (usize::from(u16::from_be_bytes([*high, *low])), content)
+        }
         [0x30, 0x81, length, content @ ..] => (usize::from(*length), content),
         [0x30, length @ ..=0x7f, content @ ..] => (usize::from(*length), content),
         _ => return false,
@@ -235,7 +255,11 @@ mod tests {
     };
 
     fn device() -> Hsm {
-        let officer = (UserType::Co, "admin", Secret::new(&Salt::from_seed(1), "co12345"));
+        let officer = (
+            UserType::Co,
+            "admin",
+            Secret::new(&Salt::from_seed(1), "co12345"),
+        );
         Hsm::initialized("hsm-aaaaaaaaaaa", Policy::default(), officer)
     }
 
@@ -248,7 +272,8 @@ mod tests {
         for seed in [0, 1, 26, 27, u64::MAX] {
             let mut cards: Vec<_> = (0..28).map(|index| Card::of_hsm(seed, index)).collect();
             for _ in 0..100 {
-                let serials: std::collections::BTreeSet<_> = cards.iter().map(|card| card.serial_number()).collect();
+                let serials: std::collections::BTreeSet<_> =
+                    cards.iter().map(|card| card.serial_number()).collect();
                 assert_eq!(serials.len(), 28, "{seed}");
                 // HSMs are added and removed.
                 cards.remove(seed as usize % 27);
@@ -258,12 +283,18 @@ mod tests {
         assert_eq!(Card::of_hsm(5, 0).serial_number(), "5.3G1953-ICM001225");
         assert_ne!(Card::of_hsm(5, 1), Card::of_hsm(6, 1));
         assert_eq!(Card(255).serial_number(), Card(255 % 28).serial_number());
-        assert_eq!(Card::next_free(&[Card(255)]), Card(255 % 28 + 1), "a saved lab may hold any number");
+        assert_eq!(
+            Card::next_free(&[Card(255)]),
+            Card(255 % 28 + 1),
+            "a saved lab may hold any number"
+        );
     }
 
     #[test]
     fn kinds_have_the_numbers_of_the_utility() {
-        let known: Vec<_> = (0..=64).filter(|number| CertificateKind::from_number(*number).is_some()).collect();
+        let known: Vec<_> = (0..=64)
+            .filter(|number| CertificateKind::from_number(*number).is_some())
+            .collect();
         assert_eq!(known, [1, 2, 4, 8, 16]);
     }
 
@@ -282,21 +313,36 @@ mod tests {
 
     #[test]
     fn a_device_without_an_owner_has_no_certificates_of_an_owner_and_trusts_none() {
-        let device = Hsm { unclaimed: true, ..device() };
+        let device = Hsm {
+            unclaimed: true,
+            ..device()
+        };
         for (number, stored) in [(1, true), (2, true), (4, false), (8, false), (16, true)] {
             let kind = CertificateKind::from_number(number).unwrap();
             assert_eq!(device.certificate(kind).is_some(), stored, "{number}");
         }
         let anchor = assets::installed(assets::CUSTOMER_CA).unwrap();
-        assert_eq!(device.verify_trust_anchor(anchor.as_bytes()), Verdict::Foreign);
+        assert_eq!(
+            device.verify_trust_anchor(anchor.as_bytes()),
+            Verdict::Foreign
+        );
     }
 
     #[test]
     fn the_owners_certificate_is_recognized_in_every_form() {
         let text = assets::installed(assets::CUSTOMER_CA).unwrap();
-        let in_one_line = text.replace('\n', "").replace("E-----", "E-----\n").replace("-----END", "\n-----END");
+        let in_one_line = text
+            .replace('\n', "")
+            .replace("E-----", "E-----\n")
+            .replace("-----END", "\n-----END");
         let chain = format!("{text}{}", Certificates::built_in().text("root").unwrap());
-        for right in [text, &text.replace('\n', "\r\n"), &format!("subject=...\n\n{text}more"), &in_one_line, &chain] {
+        for right in [
+            text,
+            &text.replace('\n', "\r\n"),
+            &format!("subject=...\n\n{text}more"),
+            &in_one_line,
+            &chain,
+        ] {
             assert_eq!(verify_trust_anchor(right), Verdict::Right, "{right}");
         }
         let between_bytes = [b"\xff\n", text.as_bytes(), b"\xff"].concat();
@@ -308,10 +354,18 @@ mod tests {
         let text = assets::installed(assets::CUSTOMER_CA).unwrap();
         let certificates = Certificates::built_in();
         let [root, cluster] = ["root", "cluster"].map(|name| certificates.text(name).unwrap());
-        for foreign in [root, &format!("{root}{text}"), cluster, &text.replacen("US", "UA", 1)] {
+        for foreign in [
+            root,
+            &format!("{root}{text}"),
+            cluster,
+            &text.replacen("US", "UA", 1),
+        ] {
             assert_eq!(verify_trust_anchor(foreign), Verdict::Foreign, "{foreign}");
         }
-        assert_eq!(verify_trust_anchor(assets::installed(assets::CLIENT_CRT).unwrap()), Verdict::Foreign);
+        assert_eq!(
+            verify_trust_anchor(assets::installed(assets::CLIENT_CRT).unwrap()),
+            Verdict::Foreign
+        );
     }
 
     #[test]
@@ -332,14 +386,27 @@ mod tests {
             &text.replacen("MII", "M!I", 1),
             &text.replacen("MII", "NII", 1),
         ] {
-            assert_eq!(verify_trust_anchor(garbage), Verdict::NotACertificate, "{garbage}");
+            assert_eq!(
+                verify_trust_anchor(garbage),
+                Verdict::NotACertificate,
+                "{garbage}"
+            );
         }
     }
 
     #[test]
     fn short_and_long_der_lengths_are_understood() {
         let of = |head: &[u8], length: usize| is_sequence(&[head, &vec![0; length]].concat());
-        assert!(of(&[0x30, 0x7f], 0x7f) && of(&[0x30, 0x81, 0x80], 0x80) && of(&[0x30, 0x82, 1, 2], 0x102));
-        assert!(!of(&[0x30, 0x82, 1, 2], 0x101) && !of(&[0x30, 0x80], 0) && !of(&[0x31, 1], 1) && !of(&[], 0));
+        assert!(
+            of(&[0x30, 0x7f], 0x7f)
+                && of(&[0x30, 0x81, 0x80], 0x80)
+                && of(&[0x30, 0x82, 1, 2], 0x102)
+        );
+        assert!(
+            !of(&[0x30, 0x82, 1, 2], 0x101)
+                && !of(&[0x30, 0x80], 0)
+                && !of(&[0x31, 1], 1)
+                && !of(&[], 0)
+        );
     }
 }

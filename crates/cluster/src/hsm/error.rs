@@ -219,8 +219,13 @@ impl HsmError {
             "user-exists-on-destination" => "user-exists",
             id => id,
         };
-        let mut answers = Self::ALL.iter().copied().filter(|error| error.code().is_some());
-        answers.find(|error| error.id() == id || error.code().is_some_and(|code| code.to_string() == id))
+        let mut answers = Self::ALL
+            .iter()
+            .copied()
+            .filter(|error| error.code().is_some());
+        answers.find(|error| {
+            error.id() == id || error.code().is_some_and(|code| code.to_string() == id)
+        })
     }
 }
 
@@ -250,7 +255,15 @@ mod tests {
         ] {
             assert_eq!(HsmError::named(word), Some(error), "{word}");
         }
-        for word in ["", "0", "0163", "connection-lost", "limited-mode", "ret_mxn_auth_failed", "user-missing "] {
+        for word in [
+            "",
+            "0",
+            "0163",
+            "connection-lost",
+            "limited-mode",
+            "ret_mxn_auth_failed",
+            "user-missing ",
+        ] {
             assert_eq!(HsmError::named(word), None, "{word}");
         }
     }

@@ -28,8 +28,8 @@ pub use certificate::{Card, CertificateKind, Verdict, first_certificate, only_ce
 use dojo_base::{bytes::Bytes, clock::LabTime, saved};
 pub use error::HsmError;
 pub use keys::{
-    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyList, KeyOperation, KeyQuorum, LABEL_MAX,
-    Lifetime, MaskedKey, Source, key_pages,
+    Attribute, AttributeValue, Change, Class, Flag, Flags, Key, KeyCounts, KeyList, KeyOperation,
+    KeyQuorum, LABEL_MAX, Lifetime, MaskedKey, Source, key_pages,
 };
 pub use mtls::{MtlsOperation, MutualTls, TrustAnchor};
 pub use operation::{Closing, MaskedUser, Operation, Reply};
@@ -117,13 +117,20 @@ pub enum DeviceKind {
 impl DeviceKind {
     /// Returns the number of keys that it holds at most (`docs/reference/hsm-model.md` 11).
     pub const fn keys_max(self) -> usize {
-        if matches!(self, Self::Hsm1) { 3_300 } else { 16_666 }
+        if matches!(self, Self::Hsm1) {
+            3_300
+        } else {
+            16_666
+        }
     }
 }
 
 impl Default for Policy {
     fn default() -> Self {
-        Self { login_failures_max: 5, kind: DeviceKind::Hsm1 }
+        Self {
+            login_failures_max: 5,
+            kind: DeviceKind::Hsm1,
+        }
     }
 }
 
@@ -185,7 +192,11 @@ const SETUP_SESSION: SessionHandle = SessionHandle(0x0100_4001);
 impl Hsm {
     /// Returns a device after its initialization, with the audit events of its set-up and the appliance user
     /// (`docs/reference/hsm-model.md` 2.3 and 10.5), on the first card. `officer` becomes user 1.
-    pub fn initialized(id: impl Into<String>, policy: Policy, officer: (UserType, &str, Secret)) -> Self {
+    pub fn initialized(
+        id: impl Into<String>,
+        policy: Policy,
+        officer: (UserType, &str, Secret),
+    ) -> Self {
         let mut hsm = Self {
             id: id.into(),
             policy,
@@ -213,10 +224,22 @@ impl Hsm {
         for (opcode, about) in [
             (Opcode::InitToken, None),
             (Opcode::GenPswdEncKey, None),
-            (Opcode::CreateApplianceUser, Some(("app_user".to_owned(), UserType::Au))),
+            (
+                Opcode::CreateApplianceUser,
+                Some(("app_user".to_owned(), UserType::Au)),
+            ),
             (Opcode::InitDone, None),
         ] {
-            hsm.record(start, SETUP_SESSION, Subject { opcode, about, keys: None }, AuditResponse::success());
+            hsm.record(
+                start,
+                SETUP_SESSION,
+                Subject {
+                    opcode,
+                    about,
+                    keys: None,
+                },
+                AuditResponse::success(),
+            );
         }
         hsm
     }
@@ -247,7 +270,14 @@ impl Hsm {
     #[must_use]
     pub fn with_crypto_users(mut self, count: u32, password: &Secret) -> Self {
         let first = self.users.last().map_or(1, |user| user.id() + 1);
-        let user = |id| Rc::new(User::new(id, UserType::Cu, &format!("user_{id}"), Some(password.clone())));
+        let user = |id| {
+            Rc::new(User::new(
+                id,
+                UserType::Cu,
+                &format!("user_{id}"),
+                Some(password.clone()),
+            ))
+        };
         Rc::make_mut(&mut self.users).extend((first..first + count).map(user));
         self
     }
@@ -259,8 +289,16 @@ impl Hsm {
 
     /// Returns about how many bytes it has in memory that an earlier or later state of it does not share.
     pub fn bytes_apart(&self, other: &Self) -> usize {
-        let users = if Rc::ptr_eq(&self.users, &other.users) { 0 } else { self.users.len() };
-        let keys = if self.keys.contents().ptr_eq(other.keys.contents()) { 0 } else { self.keys.len() };
+        let users = if Rc::ptr_eq(&self.users, &other.users) {
+            0
+        } else {
+            self.users.len()
+        };
+        let keys = if self.keys.contents().ptr_eq(other.keys.contents()) {
+            0
+        } else {
+            self.keys.len()
+        };
         size_of::<Self>() + (users + keys) * size_of::<Rc<User>>() + size_of_val(self.log.tail())
     }
 
@@ -277,12 +315,18 @@ impl Hsm {
     /// Returns the user with this name (in any case) and type; a PCO is found as a CO (`docs/reference/cmu.md` 7.1,
     /// 7.3).
     pub fn user(&self, user_type: UserType, name: &str) -> Option<&User> {
-        self.users.iter().map(Rc::as_ref).find(|user| user.is(user_type, name))
+        self.users
+            .iter()
+            .map(Rc::as_ref)
+            .find(|user| user.is(user_type, name))
     }
 
     /// Returns the user with this id.
     pub fn user_by_id(&self, id: u32) -> Option<&User> {
-        self.users.iter().map(Rc::as_ref).find(|user| user.id() == id)
+        self.users
+            .iter()
+            .map(Rc::as_ref)
+            .find(|user| user.id() == id)
     }
 
     /// Returns the user logged in on a session.
@@ -297,13 +341,17 @@ impl Hsm {
 
     /// Returns the open sessions in the order they were opened: the client, and the user logged in.
     pub fn sessions(&self) -> impl Iterator<Item = (Client, Option<&User>)> {
-        self.sessions.iter().map(|session| (session.client, self.logged_in(session.handle)))
+        self.sessions
+            .iter()
+            .map(|session| (session.client, self.logged_in(session.handle)))
     }
 
     /// Returns the tokens of the sessions of a client.
     pub fn tokens_of(&self, client: Client) -> impl Iterator<Item = &Token> {
-        let is_its =
-            move |token: &&Token| self.session(token.session()).is_some_and(|session| session.client == client);
+        let is_its = move |token: &&Token| {
+            self.session(token.session())
+                .is_some_and(|session| session.client == client)
+        };
         self.tokens.iter().filter(is_its)
     }
 
@@ -334,10 +382,13 @@ impl Hsm {
 
     /// Returns true if the session is open and encrypted end to end.
     pub fn is_encrypted(&self, handle: SessionHandle) -> bool {
-        self.session(handle).is_some_and(|session| session.encrypted)
+        self.session(handle)
+            .is_some_and(|session| session.encrypted)
     }
 
     fn session(&self, handle: SessionHandle) -> Option<&Session> {
-        self.sessions.iter().find(|session| session.handle == handle)
+        self.sessions
+            .iter()
+            .find(|session| session.handle == handle)
     }
 }

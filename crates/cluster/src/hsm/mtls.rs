@@ -49,7 +49,11 @@ impl MutualTls {
 
     /// Returns the references that no trust anchor has.
     pub fn free(&self) -> impl Iterator<Item = u32> {
-        REFERENCES.into_iter().filter(|reference| self.anchors.iter().all(|anchor| anchor.reference != *reference))
+        REFERENCES.into_iter().filter(|reference| {
+            self.anchors
+                .iter()
+                .all(|anchor| anchor.reference != *reference)
+        })
     }
 }
 
@@ -68,7 +72,11 @@ impl Hsm {
         self.session(session).is_some_and(|session| session.mutual)
     }
 
-    pub(super) fn authorise_mtls(&self, session: SessionHandle, operation: MtlsOperation) -> Result<(), HsmError> {
+    pub(super) fn authorise_mtls(
+        &self,
+        session: SessionHandle,
+        operation: MtlsOperation,
+    ) -> Result<(), HsmError> {
         let known = &self.mutual_tls;
         if let MtlsOperation::Present(pem) = operation {
             return known.anchor(pem).map(|_| ()).ok_or(HsmError::NoCertificate);
@@ -76,19 +84,29 @@ impl Hsm {
         self.check_officer(session)?;
         match operation {
             _ if self.policy.kind == DeviceKind::Hsm1 => Err(HsmError::PolicyViolation),
-            MtlsOperation::Register(anchor) if known.anchor(&anchor.pem).is_some() => Err(HsmError::ObjectExists),
-            MtlsOperation::Register(_) if known.free().next().is_none() => Err(HsmError::InvalidInput),
-            MtlsOperation::Deregister(reference) if known.anchors.iter().all(|one| one.reference != reference) => {
+            MtlsOperation::Register(anchor) if known.anchor(&anchor.pem).is_some() => {
+                Err(HsmError::ObjectExists)
+            }
+            MtlsOperation::Register(_) if known.free().next().is_none() => {
+                Err(HsmError::InvalidInput)
+            }
+            MtlsOperation::Deregister(reference)
+                if known.anchors.iter().all(|one| one.reference != reference) =>
+            {
                 Err(HsmError::NoCertificate)
             }
             // Nobody could connect any more.
             MtlsOperation::Deregister(_) if known.is_enforced && known.anchors.len() == 1 => {
                 Err(HsmError::PolicyViolation)
             }
-            MtlsOperation::Enforce(_) if !self.actor(session)?.name().eq_ignore_ascii_case("admin") => {
+            MtlsOperation::Enforce(_)
+                if !self.actor(session)?.name().eq_ignore_ascii_case("admin") =>
+            {
                 Err(HsmError::NotPermitted)
             }
-            MtlsOperation::Enforce(true) if !self.is_mutual(session) || known.anchors.is_empty() => {
+            MtlsOperation::Enforce(true)
+                if !self.is_mutual(session) || known.anchors.is_empty() =>
+            {
                 Err(HsmError::NoCertificate)
             }
             _ => self.check_quorum(session, Service::Cluster),
@@ -96,7 +114,11 @@ impl Hsm {
     }
 
     /// Changes the device. Returns the sessions that it no longer admits.
-    pub(super) fn apply_mtls(&mut self, session: SessionHandle, operation: MtlsOperation) -> Vec<SessionHandle> {
+    pub(super) fn apply_mtls(
+        &mut self,
+        session: SessionHandle,
+        operation: MtlsOperation,
+    ) -> Vec<SessionHandle> {
         let known = Rc::make_mut(&mut self.mutual_tls);
         match operation {
             MtlsOperation::Present(_) => {
@@ -104,14 +126,26 @@ impl Hsm {
                 return Vec::new();
             }
             MtlsOperation::Register(anchor) => {
-                let free = known.free().find(|free| *free == anchor.reference).or_else(|| known.free().next());
-                known.anchors.extend(free.map(|reference| TrustAnchor { reference, pem: anchor.pem.clone() }));
+                let free = known
+                    .free()
+                    .find(|free| *free == anchor.reference)
+                    .or_else(|| known.free().next());
+                known.anchors.extend(free.map(|reference| TrustAnchor {
+                    reference,
+                    pem: anchor.pem.clone(),
+                }));
                 known.anchors.sort_by_key(|anchor| anchor.reference);
             }
-            MtlsOperation::Deregister(reference) => known.anchors.retain(|anchor| anchor.reference != reference),
+            MtlsOperation::Deregister(reference) => {
+                known.anchors.retain(|anchor| anchor.reference != reference)
+            }
             MtlsOperation::Enforce(is_enforced) => known.is_enforced = is_enforced,
         }
         self.spend_token(session, Service::Cluster);
-        self.sessions.iter().map(|session| session.handle).filter(|handle| !self.admits(*handle)).collect()
+        self.sessions
+            .iter()
+            .map(|session| session.handle)
+            .filter(|handle| !self.admits(*handle))
+            .collect()
     }
 }

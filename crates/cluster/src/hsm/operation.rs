@@ -1,6 +1,9 @@
 //! What a client can ask of a device on a session, and what the device replies.
 
-use super::{Approval, KeyChange, KeyOperation, MaskedKey, MtlsOperation, Service, Token, TokenScope, User, UserType};
+use super::{
+    Approval, KeyChange, KeyOperation, MaskedKey, MtlsOperation, Service, Token, TokenScope, User,
+    UserType,
+};
 use crate::{hsm::Proof, secret::Secret};
 
 /// Something a client asks a device to do on a session.
@@ -102,7 +105,13 @@ pub enum Operation<'a> {
 impl Operation<'_> {
     /// Returns true for an operation on the session itself. No planned fault takes one.
     pub fn is_about_session(&self) -> bool {
-        matches!(self, Self::Challenge | Self::Encrypt | Self::Close(_) | Self::Mtls(MtlsOperation::Present(_)))
+        matches!(
+            self,
+            Self::Challenge
+                | Self::Encrypt
+                | Self::Close(_)
+                | Self::Mtls(MtlsOperation::Present(_))
+        )
     }
 }
 

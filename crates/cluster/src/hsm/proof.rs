@@ -38,36 +38,60 @@ pub enum SignatureVerdict {
 impl Proof {
     /// Reads a signature, or what was signed, from base64. What is none counts as empty, and no signature is empty.
     pub fn decoded(letters: &str) -> Vec<u8> {
-        BASE64_STANDARD.decode(letters.split_whitespace().collect::<String>()).unwrap_or_default()
+        BASE64_STANDARD
+            .decode(letters.split_whitespace().collect::<String>())
+            .unwrap_or_default()
     }
 
     /// Returns the job that checks a signature.
     pub fn job(key: &str, digest: Vec<u8>, signature: Vec<u8>) -> Job {
-        Job::Verify { key: Bytes(key.as_bytes().to_vec()), digest: Bytes(digest), signature: Bytes(signature) }
+        Job::Verify {
+            key: Bytes(key.as_bytes().to_vec()),
+            digest: Bytes(digest),
+            signature: Bytes(signature),
+        }
     }
 
     /// Explains why an HSM won't register the public key in a file. `answer` is the output of [`Self::job`] for it.
     pub fn explain_key(path: &str, file: &[u8], answer: &JobOutput) -> Option<String> {
         let found = match answer {
-            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), .. } => return None,
-            JobOutput::Verified { kind: KeyKind::Rsa(bits), .. } => format!("is a {bits}-bit RSA key"),
+            JobOutput::Verified {
+                kind: KeyKind::Rsa(KEY_BITS),
+                ..
+            } => return None,
+            JobOutput::Verified {
+                kind: KeyKind::Rsa(bits),
+                ..
+            } => format!("is a {bits}-bit RSA key"),
             JobOutput::Verified { .. } => "is an EC key".to_owned(),
             _ => match diagnosis::diagnose(file, Expected::PublicKey) {
                 Some(diagnosis) => return Some(format!("{path} {diagnosis}")),
                 None => "isn't a supported key".to_owned(),
             },
         };
-        Some(format!("{path} {found}. The HSM only accepts {KEY_BITS}-bit RSA keys for signing tokens."))
+        Some(format!(
+            "{path} {found}. The HSM only accepts {KEY_BITS}-bit RSA keys for signing tokens."
+        ))
     }
 
     /// Returns what the answer to that job proves.
     pub fn new(key: &str, digest: Vec<u8>, answer: &JobOutput) -> Self {
         let verdict = match answer {
-            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: true } => SignatureVerdict::Valid,
-            JobOutput::Verified { kind: KeyKind::Rsa(KEY_BITS), is_valid: false } => SignatureVerdict::Invalid,
+            JobOutput::Verified {
+                kind: KeyKind::Rsa(KEY_BITS),
+                is_valid: true,
+            } => SignatureVerdict::Valid,
+            JobOutput::Verified {
+                kind: KeyKind::Rsa(KEY_BITS),
+                is_valid: false,
+            } => SignatureVerdict::Invalid,
             _ => SignatureVerdict::BadKey,
         };
-        Self { key: key.to_owned(), digest: Bytes(digest), verdict }
+        Self {
+            key: key.to_owned(),
+            digest: Bytes(digest),
+            verdict,
+        }
     }
 }
 
@@ -77,7 +101,13 @@ mod tests {
 
     #[test]
     fn an_ec_key_is_none_for_an_hsm() {
-        let answer = JobOutput::Verified { kind: KeyKind::P256, is_valid: true };
-        assert_eq!(Proof::new("key", vec![3; 32], &answer).verdict, SignatureVerdict::BadKey);
+        let answer = JobOutput::Verified {
+            kind: KeyKind::P256,
+            is_valid: true,
+        };
+        assert_eq!(
+            Proof::new("key", vec![3; 32], &answer).verdict,
+            SignatureVerdict::BadKey
+        );
     }
 }

@@ -53,7 +53,9 @@ impl Service {
 
     /// Finds one of [`Service::ALL`] by its number.
     pub fn find(number: u32) -> Option<Self> {
-        Self::ALL.into_iter().find(|service| u32::from(service.number()) == number)
+        Self::ALL
+            .into_iter()
+            .find(|service| u32::from(service.number()) == number)
     }
 }
 
@@ -69,7 +71,11 @@ pub(super) struct MValues {
 
 impl Default for MValues {
     fn default() -> Self {
-        Self { users: 1, quorum: 1, cluster: 0 }
+        Self {
+            users: 1,
+            quorum: 1,
+            cluster: 0,
+        }
     }
 }
 
@@ -195,19 +201,36 @@ impl Hsm {
     pub fn services(&self) -> &'static [Service] {
         match self.policy.kind {
             DeviceKind::Hsm1 => &Service::ALL,
-            DeviceKind::Hsm2m | DeviceKind::Hsm2mNonFips => &[Service::Users, Service::Quorum, Service::Cluster],
+            DeviceKind::Hsm2m | DeviceKind::Hsm2mNonFips => {
+                &[Service::Users, Service::Quorum, Service::Cluster]
+            }
         }
     }
 
     /// Returns the number of approvals that a token needs.
     pub fn approvals_for(&self, token: &Token) -> u32 {
-        token.key.and_then(|key| self.key(key)).map_or(self.m_value(token.service), |key| key.approvals(token.service))
+        token
+            .key
+            .and_then(|key| self.key(key))
+            .map_or(self.m_value(token.service), |key| {
+                key.approvals(token.service)
+            })
     }
 
     /// Refuses an operation with a key that a quorum must approve and has not.
-    pub(super) fn check_key_quorum(&self, handle: SessionHandle, key: &Key, service: Service) -> Result<(), HsmError> {
-        let is_approved = key.approvals(service) < 2 || self.key_token(handle, key.handle, service).is_some();
-        if is_approved { Ok(()) } else { Err(HsmError::QuorumMissing) }
+    pub(super) fn check_key_quorum(
+        &self,
+        handle: SessionHandle,
+        key: &Key,
+        service: Service,
+    ) -> Result<(), HsmError> {
+        let is_approved =
+            key.approvals(service) < 2 || self.key_token(handle, key.handle, service).is_some();
+        if is_approved {
+            Ok(())
+        } else {
+            Err(HsmError::QuorumMissing)
+        }
     }
 
     /// Uses up the token with which a quorum has approved an operation with a key.
@@ -219,8 +242,12 @@ impl Hsm {
 
     /// Returns the place of an approved token of this session for a key.
     fn key_token(&self, handle: SessionHandle, key: u32, service: Service) -> Option<usize> {
-        let is_meant = |token: &Token| (token.session, token.key, token.service) == (handle, Some(key), service);
-        self.tokens.iter().position(|token| is_meant(token) && !token.approvers.is_empty())
+        let is_meant = |token: &Token| {
+            (token.session, token.key, token.service) == (handle, Some(key), service)
+        };
+        self.tokens
+            .iter()
+            .position(|token| is_meant(token) && !token.approvers.is_empty())
     }
 
     /// Returns the number of approvals that a service needs; 1 where it needs none.
@@ -239,9 +266,17 @@ impl Hsm {
     }
 
     /// Refuses an operation that a quorum must approve and has not.
-    pub(super) fn check_quorum(&self, handle: SessionHandle, service: Service) -> Result<(), HsmError> {
+    pub(super) fn check_quorum(
+        &self,
+        handle: SessionHandle,
+        service: Service,
+    ) -> Result<(), HsmError> {
         let m = self.m_value(service);
-        if m < 2 || self.approved_token(handle, service, m).is_some() { Ok(()) } else { Err(HsmError::QuorumMissing) }
+        if m < 2 || self.approved_token(handle, service, m).is_some() {
+            Ok(())
+        } else {
+            Err(HsmError::QuorumMissing)
+        }
     }
 
     /// Uses up the token with which a quorum has approved an operation. Where none is needed, there is none.
@@ -252,16 +287,32 @@ impl Hsm {
     }
 
     /// Returns the place of a token of this session that enough officers have approved.
-    fn approved_token(&self, handle: SessionHandle, service: Service, approvals: u32) -> Option<usize> {
+    fn approved_token(
+        &self,
+        handle: SessionHandle,
+        service: Service,
+        approvals: u32,
+    ) -> Option<usize> {
         let is_approved = |token: &Token| {
-            token.session == handle && token.service == service && token.approvers.len() >= approvals as usize
+            token.session == handle
+                && token.service == service
+                && token.approvers.len() >= approvals as usize
         };
         self.tokens.iter().position(is_approved)
     }
 
     /// Decides about a new m value (`docs/reference/hsm-model.md` 7.2).
-    pub(super) fn check_m_value(&self, handle: SessionHandle, service: Service, value: u32) -> Result<(), HsmError> {
-        let officers = self.users.iter().filter(|user| user.user_type().is_officer()).count();
+    pub(super) fn check_m_value(
+        &self,
+        handle: SessionHandle,
+        service: Service,
+        value: u32,
+    ) -> Result<(), HsmError> {
+        let officers = self
+            .users
+            .iter()
+            .filter(|user| user.user_type().is_officer())
+            .count();
         if !M_VALUES.contains(&value) || value as usize > officers {
             return Err(HsmError::InvalidInput);
         }
@@ -270,7 +321,13 @@ impl Hsm {
         }
         match self.approvals_for_change(service) {
             0 => Ok(()),
-            approvals if self.approved_token(handle, Service::Quorum, approvals).is_some() => Ok(()),
+            approvals
+                if self
+                    .approved_token(handle, Service::Quorum, approvals)
+                    .is_some() =>
+            {
+                Ok(())
+            }
             _ => Err(HsmError::QuorumMissing),
         }
     }
@@ -278,11 +335,17 @@ impl Hsm {
     /// Returns the number of approvals that a change of an m value needs; 0 for one that needs no token.
     fn approvals_for_change(&self, service: Service) -> u32 {
         let (guard, present) = (self.m_value(Service::Quorum), self.m_value(service));
-        if guard < 2 && present < 2 { 0 } else { guard.max(present) }
+        if guard < 2 && present < 2 {
+            0
+        } else {
+            guard.max(present)
+        }
     }
 
     pub(super) fn set_m_value(&mut self, handle: SessionHandle, service: Service, value: u32) {
-        if let Some(index) = self.approved_token(handle, Service::Quorum, self.approvals_for_change(service)) {
+        if let Some(index) =
+            self.approved_token(handle, Service::Quorum, self.approvals_for_change(service))
+        {
             self.tokens.remove(index);
         }
         self.m_values.set(service, value);
@@ -313,9 +376,16 @@ impl Hsm {
         key: Option<u32>,
     ) -> Result<Token, HsmError> {
         let user = self.logged_in(handle).ok_or(HsmError::NotLoggedIn)?;
-        let (id, user, name) = (self.last_token.saturating_add(1), user.id(), user.name().to_owned());
+        let (id, user, name) = (
+            self.last_token.saturating_add(1),
+            user.id(),
+            user.name().to_owned(),
+        );
         if self.tokens.len() >= TOKENS_MAX
-            && let Some(index) = self.tokens.iter().position(|token| token.seconds_left(at) == 0)
+            && let Some(index) = self
+                .tokens
+                .iter()
+                .position(|token| token.seconds_left(at) == 0)
         {
             self.tokens.remove(index);
         }
@@ -325,14 +395,30 @@ impl Hsm {
             record.0[1] = 2;
             record.0[12..16].copy_from_slice(&key.to_be_bytes());
         }
-        let token = Token { id, service, user, session: handle, issued: at, record, approvers: Vec::new(), key };
+        let token = Token {
+            id,
+            service,
+            user,
+            session: handle,
+            issued: at,
+            record,
+            approvers: Vec::new(),
+            key,
+        };
         self.last_token = id;
         self.tokens.push(token.clone());
         Ok(token)
     }
 
     /// Returns a record in the published form: 80 bytes, big-endian, with bytes that no other record has.
-    fn record_of(&self, at: LabTime, handle: SessionHandle, service: u16, id: u32, user: &str) -> Vec<u8> {
+    fn record_of(
+        &self,
+        at: LabTime,
+        handle: SessionHandle,
+        service: u16,
+        id: u32,
+        user: &str,
+    ) -> Vec<u8> {
         let mut record = Vec::with_capacity(RECORD_LENGTH);
         record.extend(1_u16.to_be_bytes());
         record.extend(service.to_be_bytes());
@@ -340,7 +426,13 @@ impl Hsm {
         record.extend([0; 8]);
         let own = format!("{} {handle} {service} {id} {}", self.id, at.micros());
         record.extend(&Sha256::digest(own)[..16]);
-        record.extend(user.as_bytes().iter().copied().chain(std::iter::repeat(0)).take(32));
+        record.extend(
+            user.as_bytes()
+                .iter()
+                .copied()
+                .chain(std::iter::repeat(0))
+                .take(32),
+        );
         record.extend((at.unix_micros() / 1_000_000).to_be_bytes());
         record.extend([0; 8]);
         record
@@ -353,9 +445,19 @@ impl Hsm {
         records: &[u8],
         approvals: &[Approval],
     ) -> Result<(), HsmError> {
-        let token = &self.tokens[self.token_in(handle, records).ok_or(HsmError::NoSuchToken)?];
+        let token = &self.tokens[self
+            .token_in(handle, records)
+            .ok_or(HsmError::NoSuchToken)?];
         let digest = Sha256::digest(records);
-        for (index, Approval { user_type, name, proof }) in approvals.iter().enumerate() {
+        for (
+            index,
+            Approval {
+                user_type,
+                name,
+                proof,
+            },
+        ) in approvals.iter().enumerate()
+        {
             let approver = self.user(*user_type, name).ok_or(HsmError::NoSuchUser)?;
             let is_same = |other: &Approval| approver.is(other.user_type, &other.name);
             if approvals[..index].iter().any(is_same) {
@@ -373,12 +475,22 @@ impl Hsm {
                 return Err(HsmError::BadSignature);
             }
         }
-        if approvals.len() < self.approvals_for(token) as usize { Err(HsmError::QuorumMissing) } else { Ok(()) }
+        if approvals.len() < self.approvals_for(token) as usize {
+            Err(HsmError::QuorumMissing)
+        } else {
+            Ok(())
+        }
     }
 
-    pub(super) fn approve(&mut self, handle: SessionHandle, records: &[u8], approvals: &[Approval]) {
+    pub(super) fn approve(
+        &mut self,
+        handle: SessionHandle,
+        records: &[u8],
+        approvals: &[Approval],
+    ) {
         let names = |approval: &Approval| {
-            self.user(approval.user_type, &approval.name).map_or(approval.name.clone(), |user| user.name().to_owned())
+            self.user(approval.user_type, &approval.name)
+                .map_or(approval.name.clone(), |user| user.name().to_owned())
         };
         let names = approvals.iter().map(names).collect();
         if let Some(index) = self.token_in(handle, records) {
@@ -388,8 +500,14 @@ impl Hsm {
 
     /// Returns the place of the token of this session whose record is among these.
     fn token_in(&self, handle: SessionHandle, records: &[u8]) -> Option<usize> {
-        let is_among = |token: &Token| records.chunks(RECORD_LENGTH).any(|record| record == token.record());
-        self.tokens.iter().position(|token| token.session == handle && is_among(token))
+        let is_among = |token: &Token| {
+            records
+                .chunks(RECORD_LENGTH)
+                .any(|record| record == token.record())
+        };
+        self.tokens
+            .iter()
+            .position(|token| token.session == handle && is_among(token))
     }
 
     /// Returns true if such a token is there.
@@ -419,15 +537,25 @@ impl Hsm {
         let user = self.logged_in(handle).map_or("", User::name).to_owned();
         let record = self.record_of(at, handle, 0, 0, &user);
         let digest = Bytes(Sha256::digest(&record).to_vec());
-        if let Some(session) = self.sessions.iter_mut().find(|session| session.handle == handle) {
+        if let Some(session) = self
+            .sessions
+            .iter_mut()
+            .find(|session| session.handle == handle)
+        {
             session.challenge = Some(digest);
         }
         record
     }
 
     /// Decides about the signature of a second factor over the challenge of the session.
-    pub(super) fn check_factor(&self, handle: SessionHandle, proof: &Proof) -> Result<(), HsmError> {
-        let challenge = self.session(handle).and_then(|session| session.challenge.as_ref());
+    pub(super) fn check_factor(
+        &self,
+        handle: SessionHandle,
+        proof: &Proof,
+    ) -> Result<(), HsmError> {
+        let challenge = self
+            .session(handle)
+            .and_then(|session| session.challenge.as_ref());
         match proof.verdict == SignatureVerdict::Valid && challenge == Some(&proof.digest) {
             true => Ok(()),
             false => Err(HsmError::BadAuthenticationData),
@@ -442,10 +570,16 @@ impl Hsm {
         user: &User,
         factor: Option<&Proof>,
     ) -> Result<(), HsmError> {
-        let Some(key) = user.two_factor() else { return Ok(()) };
+        let Some(key) = user.two_factor() else {
+            return Ok(());
+        };
         let proof = factor.ok_or(HsmError::LoginFailure)?;
         self.check_factor(handle, proof)?;
-        if is_key(key, proof) { Ok(()) } else { Err(HsmError::BadAuthenticationData) }
+        if is_key(key, proof) {
+            Ok(())
+        } else {
+            Err(HsmError::BadAuthenticationData)
+        }
     }
 }
 

@@ -3,7 +3,8 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX, Operation, Service, SessionHandle, USERS_MAX, User, UserType,
+    Hsm, HsmError, KeyChange, MaskedUser, NAME_MAX, Operation, Service, SessionHandle, USERS_MAX,
+    User, UserType,
 };
 use crate::{
     hsm::{Proof, proof::SignatureVerdict},
@@ -15,7 +16,12 @@ impl Hsm {
     ///
     /// # Errors
     /// Why it would refuse.
-    pub fn authorise(&self, at: LabTime, handle: SessionHandle, operation: &Operation) -> Result<(), HsmError> {
+    pub fn authorise(
+        &self,
+        at: LabTime,
+        handle: SessionHandle,
+        operation: &Operation,
+    ) -> Result<(), HsmError> {
         if !self.has_session(handle) {
             return Err(HsmError::SessionLost);
         }
@@ -27,12 +33,22 @@ impl Hsm {
             Operation::Challenge | Operation::Encrypt | Operation::Close(_) => Ok(()),
             Operation::Key(operation) => self.authorise_key(at, handle, *operation),
             Operation::Mtls(operation) => self.authorise_mtls(handle, *operation),
-            Operation::Login { user_type, name, password, second_factor } => {
+            Operation::Login {
+                user_type,
+                name,
+                password,
+                second_factor,
+            } => {
                 let user = self.check_login(*user_type, name, password)?;
                 self.check_second_factor(handle, user, *second_factor)
             }
             Operation::Logout => self.actor(handle).map(|_| ()),
-            Operation::ChangePassword { user_type, name, password, keys } => {
+            Operation::ChangePassword {
+                user_type,
+                name,
+                password,
+                keys,
+            } => {
                 self.check_change(handle, *user_type, name, password)?;
                 self.check_keys(handle, *user_type, name, *keys)?;
                 match self.needs_quorum(handle, *user_type, name) {
@@ -40,7 +56,12 @@ impl Hsm {
                     false => Ok(()),
                 }
             }
-            Operation::CreateUser { user_type, name, password, second_factor } => {
+            Operation::CreateUser {
+                user_type,
+                name,
+                password,
+                second_factor,
+            } => {
                 self.check_create(handle, *user_type, name, password)?;
                 if let Some(proof) = second_factor {
                     self.check_factor(handle, proof)?;
@@ -51,9 +72,11 @@ impl Hsm {
                 self.check_delete(handle, *user_type, name)?;
                 self.check_quorum(handle, Service::Users)
             }
-            Operation::RegisterQuorumKey { user_type, name, proof } => {
-                self.check_registration(handle, *user_type, name, proof)
-            }
+            Operation::RegisterQuorumKey {
+                user_type,
+                name,
+                proof,
+            } => self.check_registration(handle, *user_type, name, proof),
             Operation::SetMValue { service, value } => {
                 self.check_officer(handle)?;
                 self.check_m_value(handle, *service, *value)
@@ -68,7 +91,11 @@ impl Hsm {
             }
             Operation::DeleteTokens(scope) => {
                 self.check_officer(handle)?;
-                if self.has_token(*scope) { Ok(()) } else { Err(HsmError::NoSuchToken) }
+                if self.has_token(*scope) {
+                    Ok(())
+                } else {
+                    Err(HsmError::NoSuchToken)
+                }
             }
             Operation::ExtractUser { id } => {
                 self.check_officer(handle)?;
@@ -79,14 +106,29 @@ impl Hsm {
         }
     }
 
-    fn check_login(&self, user_type: UserType, name: &str, password: &Secret) -> Result<&User, HsmError> {
+    fn check_login(
+        &self,
+        user_type: UserType,
+        name: &str,
+        password: &Secret,
+    ) -> Result<&User, HsmError> {
         let user = self.user(user_type, name).ok_or(HsmError::NoSuchUser)?;
-        if self.is_locked(user) || !user.has_password(password) { Err(HsmError::LoginFailure) } else { Ok(user) }
+        if self.is_locked(user) || !user.has_password(password) {
+            Err(HsmError::LoginFailure)
+        } else {
+            Ok(user)
+        }
     }
 
     /// Returns true for the password of another user, which a quorum must approve (`docs/reference/hsm-model.md` 7.1).
-    pub(super) fn needs_quorum(&self, handle: SessionHandle, user_type: UserType, name: &str) -> bool {
-        self.logged_in(handle).is_none_or(|actor| !actor.is(user_type, name))
+    pub(super) fn needs_quorum(
+        &self,
+        handle: SessionHandle,
+        user_type: UserType,
+        name: &str,
+    ) -> bool {
+        self.logged_in(handle)
+            .is_none_or(|actor| !actor.is(user_type, name))
     }
 
     fn check_keys(
@@ -100,7 +142,10 @@ impl Hsm {
         match keys {
             KeyChange::Register { proof, .. } => self.check_factor(handle, proof),
             // Who has a second factor has a key for quorum.
-            KeyChange::Remove { two_factor: false, quorum: true } if has_two_factor => Err(HsmError::TwoFactorEnabled),
+            KeyChange::Remove {
+                two_factor: false,
+                quorum: true,
+            } if has_two_factor => Err(HsmError::TwoFactorEnabled),
             _ => Ok(()),
         }
     }
@@ -114,7 +159,8 @@ impl Hsm {
         proof: &Proof,
     ) -> Result<(), HsmError> {
         let actor = self.actor(handle)?;
-        if !actor.is(user_type, name) || matches!(actor.user_type(), UserType::Preco | UserType::Au) {
+        if !actor.is(user_type, name) || matches!(actor.user_type(), UserType::Preco | UserType::Au)
+        {
             return Err(HsmError::NotPermitted);
         }
         match proof.verdict {
@@ -139,7 +185,11 @@ impl Hsm {
             return Err(HsmError::NotPermitted);
         }
         check_password(password)?;
-        if !is_own && self.is_busy(target) { Err(HsmError::UserBusy) } else { Ok(()) }
+        if !is_own && self.is_busy(target) {
+            Err(HsmError::UserBusy)
+        } else {
+            Ok(())
+        }
     }
 
     fn check_create(
@@ -160,7 +210,12 @@ impl Hsm {
         self.check_room(user_type, name)
     }
 
-    fn check_delete(&self, handle: SessionHandle, user_type: UserType, name: &str) -> Result<(), HsmError> {
+    fn check_delete(
+        &self,
+        handle: SessionHandle,
+        user_type: UserType,
+        name: &str,
+    ) -> Result<(), HsmError> {
         self.check_officer(handle)?;
         if matches!(user_type, UserType::Preco | UserType::Au) {
             return Err(HsmError::NotPermitted);
@@ -169,8 +224,13 @@ impl Hsm {
         if self.is_busy(target) {
             return Err(HsmError::UserBusy);
         }
-        let owns_keys = user_type == UserType::Cu && self.keys().iter().any(|key| key.is_owned_by(name));
-        if owns_keys { Err(HsmError::UserOwnsKeys) } else { Ok(()) }
+        let owns_keys =
+            user_type == UserType::Cu && self.keys().iter().any(|key| key.is_owned_by(name));
+        if owns_keys {
+            Err(HsmError::UserOwnsKeys)
+        } else {
+            Ok(())
+        }
     }
 
     fn check_received(&self, handle: SessionHandle, user: &User) -> Result<(), HsmError> {
@@ -189,7 +249,11 @@ impl Hsm {
 
     /// Refuses if no officer is logged in.
     pub(super) fn check_officer(&self, handle: SessionHandle) -> Result<(), HsmError> {
-        if self.actor(handle)?.user_type().is_officer() { Ok(()) } else { Err(HsmError::NotPermitted) }
+        if self.actor(handle)?.user_type().is_officer() {
+            Ok(())
+        } else {
+            Err(HsmError::NotPermitted)
+        }
     }
 
     pub(super) fn actor(&self, handle: SessionHandle) -> Result<&User, HsmError> {
@@ -198,13 +262,18 @@ impl Hsm {
 
     /// Returns true if the user is logged in on any session.
     fn is_busy(&self, user: &User) -> bool {
-        self.sessions.iter().any(|session| session.user == Some(user.id()))
+        self.sessions
+            .iter()
+            .any(|session| session.user == Some(user.id()))
     }
 }
 
 /// Returns true for a name that a new user can have (`docs/reference/cmu.md` 7.3).
 pub fn is_user_name(name: &str) -> bool {
-    (1..=NAME_MAX).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+    (1..=NAME_MAX).contains(&name.len())
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
 /// Refuses a password that does not have 7 to 32 printable characters (`docs/reference/cmu.md` 7.4).

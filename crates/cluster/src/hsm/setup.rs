@@ -6,8 +6,8 @@
 use dojo_base::clock::LabTime;
 
 use super::{
-    AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Opcode, Operation, PublicKey, SETUP_SESSION,
-    Session, User, UserType,
+    AuditLog, AuditResponse, Card, Client, FIRST_SESSION, Hsm, HsmError, Opcode, Operation,
+    PublicKey, SETUP_SESSION, Session, User, UserType,
     perform::{Subject, named},
 };
 use crate::secret::Secret;
@@ -21,7 +21,12 @@ impl Hsm {
                 user.set_password(password);
                 user.end_two_factor();
             }
-            None => self.add(User::new(self.next_user_id(), user_type, name, Some(password))),
+            None => self.add(User::new(
+                self.next_user_id(),
+                user_type,
+                name,
+                Some(password),
+            )),
         }
         true
     }
@@ -35,12 +40,16 @@ impl Hsm {
 
     /// Sets the failure counter of a user. Returns false where there is none.
     pub fn set_login_failures(&mut self, user_type: UserType, name: &str, failures: u32) -> bool {
-        self.find_mut(user_type, name).map(|user| user.set_failures(failures)).is_some()
+        self.find_mut(user_type, name)
+            .map(|user| user.set_failures(failures))
+            .is_some()
     }
 
     /// Registers a public key for quorum with a user. Returns false where there is no such user.
     pub fn register_quorum_key(&mut self, user_type: UserType, name: &str, key: PublicKey) -> bool {
-        self.find_mut(user_type, name).map(|user| user.register_quorum_key(key)).is_some()
+        self.find_mut(user_type, name)
+            .map(|user| user.register_quorum_key(key))
+            .is_some()
     }
 
     /// Returns a new device with what a backup of this one holds: users with their ids and counters, token keys,
@@ -70,7 +79,16 @@ impl Hsm {
         };
         hsm.remove_session_keys(|_| true);
         for opcode in [Opcode::RestoreBegin, Opcode::RestoreEnd] {
-            hsm.record(at, SETUP_SESSION, Subject { opcode, about: None, keys: None }, AuditResponse::success());
+            hsm.record(
+                at,
+                SETUP_SESSION,
+                Subject {
+                    opcode,
+                    about: None,
+                    keys: None,
+                },
+                AuditResponse::success(),
+            );
         }
         hsm
     }
@@ -92,7 +110,12 @@ impl Hsm {
     /// Nothing has changed then: [`HsmError::NoSuchUser`]; [`HsmError::LoginFailure`] for a locked user;
     /// [`HsmError::NotPermitted`] for an appliance user, whose logins no log has (`docs/reference/hsm-model.md` 10.1);
     /// [`HsmError::UserBusy`] for one who is logged in from elsewhere already.
-    pub fn log_in_elsewhere(&mut self, at: LabTime, user_type: UserType, name: &str) -> Result<(), HsmError> {
+    pub fn log_in_elsewhere(
+        &mut self,
+        at: LabTime,
+        user_type: UserType,
+        name: &str,
+    ) -> Result<(), HsmError> {
         let user = self.user(user_type, name).ok_or(HsmError::NoSuchUser)?;
         if self.is_locked(user) {
             return Err(HsmError::LoginFailure);
@@ -101,7 +124,11 @@ impl Hsm {
             return Err(HsmError::NotPermitted);
         }
         let (id, about) = (user.id(), Some(named(user)));
-        let handle = match self.sessions.iter().find(|session| session.client == Client::ELSEWHERE) {
+        let handle = match self
+            .sessions
+            .iter()
+            .find(|session| session.client == Client::ELSEWHERE)
+        {
             Some(session) if session.user == Some(id) => return Err(HsmError::UserBusy),
             Some(session) => session.handle,
             None => self.open_session(Client::ELSEWHERE),
@@ -111,20 +138,34 @@ impl Hsm {
         self.change_session(handle, |session| session.mutual = mutual);
         self.encrypt(at, handle);
         self.log_in(handle, user_type, name);
-        self.record(at, handle, Subject { opcode: Opcode::Login, about, keys: None }, AuditResponse::success());
+        self.record(
+            at,
+            handle,
+            Subject {
+                opcode: Opcode::Login,
+                about,
+                keys: None,
+            },
+            AuditResponse::success(),
+        );
         Ok(())
     }
 
     /// Logs out the user who is logged in from elsewhere, and ends the session for that. Returns false if no user is.
     pub fn log_out_elsewhere(&mut self, at: LabTime) -> bool {
         let sessions = std::mem::take(&mut self.sessions).into_iter();
-        let (ended, kept): (Vec<Session>, _) = sessions.partition(|session| session.client == Client::ELSEWHERE);
+        let (ended, kept): (Vec<Session>, _) =
+            sessions.partition(|session| session.client == Client::ELSEWHERE);
         self.sessions = kept;
         let mut changed = false;
         for Session { handle, user, .. } in ended {
             if let Some(user) = user.and_then(|id| self.user_by_id(id)) {
                 // The session ends after its logout, so it leaves no record of its own.
-                let subject = Subject { opcode: Opcode::Logout, about: Some(named(user)), keys: None };
+                let subject = Subject {
+                    opcode: Opcode::Logout,
+                    about: Some(named(user)),
+                    keys: None,
+                };
                 self.record(at, handle, subject, AuditResponse::success());
                 changed = true;
             }
@@ -136,13 +177,23 @@ impl Hsm {
     ///
     /// # Errors
     /// As [`Hsm::perform`].
-    pub fn perform_elsewhere(&mut self, at: LabTime, operation: &Operation) -> Result<(), HsmError> {
-        let session = self.sessions.iter().find(|session| session.client == Client::ELSEWHERE);
-        self.perform(at, session.ok_or(HsmError::NotLoggedIn)?.handle, operation).map(|_| ())
+    pub fn perform_elsewhere(
+        &mut self,
+        at: LabTime,
+        operation: &Operation,
+    ) -> Result<(), HsmError> {
+        let session = self
+            .sessions
+            .iter()
+            .find(|session| session.client == Client::ELSEWHERE);
+        self.perform(at, session.ok_or(HsmError::NotLoggedIn)?.handle, operation)
+            .map(|_| ())
     }
 
     /// Returns the user who is logged in from elsewhere.
     pub fn logged_in_elsewhere(&self) -> Option<&User> {
-        self.sessions().filter(|(client, _)| *client == Client::ELSEWHERE).find_map(|(_, user)| user)
+        self.sessions()
+            .filter(|(client, _)| *client == Client::ELSEWHERE)
+            .find_map(|(_, user)| user)
     }
 }

@@ -71,7 +71,9 @@ pub struct PublicKey {
 impl PublicKey {
     /// Returns the key of this PEM text.
     pub fn new(pem: impl Into<String>) -> Self {
-        Self { pem: Some(pem.into()) }
+        Self {
+            pem: Some(pem.into()),
+        }
     }
 
     /// Returns the PEM text; `None` for a key of which only a flag was saved.
@@ -117,14 +119,19 @@ mod saved_key {
     use super::PublicKey;
 
     #[allow(clippy::ref_option, reason = "the form that serde asks for")]
-    pub fn serialize<S: Serializer>(key: &Option<PublicKey>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        key: &Option<PublicKey>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         match key {
             Some(key) if key.pem.is_some() => key.serialize(serializer),
             _ => serializer.serialize_bool(key.is_some()),
         }
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<PublicKey>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Option<PublicKey>, D::Error> {
         deserializer.deserialize_any(Form)
     }
 
@@ -154,7 +161,15 @@ mod saved_key {
 impl User {
     pub(super) fn new(id: u32, user_type: UserType, name: &str, password: Option<Secret>) -> Self {
         let name = name.to_owned();
-        Self { id, user_type, name, password, login_failures: 0, quorum_key: None, two_factor: None }
+        Self {
+            id,
+            user_type,
+            name,
+            password,
+            login_failures: 0,
+            quorum_key: None,
+            two_factor: None,
+        }
     }
 
     /// Returns the user id on this device.
@@ -255,7 +270,10 @@ impl User {
                 self.two_factor.take_if(|_| two_factor);
                 self.quorum_key.take_if(|_| quorum);
             }
-            KeyChange::Register { proof, rotates_quorum } => {
+            KeyChange::Register {
+                proof,
+                rotates_quorum,
+            } => {
                 let key = PublicKey::new(&proof.key);
                 if rotates_quorum || self.quorum_key.is_none() {
                     self.quorum_key = Some(key.clone());
@@ -295,7 +313,11 @@ mod tests {
         let secret = Secret::new(&Salt::from_seed(1), "password1");
         let key = Some(PublicKey::new("-----BEGIN PUBLIC KEY-----"));
         let alice = User::new(3, UserType::Co, "alice", None);
-        let mut user = User { two_factor: key.clone(), quorum_key: key.clone(), ..alice };
+        let mut user = User {
+            two_factor: key.clone(),
+            quorum_key: key.clone(),
+            ..alice
+        };
         user.set_password(secret.clone());
         user.change_keys(KeyChange::EndTwoFactor);
         assert!(!user.has_two_factor() && !user.has_quorum_key());
@@ -309,23 +331,37 @@ mod tests {
     fn keys_are_saved_with_their_fields_and_forms_of_earlier_versions_open() {
         let user = User::new(3, UserType::Co, "alice", None);
         let text = saved::write(&user);
-        assert!(text.contains(r#""quorum_key":false,"two_factor":false"#), "{text}");
-        let with_key = |key: &str| text.replace(r#""quorum_key":false"#, &format!(r#""quorum_key":{key}"#));
+        assert!(
+            text.contains(r#""quorum_key":false,"two_factor":false"#),
+            "{text}"
+        );
+        let with_key =
+            |key: &str| text.replace(r#""quorum_key":false"#, &format!(r#""quorum_key":{key}"#));
         for (key, pem, written) in [
             ("true", None, "true"),
             (r#""PEM""#, Some("PEM"), r#"{"pem":"PEM"}"#),
             (r#"{"pem":"PEM"}"#, Some("PEM"), r#"{"pem":"PEM"}"#),
-            (r#"{"pem":"PEM","a field of later versions":[1]}"#, Some("PEM"), r#"{"pem":"PEM"}"#),
+            (
+                r#"{"pem":"PEM","a field of later versions":[1]}"#,
+                Some("PEM"),
+                r#"{"pem":"PEM"}"#,
+            ),
         ] {
             let user: User = saved::read(&with_key(key)).unwrap();
             assert_eq!(user.quorum_key.as_ref().map(PublicKey::pem), Some(pem));
             assert_eq!(saved::write(&user), with_key(written));
         }
         for damaged in ["7", "[]", r#"{"pem":7}"#] {
-            assert!(saved::read::<User>(&with_key(damaged)).is_err(), "{damaged}");
+            assert!(
+                saved::read::<User>(&with_key(damaged)).is_err(),
+                "{damaged}"
+            );
         }
         let error = saved::read::<User>(&with_key("7")).unwrap_err().to_string();
         let expected = "a public key or a boolean";
-        assert_eq!(error, format!("quorum_key: invalid type: integer `7`, expected {expected}"));
+        assert_eq!(
+            error,
+            format!("quorum_key: invalid type: integer `7`, expected {expected}")
+        );
     }
 }

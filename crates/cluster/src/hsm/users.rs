@@ -25,7 +25,11 @@ impl Hsm {
     /// Adds a user under its own id, or under the next free id if another user has that id.
     pub(super) fn take_in(&mut self, user: User) {
         let is_taken = self.user_by_id(user.id()).is_some();
-        let id = if is_taken { self.next_user_id() } else { user.id() };
+        let id = if is_taken {
+            self.next_user_id()
+        } else {
+            user.id()
+        };
         self.add(user.with_id(id));
     }
 
@@ -46,12 +50,19 @@ impl Hsm {
 
     /// Returns the highest id used so far plus 1.
     pub(super) fn next_user_id(&self) -> u32 {
-        let highest = self.users.last().map_or(0, |user| user.id()).max(self.last_user);
+        let highest = self
+            .users
+            .last()
+            .map_or(0, |user| user.id())
+            .max(self.last_user);
         highest.saturating_add(1)
     }
 
     pub(super) fn find_mut(&mut self, user_type: UserType, name: &str) -> Option<&mut User> {
-        let index = self.users.iter().position(|user| user.is(user_type, name))?;
+        let index = self
+            .users
+            .iter()
+            .position(|user| user.is(user_type, name))?;
         Some(Rc::make_mut(&mut Rc::make_mut(&mut self.users)[index]))
     }
 }

@@ -79,7 +79,11 @@ enum State {
     /// Waits for the slowest HSM.
     Working { request: Request, due: LabTime },
     /// In the middle of a command that needs more: with what it was given so far.
-    Replaying { request: Request, given: Vec<Given>, wants: Need },
+    Replaying {
+        request: Request,
+        given: Vec<Given>,
+        wants: Need,
+    },
 }
 
 type Replay<'a> = replay::Replay<'a, Given>;
@@ -93,29 +97,66 @@ impl Kmu {
         match (std::mem::replace(&mut self.state, State::Ready), event) {
             (_, Event::Interrupt) => self.end(INTERRUPTED, Closing::Lost, context),
             (State::New, Event::Started(arguments)) => self.start(&arguments, context),
-            (State::Ready, Event::Line(line)) => self.command(&line.split_whitespace().collect::<Vec<_>>(), context),
+            (State::Ready, Event::Line(line)) => {
+                self.command(&line.split_whitespace().collect::<Vec<_>>(), context)
+            }
             (State::Ready, Event::EndOfInput) => self.end(0, Closing::Quit, context),
             (State::Asking(request), Event::Line(line)) => {
                 // The terminal does not echo the Enter of a hidden entry.
                 context.console.print("\n");
-                self.begin(Request { password: Some(Secret::new(context.salt, &line)), ..request }, context)
+                self.begin(
+                    Request {
+                        password: Some(Secret::new(context.salt, &line)),
+                        ..request
+                    },
+                    context,
+                )
             }
-            (State::Asking(_) | State::Replaying { wants: Need::Line(_), .. }, Event::EndOfInput) => {
+            (
+                State::Asking(_)
+                | State::Replaying {
+                    wants: Need::Line(_),
+                    ..
+                },
+                Event::EndOfInput,
+            ) => {
                 context.console.print("\n");
                 self.go_on(false, context)
             }
-            (State::Working { request, .. }, Event::Time) => self.carry_out(request, Vec::new(), context),
-            (State::Replaying { request, mut given, wants }, event) => {
+            (State::Working { request, .. }, Event::Time) => {
+                self.carry_out(request, Vec::new(), context)
+            }
+            (
+                State::Replaying {
+                    request,
+                    mut given,
+                    wants,
+                },
+                event,
+            ) => {
                 given.push(match (&wants, event) {
                     (Need::Line(_), Event::Line(line)) => Given::Line(line),
-                    (Need::Read(_) | Need::Digest { .. } | Need::Write { .. }, Event::File(file)) => {
-                        Given::File(file.ok().map(Bytes))
-                    }
+                    (
+                        Need::Read(_) | Need::Digest { .. } | Need::Write { .. },
+                        Event::File(file),
+                    ) => Given::File(file.ok().map(Bytes)),
                     (Need::Job(_), Event::Job(output)) => match output.next_job() {
-                        Some(job) => return self.stay(State::Replaying { request, given, wants: Need::Job(job) }),
+                        Some(job) => {
+                            return self.stay(State::Replaying {
+                                request,
+                                given,
+                                wants: Need::Job(job),
+                            });
+                        }
                         None => Given::Job(output),
                     },
-                    _ => return self.stay(State::Replaying { request, given, wants }),
+                    _ => {
+                        return self.stay(State::Replaying {
+                            request,
+                            given,
+                            wants,
+                        });
+                    }
                 });
                 self.carry_out(request, given, context)
             }
@@ -139,7 +180,10 @@ impl Kmu {
         match self.state {
             State::Ready => Some(InputKind::Command),
             State::Asking(_) => Some(InputKind::Hidden),
-            State::Replaying { wants: Need::Line(_), .. } => Some(InputKind::Answer),
+            State::Replaying {
+                wants: Need::Line(_),
+                ..
+            } => Some(InputKind::Answer),
             _ => None,
         }
     }
@@ -152,7 +196,11 @@ impl Kmu {
     /// Returns who is logged in on each HSM that it is connected to, by address.
     pub fn logins<'a>(&'a self, cluster: &'a Cluster) -> Vec<(&'a str, Option<&'a User>)> {
         let login = |server: &'a Server| (server.hostname.as_str(), server.logged_in(cluster));
-        self.servers().iter().filter(|server| server.is_connected(cluster)).map(login).collect()
+        self.servers()
+            .iter()
+            .filter(|server| server.is_connected(cluster))
+            .map(login)
+            .collect()
     }
 
     fn start(&mut self, arguments: &[String], context: &mut Context) -> Outcome {
@@ -161,23 +209,37 @@ impl Kmu {
         }
         if self.connections.connected().is_empty() {
             context.console.print(wording::NO_DAEMON);
-            context.console.report(ToolEvent::refused(PROGRAM, "", "no-daemon"));
+            context
+                .console
+                .report(ToolEvent::refused(PROGRAM, "", "no-daemon"));
             return Outcome::Ended(NO_DAEMON);
         }
-        context.console.report(ToolEvent::ProgramStarted { program: PROGRAM });
-        let Some((_, words)) = arguments.split_first().filter(|(first, _)| *first == "singlecmd") else {
+        context
+            .console
+            .report(ToolEvent::ProgramStarted { program: PROGRAM });
+        let Some((_, words)) = arguments
+            .split_first()
+            .filter(|(first, _)| *first == "singlecmd")
+        else {
             return self.go_on(true, context);
         };
         let (first, rest) = table::split_login(words);
         self.single = Some(rest.to_vec());
-        self.command(&first.iter().map(String::as_str).collect::<Vec<_>>(), context)
+        self.command(
+            &first.iter().map(String::as_str).collect::<Vec<_>>(),
+            context,
+        )
     }
 
     fn command(&mut self, words: &[&str], context: &mut Context) -> Outcome {
         let name = words.first().copied().unwrap_or_default();
         match table::parse(words, context.salt) {
-            Parsed::Request(request) if request.command == "exit" => return self.end(0, Closing::Quit, context),
-            Parsed::Request(request) if request.has("-hpswd") => return self.stay(State::Asking(request)),
+            Parsed::Request(request) if request.command == "exit" => {
+                return self.end(0, Closing::Quit, context);
+            }
+            Parsed::Request(request) if request.has("-hpswd") => {
+                return self.stay(State::Asking(request));
+            }
             Parsed::Request(request) => return self.begin(request, context),
             Parsed::Text(text) => {
                 context.console.print(&text);
@@ -186,13 +248,19 @@ impl Kmu {
             Parsed::Wrong(reason, text) => {
                 context.console.print(&text);
                 // A word that is no command may be a password.
-                context.console.report(ToolEvent::refused(PROGRAM, table::find(name).map_or("", |it| it.name), reason));
+                context.console.report(ToolEvent::refused(
+                    PROGRAM,
+                    table::find(name).map_or("", |it| it.name),
+                    reason,
+                ));
             }
             Parsed::NotSimulated => {
                 context.console.not_simulated(format!(
                     "HSM Dojo doesn't simulate {name} in key_mgmt_util. Nothing was sent to the cluster."
                 ));
-                context.console.report(ToolEvent::refused(PROGRAM, name, "not-yet"));
+                context
+                    .console
+                    .report(ToolEvent::refused(PROGRAM, name, "not-yet"));
             }
         }
         self.go_on(false, context)
@@ -201,7 +269,10 @@ impl Kmu {
     fn begin(&mut self, request: Request, context: &mut Context) -> Outcome {
         match self.connections.longest_latency(&context.network) {
             0 => self.carry_out(request, Vec::new(), context),
-            latency => self.stay(State::Working { request, due: context.network.clock.plus_micros(latency) }),
+            latency => self.stay(State::Working {
+                request,
+                due: context.network.clock.plus_micros(latency),
+            }),
         }
     }
 
@@ -209,7 +280,9 @@ impl Kmu {
     fn carry_out(&mut self, request: Request, given: Vec<Given>, context: &mut Context) -> Outcome {
         self.connect(context);
         let run = table::find(&request.command).map(|command| command.run);
-        let answer = run.map_or(Ok(String::new()), |run| run(self, &request, &mut Replay::new(&given), context));
+        let answer = run.map_or(Ok(String::new()), |run| {
+            run(self, &request, &mut Replay::new(&given), context)
+        });
         match answer {
             Ok(text) => {
                 context.console.print(&text);
@@ -217,10 +290,18 @@ impl Kmu {
             }
             Err(replay::Stop::Ended(failure)) => {
                 context.console.print(&failure.text);
-                context.console.report(ToolEvent::refused(PROGRAM, &request.command, failure.reason));
+                context.console.report(ToolEvent::refused(
+                    PROGRAM,
+                    &request.command,
+                    failure.reason,
+                ));
                 self.go_on(false, context)
             }
-            Err(replay::Stop::Waits(wants)) => self.stay(State::Replaying { request, given, wants }),
+            Err(replay::Stop::Waits(wants)) => self.stay(State::Replaying {
+                request,
+                given,
+                wants,
+            }),
         }
     }
 
@@ -233,15 +314,23 @@ impl Kmu {
                 self.end(i32::from(!has_succeeded), Closing::Quit, context)
             }
             Some(words) => {
-                context.console.line(&format!("Command: {}", words.join(" ")));
-                self.command(&words.iter().map(String::as_str).collect::<Vec<_>>(), context)
+                context
+                    .console
+                    .line(&format!("Command: {}", words.join(" ")));
+                self.command(
+                    &words.iter().map(String::as_str).collect::<Vec<_>>(),
+                    context,
+                )
             }
         }
     }
 
     fn end(&mut self, status: i32, closing: Closing, context: &mut Context) -> Outcome {
         self.connections.close(closing, &mut context.network);
-        context.console.report(ToolEvent::ProgramEnded { program: PROGRAM, status });
+        context.console.report(ToolEvent::ProgramEnded {
+            program: PROGRAM,
+            status,
+        });
         Outcome::Ended(status)
     }
 

@@ -16,7 +16,14 @@ impl Kmu {
     pub(super) fn client<'a>(&'a mut self, context: &'a mut Context) -> DaemonClient<'a> {
         let network = context.network.reborrow();
         let single = self.single.is_some();
-        DaemonClient::new(&mut self.connections, &mut self.login, network, context.console, PROGRAM, single)
+        DaemonClient::new(
+            &mut self.connections,
+            &mut self.login,
+            network,
+            context.console,
+            PROGRAM,
+            single,
+        )
     }
 
     pub(super) fn connect(&mut self, context: &mut Context) {
@@ -24,13 +31,22 @@ impl Kmu {
         self.client(context).refresh(daemon);
     }
 
-    pub(super) fn log_in(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
+    pub(super) fn log_in(
+        &mut self,
+        request: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Answer {
         const FUNCTION: &str = "LoginHSM";
-        let (Some(user_type), Some(password)) = (parse_user_type(request.text("-u")), &request.password) else {
+        let (Some(user_type), Some(password)) =
+            (parse_user_type(request.text("-u")), &request.password)
+        else {
             return Err(Failure::usage("Invalid user type specified.", request).into());
         };
         let mut attempts = self.logins;
-        let result = self.client(context).log_in(user_type, request.text("-s"), password, &mut attempts);
+        let result =
+            self.client(context)
+                .log_in(user_type, request.text("-s"), password, &mut attempts);
         self.logins = attempts;
         let nodes = result.map_err(|error| Failure::of_login(FUNCTION, error))?;
         Ok(wording::session_block(FUNCTION, &nodes))
@@ -38,23 +54,42 @@ impl Kmu {
 
     pub(super) fn log_out(&mut self, _: &Request, _: &mut Replay, context: &mut Context) -> Answer {
         const FUNCTION: &str = "LogoutHSM";
-        let nodes = self.client(context).log_out().map_err(|error| Failure::of(FUNCTION, error).unindented())?;
+        let nodes = self
+            .client(context)
+            .log_out()
+            .map_err(|error| Failure::of(FUNCTION, error).unindented())?;
         Ok(wording::session_block(FUNCTION, &nodes))
     }
 
-    pub(super) fn list_users(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
+    pub(super) fn list_users(
+        &mut self,
+        request: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Answer {
         let mut client = self.client(context);
-        let (hsm, address) =
-            client.read_first_hsm(&request.command).map_err(|error| Failure::of("ListUsers", error))?;
+        let (hsm, address) = client
+            .read_first_hsm(&request.command)
+            .map_err(|error| Failure::of("ListUsers", error))?;
         let text = wording::users(hsm);
-        let event = ToolEvent::UsersListed { program: PROGRAM, address: address.to_owned() };
+        let event = ToolEvent::UsersListed {
+            program: PROGRAM,
+            address: address.to_owned(),
+        };
         context.console.report(event);
         Ok(text)
     }
 
-    pub(super) fn hsm_info(&mut self, request: &Request, _: &mut Replay, context: &mut Context) -> Answer {
+    pub(super) fn hsm_info(
+        &mut self,
+        request: &Request,
+        _: &mut Replay,
+        context: &mut Context,
+    ) -> Answer {
         let mut client = self.client(context);
-        let (hsm, _) = client.read_first_hsm(&request.command).map_err(|error| Failure::of("GetHSMInfo", error))?;
+        let (hsm, _) = client
+            .read_first_hsm(&request.command)
+            .map_err(|error| Failure::of("GetHSMInfo", error))?;
         let text = wording::hardware(&hardware_lines(hsm.serial_number()));
         context.console.report(ToolEvent::HsmInfoShown);
         Ok(text)

@@ -33,7 +33,11 @@ pub struct Flag {
 }
 
 const fn needed(name: &'static str, value: &'static str, missing: &'static str) -> Flag {
-    Flag { name, value, missing }
+    Flag {
+        name,
+        value,
+        missing,
+    }
 }
 
 const fn optional(name: &'static str, value: &'static str) -> Flag {
@@ -62,15 +66,30 @@ const NEW_KEY: &[Flag] = &[
 
 /// The commands that HSM Dojo has.
 pub static COMMANDS: &[KmuCommand] = &[
-    KmuCommand { name: "exit", description: "Exits this application", flags: &[], run: |_, _, _, _| Ok(String::new()) },
+    KmuCommand {
+        name: "exit",
+        description: "Exits this application",
+        flags: &[],
+        run: |_, _, _, _| Ok(String::new()),
+    },
     KmuCommand {
         name: "help",
         description: "Displays this information",
         flags: &[],
         run: |_, _, _, _| Ok(wording::HELP.to_owned()),
     },
-    KmuCommand { name: "getHSMInfo", description: "Gets the HSM Information", flags: &[], run: Kmu::hsm_info },
-    KmuCommand { name: "listUsers", description: "Lists all users of a partition", flags: &[], run: Kmu::list_users },
+    KmuCommand {
+        name: "getHSMInfo",
+        description: "Gets the HSM Information",
+        flags: &[],
+        run: Kmu::hsm_info,
+    },
+    KmuCommand {
+        name: "listUsers",
+        description: "Lists all users of a partition",
+        flags: &[],
+        run: Kmu::list_users,
+    },
     KmuCommand {
         name: "loginHSM",
         description: "Login to the HSM",
@@ -82,14 +101,23 @@ pub static COMMANDS: &[KmuCommand] = &[
         ]],
         run: Kmu::log_in,
     },
-    KmuCommand { name: "logoutHSM", description: "Logout from the HSM", flags: &[], run: Kmu::log_out },
+    KmuCommand {
+        name: "logoutHSM",
+        description: "Logout from the HSM",
+        flags: &[],
+        run: Kmu::log_out,
+    },
     KmuCommand {
         name: "genRSAKeyPair",
         description: "Generates an RSA Key Pair",
         flags: &[
             &[
                 needed("-m", "modulus length", "Modulus size (-m) is missing."),
-                needed("-e", "public exponent", "Public exponant (-e) is missing or invalid input passed"),
+                needed(
+                    "-e",
+                    "public exponent",
+                    "Public exponant (-e) is missing or invalid input passed",
+                ),
             ],
             NEW_KEY,
         ],
@@ -98,7 +126,10 @@ pub static COMMANDS: &[KmuCommand] = &[
     KmuCommand {
         name: "genECCKeyPair",
         description: "Generates an ECC Key Pair",
-        flags: &[&[needed("-i", "EC curve id", "Curve id (-i) is missing.")], NEW_KEY],
+        flags: &[
+            &[needed("-i", "EC curve id", "Curve id (-i) is missing.")],
+            NEW_KEY,
+        ],
         run: Kmu::generate_ec,
     },
     KmuCommand {
@@ -146,17 +177,29 @@ pub static COMMANDS: &[KmuCommand] = &[
         ]],
         run: Kmu::find_keys,
     },
-    KmuCommand { name: "findSingleKey", description: "Find single Key", flags: &[KEY], run: Kmu::find_key },
+    KmuCommand {
+        name: "findSingleKey",
+        description: "Find single Key",
+        flags: &[KEY],
+        run: Kmu::find_key,
+    },
     KmuCommand {
         name: "getAttribute",
         description: "Reads an attribute from an object",
-        flags: &[ATTRIBUTE, &[needed("-out", "file", "Attribute File (-out) is missing.")]],
+        flags: &[
+            ATTRIBUTE,
+            &[needed("-out", "file", "Attribute File (-out) is missing.")],
+        ],
         run: Kmu::get_attribute,
     },
     KmuCommand {
         name: "Error2String",
         description: "Converts Error codes to Strings",
-        flags: &[&[needed("-r", "response-code", "Response code (-r) is missing.")]],
+        flags: &[&[needed(
+            "-r",
+            "response-code",
+            "Response code (-r) is missing.",
+        )]],
         run: |_, request, _, _| Ok(wording::error_to_string(request.text("-r"))),
     },
     KmuCommand {
@@ -180,21 +223,43 @@ impl KmuCommand {
     /// Returns its name and its flags.
     pub fn syntax(&self) -> String {
         let written = |flag: &Flag| {
-            let text =
-                if flag.value.is_empty() { flag.name.to_owned() } else { format!("{} <{}>", flag.name, flag.value) };
-            if flag.missing.is_empty() { format!(" [{text}]") } else { format!(" {text}") }
+            let text = if flag.value.is_empty() {
+                flag.name.to_owned()
+            } else {
+                format!("{} <{}>", flag.name, flag.value)
+            };
+            if flag.missing.is_empty() {
+                format!(" [{text}]")
+            } else {
+                format!(" {text}")
+            }
         };
-        format!("{} -h{}", self.name, self.all_flags().map(written).collect::<String>())
+        format!(
+            "{} -h{}",
+            self.name,
+            self.all_flags().map(written).collect::<String>()
+        )
     }
 
     /// Returns its help block.
     pub(super) fn help(&self) -> String {
         let (description, syntax) = (self.description, self.syntax());
-        let mut block = format!("\n\nDescription\n===========\n{description}\n\nSyntax: {syntax}\n\n\n");
+        let mut block =
+            format!("\n\nDescription\n===========\n{description}\n\nSyntax: {syntax}\n\n\n");
         block += "Where: -h  displays this information\n";
-        for flag in self.all_flags().filter(|flag| flag.value.starts_with(char::is_alphabetic)) {
-            let end = if self.name == "deleteKey" { " to delete" } else { "" };
-            block += &inferred::fill(inferred::KMU_FLAG, &[("flag", flag.name), ("value", flag.value)]);
+        for flag in self
+            .all_flags()
+            .filter(|flag| flag.value.starts_with(char::is_alphabetic))
+        {
+            let end = if self.name == "deleteKey" {
+                " to delete"
+            } else {
+                ""
+            };
+            block += &inferred::fill(
+                inferred::KMU_FLAG,
+                &[("flag", flag.name), ("value", flag.value)],
+            );
             block = block + end + "\n";
         }
         block
@@ -226,12 +291,16 @@ impl Request {
 
     /// Returns the help block of its command.
     pub fn help(&self) -> String {
-        find(&self.command).map(KmuCommand::help).unwrap_or_default()
+        find(&self.command)
+            .map(KmuCommand::help)
+            .unwrap_or_default()
     }
 }
 
 pub(super) fn decimal(word: &str) -> Option<u32> {
-    word.parse().ok().filter(|_| word.bytes().all(|byte| byte.is_ascii_digit()))
+    word.parse()
+        .ok()
+        .filter(|_| word.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
 /// What a line is.
@@ -247,10 +316,19 @@ pub(super) enum Parsed {
 }
 
 pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
-    let Some((name, mut words)) = words.split_first() else { return Parsed::Text(String::new()) };
+    let Some((name, mut words)) = words.split_first() else {
+        return Parsed::Text(String::new());
+    };
     let Some(command) = find(name) else {
-        let is_listed = |line: &str| line.strip_prefix("   ").is_some_and(|line| line.split(' ').next() == Some(name));
-        return match wording::HELP.lines().skip_while(|line| !line.contains("exit")).any(is_listed) {
+        let is_listed = |line: &str| {
+            line.strip_prefix("   ")
+                .is_some_and(|line| line.split(' ').next() == Some(name))
+        };
+        return match wording::HELP
+            .lines()
+            .skip_while(|line| !line.contains("exit"))
+            .any(is_listed)
+        {
             true => Parsed::NotSimulated,
             false => Parsed::Wrong("unknown-command", wording::HELP.to_owned()),
         };
@@ -266,12 +344,21 @@ pub(super) fn parse(words: &[&str], salt: &Salt) -> Parsed {
         flags.insert((*word).to_owned(), value.to_owned());
         words = rest;
     }
-    let is_there = |flag: &Flag| flags.contains_key(flag.name) || flag.name == "-p" && flags.contains_key("-hpswd");
-    if let Some(flag) = command.all_flags().find(|flag| !flag.missing.is_empty() && !is_there(flag)) {
+    let is_there = |flag: &Flag| {
+        flags.contains_key(flag.name) || flag.name == "-p" && flags.contains_key("-hpswd")
+    };
+    if let Some(flag) = command
+        .all_flags()
+        .find(|flag| !flag.missing.is_empty() && !is_there(flag))
+    {
         return Parsed::Wrong("usage", wording::error(flag.missing) + &command.help());
     }
     let password = flags.remove("-p").map(|text| Secret::new(salt, &text));
-    Parsed::Request(Request { command: command.name.to_owned(), flags, password })
+    Parsed::Request(Request {
+        command: command.name.to_owned(),
+        flags,
+        password,
+    })
 }
 
 /// Divides the words of `singlecmd` into a login and the command after it. That ends with any `-p`, because a
@@ -285,18 +372,27 @@ pub(super) fn split_login(words: &[String]) -> (&[String], &[String]) {
         end += if flag == "-hpswd" { 1 } else { 2 };
     }
     let (login, rest) = words.split_at(end.min(words.len()));
-    (login, rest.split_inclusive(|word| word == "-p").next().unwrap_or_default())
+    (
+        login,
+        rest.split_inclusive(|word| word == "-p")
+            .next()
+            .unwrap_or_default(),
+    )
 }
 
 /// Returns the places of the passwords in a line: what follows `-p`, up to the next flag. In a login with flags, every
 /// other word counts, too, that is no flag, type or name.
 pub fn passwords(line: &str) -> Vec<Range<usize>> {
     const NAMING: [&str; 3] = ["-u", "-s", "-2fa"];
-    let is_login = line.trim_start().to_lowercase().starts_with("log") && line.contains(" -") && !line.contains(" --");
+    let is_login = line.trim_start().to_lowercase().starts_with("log")
+        && line.contains(" -")
+        && !line.contains(" --");
     let (mut places, mut follows, mut before) = (Vec::new(), 0, "");
     for (start, word) in text::words(line) {
-        let is_known =
-            before.is_empty() || NAMING.contains(&before) || NAMING.contains(&word) || ["-p", "-hpswd"].contains(&word);
+        let is_known = before.is_empty()
+            || NAMING.contains(&before)
+            || NAMING.contains(&word)
+            || ["-p", "-hpswd"].contains(&word);
         if follows == 1 || follows > 1 && !word.starts_with('-') || is_login && !is_known {
             places.push(start..start + word.len());
             follows += 1 + usize::from(follows == 0);
@@ -313,8 +409,12 @@ pub fn complete(line: &str) -> Vec<&'static str> {
     let (before, last) = line.rsplit_once(' ').unwrap_or(("", line));
     let mut words = match before.split_whitespace().next() {
         None => COMMANDS.iter().map(|command| command.name).collect(),
-        Some(name) => find(name).map_or(Vec::new(), |command| command.all_flags().map(|flag| flag.name).collect()),
+        Some(name) => find(name).map_or(Vec::new(), |command| {
+            command.all_flags().map(|flag| flag.name).collect()
+        }),
     };
-    words.retain(|word| word.starts_with(last) && !before.split_whitespace().any(|other| other == *word));
+    words.retain(|word| {
+        word.starts_with(last) && !before.split_whitespace().any(|other| other == *word)
+    });
     words
 }

@@ -147,13 +147,20 @@ pub struct Backup {
 impl Account {
     /// Returns an account without a cluster, whose client instance has a role and this address.
     pub fn empty(era: Era, instance_address: &str) -> Self {
-        let rules = vec![Rule::tcp((22, 22), LEARNER), Rule::tcp((3389, 3389), LEARNER)];
+        let rules = vec![
+            Rule::tcp((22, 22), LEARNER),
+            Rule::tcp((3389, 3389), LEARNER),
+        ];
         Self {
             era,
             has_role: true,
             instance_address: instance_address.to_owned(),
             instance_groups: vec![DEFAULT_GROUP.to_owned()],
-            groups: vec![Group { id: DEFAULT_GROUP.to_owned(), name: "default".to_owned(), rules }],
+            groups: vec![Group {
+                id: DEFAULT_GROUP.to_owned(),
+                name: "default".to_owned(),
+                rules,
+            }],
             clusters: Vec::new(),
             selected: 0,
             backups: BackupList::default(),
@@ -167,9 +174,15 @@ impl Account {
 
     /// Creates an account that owns an existing cluster. Its client instance has no role.
     pub fn around(cluster: Cluster, instance_address: &str, salt: &Salt) -> Self {
-        let mut account = Self { has_role: false, ..Self::empty(Era::Y2023, instance_address) };
+        let mut account = Self {
+            has_role: false,
+            ..Self::empty(Era::Y2023, instance_address)
+        };
         let mut record = account.new_record(cluster.id(), LabTime::default(), salt);
-        record.subnets = SUBNETS[..3].iter().map(|subnet| subnet.id.to_owned()).collect();
+        record.subnets = SUBNETS[..3]
+            .iter()
+            .map(|subnet| subnet.id.to_owned())
+            .collect();
         record.is_backed_up = cluster.state() == ClusterState::Active;
         account.instance_groups.push(record.group.clone());
         account.groups.push(record.new_group(cluster.id()));
@@ -179,15 +192,23 @@ impl Account {
 
     /// Returns true if the groups of the instance let the learner's own computer in, by SSH or Remote Desktop.
     pub fn admits_learner(&self) -> bool {
-        let own = self.groups.iter().filter(|group| self.instance_groups.contains(&group.id));
+        let own = self
+            .groups
+            .iter()
+            .filter(|group| self.instance_groups.contains(&group.id));
         let address = LEARNER.trim_end_matches("/32");
-        own.flat_map(|group| &group.rules).any(|rule| [22, 3389].iter().any(|port| rule.admits(*port, address, &[])))
+        own.flat_map(|group| &group.rules).any(|rule| {
+            [22, 3389]
+                .iter()
+                .any(|port| rule.admits(*port, address, &[]))
+        })
     }
 
     /// Returns true if an HSM of a record has this address, or will have it.
     pub fn has_hsm_at(&self, address: &str) -> bool {
         let has = |record: &Record| {
-            record.cluster.at(address).is_some() || record.slots.iter().any(|slot| slot.address == address)
+            record.cluster.at(address).is_some()
+                || record.slots.iter().any(|slot| slot.address == address)
         };
         self.clusters.iter().any(has)
     }
@@ -204,7 +225,11 @@ impl Account {
 
     /// Iterates over the records of all clusters except the current one.
     pub fn other_records(&self) -> impl Iterator<Item = &Record> {
-        self.clusters.iter().enumerate().filter(|(index, _)| *index != self.selected).map(|(_, record)| record)
+        self.clusters
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| *index != self.selected)
+            .map(|(_, record)| record)
     }
 
     /// Returns the only HSM type that can be created.
@@ -239,7 +264,10 @@ impl Account {
         let chance = salt.chance(&format!("{kind} {}", self.named));
         format!(
             "{kind}-{}",
-            chance[..11].iter().map(|byte| char::from(ALPHABET[usize::from(byte & 31)])).collect::<String>()
+            chance[..11]
+                .iter()
+                .map(|byte| char::from(ALPHABET[usize::from(byte & 31)]))
+                .collect::<String>()
         )
     }
 }
@@ -249,26 +277,36 @@ const LEARNER: &str = "203.0.113.25/32";
 
 /// Returns the identifier that EC2 has for something of a cluster or an HSM.
 pub(super) fn derived_id(kind: &str, of: &str, salt: &Salt) -> String {
-    format!("{kind}-0{}", to_hex(&salt.chance(&format!("{kind} of {of}"))[..8]))
+    format!(
+        "{kind}-0{}",
+        to_hex(&salt.chance(&format!("{kind} of {of}"))[..8])
+    )
 }
 
 impl Record {
     /// Returns the certificates of its first HSM. There are none before that is ready. The API shows them only while
     /// the cluster is UNINITIALIZED.
     pub fn identity(&self) -> Option<Identity> {
-        self.identity.map(|number| Identity::new(&self.hsm_type, number))
+        self.identity
+            .map(|number| Identity::new(&self.hsm_type, number))
     }
 
     /// Makes its first HSM one whose creation has failed. Returns `None` where that is not unclaimed.
     pub fn fail_hsm(&mut self) -> Option<()> {
-        self.slots.first_mut().filter(|slot| slot.phase == Phase::Unclaimed)?.phase = Phase::Degraded;
+        self.slots
+            .first_mut()
+            .filter(|slot| slot.phase == Phase::Unclaimed)?
+            .phase = Phase::Degraded;
         self.identity = None;
         Some(())
     }
 
     /// Returns its subnet in a zone.
     pub fn subnet_in(&self, zone: &str) -> Option<&'static Subnet> {
-        self.subnets.iter().filter_map(|id| Subnet::find(id)).find(|subnet| subnet.zone == zone)
+        self.subnets
+            .iter()
+            .filter_map(|id| Subnet::find(id))
+            .find(|subnet| subnet.zone == zone)
     }
 
     /// Returns its security group as it is made: whoever has the group reaches the HSMs.

@@ -30,15 +30,25 @@ pub struct BackupSummary {
 impl BackupSummary {
     /// Summarizes the given backups.
     pub fn of(backups: &[Backup]) -> Self {
-        let next_change = backups.iter().flat_map(|backup| [backup.due, backup.ends]).flatten().min();
-        Self { count: backups.len(), next_change }
+        let next_change = backups
+            .iter()
+            .flat_map(|backup| [backup.due, backup.ends])
+            .flatten()
+            .min();
+        Self {
+            count: backups.len(),
+            next_change,
+        }
     }
 }
 
 impl BackupList {
     /// Creates a list from backups that may not have been parsed yet, and the summary that was stored with them.
     pub fn stored(backups: Lazy<Vec<Backup>>, summary: BackupSummary) -> Self {
-        Self { backups, stored_summary: Some(summary) }
+        Self {
+            backups,
+            stored_summary: Some(summary),
+        }
     }
 
     /// Returns the backups without parsing them.
@@ -48,7 +58,8 @@ impl BackupList {
 
     /// Summarizes the backups without parsing them.
     pub fn summary(&self) -> BackupSummary {
-        self.stored_summary.unwrap_or_else(|| BackupSummary::of(self))
+        self.stored_summary
+            .unwrap_or_else(|| BackupSummary::of(self))
     }
 
     /// Returns the number of backups without parsing them.
@@ -97,7 +108,10 @@ impl Eq for BackupList {}
 
 impl From<Lazy<Vec<Backup>>> for BackupList {
     fn from(backups: Lazy<Vec<Backup>>) -> Self {
-        Self { backups, stored_summary: None }
+        Self {
+            backups,
+            stored_summary: None,
+        }
     }
 }
 

@@ -17,7 +17,10 @@ impl Account {
     /// Makes a backup of a cluster, if that is active and has an HSM.
     pub(super) fn back_up(&mut self, index: usize, now: LabTime, salt: &Salt) {
         let record = &self.clusters[index];
-        let cluster = record.cluster.backed_up(now).filter(|_| record.cluster.state() == ClusterState::Active);
+        let cluster = record
+            .cluster
+            .backed_up(now)
+            .filter(|_| record.cluster.state() == ClusterState::Active);
         let Some(cluster) = cluster else { return };
         let backup = Backup {
             region: REGION.to_owned(),
@@ -40,7 +43,9 @@ impl Account {
 impl Call<'_> {
     /// Finds a backup of the Region by its identifier or its ARN.
     pub(super) fn find_backup(&self, name: &str) -> Option<usize> {
-        let is_meant = |backup: &Backup| backup.region == self.region && (backup.id == name || backup.arn() == name);
+        let is_meant = |backup: &Backup| {
+            backup.region == self.region && (backup.id == name || backup.arn() == name)
+        };
         self.account.backups.iter().position(is_meant)
     }
 
@@ -56,9 +61,13 @@ impl Call<'_> {
         let backup = &self.account.backups[index];
         match backup.state_word() == state {
             true => Ok(index),
-            false => {
-                Err(invalid("wrong-state", fill(inferred::API_BACKUP_STATE, &[("id", &backup.id), ("state", state)])))
-            }
+            false => Err(invalid(
+                "wrong-state",
+                fill(
+                    inferred::API_BACKUP_STATE,
+                    &[("id", &backup.id), ("state", state)],
+                ),
+            )),
         }
     }
 
@@ -74,13 +83,30 @@ impl Call<'_> {
 }
 
 pub(super) fn describe(call: &mut Call) -> Answer {
-    call.check_filters(&["backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires"])?;
+    call.check_filters(&[
+        "backupIds",
+        "sourceBackupIds",
+        "clusterIds",
+        "states",
+        "neverExpires",
+    ])?;
     // No other account shares a backup with this one.
     let (region, shared) = (call.region, call.get("Shared") == true);
     let is_here = |backup: &Backup| backup.region == region && !shared;
-    call.approach(call.account.backups.iter().filter(|backup| is_here(backup)).filter_map(|backup| backup.due).min());
+    call.approach(
+        call.account
+            .backups
+            .iter()
+            .filter(|backup| is_here(backup))
+            .filter_map(|backup| backup.due)
+            .min(),
+    );
     let is_meant = |backup: &&Backup| {
-        let never = if backup.never_expires { ["True", "true"] } else { ["False", "false"] };
+        let never = if backup.never_expires {
+            ["True", "true"]
+        } else {
+            ["False", "false"]
+        };
         let source = backup.copied.as_ref().map_or("", |(.., id)| id);
         let values = [
             ("backupIds", backup.id.as_str()),
@@ -92,8 +118,13 @@ pub(super) fn describe(call: &mut Call) -> Answer {
         ];
         is_here(backup) && call.passes(&values)
     };
-    let mut found: Vec<Value> =
-        call.account.backups.iter().filter(is_meant).map(|one| call.describe_backup(one)).collect();
+    let mut found: Vec<Value> = call
+        .account
+        .backups
+        .iter()
+        .filter(is_meant)
+        .map(|one| call.describe_backup(one))
+        .collect();
     if call.get("SortAscending") != true {
         found.reverse();
     }
@@ -102,23 +133,32 @@ pub(super) fn describe(call: &mut Call) -> Answer {
 
 pub(super) fn delete(call: &mut Call) -> Answer {
     let end = call.after(BACKUP_KEPT);
-    call.change_backup(call.ready_backup("BackupId")?, |backup| backup.ends = Some(end))
+    call.change_backup(call.ready_backup("BackupId")?, |backup| {
+        backup.ends = Some(end)
+    })
 }
 
 pub(super) fn restore(call: &mut Call) -> Answer {
-    call.change_backup(call.backup_in("BackupId", "PENDING_DELETION")?, |backup| backup.ends = None)
+    call.change_backup(call.backup_in("BackupId", "PENDING_DELETION")?, |backup| {
+        backup.ends = None
+    })
 }
 
 pub(super) fn modify(call: &mut Call) -> Answer {
     let never_expires = call.get("NeverExpires") == true;
-    call.change_backup(call.ready_backup("BackupId")?, |backup| backup.never_expires = never_expires)
+    call.change_backup(call.ready_backup("BackupId")?, |backup| {
+        backup.never_expires = never_expires
+    })
 }
 
 pub(super) fn copy(call: &mut Call) -> Answer {
     let source = call.account.backups[call.ready_backup("BackupId")?].clone();
     let region = call.text("DestinationRegion").unwrap_or_default();
     if region == call.region || !super::table::is_region(region) {
-        return Err(invalid("region", fill(inferred::API_REGION, &[("region", region)])));
+        return Err(invalid(
+            "region",
+            fill(inferred::API_REGION, &[("region", region)]),
+        ));
     }
     let reply = json!({
         "CreateTimestamp": timestamp(source.created),
@@ -127,7 +167,11 @@ pub(super) fn copy(call: &mut Call) -> Answer {
         "SourceCluster": source.cluster.id(),
     });
     let copy = Backup {
-        tags: if call.request.contains_key("TagList") { tags::changed(call, Vec::new())? } else { source.tags.clone() },
+        tags: if call.request.contains_key("TagList") {
+            tags::changed(call, Vec::new())?
+        } else {
+            source.tags.clone()
+        },
         id: call.account.new_id("backup", call.salt),
         region: region.to_owned(),
         copied: Some((*call.clock, source.region.clone(), source.id.clone())),
@@ -140,7 +184,10 @@ pub(super) fn copy(call: &mut Call) -> Answer {
 }
 
 pub(super) fn put_policy(call: &mut Call) -> Answer {
-    let (index, policy) = (call.ready_backup("ResourceArn")?, call.text("Policy").unwrap_or_default());
+    let (index, policy) = (
+        call.ready_backup("ResourceArn")?,
+        call.text("Policy").unwrap_or_default(),
+    );
     if !dojo_base::saved::parse(policy).is_ok_and(|policy| policy.get("Statement").is_some()) {
         return Err(invalid("policy", inferred::API_POLICY));
     }
@@ -150,12 +197,17 @@ pub(super) fn put_policy(call: &mut Call) -> Answer {
 
 pub(super) fn get_policy(call: &mut Call) -> Answer {
     let policy = &call.account.backups[call.backup("ResourceArn")?].policy;
-    Ok(policy.as_ref().map_or_else(|| json!({}), |policy| json!({ "Policy": policy })))
+    Ok(policy
+        .as_ref()
+        .map_or_else(|| json!({}), |policy| json!({ "Policy": policy })))
 }
 
 pub(super) fn delete_policy(call: &mut Call) -> Answer {
     let index = call.backup("ResourceArn")?;
     let backup = &mut call.account.backups[index];
-    let policy = backup.policy.take().ok_or_else(|| no_resource(&backup.arn()))?;
+    let policy = backup
+        .policy
+        .take()
+        .ok_or_else(|| no_resource(&backup.arn()))?;
     Ok(json!({ "ResourceArn": backup.arn(), "Policy": policy }))
 }

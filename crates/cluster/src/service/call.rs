@@ -67,17 +67,32 @@ pub struct Call<'a> {
 
 /// Returns the refusal of a request that is well formed, and cannot be done.
 pub(super) fn invalid(reason: &'static str, message: impl Into<String>) -> Stop {
-    Stop::Ended(ApiError { class: INVALID_REQUEST, message: message.into(), reason, notice: None })
+    Stop::Ended(ApiError {
+        class: INVALID_REQUEST,
+        message: message.into(),
+        reason,
+        notice: None,
+    })
 }
 
 /// Like [`invalid`], with a notice that gives the cause.
 pub(super) fn invalid_because(reason: &'static str, message: &str, notice: String) -> Stop {
-    Stop::Ended(ApiError { class: INVALID_REQUEST, message: message.to_owned(), reason, notice: Some(notice) })
+    Stop::Ended(ApiError {
+        class: INVALID_REQUEST,
+        message: message.to_owned(),
+        reason,
+        notice: Some(notice),
+    })
 }
 
 /// Returns the refusal of a request about something that does not exist.
 pub(super) fn not_found(message: String) -> Stop {
-    Stop::Ended(ApiError { class: "CloudHsmResourceNotFoundException", message, reason: "not-found", notice: None })
+    Stop::Ended(ApiError {
+        class: "CloudHsmResourceNotFoundException",
+        message,
+        reason: "not-found",
+        notice: None,
+    })
 }
 
 /// The same for an identifier of this service.
@@ -88,20 +103,29 @@ pub(super) fn no_resource(id: &str) -> Stop {
 /// Returns the error for a request that needs a feature that isn't simulated. `feature` completes the sentence "HSM
 /// Dojo doesn't simulate ...".
 pub(super) fn not_simulated(feature: impl Into<String>) -> Stop {
-    Stop::Ended(ApiError { class: NOT_SIMULATED, message: feature.into(), reason: "not-yet", notice: None })
+    Stop::Ended(ApiError {
+        class: NOT_SIMULATED,
+        message: feature.into(),
+        reason: "not-yet",
+        notice: None,
+    })
 }
 
 /// Returns the texts of a value that is one text, or a list of them.
 pub(super) fn texts(value: &Value) -> Vec<&str> {
-    value
-        .as_array()
-        .map_or_else(|| value.as_str().into_iter().collect(), |all| all.iter().filter_map(Value::as_str).collect())
+    value.as_array().map_or_else(
+        || value.as_str().into_iter().collect(),
+        |all| all.iter().filter_map(Value::as_str).collect(),
+    )
 }
 
 impl<'a> Call<'a> {
     /// Returns a member; null where it is missing.
     pub(super) fn get(&self, member: &str) -> &'a Value {
-        debug_assert!(member.starts_with(char::is_uppercase), "{member} isn't the API name of a member");
+        debug_assert!(
+            member.starts_with(char::is_uppercase),
+            "{member} isn't the API name of a member"
+        );
         self.request.get(member).unwrap_or(&Value::Null)
     }
 
@@ -112,11 +136,17 @@ impl<'a> Call<'a> {
 
     /// Returns the clusters of the Region that is asked.
     pub(super) fn clusters(&self) -> &[Record] {
-        if self.region == REGION { &self.account.clusters } else { &[] }
+        if self.region == REGION {
+            &self.account.clusters
+        } else {
+            &[]
+        }
     }
 
     pub(super) fn find_cluster(&self, id: &str) -> Option<usize> {
-        self.clusters().iter().position(|record| record.cluster.id() == id)
+        self.clusters()
+            .iter()
+            .position(|record| record.cluster.id() == id)
     }
 
     /// Returns the index of the cluster that the request names.
@@ -127,7 +157,13 @@ impl<'a> Call<'a> {
 
     /// Returns the refusal for a cluster that is in another state.
     pub(super) fn wrong_state(&self, index: usize) -> Stop {
-        invalid("wrong-state", fill(inferred::API_STATE, &[("id", self.account.clusters[index].cluster.id())]))
+        invalid(
+            "wrong-state",
+            fill(
+                inferred::API_STATE,
+                &[("id", self.account.clusters[index].cluster.id())],
+            ),
+        )
     }
 
     /// Returns the error for a request whose response depends on the network of a Region other than the lab's.
@@ -156,9 +192,11 @@ impl<'a> Call<'a> {
     /// resource's value for it.
     pub(super) fn passes(&self, values: &[(&str, &str)]) -> bool {
         let filters = self.get("Filters").as_object().into_iter().flatten();
-        filters
-            .into_iter()
-            .all(|(name, wanted)| values.iter().any(|(own, value)| own == name && texts(wanted).contains(value)))
+        filters.into_iter().all(|(name, wanted)| {
+            values
+                .iter()
+                .any(|(own, value)| own == name && texts(wanted).contains(value))
+        })
     }
 
     /// Refuses a filter that has none of these names.
@@ -170,7 +208,10 @@ impl<'a> Call<'a> {
             .flat_map(Map::keys)
             .find(|name| !known.contains(&name.as_str()))
         {
-            Some(name) => Err(invalid("filter", fill(inferred::API_FILTER, &[("name", name)]))),
+            Some(name) => Err(invalid(
+                "filter",
+                fill(inferred::API_FILTER, &[("name", name)]),
+            )),
             None => Ok(()),
         }
     }

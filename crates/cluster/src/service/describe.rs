@@ -13,7 +13,10 @@ use crate::cloud::ClusterState;
 
 /// Returns an object without its members that are null.
 pub(super) fn present(mut object: Value) -> Value {
-    object.as_object_mut().into_iter().for_each(|members| members.retain(|_, value| !value.is_null()));
+    object
+        .as_object_mut()
+        .into_iter()
+        .for_each(|members| members.retain(|_, value| !value.is_null()));
     object
 }
 
@@ -26,7 +29,9 @@ pub(super) fn timestamp(time: LabTime) -> String {
 }
 
 pub(super) fn tag_list(tags: &Tags) -> Value {
-    tags.iter().map(|(key, value)| json!({ "Key": key, "Value": value })).collect()
+    tags.iter()
+        .map(|(key, value)| json!({ "Key": key, "Value": value }))
+        .collect()
 }
 
 impl Record {
@@ -50,7 +55,10 @@ impl Backup {
     }
 
     pub(super) fn arn(&self) -> String {
-        format!("arn:aws:cloudhsm:{}:{ACCOUNT}:backup/{}", self.region, self.id)
+        format!(
+            "arn:aws:cloudhsm:{}:{ACCOUNT}:backup/{}",
+            self.region, self.id
+        )
     }
 }
 
@@ -63,11 +71,18 @@ impl Call<'_> {
     /// Describes a cluster. The reply to its creation has no tags.
     pub(super) fn describe_cluster(&self, record: &Record, has_tags: bool) -> Value {
         let (cluster, state) = (&record.cluster, record.cluster.state());
-        let nodes = cluster
-            .nodes()
+        let nodes = cluster.nodes().iter().map(|node| {
+            (
+                node.hsm().id(),
+                &node.availability_zone,
+                &node.eni_ip,
+                Phase::Unclaimed,
+            )
+        });
+        let slots = record
+            .slots
             .iter()
-            .map(|node| (node.hsm().id(), &node.availability_zone, &node.eni_ip, Phase::Unclaimed));
-        let slots = record.slots.iter().map(|slot| (slot.id.as_str(), &slot.zone, &slot.address, slot.phase));
+            .map(|slot| (slot.id.as_str(), &slot.zone, &slot.address, slot.phase));
         let hsms: Value = nodes
             .chain(slots)
             .map(|(id, zone, address, phase)| self.describe_hsm(record, id, zone, address, phase))
@@ -104,7 +119,14 @@ impl Call<'_> {
     }
 
     /// Describes an HSM. It has no address before it is ready.
-    pub(super) fn describe_hsm(&self, record: &Record, id: &str, zone: &str, address: &str, phase: Phase) -> Value {
+    pub(super) fn describe_hsm(
+        &self,
+        record: &Record,
+        id: &str,
+        zone: &str,
+        address: &str,
+        phase: Phase,
+    ) -> Value {
         let has_address = !matches!(phase, Phase::Creating(_));
         present(json!({
             "AvailabilityZone": zone,

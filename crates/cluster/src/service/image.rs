@@ -46,7 +46,10 @@ impl ClusterImage {
 
 impl From<Cluster> for ClusterImage {
     fn from(cluster: Cluster) -> Self {
-        Self { id: cluster.id().to_owned(), contents: Lazy::new(cluster) }
+        Self {
+            id: cluster.id().to_owned(),
+            contents: Lazy::new(cluster),
+        }
     }
 }
 
@@ -72,7 +75,10 @@ impl Backup {
 impl Account {
     /// Returns the copies that HSMs still being created will be restored from.
     pub fn pending_devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
-        self.clusters.iter_mut().flat_map(|record| &mut record.slots).filter_map(|slot| slot.source.as_mut())
+        self.clusters
+            .iter_mut()
+            .flat_map(|record| &mut record.slots)
+            .filter_map(|slot| slot.source.as_mut())
     }
 
     /// Returns `true` if the backups and pending HSMs hold too much to be written out again with every save.
@@ -81,9 +87,17 @@ impl Account {
             Some(cluster) => cluster.source_of_added().is_some_and(Hsm::exceeds_one_page),
             None => true,
         };
-        let mut pending = self.clusters.iter().flat_map(|record| &record.slots).filter_map(|slot| slot.source.as_ref());
+        let mut pending = self
+            .clusters
+            .iter()
+            .flat_map(|record| &record.slots)
+            .filter_map(|slot| slot.source.as_ref());
         self.backups.len() > INLINE_BACKUPS_MAX
-            || self.backups.contents().parsed().is_none_or(|all| all.iter().any(|backup| is_bulky(&backup.cluster)))
+            || self
+                .backups
+                .contents()
+                .parsed()
+                .is_none_or(|all| all.iter().any(|backup| is_bulky(&backup.cluster)))
             || pending.any(Hsm::exceeds_one_page)
     }
 }

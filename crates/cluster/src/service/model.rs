@@ -80,21 +80,36 @@ pub enum Pattern {
 impl Member {
     /// Returns an optional member that every era has.
     pub const fn optional(name: &'static str, shape: Shape) -> Self {
-        Self { name, shape, is_required: false, since: Era::Y2023, missing_feature: None }
+        Self {
+            name,
+            shape,
+            is_required: false,
+            since: Era::Y2023,
+            missing_feature: None,
+        }
     }
 
     /// Returns a required member that every era has.
     pub const fn required(name: &'static str, shape: Shape) -> Self {
-        Self { is_required: true, ..Self::optional(name, shape) }
+        Self {
+            is_required: true,
+            ..Self::optional(name, shape)
+        }
     }
 
     pub(super) const fn added_after_2023(self) -> Self {
-        Self { since: Era::Y2026, ..self }
+        Self {
+            since: Era::Y2026,
+            ..self
+        }
     }
 
     /// Marks the member as not simulated. `feature` completes the sentence "HSM Dojo doesn't simulate ...".
     pub(super) const fn needs(self, feature: &'static str) -> Self {
-        Self { missing_feature: Some(feature), ..self }
+        Self {
+            missing_feature: Some(feature),
+            ..self
+        }
     }
 
     /// Returns `true` if the service model of `era` has this member.
@@ -105,14 +120,23 @@ impl Member {
 
 impl Bounds {
     /// No limits.
-    pub const ANY: Self = Self { min: None, max: None };
+    pub const ANY: Self = Self {
+        min: None,
+        max: None,
+    };
 
     pub(super) const fn between(min: i64, max: i64) -> Self {
-        Self { min: Some(min), max: Some(max) }
+        Self {
+            min: Some(min),
+            max: Some(max),
+        }
     }
 
     pub(super) const fn at_most(max: i64) -> Self {
-        Self { min: None, max: Some(max) }
+        Self {
+            min: None,
+            max: Some(max),
+        }
     }
 }
 
@@ -128,7 +152,9 @@ impl Pattern {
     /// Returns `true` if all of `text` matches.
     pub fn matches(self, text: &str) -> bool {
         match self {
-            Self::Regex(source) => Regex::new(&format!("^(?:{source})$")).is_ok_and(|regex| regex.is_match(text)),
+            Self::Regex(source) => {
+                Regex::new(&format!("^(?:{source})$")).is_ok_and(|regex| regex.is_match(text))
+            }
             Self::Tag => text.chars().all(|character| {
                 let is_separator = character.is_whitespace() && !character.is_control();
                 character.is_alphanumeric() || is_separator || "_.:/=+-@".contains(character)

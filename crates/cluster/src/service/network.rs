@@ -46,10 +46,34 @@ pub struct Subnet {
 
 /// The subnets. The last one has the client instance.
 pub static SUBNETS: [Subnet; 4] = [
-    Subnet { id: "subnet-fd54af9b", name: "private-a", zone: ZONES[0], number: 1, first: 12 },
-    Subnet { id: "subnet-49a1bc00", name: "private-b", zone: ZONES[1], number: 2, first: 9 },
-    Subnet { id: "subnet-6f950334", name: "private-c", zone: ZONES[2], number: 3, first: 11 },
-    Subnet { id: "subnet-0e358c43", name: "public-a", zone: ZONES[0], number: 0, first: 20 },
+    Subnet {
+        id: "subnet-fd54af9b",
+        name: "private-a",
+        zone: ZONES[0],
+        number: 1,
+        first: 12,
+    },
+    Subnet {
+        id: "subnet-49a1bc00",
+        name: "private-b",
+        zone: ZONES[1],
+        number: 2,
+        first: 9,
+    },
+    Subnet {
+        id: "subnet-6f950334",
+        name: "private-c",
+        zone: ZONES[2],
+        number: 3,
+        first: 11,
+    },
+    Subnet {
+        id: "subnet-0e358c43",
+        name: "public-a",
+        zone: ZONES[0],
+        number: 0,
+        first: 20,
+    },
 ];
 
 impl Subnet {
@@ -65,7 +89,9 @@ impl Subnet {
 
     /// Returns the addresses that an HSM can have, in the order in which they are given. AWS keeps five for itself.
     pub fn addresses(&self) -> impl Iterator<Item = String> {
-        (self.first..255).chain(4..self.first).map(|last| format!("10.0.{}.{last}", self.number))
+        (self.first..255)
+            .chain(4..self.first)
+            .map(|last| format!("10.0.{}.{last}", self.number))
     }
 }
 
@@ -98,20 +124,29 @@ impl Rule {
     /// Returns a rule for TCP.
     pub fn tcp(ports: (u16, u16), source: &str) -> Self {
         let ports = (ports.0.into(), ports.1.into());
-        Self { protocol: "tcp".to_owned(), ports, source: source.to_owned(), description: None }
+        Self {
+            protocol: "tcp".to_owned(),
+            ports,
+            source: source.to_owned(),
+            description: None,
+        }
     }
 
     /// Returns `true` if both rules allow the same traffic, whatever their descriptions say.
     pub(super) fn is_same_as(&self, other: &Self) -> bool {
-        let source = |rule: &Self| canonical_range(&rule.source).unwrap_or_else(|| rule.source.clone());
-        self.protocol == other.protocol && self.ports == other.ports && source(self) == source(other)
+        let source =
+            |rule: &Self| canonical_range(&rule.source).unwrap_or_else(|| rule.source.clone());
+        self.protocol == other.protocol
+            && self.ports == other.ports
+            && source(self) == source(other)
     }
 
     /// Returns true if it lets a machine with this address and these groups connect to a port.
     pub fn admits(&self, port: u16, address: &str, groups: &[String]) -> bool {
-        let has_port =
-            self.protocol == "-1" || self.protocol == "tcp" && (self.ports.0..=self.ports.1).contains(&port.into());
-        has_port && (groups.contains(&self.source) || range_has(&self.source, address) == Some(true))
+        let has_port = self.protocol == "-1"
+            || self.protocol == "tcp" && (self.ports.0..=self.ports.1).contains(&port.into());
+        has_port
+            && (groups.contains(&self.source) || range_has(&self.source, address) == Some(true))
     }
 }
 
@@ -119,7 +154,8 @@ impl Rule {
 pub fn range_has(range: &str, address: &str) -> Option<bool> {
     let (start, bits) = range.split_once('/')?;
     let free = 32_u32.checked_sub(bits.parse().ok()?)?;
-    let prefix = |address: &str| Some(u64::from(address.parse::<Ipv4Addr>().ok()?.to_bits()) >> free);
+    let prefix =
+        |address: &str| Some(u64::from(address.parse::<Ipv4Addr>().ok()?.to_bits()) >> free);
     Some(prefix(start)? == prefix(address)?)
 }
 
@@ -127,7 +163,9 @@ pub fn range_has(range: &str, address: &str) -> Option<bool> {
 pub(super) fn canonical_range(range: &str) -> Option<String> {
     let (address, prefix) = range.split_once('/')?;
     let prefix_length: u32 = prefix.parse().ok().filter(|_| !prefix.starts_with('+'))?;
-    let mask = u32::MAX.checked_shl(32_u32.checked_sub(prefix_length)?).unwrap_or(0);
+    let mask = u32::MAX
+        .checked_shl(32_u32.checked_sub(prefix_length)?)
+        .unwrap_or(0);
     let network = Ipv4Addr::from_bits(address.parse::<Ipv4Addr>().ok()?.to_bits() & mask);
     Some(format!("{network}/{prefix_length}"))
 }

@@ -39,14 +39,18 @@ const OMITTED: &[(&str, Era, &str, &str)] = &[
 ];
 
 /// The row for what AWS returns only for a Windows instance.
-const OMITTED_ON_WINDOWS: (&str, Era, &str, &str) = ("DescribeInstances", Y2023, INSTANCE, "Platform");
+const OMITTED_ON_WINDOWS: (&str, Era, &str, &str) =
+    ("DescribeInstances", Y2023, INSTANCE, "Platform");
 
 impl Operation {
     /// Returns the fields of the real response that aren't simulated. Each is a path of member names from the top of
     /// the response, passing through any lists on the way.
     pub fn omitted_fields(&self, era: Era, has_windows_instance: bool) -> Vec<Vec<&'static str>> {
-        let rows = OMITTED.iter().chain(has_windows_instance.then_some(&OMITTED_ON_WINDOWS));
-        let rows = rows.filter(|(name, since, ..)| *name == self.name && (*since == Y2023 || era == Y2026));
+        let rows = OMITTED
+            .iter()
+            .chain(has_windows_instance.then_some(&OMITTED_ON_WINDOWS));
+        let rows = rows
+            .filter(|(name, since, ..)| *name == self.name && (*since == Y2023 || era == Y2026));
         let mut paths = Vec::new();
         for (_, _, parent, fields) in rows {
             for field in fields.split_whitespace() {

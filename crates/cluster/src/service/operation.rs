@@ -61,8 +61,11 @@ pub struct Operation {
 /// # Errors
 /// The service rejects the request, the operation or one of its options isn't simulated, or the call needs a job.
 pub fn invoke(service: Service, name: &str, call: &mut Call) -> Answer {
-    let operation = OPERATIONS.iter().find(|operation| operation.service == service && operation.name == name);
-    let operation = operation.ok_or_else(|| not_simulated(format!("the {} operation {name}", service.name())))?;
+    let operation = OPERATIONS
+        .iter()
+        .find(|operation| operation.service == service && operation.name == name);
+    let operation = operation
+        .ok_or_else(|| not_simulated(format!("the {} operation {name}", service.name())))?;
     call.account.settle(*call.clock, call.salt);
     operation.invoke(call)
 }
@@ -81,7 +84,9 @@ impl Operation {
     /// Finds the first top-level member of `request` that needs a feature that isn't simulated, and names the feature.
     pub fn missing_feature(&self, request: &Request) -> Option<(&'static Member, &'static str)> {
         let feature = |member| validation::missing_feature(std::slice::from_ref(member), request);
-        self.members.iter().find_map(|member| Some((member, feature(member)?)))
+        self.members
+            .iter()
+            .find_map(|member| Some((member, feature(member)?)))
     }
 
     /// Validates the request, runs the operation, and returns one page of the response.

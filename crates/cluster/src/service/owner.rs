@@ -21,13 +21,19 @@ pub struct Clusters {
 
 impl From<Cluster> for Clusters {
     fn from(standalone: Cluster) -> Self {
-        Self { account: None, standalone }
+        Self {
+            account: None,
+            standalone,
+        }
     }
 }
 
 impl From<Account> for Clusters {
     fn from(account: Account) -> Self {
-        Self { account: Some(Rc::new(account)), standalone: Cluster::none() }
+        Self {
+            account: Some(Rc::new(account)),
+            standalone: Cluster::none(),
+        }
     }
 }
 
@@ -35,13 +41,18 @@ impl Deref for Clusters {
     type Target = Cluster;
 
     fn deref(&self) -> &Cluster {
-        self.account().and_then(Account::selected_record).map_or(&self.standalone, |record| &record.cluster)
+        self.account()
+            .and_then(Account::selected_record)
+            .map_or(&self.standalone, |record| &record.cluster)
     }
 }
 
 impl DerefMut for Clusters {
     fn deref_mut(&mut self) -> &mut Cluster {
-        let record = self.account.as_mut().and_then(|account| Rc::make_mut(account).selected_record_mut());
+        let record = self
+            .account
+            .as_mut()
+            .and_then(|account| Rc::make_mut(account).selected_record_mut());
         record.map_or(&mut self.standalone, |record| &mut record.cluster)
     }
 }
@@ -59,7 +70,11 @@ impl Clusters {
 
     /// Iterates over every cluster, starting with the selected one. Saved chunks depend on this order.
     pub fn all(&self) -> impl Iterator<Item = &Cluster> {
-        let others = self.account().into_iter().flat_map(Account::other_records).map(|record| &record.cluster);
+        let others = self
+            .account()
+            .into_iter()
+            .flat_map(Account::other_records)
+            .map(|record| &record.cluster);
         [&**self].into_iter().chain(others)
     }
 
@@ -91,13 +106,20 @@ impl Clusters {
 
     /// Selects a cluster that has an HSM at one of these addresses. If there's none, the selection doesn't change.
     pub fn select_by_address<'a>(&mut self, addresses: impl Iterator<Item = &'a str> + Clone) {
-        self.select(|cluster| addresses.clone().any(|address| cluster.at(address).is_some()));
+        self.select(|cluster| {
+            addresses
+                .clone()
+                .any(|address| cluster.at(address).is_some())
+        });
     }
 
     fn select(&mut self, is_wanted: impl Fn(&Cluster) -> bool) {
         if !is_wanted(self)
             && let Some(account) = &mut self.account
-            && let Some(index) = account.clusters.iter().position(|record| is_wanted(&record.cluster))
+            && let Some(index) = account
+                .clusters
+                .iter()
+                .position(|record| is_wanted(&record.cluster))
         {
             Rc::make_mut(account).selected = index;
         }
@@ -113,7 +135,10 @@ impl Clusters {
 
     /// Reverses [`Clusters::to_saved`].
     pub fn from_saved(selected: Cluster, account: Option<Account>) -> Self {
-        let mut clusters = Self { account: account.map(Rc::new), standalone: Cluster::none() };
+        let mut clusters = Self {
+            account: account.map(Rc::new),
+            standalone: Cluster::none(),
+        };
         *clusters = selected;
         clusters
     }

@@ -42,14 +42,22 @@ struct Position {
 impl Paging {
     /// Runs `operation` and returns the page that the request asks for.
     pub(super) fn run(&self, operation: &Operation, call: &mut Call) -> Answer {
-        let token = call.text(self.input_token).filter(|token| !token.is_empty());
-        let position =
-            token.map(|token| decode(operation, token).ok_or_else(|| invalid_token(operation))).transpose()?;
-        let limit = call.get(self.limit).as_u64().map(|limit| usize::try_from(limit).unwrap_or(usize::MAX));
+        let token = call
+            .text(self.input_token)
+            .filter(|token| !token.is_empty());
+        let position = token
+            .map(|token| decode(operation, token).ok_or_else(|| invalid_token(operation)))
+            .transpose()?;
+        let limit = call
+            .get(self.limit)
+            .as_u64()
+            .map(|limit| usize::try_from(limit).unwrap_or(usize::MAX));
         let limit = limit.or(self.default_limit).unwrap_or(usize::MAX);
 
         let mut response = (operation.run)(call)?;
-        let Some(items) = response[self.items].as_array_mut() else { return Ok(response) };
+        let Some(items) = response[self.items].as_array_mut() else {
+            return Ok(response);
+        };
         let start = position.map_or(0, |position| {
             // Trying the old index first guarantees progress even if a damaged save has duplicate IDs.
             let mut candidates = std::iter::once(position.index).chain(0..items.len());
@@ -58,7 +66,10 @@ impl Paging {
             found.unwrap_or(position.index.min(items.len()))
         });
         items.drain(..start);
-        let next = items.get(limit).map(|item| Position { id_digest: self.id_digest(item), index: start + limit });
+        let next = items.get(limit).map(|item| Position {
+            id_digest: self.id_digest(item),
+            index: start + limit,
+        });
         items.truncate(limit);
 
         if let Some(next) = &next {
@@ -71,19 +82,31 @@ impl Paging {
     }
 
     fn id_digest(&self, item: &Value) -> String {
-        let id = item.pointer(self.item_id).and_then(Value::as_str).unwrap_or_default();
+        let id = item
+            .pointer(self.item_id)
+            .and_then(Value::as_str)
+            .unwrap_or_default();
         to_hex(&Sha256::digest(id)[..8])
     }
 }
 
 fn encode(operation: &Operation, position: &Position) -> String {
-    STANDARD.encode(format!("{}:{}:{}", operation.name, position.id_digest, position.index))
+    STANDARD.encode(format!(
+        "{}:{}:{}",
+        operation.name, position.id_digest, position.index
+    ))
 }
 
 fn decode(operation: &Operation, token: &str) -> Option<Position> {
     let text = String::from_utf8(STANDARD.decode(token).ok()?).ok()?;
-    let (id_digest, index) = text.strip_prefix(operation.name)?.strip_prefix(':')?.split_once(':')?;
-    Some(Position { id_digest: id_digest.to_owned(), index: index.parse().ok()? })
+    let (id_digest, index) = text
+        .strip_prefix(operation.name)?
+        .strip_prefix(':')?
+        .split_once(':')?;
+    Some(Position {
+        id_digest: id_digest.to_owned(),
+        index: index.parse().ok()?,
+    })
 }
 
 fn invalid_token(operation: &Operation) -> Stop {
@@ -92,5 +115,10 @@ fn invalid_token(operation: &Operation) -> Stop {
         Service::Kms => "InvalidMarkerException",
         Service::Ec2 | Service::Sts => "InvalidPaginationToken",
     };
-    Stop::Ended(ApiError { class, message: inferred::API_TOKEN.to_owned(), reason: "malformed", notice: None })
+    Stop::Ended(ApiError {
+        class,
+        message: inferred::API_TOKEN.to_owned(),
+        reason: "malformed",
+        notice: None,
+    })
 }

@@ -45,11 +45,19 @@ impl Record {
             _ => "The cluster will be deleted",
         };
         let of_hsms = self.slots.iter().filter_map(|slot| match slot.phase {
-            Phase::Creating(due) => Some(Pending { due, result: "The HSM will be ready" }),
-            Phase::Deleting(due) => Some(Pending { due, result: "The HSM will be deleted" }),
+            Phase::Creating(due) => Some(Pending {
+                due,
+                result: "The HSM will be ready",
+            }),
+            Phase::Deleting(due) => Some(Pending {
+                due,
+                result: "The HSM will be deleted",
+            }),
             Phase::Unclaimed | Phase::Degraded => None,
         });
-        of_hsms.chain(self.due.map(|due| Pending { due, result })).min()
+        of_hsms
+            .chain(self.due.map(|due| Pending { due, result }))
+            .min()
     }
 
     /// Returns the kind of its devices.
@@ -74,7 +82,10 @@ impl Record {
             ClusterState::CreateInProgress if self.source_backup.is_some() => ClusterState::Active,
             ClusterState::CreateInProgress => ClusterState::Uninitialized,
             ClusterState::InitializeInProgress => {
-                for Slot { id, zone, address, .. } in std::mem::take(&mut self.slots) {
+                for Slot {
+                    id, zone, address, ..
+                } in std::mem::take(&mut self.slots)
+                {
                     let preco = (UserType::Preco, "admin", Secret::new(salt, "password"));
                     self.cluster.add(Node::new(
                         address,
@@ -103,8 +114,14 @@ impl Record {
                 (Phase::Creating(due), Some(source)) if due <= now => {
                     let devices = || self.cluster.nodes().iter().map(Node::hsm);
                     let card = Card::next_free(&devices().map(Hsm::card).collect::<Vec<_>>());
-                    let number = devices().map(|hsm| hsm.node_id().saturating_add(1)).max().unwrap_or(0);
-                    let mut device = source.restored(slot.id, card, due).with_node_id(number).of_kind(self.kind());
+                    let number = devices()
+                        .map(|hsm| hsm.node_id().saturating_add(1))
+                        .max()
+                        .unwrap_or(0);
+                    let mut device = source
+                        .restored(slot.id, card, due)
+                        .with_node_id(number)
+                        .of_kind(self.kind());
                     // A key that was deleted since the backup does not come back.
                     let has = |hsm: &Hsm, key: &Key| hsm.key(key.handle).is_some();
                     let is_current = devices().any(|hsm| hsm.key_list() == device.key_list());
@@ -130,9 +147,13 @@ impl Account {
 
     /// Returns true if [`Account::settle`] has something to do for a cluster.
     pub fn is_due(&self, now: LabTime) -> bool {
-        let needs_backup = |record: &Record| !record.is_backed_up && record.cluster.state() == ClusterState::Active;
+        let needs_backup = |record: &Record| {
+            !record.is_backed_up && record.cluster.state() == ClusterState::Active
+        };
         self.pending().is_some_and(|pending| pending.due <= now)
-            || self.selected_record().is_some_and(|record| needs_backup(record) || record.lacks_kind())
+            || self
+                .selected_record()
+                .is_some_and(|record| needs_backup(record) || record.lacks_kind())
     }
 
     /// Completes all changes that are due.
@@ -147,23 +168,34 @@ impl Account {
             }
             let (kind, before) = (record.kind(), record.cluster.nodes().len());
             if record.lacks_kind() {
-                record.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(kind));
+                record
+                    .cluster
+                    .devices_mut()
+                    .for_each(|hsm| *hsm = hsm.clone().of_kind(kind));
             }
             record.complete_hsms(now);
             if record.cluster.nodes().len() > before {
                 self.log_in_key_store(index, now);
             }
             let record = &self.clusters[index];
-            if record.identity.is_none() && record.slots.iter().any(|slot| slot.phase == Phase::Unclaimed) {
+            if record.identity.is_none()
+                && record
+                    .slots
+                    .iter()
+                    .any(|slot| slot.phase == Phase::Unclaimed)
+            {
                 self.give_identity(index);
             }
             let record = &mut self.clusters[index];
-            if record.cluster.state() == ClusterState::Active && !std::mem::replace(&mut record.is_backed_up, true) {
+            if record.cluster.state() == ClusterState::Active
+                && !std::mem::replace(&mut record.is_backed_up, true)
+            {
                 self.back_up(index, now, salt);
             }
         }
         self.remove_deleted();
-        self.deleted_clusters.retain(|record| record.due.is_some_and(|unlisted| now < unlisted));
+        self.deleted_clusters
+            .retain(|record| record.due.is_some_and(|unlisted| now < unlisted));
         self.purge_expired_backups(now);
         self.backups.settle(now);
         self.apply_groups();
@@ -171,20 +203,31 @@ impl Account {
 
     /// Gives the first HSM of a cluster a key that no other cluster has.
     fn give_identity(&mut self, index: usize) {
-        let numbers = (0..identity::COUNT).map(|step| (self.next_identity % identity::COUNT + step) % identity::COUNT);
-        let mut free = numbers.filter(|number| self.clusters.iter().all(|other| other.identity != Some(*number)));
+        let numbers = (0..identity::COUNT)
+            .map(|step| (self.next_identity % identity::COUNT + step) % identity::COUNT);
+        let mut free = numbers.filter(|number| {
+            self.clusters
+                .iter()
+                .all(|other| other.identity != Some(*number))
+        });
         let number = free.next().unwrap_or(0);
         (self.clusters[index].identity, self.next_identity) = (Some(number), number + 1);
     }
 
     fn remove_deleted(&mut self) {
-        while let Some(index) = self.clusters.iter().position(|record| record.cluster.state() == ClusterState::Deleted)
+        while let Some(index) = self
+            .clusters
+            .iter()
+            .position(|record| record.cluster.state() == ClusterState::Deleted)
         {
             let mut record = self.clusters.remove(index);
             let group = &record.group;
             // A group that the instance still has cannot be deleted.
-            self.groups.retain(|other| other.id != *group || self.instance_groups.contains(group));
-            self.selected = self.selected.saturating_sub(usize::from(index <= self.selected));
+            self.groups
+                .retain(|other| other.id != *group || self.instance_groups.contains(group));
+            self.selected = self
+                .selected
+                .saturating_sub(usize::from(index <= self.selected));
             // Its users, keys and certificates survive only in its backups.
             let deleted = std::mem::replace(&mut record.cluster, Cluster::none());
             record.cluster.set_id(deleted.id());
@@ -195,9 +238,16 @@ impl Account {
     /// Tells each cluster which of its ports the client instance cannot reach.
     pub(super) fn apply_groups(&mut self) {
         for record in &mut self.clusters {
-            let rules = || self.groups.iter().filter(|group| group.id == record.group).flat_map(|group| &group.rules);
-            let is_closed =
-                |port: &u16| !rules().any(|rule| rule.admits(*port, &self.instance_address, &self.instance_groups));
+            let rules = || {
+                self.groups
+                    .iter()
+                    .filter(|group| group.id == record.group)
+                    .flat_map(|group| &group.rules)
+            };
+            let is_closed = |port: &u16| {
+                !rules()
+                    .any(|rule| rule.admits(*port, &self.instance_address, &self.instance_groups))
+            };
             let closed = (HSM_PORTS.0..=HSM_PORTS.1).filter(is_closed).collect();
             record.cluster.close_ports(closed);
         }

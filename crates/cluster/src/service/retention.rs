@@ -21,13 +21,19 @@ impl Account {
     pub(super) fn purge_expired_backups(&mut self, now: LabTime) {
         let next_purge = (!self.backups.is_empty()).then(|| next_midnight(now));
         let first_purge = std::mem::replace(&mut self.next_purge, next_purge);
-        let Some(first_purge) = first_purge.filter(|time| *time <= now) else { return };
+        let Some(first_purge) = first_purge.filter(|time| *time <= now) else {
+            return;
+        };
         for record in &self.clusters {
             let newest_first = self.backups.iter_mut().rev().filter(|backup| {
-                backup.cluster.id() == record.cluster.id() && backup.copied.is_none() && backup.ends.is_none()
+                backup.cluster.id() == record.cluster.id()
+                    && backup.copied.is_none()
+                    && backup.ends.is_none()
             });
             for backup in newest_first.skip(1).filter(|backup| !backup.never_expires) {
-                let expires = backup.created.plus_micros(u64::from(record.retention_days) * DAY);
+                let expires = backup
+                    .created
+                    .plus_micros(u64::from(record.retention_days) * DAY);
                 let purged = next_midnight(expires).max(first_purge);
                 if purged <= now {
                     backup.ends = Some(purged.plus_micros(BACKUP_KEPT));

@@ -2,12 +2,23 @@
 
 use super::model::{Bounds, Member, Pattern, Shape};
 
-pub(super) const STRING: Shape = Shape::String { length: Bounds::ANY, pattern: None, is_sensitive: false };
-pub(super) const STRINGS: Shape = Shape::List { item: &STRING, length: Bounds::ANY };
+pub(super) const STRING: Shape = Shape::String {
+    length: Bounds::ANY,
+    pattern: None,
+    is_sensitive: false,
+};
+pub(super) const STRINGS: Shape = Shape::List {
+    item: &STRING,
+    length: Bounds::ANY,
+};
 pub(super) const INTEGER: Shape = Shape::Integer(Bounds::ANY);
 
 pub(super) const fn string(min: i64, max: i64) -> Shape {
-    Shape::String { length: Bounds::between(min, max), pattern: None, is_sensitive: false }
+    Shape::String {
+        length: Bounds::between(min, max),
+        pattern: None,
+        is_sensitive: false,
+    }
 }
 
 pub(super) const fn integer(min: i64, max: i64) -> Shape {
@@ -15,7 +26,11 @@ pub(super) const fn integer(min: i64, max: i64) -> Shape {
 }
 
 const fn matching(length: Bounds, pattern: &'static str) -> Shape {
-    Shape::String { length, pattern: Some(Pattern::Regex(pattern)), is_sensitive: false }
+    Shape::String {
+        length,
+        pattern: Some(Pattern::Regex(pattern)),
+        is_sensitive: false,
+    }
 }
 
 const fn pattern(pattern: &'static str) -> Shape {
@@ -23,7 +38,10 @@ const fn pattern(pattern: &'static str) -> Shape {
 }
 
 const fn list(item: &'static Shape) -> Shape {
-    Shape::List { item, length: Bounds::ANY }
+    Shape::List {
+        item,
+        length: Bounds::ANY,
+    }
 }
 
 pub(super) mod cloudhsm {
@@ -43,29 +61,45 @@ pub(super) mod cloudhsm {
         ":[0-9]{12}:(backup/backup|cluster/cluster|hsm/hsm)-[2-7a-zA-Z]{11,16}",
     ));
     pub const REGION: Shape = pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d");
-    pub const ZONE: Shape = pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d[a-z]");
+    pub const ZONE: Shape =
+        pattern(r"[a-z]{2}(-(gov))?-(east|west|north|south|central){1,2}-\d[a-z]");
     pub const IP_ADDRESS: Shape = pattern(r"\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}");
     pub const HSM_TYPE: Shape = matching(Bounds::at_most(32), r"((p|)hsm[0-9][a-z.]*\.[a-zA-Z]+)");
     pub const CERTIFICATE: Shape = matching(Bounds::at_most(20_000), r"[a-zA-Z0-9+-/=\s]*");
     pub const NEXT_TOKEN: Shape = matching(Bounds::at_most(256), ".*");
-    pub const SUBNET_IDS: Shape =
-        Shape::List { item: &pattern("subnet-[0-9a-fA-F]{8,17}"), length: Bounds::between(1, 10) };
-    pub const FILTERS: Shape =
-        Shape::Map { key: &pattern("[a-zA-Z0-9_-]+"), value: &STRINGS, length: Bounds::at_most(30) };
+    pub const SUBNET_IDS: Shape = Shape::List {
+        item: &pattern("subnet-[0-9a-fA-F]{8,17}"),
+        length: Bounds::between(1, 10),
+    };
+    pub const FILTERS: Shape = Shape::Map {
+        key: &pattern("[a-zA-Z0-9_-]+"),
+        value: &STRINGS,
+        length: Bounds::at_most(30),
+    };
     pub const RETENTION_POLICY: Shape = Shape::Structure(&[
         Member::optional("Type", Shape::Enum(&["DAYS"])),
         Member::optional("Value", matching(Bounds::between(1, 3), "[0-9]+")),
     ]);
-    pub const TAG_KEYS: Shape = Shape::List { item: &TAG_KEY, length: Bounds::between(1, 50) };
+    pub const TAG_KEYS: Shape = Shape::List {
+        item: &TAG_KEY,
+        length: Bounds::between(1, 50),
+    };
     pub const TAGS: Shape = Shape::List {
-        item: &Shape::Structure(&[Member::required("Key", TAG_KEY), Member::required("Value", tag_text(0, 256))]),
+        item: &Shape::Structure(&[
+            Member::required("Key", TAG_KEY),
+            Member::required("Value", tag_text(0, 256)),
+        ]),
         length: Bounds::between(1, 50),
     };
 
     const TAG_KEY: Shape = tag_text(1, 128);
 
     const fn tag_text(min: i64, max: i64) -> Shape {
-        Shape::String { length: Bounds::between(min, max), pattern: Some(Pattern::Tag), is_sensitive: false }
+        Shape::String {
+            length: Bounds::between(min, max),
+            pattern: Some(Pattern::Tag),
+            is_sensitive: false,
+        }
     }
 }
 
@@ -75,12 +109,16 @@ pub(super) mod ec2 {
     pub const DEFAULT_VPC: &str = "referring to a security group by name instead of by ID";
     const VPC_PEERING: &str = "VPC peering";
 
-    pub const FILTERS: Shape =
-        list(&Shape::Structure(&[Member::optional("Name", STRING), Member::optional("Values", STRINGS)]));
-    pub const BOOLEAN_ATTRIBUTE: Shape = Shape::Structure(&[Member::optional("Value", Shape::Boolean)]);
+    pub const FILTERS: Shape = list(&Shape::Structure(&[
+        Member::optional("Name", STRING),
+        Member::optional("Values", STRINGS),
+    ]));
+    pub const BOOLEAN_ATTRIBUTE: Shape =
+        Shape::Structure(&[Member::optional("Value", Shape::Boolean)]);
     pub const STRING_ATTRIBUTE: Shape = Shape::Structure(&[Member::optional("Value", STRING)]);
     pub const BLOB_ATTRIBUTE: Shape = Shape::Structure(&[Member::optional("Value", Shape::Blob)]);
-    pub const ENCLAVE_OPTIONS: Shape = Shape::Structure(&[Member::optional("Enabled", Shape::Boolean)]);
+    pub const ENCLAVE_OPTIONS: Shape =
+        Shape::Structure(&[Member::optional("Enabled", Shape::Boolean)]);
     pub const ATTRIBUTE_NAME: Shape = Shape::Enum(&[
         "instanceType",
         "kernel",
@@ -106,8 +144,10 @@ pub(super) mod ec2 {
         Member::optional("NoDevice", STRING),
     ]));
     /// The model limits `ResourceType` to about a hundred values. They're left out because these tags aren't simulated.
-    pub const TAG_SPECIFICATIONS: Shape =
-        list(&Shape::Structure(&[Member::optional("ResourceType", STRING), Member::optional("Tags", list(&TAG))]));
+    pub const TAG_SPECIFICATIONS: Shape = list(&Shape::Structure(&[
+        Member::optional("ResourceType", STRING),
+        Member::optional("Tags", list(&TAG)),
+    ]));
     pub const IP_PERMISSIONS: Shape = list(&Shape::Structure(&[
         Member::optional("IpProtocol", STRING),
         Member::optional("FromPort", INTEGER),
@@ -119,14 +159,19 @@ pub(super) mod ec2 {
     ]));
 
     const DESCRIPTION: Member = Member::optional("Description", STRING);
-    const TAG: Shape = Shape::Structure(&[Member::optional("Key", STRING), Member::optional("Value", STRING)]);
+    const TAG: Shape = Shape::Structure(&[
+        Member::optional("Key", STRING),
+        Member::optional("Value", STRING),
+    ]);
     const EBS_VOLUME: Shape = Shape::Structure(&[
         Member::optional("VolumeId", STRING),
         Member::optional("DeleteOnTermination", Shape::Boolean),
     ]);
     const IP_RANGE: Shape = Shape::Structure(&[DESCRIPTION, Member::optional("CidrIp", STRING)]);
-    const IPV6_RANGE: Shape = Shape::Structure(&[DESCRIPTION, Member::optional("CidrIpv6", STRING)]);
-    const PREFIX_LIST: Shape = Shape::Structure(&[DESCRIPTION, Member::optional("PrefixListId", STRING)]);
+    const IPV6_RANGE: Shape =
+        Shape::Structure(&[DESCRIPTION, Member::optional("CidrIpv6", STRING)]);
+    const PREFIX_LIST: Shape =
+        Shape::Structure(&[DESCRIPTION, Member::optional("PrefixListId", STRING)]);
     const GROUP_PAIR: Shape = Shape::Structure(&[
         DESCRIPTION,
         Member::optional("UserId", STRING),
@@ -145,20 +190,36 @@ pub(super) mod kms {
     pub const STORE_NAME: Shape = string(1, 256);
     pub const STORE_TYPE: Shape = Shape::Enum(&["AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
     pub const CLUSTER_ID: Shape = matching(Bounds::between(19, 24), "cluster-[2-7a-zA-Z]{11,16}");
-    pub const PASSWORD: Shape = Shape::String { length: Bounds::between(7, 32), pattern: None, is_sensitive: true };
+    pub const PASSWORD: Shape = Shape::String {
+        length: Bounds::between(7, 32),
+        pattern: None,
+        is_sensitive: true,
+    };
     pub const MARKER: Shape = matching(Bounds::between(1, 1_024), r"[\u0020-\u00FF]*");
-    pub const POLICY: Shape = matching(Bounds::between(1, 131_072), r"[\u0009\u000A\u000D\u0020-\u00FF]+");
-    pub const GRANT_TOKENS: Shape = Shape::List { item: &string(1, 8_192), length: Bounds::between(0, 10) };
+    pub const POLICY: Shape = matching(
+        Bounds::between(1, 131_072),
+        r"[\u0009\u000A\u000D\u0020-\u00FF]+",
+    );
+    pub const GRANT_TOKENS: Shape = Shape::List {
+        item: &string(1, 8_192),
+        length: Bounds::between(0, 10),
+    };
     pub const TAGS: Shape = list(&Shape::Structure(&[
         Member::required("TagKey", string(1, 128)),
         Member::required("TagValue", string(0, 256)),
     ]));
-    pub const ORIGIN: Shape = Shape::Enum(&["AWS_KMS", "EXTERNAL", "AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
-    pub const KEY_USAGE: Shape =
-        Shape::Enum(&["SIGN_VERIFY", "ENCRYPT_DECRYPT", "GENERATE_VERIFY_MAC", "KEY_AGREEMENT"]);
+    pub const ORIGIN: Shape =
+        Shape::Enum(&["AWS_KMS", "EXTERNAL", "AWS_CLOUDHSM", "EXTERNAL_KEY_STORE"]);
+    pub const KEY_USAGE: Shape = Shape::Enum(&[
+        "SIGN_VERIFY",
+        "ENCRYPT_DECRYPT",
+        "GENERATE_VERIFY_MAC",
+        "KEY_AGREEMENT",
+    ]);
     pub const KEY_SPEC: Shape = Shape::Enum(KEY_SPECS);
     /// The deprecated name for the key spec. It lacks the four newest values.
-    pub const CUSTOMER_MASTER_KEY_SPEC: Shape = Shape::Enum(KEY_SPECS.split_at(KEY_SPECS.len() - 4).0);
+    pub const CUSTOMER_MASTER_KEY_SPEC: Shape =
+        Shape::Enum(KEY_SPECS.split_at(KEY_SPECS.len() - 4).0);
 
     const KEY_SPECS: &[&str] = &[
         "RSA_2048",
@@ -182,18 +243,32 @@ pub(super) mod kms {
 
     pub const XKS_KEY_ID: Shape = matching(Bounds::between(1, 128), "^[a-zA-Z0-9-_.]+$");
     pub const XKS_ENDPOINT: Shape = matching(Bounds::between(10, 128), "^https://[a-zA-Z0-9.-]+$");
-    pub const XKS_PATH: Shape =
-        matching(Bounds::between(10, 128), r"^(/[a-zA-Z0-9\/_-]+/kms/xks/v\d{1,2})$|^(/kms/xks/v\d{1,2})$");
-    pub const XKS_SERVICE_NAME: Shape =
-        matching(Bounds::between(20, 64), r"^(com|eu)\.amazonaws\.vpce\.([a-z]+-){2,3}\d+\.vpce-svc-[0-9a-z]+$");
+    pub const XKS_PATH: Shape = matching(
+        Bounds::between(10, 128),
+        r"^(/[a-zA-Z0-9\/_-]+/kms/xks/v\d{1,2})$|^(/kms/xks/v\d{1,2})$",
+    );
+    pub const XKS_SERVICE_NAME: Shape = matching(
+        Bounds::between(20, 64),
+        r"^(com|eu)\.amazonaws\.vpce\.([a-z]+-){2,3}\d+\.vpce-svc-[0-9a-z]+$",
+    );
     pub const XKS_SERVICE_OWNER: Shape = matching(Bounds::between(12, 12), "[0-9]{12}");
     pub const XKS_CONNECTIVITY: Shape = Shape::Enum(&["PUBLIC_ENDPOINT", "VPC_ENDPOINT_SERVICE"]);
     pub const XKS_CREDENTIAL: Shape = Shape::Structure(&[
-        Member::required("AccessKeyId", credential(Bounds::between(20, 30), "^[A-Z2-7]+$")),
-        Member::required("RawSecretAccessKey", credential(Bounds::between(43, 64), r"^[a-zA-Z0-9\/+=]+$")),
+        Member::required(
+            "AccessKeyId",
+            credential(Bounds::between(20, 30), "^[A-Z2-7]+$"),
+        ),
+        Member::required(
+            "RawSecretAccessKey",
+            credential(Bounds::between(43, 64), r"^[a-zA-Z0-9\/+=]+$"),
+        ),
     ]);
 
     const fn credential(length: Bounds, pattern: &'static str) -> Shape {
-        Shape::String { length, pattern: Some(Pattern::Regex(pattern)), is_sensitive: true }
+        Shape::String {
+            length,
+            pattern: Some(Pattern::Regex(pattern)),
+            is_sensitive: true,
+        }
     }
 }

@@ -33,7 +33,12 @@ const fn required(name: &'static str, shape: Shape) -> Member {
 pub fn title(name: &str) -> String {
     let capitalized = |word: &str| {
         let mut characters = word.chars();
-        characters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(characters).collect::<String>()
+        characters
+            .next()
+            .map(|first| first.to_ascii_uppercase())
+            .into_iter()
+            .chain(characters)
+            .collect::<String>()
     };
     name.split('-').map(capitalized).collect()
 }
@@ -41,15 +46,28 @@ pub fn title(name: &str) -> String {
 type Handler = fn(&mut Call) -> Answer;
 
 const fn hsm(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
-    Operation { service: Service::CloudHsm, name, members, paging: None, since: Era::Y2023, run }
+    Operation {
+        service: Service::CloudHsm,
+        name,
+        members,
+        paging: None,
+        since: Era::Y2023,
+        run,
+    }
 }
 
 const fn ec2(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
-    Operation { service: Service::Ec2, ..hsm(name, members, run) }
+    Operation {
+        service: Service::Ec2,
+        ..hsm(name, members, run)
+    }
 }
 
 const fn kms(name: &'static str, members: &'static [Member], run: Handler) -> Operation {
-    Operation { service: Service::Kms, ..hsm(name, members, run) }
+    Operation {
+        service: Service::Kms,
+        ..hsm(name, members, run)
+    }
 }
 
 impl Operation {
@@ -60,16 +78,35 @@ impl Operation {
     }
 
     const fn added_after_2023(self) -> Self {
-        Self { since: Era::Y2026, ..self }
+        Self {
+            since: Era::Y2026,
+            ..self
+        }
     }
 
-    const fn paginated(self, items: &'static str, item_id: &'static str, default_limit: Option<usize>) -> Self {
+    const fn paginated(
+        self,
+        items: &'static str,
+        item_id: &'static str,
+        default_limit: Option<usize>,
+    ) -> Self {
         let (input_token, output_token, limit, more_results) = match self.service {
             Service::Kms => ("Marker", "NextMarker", "Limit", Some("Truncated")),
             _ => ("NextToken", "NextToken", "MaxResults", None),
         };
-        let paging = Paging { items, input_token, output_token, limit, more_results, default_limit, item_id };
-        Self { paging: Some(paging), ..self }
+        let paging = Paging {
+            items,
+            input_token,
+            output_token,
+            limit,
+            more_results,
+            default_limit,
+            item_id,
+        };
+        Self {
+            paging: Some(paging),
+            ..self
+        }
     }
 }
 
@@ -116,10 +153,19 @@ const LIMIT: Member = optional("Limit", integer(1, 1_000));
 const MARKER: Member = optional("Marker", shapes::kms::MARKER);
 const XKS_ENDPOINT: Member = external("XksProxyUriEndpoint", shapes::kms::XKS_ENDPOINT);
 const XKS_PATH: Member = external("XksProxyUriPath", shapes::kms::XKS_PATH);
-const XKS_SERVICE_NAME: Member = external("XksProxyVpcEndpointServiceName", shapes::kms::XKS_SERVICE_NAME);
-const XKS_SERVICE_OWNER: Member =
-    external("XksProxyVpcEndpointServiceOwner", shapes::kms::XKS_SERVICE_OWNER).added_after_2023();
-const XKS_CREDENTIAL: Member = external("XksProxyAuthenticationCredential", shapes::kms::XKS_CREDENTIAL);
+const XKS_SERVICE_NAME: Member = external(
+    "XksProxyVpcEndpointServiceName",
+    shapes::kms::XKS_SERVICE_NAME,
+);
+const XKS_SERVICE_OWNER: Member = external(
+    "XksProxyVpcEndpointServiceOwner",
+    shapes::kms::XKS_SERVICE_OWNER,
+)
+.added_after_2023();
+const XKS_CREDENTIAL: Member = external(
+    "XksProxyAuthenticationCredential",
+    shapes::kms::XKS_CREDENTIAL,
+);
 const XKS_CONNECTIVITY: Member = external("XksProxyConnectivity", shapes::kms::XKS_CONNECTIVITY);
 
 const fn external(name: &'static str, shape: Shape) -> Member {
@@ -128,7 +174,15 @@ const fn external(name: &'static str, shape: Shape) -> Member {
 
 /// Every operation, sorted by service and name.
 pub static OPERATIONS: &[Operation] = &[
-    hsm("CopyBackupToRegion", &[required("DestinationRegion", cloudhsm::REGION), BACKUP_ID, TAG_LIST], backups::copy),
+    hsm(
+        "CopyBackupToRegion",
+        &[
+            required("DestinationRegion", cloudhsm::REGION),
+            BACKUP_ID,
+            TAG_LIST,
+        ],
+        backups::copy,
+    ),
     hsm(
         "CreateCluster",
         &[
@@ -144,7 +198,11 @@ pub static OPERATIONS: &[Operation] = &[
     ),
     hsm(
         "CreateHsm",
-        &[CLUSTER_ID, required("AvailabilityZone", cloudhsm::ZONE), optional("IpAddress", cloudhsm::IP_ADDRESS)],
+        &[
+            CLUSTER_ID,
+            required("AvailabilityZone", cloudhsm::ZONE),
+            optional("IpAddress", cloudhsm::IP_ADDRESS),
+        ],
         hsms::create,
     ),
     hsm("DeleteBackup", &[BACKUP_ID], backups::delete),
@@ -159,7 +217,12 @@ pub static OPERATIONS: &[Operation] = &[
         ],
         hsms::delete,
     ),
-    hsm("DeleteResourcePolicy", &[RESOURCE_ARN], backups::delete_policy).added_after_2023(),
+    hsm(
+        "DeleteResourcePolicy",
+        &[RESOURCE_ARN],
+        backups::delete_policy,
+    )
+    .added_after_2023(),
     hsm(
         "DescribeBackups",
         &[
@@ -172,38 +235,70 @@ pub static OPERATIONS: &[Operation] = &[
         backups::describe,
     )
     .paginated("Backups", "/BackupId", Some(50)),
-    hsm("DescribeClusters", &[FILTERS, NEXT_TOKEN, optional("MaxResults", integer(1, 25))], clusters::describe)
-        .paginated("Clusters", "/ClusterId", Some(25)),
+    hsm(
+        "DescribeClusters",
+        &[FILTERS, NEXT_TOKEN, optional("MaxResults", integer(1, 25))],
+        clusters::describe,
+    )
+    .paginated("Clusters", "/ClusterId", Some(25)),
     hsm("GetResourcePolicy", &[RESOURCE_ARN], backups::get_policy).added_after_2023(),
     hsm(
         "InitializeCluster",
-        &[CLUSTER_ID, required("SignedCert", cloudhsm::CERTIFICATE), required("TrustAnchor", cloudhsm::CERTIFICATE)],
+        &[
+            CLUSTER_ID,
+            required("SignedCert", cloudhsm::CERTIFICATE),
+            required("TrustAnchor", cloudhsm::CERTIFICATE),
+        ],
         initialize::initialize,
     ),
-    hsm("ListTags", &[RESOURCE_ID, NEXT_TOKEN, optional("MaxResults", integer(1, 100))], tags::list).paginated(
-        "TagList",
-        "/Key",
-        Some(100),
+    hsm(
+        "ListTags",
+        &[
+            RESOURCE_ID,
+            NEXT_TOKEN,
+            optional("MaxResults", integer(1, 100)),
+        ],
+        tags::list,
+    )
+    .paginated("TagList", "/Key", Some(100)),
+    hsm(
+        "ModifyBackupAttributes",
+        &[BACKUP_ID, required("NeverExpires", Shape::Boolean)],
+        backups::modify,
     ),
-    hsm("ModifyBackupAttributes", &[BACKUP_ID, required("NeverExpires", Shape::Boolean)], backups::modify),
     hsm(
         "ModifyCluster",
         &[
-            optional("HsmType", cloudhsm::HSM_TYPE).added_after_2023().needs("migration to another HSM type"),
+            optional("HsmType", cloudhsm::HSM_TYPE)
+                .added_after_2023()
+                .needs("migration to another HSM type"),
             RETENTION_POLICY,
             CLUSTER_ID,
         ],
         clusters::modify,
     ),
-    hsm("PutResourcePolicy", &[RESOURCE_ARN, optional("Policy", string(1, 20_000))], backups::put_policy)
-        .added_after_2023(),
+    hsm(
+        "PutResourcePolicy",
+        &[RESOURCE_ARN, optional("Policy", string(1, 20_000))],
+        backups::put_policy,
+    )
+    .added_after_2023(),
     hsm("RestoreBackup", &[BACKUP_ID], backups::restore),
-    hsm("TagResource", &[RESOURCE_ID, required("TagList", cloudhsm::TAGS)], tags::tag),
-    hsm("UntagResource", &[RESOURCE_ID, required("TagKeyList", cloudhsm::TAG_KEYS)], tags::untag),
+    hsm(
+        "TagResource",
+        &[RESOURCE_ID, required("TagList", cloudhsm::TAGS)],
+        tags::tag,
+    ),
+    hsm(
+        "UntagResource",
+        &[RESOURCE_ID, required("TagKeyList", cloudhsm::TAG_KEYS)],
+        tags::untag,
+    ),
     ec2(
         "AuthorizeSecurityGroupIngress",
         &ingress_members(
-            optional("TagSpecifications", shapes::ec2::TAG_SPECIFICATIONS).needs("tags on security group rules"),
+            optional("TagSpecifications", shapes::ec2::TAG_SPECIFICATIONS)
+                .needs("tags on security group rules"),
         ),
         ec2::authorize,
     ),
@@ -246,13 +341,25 @@ pub static OPERATIONS: &[Operation] = &[
     .paginated("SecurityGroups", "/GroupId", None),
     ec2(
         "DescribeSubnets",
-        &[EC2_FILTERS, optional("SubnetIds", STRINGS), EC2_NEXT_TOKEN, EC2_MAX_RESULTS, DRY_RUN],
+        &[
+            EC2_FILTERS,
+            optional("SubnetIds", STRINGS),
+            EC2_NEXT_TOKEN,
+            EC2_MAX_RESULTS,
+            DRY_RUN,
+        ],
         ec2::describe_subnets,
     )
     .paginated("Subnets", "/SubnetId", None),
     ec2(
         "DescribeVpcs",
-        &[EC2_FILTERS, optional("VpcIds", STRINGS), EC2_NEXT_TOKEN, EC2_MAX_RESULTS, DRY_RUN],
+        &[
+            EC2_FILTERS,
+            optional("VpcIds", STRINGS),
+            EC2_NEXT_TOKEN,
+            EC2_MAX_RESULTS,
+            DRY_RUN,
+        ],
         ec2::describe_vpcs,
     )
     .paginated("Vpcs", "/VpcId", None),
@@ -272,7 +379,10 @@ pub static OPERATIONS: &[Operation] = &[
             instance_attribute("Kernel", shapes::ec2::STRING_ATTRIBUTE),
             instance_attribute("Ramdisk", shapes::ec2::STRING_ATTRIBUTE),
             instance_attribute("UserData", shapes::ec2::BLOB_ATTRIBUTE),
-            instance_attribute("InstanceInitiatedShutdownBehavior", shapes::ec2::STRING_ATTRIBUTE),
+            instance_attribute(
+                "InstanceInitiatedShutdownBehavior",
+                shapes::ec2::STRING_ATTRIBUTE,
+            ),
             optional("Groups", STRINGS),
             instance_attribute("EbsOptimized", shapes::ec2::BOOLEAN_ATTRIBUTE),
             instance_attribute("SriovNetSupport", shapes::ec2::STRING_ATTRIBUTE),
@@ -280,7 +390,11 @@ pub static OPERATIONS: &[Operation] = &[
         ],
         ec2::modify_instance,
     ),
-    ec2("RevokeSecurityGroupIngress", &ingress_members(optional("SecurityGroupRuleIds", STRINGS)), ec2::revoke),
+    ec2(
+        "RevokeSecurityGroupIngress",
+        &ingress_members(optional("SecurityGroupRuleIds", STRINGS)),
+        ec2::revoke,
+    ),
     kms("CancelKeyDeletion", &[KEY_ID], kms::keys::cancel_deletion),
     kms("ConnectCustomKeyStore", &[STORE_ID], kms::stores::connect),
     kms(
@@ -306,7 +420,10 @@ pub static OPERATIONS: &[Operation] = &[
             optional("Policy", shapes::kms::POLICY).needs("key policies"),
             optional("Description", string(0, 8_192)),
             optional("KeyUsage", shapes::kms::KEY_USAGE),
-            optional("CustomerMasterKeySpec", shapes::kms::CUSTOMER_MASTER_KEY_SPEC),
+            optional(
+                "CustomerMasterKeySpec",
+                shapes::kms::CUSTOMER_MASTER_KEY_SPEC,
+            ),
             optional("KeySpec", shapes::kms::KEY_SPEC),
             optional("Origin", shapes::kms::ORIGIN),
             optional("CustomKeyStoreId", shapes::kms::STORE_ID),
@@ -331,14 +448,26 @@ pub static OPERATIONS: &[Operation] = &[
     .paginated("CustomKeyStores", "/CustomKeyStoreId", None),
     kms(
         "DescribeKey",
-        &[KEY_ID, optional("GrantTokens", shapes::kms::GRANT_TOKENS).needs("grants")],
+        &[
+            KEY_ID,
+            optional("GrantTokens", shapes::kms::GRANT_TOKENS).needs("grants"),
+        ],
         kms::keys::describe,
     ),
     kms("DisableKey", &[KEY_ID], kms::keys::disable),
-    kms("DisconnectCustomKeyStore", &[STORE_ID], kms::stores::disconnect),
+    kms(
+        "DisconnectCustomKeyStore",
+        &[STORE_ID],
+        kms::stores::disconnect,
+    ),
     kms("EnableKey", &[KEY_ID], kms::keys::enable),
     kms("ListKeys", &[LIMIT, MARKER], kms::keys::list).paginated("Keys", "/KeyId", Some(100)),
-    kms("ListResourceTags", &[KEY_ID, LIMIT, MARKER], kms::keys::list_tags).paginated("Tags", "/TagKey", Some(50)),
+    kms(
+        "ListResourceTags",
+        &[KEY_ID, LIMIT, MARKER],
+        kms::keys::list_tags,
+    )
+    .paginated("Tags", "/TagKey", Some(50)),
     kms(
         "ScheduleKeyDeletion",
         &[KEY_ID, optional("PendingWindowInDays", integer(1, 365))],
@@ -360,5 +489,8 @@ pub static OPERATIONS: &[Operation] = &[
         ],
         kms::stores::update,
     ),
-    Operation { service: Service::Sts, ..hsm("GetCallerIdentity", &[], ec2::caller_identity) },
+    Operation {
+        service: Service::Sts,
+        ..hsm("GetCallerIdentity", &[], ec2::caller_identity)
+    },
 ];

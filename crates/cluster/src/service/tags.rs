@@ -15,12 +15,16 @@ const TAGS_MAX: usize = 50;
 
 /// Returns `true` for a tag key that only AWS may set or remove.
 pub(super) fn is_reserved(key: &str) -> bool {
-    key.split_once(':').is_some_and(|(prefix, _)| prefix.eq_ignore_ascii_case("aws"))
+    key.split_once(':')
+        .is_some_and(|(prefix, _)| prefix.eq_ignore_ascii_case("aws"))
 }
 
 fn check_key(key: &str) -> Result<(), Stop> {
     if is_reserved(key) {
-        return Err(invalid("malformed", fill(inferred::API_RESERVED_TAG, &[("id", key)])));
+        return Err(invalid(
+            "malformed",
+            fill(inferred::API_RESERVED_TAG, &[("id", key)]),
+        ));
     }
     Ok(())
 }
@@ -28,7 +32,8 @@ fn check_key(key: &str) -> Result<(), Stop> {
 /// Adds the request's `TagList` to `tags`. A key that's already there gets the new value.
 pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
     for tag in call.get("TagList").as_array().into_iter().flatten() {
-        let [key, value] = ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
+        let [key, value] =
+            ["Key", "Value"].map(|member| tag[member].as_str().unwrap_or_default().to_owned());
         check_key(&key)?;
         match tags.iter_mut().find(|(known, _)| *known == key) {
             Some(tag) => tag.1 = value,
@@ -36,7 +41,10 @@ pub(super) fn changed(call: &Call, mut tags: Tags) -> Result<Tags, Stop> {
         }
     }
     if tags.len() > TAGS_MAX {
-        let message = fill(inferred::API_QUOTA, &[("what", "tags"), ("limit", &TAGS_MAX.to_string())]);
+        let message = fill(
+            inferred::API_QUOTA,
+            &[("what", "tags"), ("limit", &TAGS_MAX.to_string())],
+        );
         return Err(Stop::Ended(ApiError {
             class: "CloudHsmResourceLimitExceededException",
             message,

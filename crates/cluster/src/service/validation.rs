@@ -70,7 +70,11 @@ pub enum Constraint {
 
 /// Returns every constraint that `request` breaks, according to the service model of `era`.
 pub fn violations(members: &'static [Member], request: &Request, era: Era) -> Vec<Violation> {
-    let mut validator = Validator { era, path: Vec::new(), found: Vec::new() };
+    let mut validator = Validator {
+        era,
+        path: Vec::new(),
+        found: Vec::new(),
+    };
     validator.structure(members, request);
     validator.found
 }
@@ -83,15 +87,24 @@ struct Validator {
 
 impl Validator {
     fn structure(&mut self, members: &'static [Member], object: &Map<String, Value>) {
-        let members: Vec<&Member> = members.iter().filter(|member| member.exists_in(self.era)).collect();
+        let members: Vec<&Member> = members
+            .iter()
+            .filter(|member| member.exists_in(self.era))
+            .collect();
         let find = |name: &str| members.iter().find(|member| member.name == name);
         let mut broken = Vec::new();
-        for member in members.iter().filter(|member| member.is_required && !object.contains_key(member.name)) {
+        for member in members
+            .iter()
+            .filter(|member| member.is_required && !object.contains_key(member.name))
+        {
             broken.push(Constraint::Required(member.name));
         }
         for name in object.keys().filter(|name| find(name).is_none()) {
             let known = members.iter().map(|member| member.name).collect();
-            broken.push(Constraint::KnownMembers { unknown: name.clone(), known });
+            broken.push(Constraint::KnownMembers {
+                unknown: name.clone(),
+                known,
+            });
         }
         self.report(broken, &Value::Null, false);
         for (name, value) in object {
@@ -103,16 +116,34 @@ impl Validator {
 
     fn visit(&mut self, step: Step, shape: &Shape, value: &Value) {
         self.path.push(step);
-        let is_sensitive = matches!(shape, Shape::String { is_sensitive: true, .. });
+        let is_sensitive = matches!(
+            shape,
+            Shape::String {
+                is_sensitive: true,
+                ..
+            }
+        );
         self.report(broken_constraint(shape, value), value, is_sensitive);
         match (shape, value) {
             (Shape::Structure(members), Value::Object(object)) => self.structure(members, object),
-            (Shape::List { item: item_shape, .. }, Value::Array(items)) => {
+            (
+                Shape::List {
+                    item: item_shape, ..
+                },
+                Value::Array(items),
+            ) => {
                 for (index, item) in items.iter().enumerate() {
                     self.visit(Step::Item(index), item_shape, item);
                 }
             }
-            (Shape::Map { key: key_shape, value: value_shape, .. }, Value::Object(entries)) => {
+            (
+                Shape::Map {
+                    key: key_shape,
+                    value: value_shape,
+                    ..
+                },
+                Value::Object(entries),
+            ) => {
                 for (key, entry) in entries {
                     self.visit(Step::Key(key.clone()), key_shape, &key.as_str().into());
                     self.visit(Step::Entry(key.clone()), value_shape, entry);
@@ -123,9 +154,19 @@ impl Validator {
         self.path.pop();
     }
 
-    fn report(&mut self, broken: impl IntoIterator<Item = Constraint>, value: &Value, is_sensitive: bool) {
+    fn report(
+        &mut self,
+        broken: impl IntoIterator<Item = Constraint>,
+        value: &Value,
+        is_sensitive: bool,
+    ) {
         for constraint in broken {
-            self.found.push(Violation { path: self.path.clone(), value: value.clone(), constraint, is_sensitive });
+            self.found.push(Violation {
+                path: self.path.clone(),
+                value: value.clone(),
+                constraint,
+                is_sensitive,
+            });
         }
     }
 }
@@ -133,17 +174,28 @@ impl Validator {
 /// Returns the constraint that `value` itself breaks, without looking at the values inside it.
 fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
     match (*shape, value) {
-        (Shape::String { length, pattern, .. }, Value::String(text)) => {
+        (
+            Shape::String {
+                length, pattern, ..
+            },
+            Value::String(text),
+        ) => {
             // Matching is skipped for a string of the wrong length, so that oversized input is rejected quickly.
-            check_length(length, text.chars().count())
-                .or_else(|| pattern.filter(|pattern| !pattern.matches(text)).map(Constraint::Pattern))
+            check_length(length, text.chars().count()).or_else(|| {
+                pattern
+                    .filter(|pattern| !pattern.matches(text))
+                    .map(Constraint::Pattern)
+            })
         }
         (Shape::Enum(values), Value::String(text)) => {
             (!values.contains(&text.as_str())).then_some(Constraint::Enum(values))
         }
-        (Shape::Integer(bounds), Value::Number(number)) if !number.is_f64() => {
-            check_bounds(bounds, number.as_i64().unwrap_or(i64::MAX), Constraint::MinValue, Constraint::MaxValue)
-        }
+        (Shape::Integer(bounds), Value::Number(number)) if !number.is_f64() => check_bounds(
+            bounds,
+            number.as_i64().unwrap_or(i64::MAX),
+            Constraint::MinValue,
+            Constraint::MaxValue,
+        ),
         (Shape::List { length, .. }, Value::Array(items)) => check_length(length, items.len()),
         (Shape::Map { length, .. }, Value::Object(entries)) => check_length(length, entries.len()),
         (Shape::Boolean, Value::Bool(_))
@@ -154,7 +206,12 @@ fn broken_constraint(shape: &Shape, value: &Value) -> Option<Constraint> {
 }
 
 fn check_length(bounds: Bounds, length: usize) -> Option<Constraint> {
-    check_bounds(bounds, i64::try_from(length).unwrap_or(i64::MAX), Constraint::MinLength, Constraint::MaxLength)
+    check_bounds(
+        bounds,
+        i64::try_from(length).unwrap_or(i64::MAX),
+        Constraint::MinLength,
+        Constraint::MaxLength,
+    )
 }
 
 fn check_bounds(
@@ -171,21 +228,37 @@ fn check_bounds(
 pub(super) fn check(operation: &Operation, call: &Call) -> Result<(), Stop> {
     // A state file may give its cluster any ID, and that cluster has to stay reachable.
     let names_a_cluster = |violation: &Violation| {
-        let is_cluster_member = matches!(violation.path[..], [Step::Member("ClusterId" | "ResourceId")]);
-        is_cluster_member && violation.value.as_str().is_some_and(|id| call.find_cluster(id).is_some())
+        let is_cluster_member = matches!(
+            violation.path[..],
+            [Step::Member("ClusterId" | "ResourceId")]
+        );
+        is_cluster_member
+            && violation
+                .value
+                .as_str()
+                .is_some_and(|id| call.find_cluster(id).is_some())
     };
     let sentences: Vec<String> = violations(operation.members, call.request, Era::Y2026)
         .iter()
         .filter(|violation| !names_a_cluster(violation))
         .filter_map(describe)
         .collect();
-    if sentences.is_empty() { Ok(()) } else { Err(rejection(operation.service, &sentences)) }
+    if sentences.is_empty() {
+        Ok(())
+    } else {
+        Err(rejection(operation.service, &sentences))
+    }
 }
 
 /// Returns the error for a member that the service needs, although the model marks it as optional.
 pub(super) fn missing_member(service: Service, name: &'static str) -> Stop {
     let constraint = Constraint::Required(name);
-    let violation = Violation { path: Vec::new(), value: Value::Null, constraint, is_sensitive: false };
+    let violation = Violation {
+        path: Vec::new(),
+        value: Value::Null,
+        constraint,
+        is_sensitive: false,
+    };
     rejection(service, describe(&violation).as_slice())
 }
 
@@ -195,9 +268,22 @@ fn rejection(service: Service, sentences: &[String]) -> Stop {
         Service::Kms | Service::Sts => ("ValidationException", "malformed"),
         Service::Ec2 => ("InvalidParameterValue", "ec2"),
     };
-    let noun = if sentences.len() == 1 { "error" } else { "errors" };
-    let message = format!("{} validation {noun} detected: {}", sentences.len(), sentences.join("; "));
-    Stop::Ended(ApiError { class, message, reason, notice: None })
+    let noun = if sentences.len() == 1 {
+        "error"
+    } else {
+        "errors"
+    };
+    let message = format!(
+        "{} validation {noun} detected: {}",
+        sentences.len(),
+        sentences.join("; ")
+    );
+    Stop::Ended(ApiError {
+        class,
+        message,
+        reason,
+        notice: None,
+    })
 }
 
 /// Returns the service's message for a violation. Services ignore unknown members, so those yield `None`.
@@ -215,7 +301,10 @@ fn describe(violation: &Violation) -> Option<String> {
         Constraint::MaxLength(limit) => with_limit(inferred::API_LENGTH, limit),
         Constraint::MinValue(limit) => with_limit(inferred::API_MIN_VALUE, limit),
         Constraint::MaxValue(limit) => with_limit(inferred::API_MAX_VALUE, limit),
-        Constraint::Pattern(pattern) => format!("Member must satisfy regular expression pattern: {}", pattern.source()),
+        Constraint::Pattern(pattern) => format!(
+            "Member must satisfy regular expression pattern: {}",
+            pattern.source()
+        ),
         Constraint::Enum(values) => fill(inferred::API_ENUM, &[("set", &values.join(", "))]),
     };
     let value = match &violation.value {
@@ -224,12 +313,18 @@ fn describe(violation: &Violation) -> Option<String> {
         Value::String(text) => format!(" '{text}'"),
         other => format!(" '{other}'"),
     };
-    Some(format!("Value{value} at '{}' failed to satisfy constraint: {rule}", service_path(&path)))
+    Some(format!(
+        "Value{value} at '{}' failed to satisfy constraint: {rule}",
+        service_path(&path)
+    ))
 }
 
 /// Formats a path as the services do, such as `tagList.1.member.key`. A plain item is reported at its list.
 fn service_path(path: &[Step]) -> String {
-    let last_member = path.iter().rposition(|step| matches!(step, Step::Member(_))).map_or(0, |index| index + 1);
+    let last_member = path
+        .iter()
+        .rposition(|step| matches!(step, Step::Member(_)))
+        .map_or(0, |index| index + 1);
     let parts = path[..last_member].iter().map(|step| match step {
         Step::Member(name) => name[..1].to_ascii_lowercase() + &name[1..],
         Step::Item(index) => format!("{}.member", index + 1),
@@ -239,16 +334,28 @@ fn service_path(path: &[Step]) -> String {
 }
 
 /// Returns the first feature that `object` needs and that isn't simulated, at any depth.
-pub(super) fn missing_feature(members: &[Member], object: &Map<String, Value>) -> Option<&'static str> {
+pub(super) fn missing_feature(
+    members: &[Member],
+    object: &Map<String, Value>,
+) -> Option<&'static str> {
     members.iter().find_map(|member| {
         // An empty list asks for nothing. Scripts pass them when they feed a response back into a request.
-        let value = object.get(member.name).filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;
+        let value = object
+            .get(member.name)
+            .filter(|value| !value.as_array().is_some_and(Vec::is_empty))?;
         match (member.missing_feature, member.shape) {
             (Some(feature), _) => Some(feature),
             (None, Shape::Structure(inner)) => missing_feature(inner, value.as_object()?),
-            (None, Shape::List { item: Shape::Structure(inner), .. }) => {
-                value.as_array()?.iter().find_map(|item| missing_feature(inner, item.as_object()?))
-            }
+            (
+                None,
+                Shape::List {
+                    item: Shape::Structure(inner),
+                    ..
+                },
+            ) => value
+                .as_array()?
+                .iter()
+                .find_map(|item| missing_feature(inner, item.as_object()?)),
             (None, _) => None,
         }
     })

@@ -5,7 +5,11 @@ use dojo_cluster::cloudhsm_cli::{line, table};
 
 /// A tool with what the tables of the program do not have: options of its own, and one with several values.
 static SAMPLE: CommandSpec = CommandSpec {
-    commands: &[CommandSpec { name: "add-cluster", about: "Add a cluster", ..CommandSpec::PLAIN }],
+    commands: &[CommandSpec {
+        name: "add-cluster",
+        about: "Add a cluster",
+        ..CommandSpec::PLAIN
+    }],
     ..SIMPLE
 };
 
@@ -14,8 +18,18 @@ const SIMPLE: CommandSpec = CommandSpec {
     name: "configure-sample",
     version: "1.2.3",
     options: &[
-        Opt { name: "a", value: Value::Several("ENI IP address"), help: "Addresses of the HSMs", ..Opt::PLAIN },
-        Opt { name: "ca", value: Value::One("certificate/file"), help: "Name of the file", ..Opt::PLAIN },
+        Opt {
+            name: "a",
+            value: Value::Several("ENI IP address"),
+            help: "Addresses of the HSMs",
+            ..Opt::PLAIN
+        },
+        Opt {
+            name: "ca",
+            value: Value::One("certificate/file"),
+            help: "Name of the file",
+            ..Opt::PLAIN
+        },
         Opt {
             name: "log-level",
             value: Value::One("error | warn | info"),
@@ -23,7 +37,11 @@ const SIMPLE: CommandSpec = CommandSpec {
             help: "What is written to the log",
             ..Opt::PLAIN
         },
-        Opt { name: "check", help: "Check whether keys are available", ..Opt::PLAIN },
+        Opt {
+            name: "check",
+            help: "Check whether keys are available",
+            ..Opt::PLAIN
+        },
     ],
     ..CommandSpec::PLAIN
 };
@@ -33,7 +51,9 @@ fn read(root: &'static CommandSpec, text: &str) -> Result<Matches, EarlyExit> {
 }
 
 fn error(root: &'static CommandSpec, text: &str) -> String {
-    let exit = read(root, text).err().unwrap_or_else(|| panic!("{text:?} was accepted"));
+    let exit = read(root, text)
+        .err()
+        .unwrap_or_else(|| panic!("{text:?} was accepted"));
     assert_eq!(exit.status, 2, "{text}");
     exit.text
 }
@@ -41,48 +61,102 @@ fn error(root: &'static CommandSpec, text: &str) -> String {
 /// Lists the path of a command and of every command below it.
 fn paths(command: &'static CommandSpec, path: &str) -> Vec<String> {
     let below = |sub: &'static CommandSpec| paths(sub, &format!("{path} {}", sub.name));
-    [path.to_owned()].into_iter().chain(command.commands.iter().flat_map(below)).collect()
+    [path.to_owned()]
+        .into_iter()
+        .chain(command.commands.iter().flat_map(below))
+        .collect()
 }
 
 #[test]
 fn options_are_listed_in_the_order_typed_with_their_values() {
-    let matches = read(&SAMPLE, "--check -a 10.0.0.1 10.0.0.2 --log-level=warn add-cluster").unwrap();
+    let matches = read(
+        &SAMPLE,
+        "--check -a 10.0.0.1 10.0.0.2 --log-level=warn add-cluster",
+    )
+    .unwrap();
     assert_eq!(matches.command(), "add-cluster");
-    assert_eq!(matches.given().collect::<Vec<_>>(), ["check", "a", "log-level"]);
+    assert_eq!(
+        matches.given().collect::<Vec<_>>(),
+        ["check", "a", "log-level"]
+    );
     assert_eq!(matches.all("a"), ["10.0.0.1", "10.0.0.2"]);
-    assert_eq!((matches.get("log-level"), matches.get("check"), matches.has("ca")), (Some("warn"), None, false));
+    assert_eq!(
+        (
+            matches.get("log-level"),
+            matches.get("check"),
+            matches.has("ca")
+        ),
+        (Some("warn"), None, false)
+    );
 }
 
 #[test]
 fn a_subcommand_keeps_the_options_of_its_parent() {
-    let matches = read(&table::ROOT, "login --username alice --role admin mfa-token-sign --token /tmp/x").unwrap();
+    let matches = read(
+        &table::ROOT,
+        "login --username alice --role admin mfa-token-sign --token /tmp/x",
+    )
+    .unwrap();
     assert_eq!(matches.command(), "login mfa-token-sign");
-    assert_eq!((matches.get("username"), matches.get("token")), (Some("alice"), Some("/tmp/x")));
+    assert_eq!(
+        (matches.get("username"), matches.get("token")),
+        (Some("alice"), Some("/tmp/x"))
+    );
 }
 
 #[test]
 fn every_constraint_in_a_table_is_enforced() {
     let change_mfa = "user change-mfa token-sign --username a --role admin";
     for (text, message) in [
-        ("user lst".to_owned(), "unrecognized subcommand 'lst'\n\n  tip: a similar subcommand exists: 'list'"),
-        ("user create --username alice".to_owned(), "required arguments were not provided:\n  --role <ROLE>"),
-        ("user create --username alice --role CU".to_owned(), "invalid value 'CU' for '--role <ROLE>'"),
-        ("user create --username a --username b --role admin".to_owned(), "cannot be used multiple times"),
-        (change_mfa.to_owned(), "required arguments were not provided"),
-        (format!("{change_mfa} --deregister --token x"), "'--deregister' cannot be used with '--token"),
-        ("key list --max-items many".to_owned(), "invalid value 'many' for '--max-items"),
+        (
+            "user lst".to_owned(),
+            "unrecognized subcommand 'lst'\n\n  tip: a similar subcommand exists: 'list'",
+        ),
+        (
+            "user create --username alice".to_owned(),
+            "required arguments were not provided:\n  --role <ROLE>",
+        ),
+        (
+            "user create --username alice --role CU".to_owned(),
+            "invalid value 'CU' for '--role <ROLE>'",
+        ),
+        (
+            "user create --username a --username b --role admin".to_owned(),
+            "cannot be used multiple times",
+        ),
+        (
+            change_mfa.to_owned(),
+            "required arguments were not provided",
+        ),
+        (
+            format!("{change_mfa} --deregister --token x"),
+            "'--deregister' cannot be used with '--token",
+        ),
+        (
+            "key list --max-items many".to_owned(),
+            "invalid value 'many' for '--max-items",
+        ),
     ] {
         let error = error(&table::ROOT, &text);
         assert!(error.contains(message), "{text}: {error}");
-        assert!(error.ends_with("\n\nFor more information, try '--help'.\n"), "{text}: {error}");
+        assert!(
+            error.ends_with("\n\nFor more information, try '--help'.\n"),
+            "{text}: {error}"
+        );
     }
 }
 
 #[test]
 fn usage_lines_name_the_tool_only_in_a_shell() {
     let usage = |name| {
-        let help = parse(&SAMPLE, &["add-cluster".to_owned(), "-h".to_owned()], name).err().unwrap().text;
-        help.lines().find(|line| line.starts_with("Usage:")).unwrap().to_owned()
+        let help = parse(&SAMPLE, &["add-cluster".to_owned(), "-h".to_owned()], name)
+            .err()
+            .unwrap()
+            .text;
+        help.lines()
+            .find(|line| line.starts_with("Usage:"))
+            .unwrap()
+            .to_owned()
     };
     assert_eq!(usage(Name::Shown), "Usage: configure-sample add-cluster");
     assert_eq!(usage(Name::Hidden), "Usage: add-cluster");
@@ -93,12 +167,20 @@ fn usage_lines_name_the_tool_only_in_a_shell() {
 fn every_command_has_help_and_a_version() {
     for root in [&table::ROOT, &table::PROGRAM, &SAMPLE, &SIMPLE] {
         for path in paths(root, "") {
-            let [short, long, version] =
-                ["-h", "--help", "-V"].map(|flag| read(root, &format!("{path} {flag}")).err().unwrap());
+            let [short, long, version] = ["-h", "--help", "-V"]
+                .map(|flag| read(root, &format!("{path} {flag}")).err().unwrap());
             assert_eq!(short, long, "{path}");
             assert_eq!(long.status, 0, "{path}");
-            assert!(long.text.to_lowercase().contains("usage:"), "{path}: {}", long.text);
-            assert!(version.text.ends_with(&format!(" {}\n", root.version)), "{path}: {}", version.text);
+            assert!(
+                long.text.to_lowercase().contains("usage:"),
+                "{path}: {}",
+                long.text
+            );
+            assert!(
+                version.text.ends_with(&format!(" {}\n", root.version)),
+                "{path}: {}",
+                version.text
+            );
         }
     }
 }

@@ -4,8 +4,8 @@
 use dojo_base::{bytes::Bytes, clock::LabTime};
 use dojo_cluster::{
     hsm::{
-        Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Proof, Reply, Service, SessionHandle,
-        SignatureVerdict, Token, TokenScope, UserType,
+        Approval, Client, Closing, Hsm, HsmError, KeyChange, Operation, Policy, Proof, Reply,
+        Service, SessionHandle, SignatureVerdict, Token, TokenScope, UserType,
     },
     secret::{Salt, Secret},
 };
@@ -83,9 +83,14 @@ impl Model {
 
     /// Uses up a token of a session with enough approvals.
     fn spend(&mut self, session: usize, service: usize, approvals: u32) -> Outcome {
-        let fits =
-            |token: &(usize, usize, usize)| (token.0, token.1) == (session, service) && token.2 >= approvals as usize;
-        let index = self.tokens.iter().position(fits).ok_or(HsmError::QuorumMissing)?;
+        let fits = |token: &(usize, usize, usize)| {
+            (token.0, token.1) == (session, service) && token.2 >= approvals as usize
+        };
+        let index = self
+            .tokens
+            .iter()
+            .position(fits)
+            .ok_or(HsmError::QuorumMissing)?;
         self.tokens.remove(index);
         Ok(())
     }
@@ -103,7 +108,9 @@ impl Model {
             Step::Login(officer, key) => {
                 match (self.factors[*officer], key) {
                     (Some(_), None) => return Err(HsmError::LoginFailure),
-                    (Some(own), Some(key)) if own != *key => return Err(HsmError::BadAuthenticationData),
+                    (Some(own), Some(key)) if own != *key => {
+                        return Err(HsmError::BadAuthenticationData);
+                    }
                     _ => {}
                 }
                 self.end_tokens(session);
@@ -123,7 +130,9 @@ impl Model {
                     return Err(HsmError::NotPermitted);
                 }
                 match verdict {
-                    _ if self.factors[*officer].is_some() => return Err(HsmError::TwoFactorEnabled),
+                    _ if self.factors[*officer].is_some() => {
+                        return Err(HsmError::TwoFactorEnabled);
+                    }
                     SignatureVerdict::Valid => self.keys[*officer] = Some(*key),
                     SignatureVerdict::Invalid => return Err(HsmError::BadSignature),
                     SignatureVerdict::BadKey => return Err(HsmError::BadPublicKey),
@@ -149,14 +158,18 @@ impl Model {
             Step::Approve(of, approvers, wrong) => {
                 self.actor(session)?;
                 let last = self.tokens.iter().rposition(|token| token.0 == *of);
-                let token = last.filter(|_| *of == session).ok_or(HsmError::NoSuchToken)?;
+                let token = last
+                    .filter(|_| *of == session)
+                    .ok_or(HsmError::NoSuchToken)?;
                 for (index, (officer, key)) in approvers.iter().enumerate() {
                     if approvers[..index].iter().any(|(other, _)| other == officer) {
                         return Err(HsmError::InvalidInput);
                     }
                     match self.keys[*officer] {
                         None => return Err(HsmError::NoSuchUser),
-                        Some(own) if own != *key || *wrong && index == 0 => return Err(HsmError::BadSignature),
+                        Some(own) if own != *key || *wrong && index == 0 => {
+                            return Err(HsmError::BadSignature);
+                        }
                         Some(_) => {}
                     }
                 }
@@ -168,7 +181,8 @@ impl Model {
             Step::Delete(all) => {
                 let own = self.actor(session)?;
                 let sessions = self.sessions;
-                self.tokens.retain(|token| !all && sessions[token.0] != Some(own));
+                self.tokens
+                    .retain(|token| !all && sessions[token.0] != Some(own));
             }
             Step::Create(user) => {
                 self.actor(session)?;
@@ -180,7 +194,11 @@ impl Model {
             }
             Step::DeleteUser(user) => {
                 self.actor(session)?;
-                let index = self.users.iter().position(|other| other == user).ok_or(HsmError::NoSuchUser)?;
+                let index = self
+                    .users
+                    .iter()
+                    .position(|other| other == user)
+                    .ok_or(HsmError::NoSuchUser)?;
                 self.approved(session)?;
                 self.users.remove(index);
             }
@@ -206,7 +224,11 @@ fn pem(key: u8) -> String {
 }
 
 fn proof(key: u8, text: &[u8], verdict: SignatureVerdict) -> Proof {
-    Proof { key: pem(key), digest: Bytes(Sha256::digest(text).to_vec()), verdict }
+    Proof {
+        key: pem(key),
+        digest: Bytes(Sha256::digest(text).to_vec()),
+        verdict,
+    }
 }
 
 /// A device with its sessions.
@@ -220,7 +242,10 @@ impl Device {
     fn new(password: &Secret) -> Self {
         let officer = (UserType::Co, OFFICERS[0], password.clone());
         // No officer is locked out here.
-        let policy = Policy { login_failures_max: u32::MAX, ..Policy::default() };
+        let policy = Policy {
+            login_failures_max: u32::MAX,
+            ..Policy::default()
+        };
         let mut hsm = Hsm::initialized("hsm-udw0tkfg1ab", policy, officer);
         for name in &OFFICERS[1..] {
             hsm = hsm.with_user(UserType::Co, name, password.clone());
@@ -232,13 +257,16 @@ impl Device {
 
     fn perform(&mut self, session: usize, operation: &Operation) -> Result<Reply, HsmError> {
         self.now = self.now.plus_micros(50_000);
-        self.hsm.perform(self.now, self.sessions[session], operation)
+        self.hsm
+            .perform(self.now, self.sessions[session], operation)
     }
 
     /// Signs a new challenge of the device with a key.
     fn factor(&mut self, session: usize, key: Option<u8>) -> Option<Proof> {
         let key = key?;
-        let Ok(Reply::Challenge(record)) = self.perform(session, &Operation::Challenge) else { panic!("no challenge") };
+        let Ok(Reply::Challenge(record)) = self.perform(session, &Operation::Challenge) else {
+            panic!("no challenge")
+        };
         Some(proof(key, &record, SignatureVerdict::Valid))
     }
 
@@ -250,7 +278,12 @@ impl Device {
                 let second_factor = factor.as_ref();
                 self.perform(
                     session,
-                    &Operation::Login { user_type, name: OFFICERS[*officer], password, second_factor },
+                    &Operation::Login {
+                        user_type,
+                        name: OFFICERS[*officer],
+                        password,
+                        second_factor,
+                    },
                 )
             }
             Step::Logout => self.perform(session, &Operation::Logout),
@@ -261,31 +294,82 @@ impl Device {
             }
             Step::Register(officer, key, verdict) => {
                 let (name, proof) = (OFFICERS[*officer], &proof(*key, b"any text", *verdict));
-                self.perform(session, &Operation::RegisterQuorumKey { user_type, name, proof })
+                self.perform(
+                    session,
+                    &Operation::RegisterQuorumKey {
+                        user_type,
+                        name,
+                        proof,
+                    },
+                )
             }
-            Step::SetValue(service, value) => {
-                self.perform(session, &Operation::SetMValue { service: *service, value: *value })
+            Step::SetValue(service, value) => self.perform(
+                session,
+                &Operation::SetMValue {
+                    service: *service,
+                    value: *value,
+                },
+            ),
+            Step::GetToken(service) => {
+                self.perform(session, &Operation::GetToken { service: *service })
             }
-            Step::GetToken(service) => self.perform(session, &Operation::GetToken { service: *service }),
             Step::Approve(of, approvers, wrong) => {
-                let records = self.last_token(*of).map_or_else(Vec::new, |token| token.record().to_vec());
+                let records = self
+                    .last_token(*of)
+                    .map_or_else(Vec::new, |token| token.record().to_vec());
                 let approval = |(index, (officer, key)): (usize, &(usize, u8))| {
-                    let text: &[u8] = if *wrong && index == 0 { b"another file" } else { &records };
+                    let text: &[u8] = if *wrong && index == 0 {
+                        b"another file"
+                    } else {
+                        &records
+                    };
                     // A signature is compared with the key that the device has.
-                    let own = self.hsm.user(user_type, OFFICERS[*officer]).and_then(|user| user.quorum_key());
-                    let is_own = own.and_then(|own| own.pem()).is_some_and(|own| own == pem(*key));
-                    let verdict = if is_own { SignatureVerdict::Valid } else { SignatureVerdict::Invalid };
-                    Approval { user_type, name: OFFICERS[*officer].to_owned(), proof: proof(*key, text, verdict) }
+                    let own = self
+                        .hsm
+                        .user(user_type, OFFICERS[*officer])
+                        .and_then(|user| user.quorum_key());
+                    let is_own = own
+                        .and_then(|own| own.pem())
+                        .is_some_and(|own| own == pem(*key));
+                    let verdict = if is_own {
+                        SignatureVerdict::Valid
+                    } else {
+                        SignatureVerdict::Invalid
+                    };
+                    Approval {
+                        user_type,
+                        name: OFFICERS[*officer].to_owned(),
+                        proof: proof(*key, text, verdict),
+                    }
                 };
                 let approvals: Vec<_> = approvers.iter().enumerate().map(approval).collect();
-                self.perform(session, &Operation::ApproveToken { records: &records, approvals: &approvals })
+                self.perform(
+                    session,
+                    &Operation::ApproveToken {
+                        records: &records,
+                        approvals: &approvals,
+                    },
+                )
             }
-            Step::Delete(all) => {
-                self.perform(session, &Operation::DeleteTokens(if *all { TokenScope::All } else { TokenScope::Own }))
-            }
+            Step::Delete(all) => self.perform(
+                session,
+                &Operation::DeleteTokens(if *all {
+                    TokenScope::All
+                } else {
+                    TokenScope::Own
+                }),
+            ),
             Step::Create(user) => {
                 let (user_type, name) = (UserType::Cu, &format!("user{user}"));
-                self.perform(session, &Operation::CreateUser { user_type, name, password, second_factor: None })
+                self.perform(
+                    session,
+                    &Operation::CreateUser {
+                        user_type,
+                        name,
+                        password,
+                        second_factor: None,
+                    },
+                )
             }
             Step::DeleteUser(user) => {
                 let (user_type, name) = (UserType::Cu, &format!("user{user}"));
@@ -294,19 +378,30 @@ impl Device {
             Step::Change(officer, key) => {
                 let factor = self.factor(session, *key);
                 let keys = match &factor {
-                    Some(proof) => KeyChange::Register { proof, rotates_quorum: true },
+                    Some(proof) => KeyChange::Register {
+                        proof,
+                        rotates_quorum: true,
+                    },
                     None => KeyChange::EndTwoFactor,
                 };
                 self.perform(
                     session,
-                    &Operation::ChangePassword { user_type, name: OFFICERS[*officer], password, keys },
+                    &Operation::ChangePassword {
+                        user_type,
+                        name: OFFICERS[*officer],
+                        password,
+                        keys,
+                    },
                 )
             }
         }
     }
 
     fn last_token(&self, session: usize) -> Option<&Token> {
-        self.hsm.tokens().iter().rfind(|token| token.session() == self.sessions[session])
+        self.hsm
+            .tokens()
+            .iter()
+            .rfind(|token| token.session() == self.sessions[session])
     }
 }
 
@@ -362,11 +457,25 @@ fn a_full_device_gives_up_an_expired_token_and_no_other() {
     assert_eq!(device.act(0, &get, password), Err(HsmError::TooManyTokens));
     device.now = device.now.plus_micros(600 * 1_000_000 - 1_024 * 50_000);
     device.act(0, &get, password).unwrap();
-    let ids = (device.hsm.tokens()[0].id(), device.hsm.tokens().len(), device.hsm.tokens().last().unwrap().id());
+    let ids = (
+        device.hsm.tokens()[0].id(),
+        device.hsm.tokens().len(),
+        device.hsm.tokens().last().unwrap().id(),
+    );
     assert_eq!(ids, (2, 1_024, 1_025));
     device.hsm.purge_tokens(device.now);
-    assert!(device.hsm.tokens().iter().all(|token| token.seconds_left(device.now) > 0));
-    assert_eq!(device.hsm.tokens().last().unwrap().id(), 1_025, "it is valid for ten minutes");
+    assert!(
+        device
+            .hsm
+            .tokens()
+            .iter()
+            .all(|token| token.seconds_left(device.now) > 0)
+    );
+    assert_eq!(
+        device.hsm.tokens().last().unwrap().id(),
+        1_025,
+        "it is valid for ten minutes"
+    );
 }
 
 /// `docs/reference/cloudhsm-cli.md` 8.2.
@@ -374,14 +483,26 @@ fn a_full_device_gives_up_an_expired_token_and_no_other() {
 fn a_token_has_its_parts_in_the_published_places() {
     let password = &Secret::new(&Salt::from_seed(1), "password1");
     let mut device = Device::new(password);
-    for step in [Step::Login(0, None), Step::SetValue(Service::Users, 2), Step::GetToken(Service::Users)] {
+    for step in [
+        Step::Login(0, None),
+        Step::SetValue(Service::Users, 2),
+        Step::GetToken(Service::Users),
+    ] {
         device.act(0, &step, password).unwrap();
     }
     let token = &device.hsm.tokens()[0];
     let (head, rest) = token.record().split_at(8);
     assert_eq!(head, [0, 1, 0, 3, 0, 0, 0, 1], "form, service and number");
-    assert_eq!(rest[24..56].strip_prefix(b"ada").unwrap(), [0; 29], "the user");
+    assert_eq!(
+        rest[24..56].strip_prefix(b"ada").unwrap(),
+        [0; 29],
+        "the user"
+    );
     let issued = u64::from_be_bytes(rest[56..64].try_into().unwrap());
     assert_eq!(token.seconds_left(device.now), 600);
-    assert_eq!(issued, device.now.unix_micros() / 1_000_000, "the time of issue");
+    assert_eq!(
+        issued,
+        device.now.unix_micros() / 1_000_000,
+        "the time of issue"
+    );
 }

@@ -14,13 +14,21 @@ pub(super) fn write(key: &Material, form: KeyFile) -> Option<Vec<u8>> {
     let (tag, der) = match form {
         KeyFile::Public => ("PUBLIC KEY", public.clone()),
         KeyFile::Reference(handle) => {
-            let algorithm = SubjectPublicKeyInfoRef::try_from(&**public).ok()?.algorithm.to_der().ok()?;
+            let algorithm = SubjectPublicKeyInfoRef::try_from(&**public)
+                .ok()?
+                .algorithm
+                .to_der()
+                .ok()?;
             let secret = tagged(Tag::OctetString, &[without_secret(key, handle)?])?;
-            ("PRIVATE KEY", tagged(Tag::Sequence, &[0.to_der().ok()?, algorithm, secret])?)
+            (
+                "PRIVATE KEY",
+                tagged(Tag::Sequence, &[0.to_der().ok()?, algorithm, secret])?,
+            )
         }
-        KeyFile::OwnReference(handle) => {
-            ("CLOUDHSM KEY REFERENCE", tagged(Tag::Sequence, &[handle.to_der().ok()?, public.clone()])?)
-        }
+        KeyFile::OwnReference(handle) => (
+            "CLOUDHSM KEY REFERENCE",
+            tagged(Tag::Sequence, &[handle.to_der().ok()?, public.clone()])?,
+        ),
     };
     Some(in_pem(true, tag, der))
 }
@@ -35,10 +43,20 @@ fn without_secret(key: &Material, handle: u32) -> Option<Vec<u8>> {
             [public.to_vec(), vec![integer(&handle)?; 6]].concat()
         }
         Algorithm::Ec(curve) if curve != Curve::Ed25519 => {
-            let scalar = [vec![0; (number.len() / 2).checked_sub(handle.len())?], handle.to_vec()];
+            let scalar = [
+                vec![0; (number.len() / 2).checked_sub(handle.len())?],
+                handle.to_vec(),
+            ];
             let point = BitStringRef::from_bytes(number).ok()?.to_der().ok()?;
-            let tag = Tag::ContextSpecific { constructed: true, number: TagNumber(1) };
-            vec![integer(&[1])?, tagged(Tag::OctetString, &scalar)?, tagged(tag, &[point])?]
+            let tag = Tag::ContextSpecific {
+                constructed: true,
+                number: TagNumber(1),
+            };
+            vec![
+                integer(&[1])?,
+                tagged(Tag::OctetString, &scalar)?,
+                tagged(tag, &[point])?,
+            ]
         }
         _ => return None,
     };

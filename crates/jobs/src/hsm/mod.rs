@@ -85,12 +85,18 @@ pub(super) fn run(task: &Task) -> Answer {
         }
         Task::Read(reading, bytes) => material::read(*reading, &bytes.0).map(Answer::Key),
         Task::Write(key, form) => files::write(key, *form).map(made),
-        Task::Sign(key, message, seed) => signatures::sign(key, message, &mut chance(seed)).map(made),
-        Task::Verify(key, message, signature) => signatures::verify(key, message, &signature.0).map(Answer::Verified),
-        Task::Wrap(key, how, payload, seed) => wrapping::wrap(key, how, &payload.0, &mut chance(seed)).map(made),
-        Task::Unwrap(key, how, wrapped, reading) => {
-            wrapping::unwrap(key, how, &wrapped.0).and_then(|bytes| material::read(*reading, &bytes)).map(Answer::Key)
+        Task::Sign(key, message, seed) => {
+            signatures::sign(key, message, &mut chance(seed)).map(made)
         }
+        Task::Verify(key, message, signature) => {
+            signatures::verify(key, message, &signature.0).map(Answer::Verified)
+        }
+        Task::Wrap(key, how, payload, seed) => {
+            wrapping::wrap(key, how, &payload.0, &mut chance(seed)).map(made)
+        }
+        Task::Unwrap(key, how, wrapped, reading) => wrapping::unwrap(key, how, &wrapped.0)
+            .and_then(|bytes| material::read(*reading, &bytes))
+            .map(Answer::Key),
     };
     answer.unwrap_or(Answer::Refused)
 }

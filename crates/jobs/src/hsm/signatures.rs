@@ -24,17 +24,20 @@ pub(super) fn sign(key: &Material, message: &Message, chance: &mut ChaCha20Rng) 
             let signature: on::ecdsa::Signature = key.sign_prehash_with_rng(chance, &digest).ok()?;
             Some(signature.to_vec())
         }),
-        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
-            rsa()?.sign(Pkcs1v15Sign::new_unprefixed(), &digest_info(hash, message)?).ok()
-        }
+        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => rsa()?
+            .sign(Pkcs1v15Sign::new_unprefixed(), &digest_info(hash, message)?)
+            .ok(),
         (Scheme::RsaPss(hash, salt), Algorithm::Rsa) if salt < key.number.0.len() => {
             let digest = digest(hash, message)?;
             with_hash!(hash, Function => rsa()?.sign_with_rng(chance, Pss::<Function>::new_with_salt(salt), &digest).ok())
         }
         (Scheme::Ed25519, Algorithm::Ec(Curve::Ed25519)) => Some(ed25519()?.sign(data).to_vec()),
-        (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => {
-            Some(ed25519()?.sign_prehashed(Hashed::of(message)?, None).ok()?.to_vec())
-        }
+        (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => Some(
+            ed25519()?
+                .sign_prehashed(Hashed::of(message)?, None)
+                .ok()?
+                .to_vec(),
+        ),
         (Scheme::MlDsa, Algorithm::MlDsa(number)) => with_parameters!(number, Set => {
             let key = ml_dsa::ExpandedSigningKey::<Set>::from_seed(secret.try_into().ok()?);
             let signature = match message.is_digest {
@@ -61,9 +64,15 @@ pub(super) fn verify(key: &Material, message: &Message, signature: &[u8]) -> Opt
             let signature = on::ecdsa::Signature::from_slice(signature);
             Some(signature.is_ok_and(|signature| key.verify_prehash(&digest, &signature.normalize_s()).is_ok()))
         }),
-        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => {
-            Some(rsa()?.verify(Pkcs1v15Sign::new_unprefixed(), &digest_info(hash, message)?, signature).is_ok())
-        }
+        (Scheme::RsaPkcs(hash), Algorithm::Rsa) => Some(
+            rsa()?
+                .verify(
+                    Pkcs1v15Sign::new_unprefixed(),
+                    &digest_info(hash, message)?,
+                    signature,
+                )
+                .is_ok(),
+        ),
         (Scheme::RsaPss(hash, salt), Algorithm::Rsa) if salt < key.number.0.len() => {
             let digest = digest(hash, message)?;
             Some(
@@ -76,7 +85,10 @@ pub(super) fn verify(key: &Material, message: &Message, signature: &[u8]) -> Opt
         }
         (Scheme::Ed25519ph, Algorithm::Ec(Curve::Ed25519)) => {
             let (key, hashed) = (ed25519()?, Hashed::of(message)?);
-            Some(of_ed25519.is_ok_and(|signature| key.verify_prehashed(hashed, None, &signature).is_ok()))
+            Some(
+                of_ed25519
+                    .is_ok_and(|signature| key.verify_prehashed(hashed, None, &signature).is_ok()),
+            )
         }
         (Scheme::MlDsa, Algorithm::MlDsa(number)) => with_parameters!(number, Set => {
             let key = ml_dsa::VerifyingKey::<Set>::from_public_key_der(public).ok()?;
@@ -110,7 +122,8 @@ fn digest_info(hash: Hash, message: &Message) -> Option<Vec<u8>> {
     let padding = with_hash!(hash, Function => Pkcs1v15Sign::new::<Function>());
     let data = &message.data.0;
     match message.is_digest {
-        true => (Some(data.strip_prefix(&*padding.prefix)?.len()) == padding.hash_len).then(|| data.clone()),
+        true => (Some(data.strip_prefix(&*padding.prefix)?.len()) == padding.hash_len)
+            .then(|| data.clone()),
         false => Some([&*padding.prefix, &digest(hash, message)?].concat()),
     }
 }
@@ -121,7 +134,11 @@ struct Hashed(Output<Self>);
 
 impl Hashed {
     fn of(message: &Message) -> Option<Self> {
-        digest(Hash::Sha512, message)?.as_slice().try_into().ok().map(Self)
+        digest(Hash::Sha512, message)?
+            .as_slice()
+            .try_into()
+            .ok()
+            .map(Self)
     }
 }
 

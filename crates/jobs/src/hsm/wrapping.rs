@@ -14,7 +14,12 @@ use rsa::{
 /// The bytes of a block of AES key wrap.
 const BLOCK: usize = 8;
 
-pub(super) fn wrap(key: &Material, how: &Wrapping, payload: &[u8], chance: &mut ChaCha20Rng) -> Option<Vec<u8>> {
+pub(super) fn wrap(
+    key: &Material,
+    how: &Wrapping,
+    payload: &[u8],
+    chance: &mut ChaCha20Rng,
+) -> Option<Vec<u8>> {
     let aes = || Some(&*key.secret.0).filter(|_| key.algorithm == Algorithm::Aes);
     let rsa = || rsa::PublicKey::from_public_key_der(&key.public.0).ok();
     let oaep = |hash: Hash, bytes: &[u8], chance: &mut ChaCha20Rng| with_hash!(hash, Function => rsa()?.encrypt(chance, Oaep::<Function>::new(), bytes).ok());
@@ -49,13 +54,21 @@ pub(super) fn unwrap(key: &Material, how: &Wrapping, wrapped: &[u8]) -> Option<V
         Wrapping::Gcm { iv, aad, tag } => {
             let (encrypted, tag) = wrapped.split_at_checked(wrapped.len().checked_sub(*tag)?)?;
             let (payload, _) = gcm(aes()?, &iv.0, &aad.0, encrypted)?;
-            gcm(aes()?, &iv.0, &aad.0, &payload)?.1.starts_with(tag).then_some(payload)
+            gcm(aes()?, &iv.0, &aad.0, &payload)?
+                .1
+                .starts_with(tag)
+                .then_some(payload)
         }
         Wrapping::NoPad => unwrap_blocks(aes()?, wrapped),
         Wrapping::Pkcs5Pad => {
             let padded = unwrap_blocks(aes()?, wrapped)?;
-            let added = padded.last().copied().filter(|added| (1..=BLOCK).contains(&usize::from(*added)))?;
-            padded.strip_suffix(&*vec![added; added.into()]).map(<[u8]>::to_vec)
+            let added = padded
+                .last()
+                .copied()
+                .filter(|added| (1..=BLOCK).contains(&usize::from(*added)))?;
+            padded
+                .strip_suffix(&*vec![added; added.into()])
+                .map(<[u8]>::to_vec)
         }
         Wrapping::ZeroPad => unwrap_padded(aes()?, wrapped),
         Wrapping::RsaPkcs => unpadded(&rsa()?, wrapped),
@@ -70,11 +83,19 @@ pub(super) fn unwrap(key: &Material, how: &Wrapping, wrapped: &[u8]) -> Option<V
 /// Decrypts with the padding of PKCS #1 v1.5. The crate answers a wrong padding with made-up bytes, against attacks
 /// that do not matter here. A learner is to see that a blob is broken.
 fn unpadded(key: &rsa::PrivateKey, wrapped: &[u8]) -> Option<Vec<u8>> {
-    let number =
-        BoxedUint::from_be_slice(wrapped, key.n_bits_precision()).ok().filter(|_| wrapped.len() == key.size())?;
-    let bytes = rsa_decrypt_and_check(key, None::<&mut ChaCha20Rng>, &number).ok()?.to_be_bytes();
-    let padded = bytes.get(bytes.len().checked_sub(key.size())?..)?.strip_prefix(&[0, 2])?;
-    let end = padded.iter().position(|byte| *byte == 0).filter(|end| *end >= 8)?;
+    let number = BoxedUint::from_be_slice(wrapped, key.n_bits_precision())
+        .ok()
+        .filter(|_| wrapped.len() == key.size())?;
+    let bytes = rsa_decrypt_and_check(key, None::<&mut ChaCha20Rng>, &number)
+        .ok()?
+        .to_be_bytes();
+    let padded = bytes
+        .get(bytes.len().checked_sub(key.size())?..)?
+        .strip_prefix(&[0, 2])?;
+    let end = padded
+        .iter()
+        .position(|byte| *byte == 0)
+        .filter(|end| *end >= 8)?;
     Some(padded[end + 1..].to_vec())
 }
 

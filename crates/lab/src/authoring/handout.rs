@@ -45,14 +45,32 @@ struct Saved {
 impl Handout {
     /// Returns the text of its file.
     pub fn write(&self) -> String {
-        let (program, kind, id) = (PROGRAM.to_owned(), KIND.to_owned(), self.own.id().to_owned());
-        saved::write(&Saved { program, kind, format: FORMAT, id, exam: self.exam, own: Rc::clone(&self.own) })
+        let (program, kind, id) = (
+            PROGRAM.to_owned(),
+            KIND.to_owned(),
+            self.own.id().to_owned(),
+        );
+        saved::write(&Saved {
+            program,
+            kind,
+            format: FORMAT,
+            id,
+            exam: self.exam,
+            own: Rc::clone(&self.own),
+        })
     }
 
     /// Returns the name of its file.
     pub fn file_name(&self) -> String {
-        let kind = if self.exam.is_some() { "examination" } else { "task" };
-        format!("hsm-dojo-{kind}-{}.json", handed::file_stem(&self.own.lesson().title))
+        let kind = if self.exam.is_some() {
+            "examination"
+        } else {
+            "task"
+        };
+        format!(
+            "hsm-dojo-{kind}-{}.json",
+            handed::file_stem(&self.own.lesson().title)
+        )
     }
 
     /// Reads the text of a file.
@@ -62,11 +80,12 @@ impl Handout {
     pub fn read(text: &str) -> Result<Self, String> {
         let tree = handed::tree(text, KIND, FORMAT)?;
         let damaged = |why: &str| format!("the task was edited or corrupted ({})", visible(why));
-        let Saved { id, exam, own, .. } = saved::read_tree(&tree).map_err(|error| damaged(&error.to_string()))?;
+        let Saved { id, exam, own, .. } =
+            saved::read_tree(&tree).map_err(|error| damaged(&error.to_string()))?;
         match exam {
-            Some(minutes) if !EXAM_MINUTES.contains(&minutes) => {
-                Err(damaged(&format!("the exam time limit of {minutes} minutes isn't valid")))
-            }
+            Some(minutes) if !EXAM_MINUTES.contains(&minutes) => Err(damaged(&format!(
+                "the exam time limit of {minutes} minutes isn't valid"
+            ))),
             _ if id != own.id() => Err(damaged("its contents don't match its ID")),
             _ => Ok(Self { own, exam }),
         }
@@ -82,9 +101,15 @@ impl Handout {
     /// # Errors
     /// Why it cannot be opened.
     pub fn read_link(text: &str) -> Result<Self, String> {
-        let unpacked = BASE64.decode(text).ok().and_then(|bytes| packing::unpack(&bytes));
+        let unpacked = BASE64
+            .decode(text)
+            .ok()
+            .and_then(|bytes| packing::unpack(&bytes));
         Self::read(&unpacked.ok_or_else(|| {
-            format!("the link is truncated or corrupted (it has {} characters after \"task/\")", text.chars().count())
+            format!(
+                "the link is truncated or corrupted (it has {} characters after \"task/\")",
+                text.chars().count()
+            )
         })?)
     }
 }

@@ -15,7 +15,10 @@ pub const TEMPLATE: &str = include_str!("../../../../static/lesson-template.toml
 pub const SCHEMA: &str = include_str!("../../../../static/lesson.schema.json");
 
 /// The notes and situations that a lesson can take by their ids.
-const SHARED: (&str, &str) = ("shared.toml", include_str!("../../../../static/courses/shared.toml"));
+const SHARED: (&str, &str) = (
+    "shared.toml",
+    include_str!("../../../../static/courses/shared.toml"),
+);
 
 /// Bytes of a file. The longest built-in lesson has a sixth of it.
 const BYTES_MAX: usize = 500_000;
@@ -44,21 +47,35 @@ pub fn load(file: &str, text: &str) -> Result<Written, LessonError> {
 pub fn load_all(file: &str, text: &str) -> Result<Vec<Written>, LessonError> {
     let at = |line, message: &str| error_at(file, line, message);
     if text.len() > BYTES_MAX {
-        return Err(at(1, &format!("the file is larger than the {} KB limit", BYTES_MAX / 1_000)));
+        return Err(at(
+            1,
+            &format!("the file is larger than the {} KB limit", BYTES_MAX / 1_000),
+        ));
     }
-    let loaded = loader::load_all(file, text, SHARED).map_err(|error| at(error.line, &error.message))?;
+    let loaded =
+        loader::load_all(file, text, SHARED).map_err(|error| at(error.line, &error.message))?;
     let mut versions = Vec::new();
     for authored in loaded {
         let host = authored.lesson.host.clone();
         let is_default = versions.is_empty();
         let version = validate(file, authored);
-        versions.push(version.map_err(|error| if is_default { error } else { error.on_host(&host) })?);
+        versions.push(version.map_err(|error| {
+            if is_default {
+                error
+            } else {
+                error.on_host(&host)
+            }
+        })?);
     }
     Ok(versions)
 }
 
 fn error_at(file: &str, line: usize, message: &str) -> LessonError {
-    LessonError { file: visible(file).into(), line, message: visible(message).into() }
+    LessonError {
+        file: visible(file).into(),
+        line,
+        message: visible(message).into(),
+    }
 }
 
 /// Checks a lesson against the scenario that it starts in, by applying its initial changes once.
@@ -66,28 +83,72 @@ fn validate(file: &str, authored: Authored) -> Result<Written, LessonError> {
     let at = |line, message: &str| error_at(file, line, message);
     let (lesson, lines) = (&authored.lesson, &authored.lines);
     let own = Own::of_lesson(lesson.clone()).map_err(|why| {
-        let first = if why.starts_with("changes") { lines.changes.first() } else { lines.steps.first() };
-        at(first.copied().filter(|_| !why.starts_with("world")).unwrap_or(lines.world), &why)
+        let first = if why.starts_with("changes") {
+            lines.changes.first()
+        } else {
+            lines.steps.first()
+        };
+        at(
+            first
+                .copied()
+                .filter(|_| !why.starts_with("world"))
+                .unwrap_or(lines.world),
+            &why,
+        )
     })?;
-    if let Some(next) = lesson.next.as_ref().filter(|next| Exercise::find(next).is_none()) {
-        return Err(at(lines.next.unwrap_or(1), &format!("next: there's no built-in lesson with the ID \"{next}\"")));
+    if let Some(next) = lesson
+        .next
+        .as_ref()
+        .filter(|next| Exercise::find(next).is_none())
+    {
+        return Err(at(
+            lines.next.unwrap_or(1),
+            &format!("next: there's no built-in lesson with the ID \"{next}\""),
+        ));
     }
     let start = own.start(0);
-    let mut world = start.preset.world_with(Software::find(&lesson.client).unwrap_or_default(), start.flavour, 0);
+    let mut world = start.preset.world_with(
+        Software::find(&lesson.client).unwrap_or_default(),
+        start.flavour,
+        0,
+    );
     // A change after a step may be about what the learner has made by then, so the tests look at it.
-    let at_start = lesson.changes.iter().zip(&lines.changes).filter(|(change, _)| change.after.is_none());
+    let at_start = lesson
+        .changes
+        .iter()
+        .zip(&lines.changes)
+        .filter(|(change, _)| change.after.is_none());
     for (change, line) in at_start {
         values::change(change, &mut world).map_err(|why| at(*line, &format!("changes: {why}")))?;
     }
-    let of_steps = lesson.steps.iter().zip(&lines.steps).flat_map(|(step, line)| {
-        let asides = step.asides.iter().map(|aside| ("asides.when", &aside.when, Some(*line)));
-        asides.chain([("goal", &step.goal, Some(*line))])
-    });
-    let of_notes = lesson.coach.iter().zip(&lines.notes).map(|(note, line)| ("coach.when", &note.when, *line));
-    let of_situations =
-        lesson.situations.iter().zip(&lines.situations).map(|(one, line)| ("situations.when", &one.when, *line));
+    let of_steps = lesson
+        .steps
+        .iter()
+        .zip(&lines.steps)
+        .flat_map(|(step, line)| {
+            let asides = step
+                .asides
+                .iter()
+                .map(|aside| ("asides.when", &aside.when, Some(*line)));
+            asides.chain([("goal", &step.goal, Some(*line))])
+        });
+    let of_notes = lesson
+        .coach
+        .iter()
+        .zip(&lines.notes)
+        .map(|(note, line)| ("coach.when", &note.when, *line));
+    let of_situations = lesson
+        .situations
+        .iter()
+        .zip(&lines.situations)
+        .map(|(one, line)| ("situations.when", &one.when, *line));
     for (field, goal, line) in of_steps.chain(of_notes).chain(of_situations) {
-        line.map_or(Ok(()), |line| values::goal(goal, &world).map_err(|why| at(line, &format!("{field}: {why}"))))?;
+        line.map_or(Ok(()), |line| {
+            values::goal(goal, &world).map_err(|why| at(line, &format!("{field}: {why}")))
+        })?;
     }
-    Ok(Written { own: Rc::new(own), authored })
+    Ok(Written {
+        own: Rc::new(own),
+        authored,
+    })
 }

@@ -28,8 +28,7 @@ const START_CLI: [&str; 2] = [
 const LINES_MAX: usize = 5_000;
 const DEPTH_MAX: usize = 10;
 
-const WORDS: &str =
-    "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, ^elsewhere, ^C, ^D, ^done";
+const WORDS: &str = "^before, ^connect, ^start, ^start-cli, ^tool, ^as-admin, ^wrong-password, ^elsewhere, ^C, ^D, ^done";
 
 /// Where lines are played.
 pub trait Stage {
@@ -50,7 +49,12 @@ pub trait Stage {
 /// # Errors
 /// Which line means nothing here.
 pub fn play(stage: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
-    Player { stage, played: 0, depth: 0 }.lines(lines)
+    Player {
+        stage,
+        played: 0,
+        depth: 0,
+    }
+    .lines(lines)
 }
 
 /// Plays lines for a step, and says that it is done where the step waits for that.
@@ -58,7 +62,12 @@ pub fn play(stage: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), Str
 /// # Errors
 /// As [`play`].
 pub fn attempt(stage: &mut impl Stage, lines: &[impl AsRef<str>]) -> Result<(), String> {
-    Player { stage, played: 0, depth: 0 }.attempt(lines)
+    Player {
+        stage,
+        played: 0,
+        depth: 0,
+    }
+    .attempt(lines)
 }
 
 /// Returns a line of a lesson with everything filled in that it leaves open.
@@ -68,7 +77,10 @@ pub fn filled(lab: &Lab, line: &str) -> String {
 
 /// Returns what a lesson sees at the first terminal.
 pub fn scene(lab: &Lab) -> Scene<'_> {
-    Scene { world: lab.world(), session: lab.session(FIRST_TERMINAL) }
+    Scene {
+        world: lab.world(),
+        session: lab.session(FIRST_TERMINAL),
+    }
 }
 
 struct Player<'a> {
@@ -101,14 +113,23 @@ impl Player<'_> {
     }
 
     fn line(&mut self, line: &str) -> Result<(), String> {
-        let input = match line.strip_prefix('^').map(|words| words.split_once(' ').unwrap_or((words, ""))) {
+        let input = match line
+            .strip_prefix('^')
+            .map(|words| words.split_once(' ').unwrap_or((words, "")))
+        {
             Some(("C", "")) => Input::Interrupt,
             Some(("D", "")) => Input::EndOfInput,
             Some(("connect", "")) => Input::Connect,
             Some(("done", "")) => Input::Check,
             Some(("start", "")) => return self.start(START_CMU),
             Some(("start-cli", "")) => return self.start_cli(),
-            Some(("tool", "")) => return if self.has_cmu() { self.start(START_CMU) } else { self.start_cli() },
+            Some(("tool", "")) => {
+                return if self.has_cmu() {
+                    self.start(START_CMU)
+                } else {
+                    self.start_cli()
+                };
+            }
             Some(("as-admin", "")) => return self.log_in("{password admin co12345}"),
             Some(("wrong-password", "")) => return self.log_in("wrong-1"),
             Some(("token-in-hand", "")) => return self.get_token(),
@@ -117,7 +138,9 @@ impl Player<'_> {
             Some(("elsewhere", line)) => return self.elsewhere(line),
             Some(_) => {
                 let solution = self.solution(&line[1..]).ok_or_else(|| {
-                    format!("\"{line}\" isn't a step ID or a shortcut. The shortcuts include {WORDS}.")
+                    format!(
+                        "\"{line}\" isn't a step ID or a shortcut. The shortcuts include {WORDS}."
+                    )
                 })?;
                 return self.attempt(&solution);
             }
@@ -139,11 +162,19 @@ impl Player<'_> {
 
     /// Returns the ids and the solutions of all steps.
     fn solutions(&mut self) -> Vec<(String, Vec<String>)> {
-        self.stage.lab().steps().into_iter().map(|(step, _)| (step.id.clone(), step.solution.clone())).collect()
+        self.stage
+            .lab()
+            .steps()
+            .into_iter()
+            .map(|(step, _)| (step.id.clone(), step.solution.clone()))
+            .collect()
     }
 
     fn has_cmu(&mut self) -> bool {
-        self.stage.lab().lesson().is_none_or(|lesson| lesson.client != "sdk-5")
+        self.stage
+            .lab()
+            .lesson()
+            .is_none_or(|lesson| lesson.client != "sdk-5")
     }
 
     fn start_line(&mut self, lines: [&'static str; 2]) -> &'static str {
@@ -158,7 +189,8 @@ impl Player<'_> {
     /// Starts CloudHSM CLI, and configures it first in a lesson that teaches this.
     fn start_cli(&mut self) -> Result<(), String> {
         for step in ["certificate", "configure"] {
-            self.solution(step).map_or(Ok(()), |solution| self.attempt(&solution))?;
+            self.solution(step)
+                .map_or(Ok(()), |solution| self.attempt(&solution))?;
         }
         self.start(START_CLI)
     }
@@ -166,20 +198,36 @@ impl Player<'_> {
     /// Tries to log in as `admin`, in the tool that runs. A new cluster is activated first.
     fn log_in(&mut self, password: &str) -> Result<(), String> {
         let lab = self.stage.lab();
-        let is_cli = lab.session(FIRST_TERMINAL).is_some_and(|session| session.program() == "cloudhsm-cli");
+        let is_cli = lab
+            .session(FIRST_TERMINAL)
+            .is_some_and(|session| session.program() == "cloudhsm-cli");
         match (lab.world().cluster.state().word(), is_cli) {
             ("ACTIVE", _) => {}
             (_, true) => self.lines(&["cluster activate", OWN_PASSWORD, OWN_PASSWORD])?,
-            (_, false) => {
-                self.lines(&["loginHSM PRECO admin password", "changePswd PRECO admin <YourPassword>", "y"])?
-            }
+            (_, false) => self.lines(&[
+                "loginHSM PRECO admin password",
+                "changePswd PRECO admin <YourPassword>",
+                "y",
+            ])?,
         }
-        self.lines(&[if is_cli { "login --username admin --role admin" } else { "loginHSM CO admin -hpswd" }, password])
+        self.lines(&[
+            if is_cli {
+                "login --username admin --role admin"
+            } else {
+                "loginHSM CO admin -hpswd"
+            },
+            password,
+        ])
     }
 
     fn get_token(&mut self) -> Result<(), String> {
         for (_, solution) in self.solutions() {
-            if !(Fact::HasToken { service: 3, approvals: 0 }).holds(&scene(self.stage.lab())) {
+            if !(Fact::HasToken {
+                service: 3,
+                approvals: 0,
+            })
+            .holds(&scene(self.stage.lab()))
+            {
                 self.lines(&solution)?;
             }
         }
@@ -194,7 +242,9 @@ impl Player<'_> {
             .ok_or_else(|| format!("\"^before {step}\" refers to a step that doesn't exist."))?;
         match self.stage.jump_before(step) {
             true => Ok(()),
-            false => solutions[..index].iter().try_for_each(|(_, solution)| self.lines(solution)),
+            false => solutions[..index]
+                .iter()
+                .try_for_each(|(_, solution)| self.lines(solution)),
         }
     }
 
@@ -204,8 +254,14 @@ impl Player<'_> {
         let (start, lab) = (self.start_line(tool), self.stage.lab());
         let open = lab.terminals().find(|id| *id != FIRST_TERMINAL);
         let other = open.unwrap_or_else(|| lab.open_shell());
-        let is_at_shell = lab.session(other).is_some_and(|session| session.program() == "shell");
-        for line in is_at_shell.then(|| start.to_owned()).into_iter().chain([filled(lab, line)]) {
+        let is_at_shell = lab
+            .session(other)
+            .is_some_and(|session| session.program() == "shell");
+        for line in is_at_shell
+            .then(|| start.to_owned())
+            .into_iter()
+            .chain([filled(lab, line)])
+        {
             self.stage.enter(other, Input::Line(line));
         }
         Ok(())

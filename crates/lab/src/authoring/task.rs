@@ -41,7 +41,13 @@ pub struct Draft {
 impl Default for Draft {
     fn default() -> Self {
         let hidden = HIDDEN[..2].iter().map(|(id, _)| (*id).to_owned()).collect();
-        Self { title: String::new(), text: String::new(), hidden, aims: Vec::new(), minutes: String::new() }
+        Self {
+            title: String::new(),
+            text: String::new(),
+            hidden,
+            aims: Vec::new(),
+            minutes: String::new(),
+        }
     }
 }
 
@@ -73,15 +79,23 @@ impl Draft {
         if let Some((_, why)) = flaws.into_iter().find(|(holds, _)| *holds) {
             return Err(why);
         }
-        let preparation =
-            Preparation { screens: screens.filter(|_| !self.hides("history")), has_faults: !self.hides("faults") };
-        let made = self.lesson(start).and_then(|lesson| Own::of_task(lesson, start, preparation));
+        let preparation = Preparation {
+            screens: screens.filter(|_| !self.hides("history")),
+            has_faults: !self.hides("faults"),
+        };
+        let made = self
+            .lesson(start)
+            .and_then(|lesson| Own::of_task(lesson, start, preparation));
         made.map_err(|why| format!("Couldn't create the task: {why}."))
     }
 
     fn lesson(&self, start: &Lab) -> Result<Lesson, String> {
-        let worded =
-            |aim: &Aim| Ok(Goal::Worded(Box::new(aim.goal()?), words(&format!("Goal not met: {}", aim.sentence()))));
+        let worded = |aim: &Aim| {
+            Ok(Goal::Worded(
+                Box::new(aim.goal()?),
+                words(&format!("Goal not met: {}", aim.sentence())),
+            ))
+        };
         let title = visible(self.title.trim()).into_owned();
         let step = Step {
             id: "task".to_owned(),
@@ -90,11 +104,20 @@ impl Draft {
             irreversible: None,
             text: document(&self.text),
             asides: Vec::new(),
-            conceals: HIDDEN[2..].iter().filter(|(id, _)| self.hides(id)).map(|(id, _)| (*id).to_owned()).collect(),
+            conceals: HIDDEN[2..]
+                .iter()
+                .filter(|(id, _)| self.hides(id))
+                .map(|(id, _)| (*id).to_owned())
+                .collect(),
             by_word: true,
             hints: Vec::new(),
             solution: Vec::new(),
-            goal: Goal::AllOf(self.aims.iter().map(worded).collect::<Result<_, String>>()?),
+            goal: Goal::AllOf(
+                self.aims
+                    .iter()
+                    .map(worded)
+                    .collect::<Result<_, String>>()?,
+            ),
         };
         Ok(Lesson {
             id: "task".to_owned(),
@@ -125,7 +148,10 @@ impl Draft {
 /// Returns a plain text as paragraphs, points and code.
 fn document(text: &str) -> Document {
     let (mut blocks, mut goes_on) = (Vec::new(), false);
-    for line in text.lines().map(|line| visible(&line.replace('\t', "    ")).into_owned()) {
+    for line in text
+        .lines()
+        .map(|line| visible(&line.replace('\t', "    ")).into_owned())
+    {
         let (is_code, point) = (line.starts_with("  "), line.strip_prefix("- "));
         match (blocks.last_mut().filter(|_| goes_on), point) {
             _ if line.trim().is_empty() => {}

@@ -47,7 +47,9 @@ pub struct Flaw {
 impl fmt::Display for Flaw {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.line, self.message)?;
-        self.screen.iter().try_for_each(|line| write!(f, "\n    | {line}"))
+        self.screen
+            .iter()
+            .try_for_each(|line| write!(f, "\n    | {line}"))
     }
 }
 
@@ -68,14 +70,29 @@ impl Stage for Run {
     }
 
     fn enter(&mut self, terminal: TerminalId, input: Input) {
-        self.screen += &self.lab.prompt(terminal).map(|prompt| prompt.text).unwrap_or_default();
+        self.screen += &self
+            .lab
+            .prompt(terminal)
+            .map(|prompt| prompt.text)
+            .unwrap_or_default();
         let (mut next, mut turns) = ((LabTime::default(), input), 0);
         for _ in 0..TURNS_MAX {
             let effects = self.lab.apply(next.0, terminal, next.1);
             effects.iter().for_each(|effect| self.show(effect));
-            let Some(Effect::WakeAt(at)) = effects.last() else { return };
-            turns += usize::from(*at <= self.lab.world().clock && self.lab.awaited_job(terminal).is_none());
-            next = (*at, if turns < TURNS { Input::Tick } else { Input::Interrupt });
+            let Some(Effect::WakeAt(at)) = effects.last() else {
+                return;
+            };
+            turns += usize::from(
+                *at <= self.lab.world().clock && self.lab.awaited_job(terminal).is_none(),
+            );
+            next = (
+                *at,
+                if turns < TURNS {
+                    Input::Tick
+                } else {
+                    Input::Interrupt
+                },
+            );
         }
     }
 }
@@ -83,18 +100,28 @@ impl Stage for Run {
 impl Run {
     fn show(&mut self, effect: &Effect) {
         match effect {
-            Effect::Typed { text, newline } => self.screen += &(text.plain() + if *newline { "\n" } else { "" }),
+            Effect::Typed { text, newline } => {
+                self.screen += &(text.plain() + if *newline { "\n" } else { "" })
+            }
             Effect::Print(text) => self.screen += &text.plain(),
-            Effect::Notice(words) | Effect::NotSimulated(words) => self.screen += &format!("({words})\n"),
+            Effect::Notice(words) | Effect::NotSimulated(words) => {
+                self.screen += &format!("({words})\n")
+            }
             Effect::Coach(note) => self.notes.push(note.clone()),
             Effect::RunJob(_) => self.lacked_job.set(true),
             _ => {}
         }
-        self.screen.drain(..self.screen.floor_char_boundary(self.screen.len().saturating_sub(SCREEN_BYTES)));
+        self.screen.drain(
+            ..self
+                .screen
+                .floor_char_boundary(self.screen.len().saturating_sub(SCREEN_BYTES)),
+        );
     }
 
     fn has_reached(&self, step: &str) -> bool {
-        self.lab.progress().is_some_and(|progress| progress.done().contains(step))
+        self.lab
+            .progress()
+            .is_some_and(|progress| progress.done().contains(step))
     }
 
     fn holds(&self, claims: &[(String, Goal)], id: &str) -> bool {
@@ -104,12 +131,24 @@ impl Run {
 
     /// Checks the texts of the step that is current.
     fn check_texts(&self, step: &Step, claims: &[(String, Goal)]) -> Tested {
-        require(self.holds(claims, &step.id), || "the `states` condition is false when the step begins.".to_owned())?;
-        let texts = [&step.text].into_iter().chain(step.hints.iter().map(|hint| &hint.text));
-        let filled: String = texts.map(|text| saved::write(&self.lab.filled(text, FIRST_TERMINAL))).collect();
-        let has_address =
-            |words: &&str| words.rsplit_once(' ').is_some_and(|(_, last)| last.parse::<Ipv4Addr>().is_ok());
-        let open = filled.split('{').filter_map(|rest| Some(rest.split_once('}')?.0)).find(has_address);
+        require(self.holds(claims, &step.id), || {
+            "the `states` condition is false when the step begins.".to_owned()
+        })?;
+        let texts = [&step.text]
+            .into_iter()
+            .chain(step.hints.iter().map(|hint| &hint.text));
+        let filled: String = texts
+            .map(|text| saved::write(&self.lab.filled(text, FIRST_TERMINAL)))
+            .collect();
+        let has_address = |words: &&str| {
+            words
+                .rsplit_once(' ')
+                .is_some_and(|(_, last)| last.parse::<Ipv4Addr>().is_ok())
+        };
+        let open = filled
+            .split('{')
+            .filter_map(|rest| Some(rest.split_once('}')?.0))
+            .find(has_address);
         open.map_or(Ok(()), |words| {
             Err(format!("the placeholder \"{{{words}}}\" couldn't be filled in. Check its name and IP address."))
         })
@@ -117,15 +156,25 @@ impl Run {
 
     /// Reports that `subject`, such as "the solution", doesn't complete `step`, and lists what's missing.
     fn misses(&self, subject: &str, step: &str) -> String {
-        let is_current = self.lab.current_step().is_some_and(|current| current.id == step);
-        let missing = self.lab.missing(FIRST_TERMINAL, true).into_iter().filter(|_| is_current);
-        missing.fold(format!("{subject} doesn't complete the step \"{step}\"."), |words, said| {
-            words + " " + &view::plain_sentence(&said)
-        })
+        let is_current = self
+            .lab
+            .current_step()
+            .is_some_and(|current| current.id == step);
+        let missing = self
+            .lab
+            .missing(FIRST_TERMINAL, true)
+            .into_iter()
+            .filter(|_| is_current);
+        missing.fold(
+            format!("{subject} doesn't complete the step \"{step}\"."),
+            |words, said| words + " " + &view::plain_sentence(&said),
+        )
     }
 
     fn situation(&self) -> Option<&str> {
-        self.lab.situation(FIRST_TERMINAL).map(|situation| situation.id.as_str())
+        self.lab
+            .situation(FIRST_TERMINAL)
+            .map(|situation| situation.id.as_str())
     }
 }
 
@@ -151,12 +200,29 @@ pub struct Trial<'a> {
 
 impl<'a> Trial<'a> {
     /// Plays the solutions of a lesson. Without `run_job` no program gets a key or a signature.
-    pub fn new(written: &'a Written, certificates: Option<Rc<Certificates>>, run_job: Option<RunJob>) -> Self {
+    pub fn new(
+        written: &'a Written,
+        certificates: Option<Rc<Certificates>>,
+        run_job: Option<RunJob>,
+    ) -> Self {
         let mut lab = Lab::of_own(written.own.start(1), Rc::clone(&written.own));
-        certificates.into_iter().for_each(|certificates| lab.set_certificates(certificates));
+        certificates
+            .into_iter()
+            .for_each(|certificates| lab.set_certificates(certificates));
         lab.run_jobs_with(run_job);
-        let start = Run { lab, screen: String::new(), notes: Vec::new(), lacked_job: Rc::default() };
-        let mut trial = Self { written, before: vec![start], flaws: Vec::new(), played: 0, with_shared: false };
+        let start = Run {
+            lab,
+            screen: String::new(),
+            notes: Vec::new(),
+            lacked_job: Rc::default(),
+        };
+        let mut trial = Self {
+            written,
+            before: vec![start],
+            flaws: Vec::new(),
+            played: 0,
+            with_shared: false,
+        };
         trial.solutions();
         trial
     }
@@ -166,9 +232,15 @@ impl<'a> Trial<'a> {
     pub fn all(mut self) -> Self {
         // Without the way to its end, most of them would fail for the same cause.
         if self.flaws.is_empty() {
-            [Self::alternatives, Self::near_misses, Self::notes, Self::situations, Self::routes]
-                .iter()
-                .for_each(|play| play(&mut self));
+            [
+                Self::alternatives,
+                Self::near_misses,
+                Self::notes,
+                Self::situations,
+                Self::routes,
+            ]
+            .iter()
+            .for_each(|play| play(&mut self));
         }
         self
     }
@@ -176,7 +248,8 @@ impl<'a> Trial<'a> {
     /// Returns in a sentence how it went.
     pub fn summary(&self) -> String {
         let steps = self.written.authored.lesson.steps.len();
-        let [steps, tests] = [(steps, "step"), (self.played, "test")].map(|(count, one)| view::counted(count, one));
+        let [steps, tests] =
+            [(steps, "step"), (self.played, "test")].map(|(count, one)| view::counted(count, one));
         match self.flaws.len() {
             0 => format!("{steps}, {tests} passed."),
             failed => format!("{steps}, {failed} of {tests} failed."),
@@ -189,10 +262,22 @@ impl<'a> Trial<'a> {
     }
 
     /// Plays one script, and notes its flaw. Returns the lab after a script without one.
-    fn test(&mut self, mut run: Run, line: usize, what: &str, script: impl FnOnce(&mut Run) -> Tested) -> Option<Run> {
+    fn test(
+        &mut self,
+        mut run: Run,
+        line: usize,
+        what: &str,
+        script: impl FnOnce(&mut Run) -> Tested,
+    ) -> Option<Run> {
         self.played += 1;
-        let Err(why) = script(&mut run) else { return Some(run) };
-        let lines: Vec<_> = run.screen.lines().filter(|line| !line.trim().is_empty()).collect();
+        let Err(why) = script(&mut run) else {
+            return Some(run);
+        };
+        let lines: Vec<_> = run
+            .screen
+            .lines()
+            .filter(|line| !line.trim().is_empty())
+            .collect();
         let screen = lines[lines.len().saturating_sub(SCREEN_LINES)..]
             .iter()
             .map(|line| visible(&line.replace('\t', " ")).into_owned());
@@ -206,8 +291,17 @@ impl<'a> Trial<'a> {
 
     /// Returns the lab in which lines from the start of the lesson begin, and the lines that are left.
     fn begin<'b>(&self, lines: &'b [String]) -> (Run, &'b [String]) {
-        let step = lines.first().filter(|_| lines.len() > 1).and_then(|line| line.strip_prefix("^before "));
-        let index = self.written.authored.lesson.steps.iter().position(|other| Some(other.id.as_str()) == step);
+        let step = lines
+            .first()
+            .filter(|_| lines.len() > 1)
+            .and_then(|line| line.strip_prefix("^before "));
+        let index = self
+            .written
+            .authored
+            .lesson
+            .steps
+            .iter()
+            .position(|other| Some(other.id.as_str()) == step);
         match index.and_then(|index| self.before.get(index)) {
             Some(run) => (run.clone(), &lines[1..]),
             None => (self.before[0].clone(), lines),
@@ -217,16 +311,26 @@ impl<'a> Trial<'a> {
     fn solutions(&mut self) {
         let authored = &self.written.authored;
         let steps = &authored.lesson.steps;
-        self.test(self.before[0].clone(), authored.lines.steps[0], "goal:", |run| {
-            script::play(run, &[""])?;
-            let reached = steps.iter().find(|step| run.has_reached(&step.id));
-            reached.map_or(Ok(()), |step| {
-                Err(format!("the step \"{}\" is already complete before the learner does anything.", step.id))
-            })
-        });
+        self.test(
+            self.before[0].clone(),
+            authored.lines.steps[0],
+            "goal:",
+            |run| {
+                script::play(run, &[""])?;
+                let reached = steps.iter().find(|step| run.has_reached(&step.id));
+                reached.map_or(Ok(()), |step| {
+                    Err(format!(
+                        "the step \"{}\" is already complete before the learner does anything.",
+                        step.id
+                    ))
+                })
+            },
+        );
         for (index, (step, line)) in steps.iter().zip(&authored.lines.steps).enumerate() {
             let before = self.before[index].clone();
-            self.test(before.clone(), *line, "text:", |run| run.check_texts(step, &authored.step_claims));
+            self.test(before.clone(), *line, "text:", |run| {
+                run.check_texts(step, &authored.step_claims)
+            });
             let solved = self.test(before.clone(), *line, "solution:", |run| {
                 if let Some(own) = step.solution.iter().find(|line| line.starts_with('^') && *line != "^D") {
                     return Err(format!(
@@ -252,7 +356,9 @@ impl<'a> Trial<'a> {
             });
             let Some(solved) = solved else { return };
             let changes = authored.lesson.changes.iter().zip(&authored.lines.changes);
-            for (change, line) in changes.filter(|(change, _)| change.after.as_ref() == Some(&step.id)) {
+            for (change, line) in
+                changes.filter(|(change, _)| change.after.as_ref() == Some(&step.id))
+            {
                 // The lab has made it in between, and a second time it may fail.
                 let can = |run: &Run| values::change(change, &mut run.lab.world().clone());
                 self.test(solved.clone(), *line, "changes:", |run| {
@@ -275,19 +381,39 @@ impl<'a> Trial<'a> {
 
     fn each_step(&mut self, must_reach: bool) {
         let authored = &self.written.authored;
-        for (index, step) in authored.lesson.steps.iter().enumerate().take(self.before.len()) {
+        for (index, step) in authored
+            .lesson
+            .steps
+            .iter()
+            .enumerate()
+            .take(self.before.len())
+        {
             let tests = &authored.trials[index];
-            let (field, scripts) =
-                if must_reach { ("alternatives", &tests.alternatives) } else { ("near_misses", &tests.near_misses) };
+            let (field, scripts) = if must_reach {
+                ("alternatives", &tests.alternatives)
+            } else {
+                ("near_misses", &tests.near_misses)
+            };
             for lines in scripts {
                 let subject = format!("the input {lines:?}");
-                self.test(self.before[index].clone(), authored.lines.steps[index], &format!("{field}:"), |run| {
-                    script::attempt(run, lines)?;
-                    require(run.has_reached(&step.id) == must_reach, || match must_reach {
-                        true => run.misses(&subject, &step.id),
-                        false => format!("{subject} completes the step \"{}\", but it shouldn't.", step.id),
-                    })
-                });
+                self.test(
+                    self.before[index].clone(),
+                    authored.lines.steps[index],
+                    &format!("{field}:"),
+                    |run| {
+                        script::attempt(run, lines)?;
+                        require(
+                            run.has_reached(&step.id) == must_reach,
+                            || match must_reach {
+                                true => run.misses(&subject, &step.id),
+                                false => format!(
+                                    "{subject} completes the step \"{}\", but it shouldn't.",
+                                    step.id
+                                ),
+                            },
+                        )
+                    },
+                );
             }
         }
     }
@@ -301,11 +427,18 @@ impl<'a> Trial<'a> {
     pub fn notes(&mut self) {
         let authored = &self.written.authored;
         for (index, note) in authored.lesson.coach.iter().enumerate() {
-            let Some(line) = self.tested(authored.lines.notes[index]) else { continue };
+            let Some(line) = self.tested(authored.lines.notes[index]) else {
+                continue;
+            };
             let never = authored.silences[index].iter().map(|lines| (lines, false));
-            for (lines, is_example) in [(&authored.examples[index], true)].into_iter().chain(never) {
+            for (lines, is_example) in [(&authored.examples[index], true)].into_iter().chain(never)
+            {
                 let (run, rest) = self.begin(lines);
-                let what = if is_example { "coach.example:" } else { "coach.never:" };
+                let what = if is_example {
+                    "coach.example:"
+                } else {
+                    "coach.never:"
+                };
                 let note_name = format!("the note \"{}\"", note.id);
                 self.test(run, line, what, |run| {
                     let (first, last) = rest.split_at(rest.len().saturating_sub(1));
@@ -331,32 +464,52 @@ impl<'a> Trial<'a> {
     pub fn situations(&mut self) {
         let authored = &self.written.authored;
         for (index, situation) in authored.lesson.situations.iter().enumerate() {
-            let Some(line) = self.tested(authored.lines.situations[index]) else { continue };
+            let Some(line) = self.tested(authored.lines.situations[index]) else {
+                continue;
+            };
             let (run, rest) = self.begin(&authored.arrivals[index]);
             let name = format!("the situation \"{}\"", situation.id);
             self.test(run, line, "situations:", |run| {
                 script::play(run, rest)?;
-                let is_left_out =
-                    |step: &&Step| step.optional && !situation.steps.is_empty() && !situation.steps.contains(&step.id);
+                let is_left_out = |step: &&Step| {
+                    step.optional
+                        && !situation.steps.is_empty()
+                        && !situation.steps.contains(&step.id)
+                };
                 while let Some(step) = run.lab.current_step().filter(is_left_out) {
                     run.enter(FIRST_TERMINAL, Input::Skip(step.id.clone()));
                 }
-                require(run.situation() == Some(&situation.id), || match run.situation() {
-                    Some(other) => format!("the example for {name} leads to the situation \"{other}\" instead."),
-                    None => format!("the example for {name} doesn't lead to that situation."),
+                require(run.situation() == Some(&situation.id), || {
+                    match run.situation() {
+                        Some(other) => format!(
+                            "the example for {name} leads to the situation \"{other}\" instead."
+                        ),
+                        None => format!("the example for {name} doesn't lead to that situation."),
+                    }
                 })?;
                 require(run.holds(&authored.situation_claims, &situation.id), || {
                     format!("the `states` condition of {name} is false after its example runs.")
                 })?;
                 // Who has kept the angle brackets of a placeholder has them in the password.
-                let has_brackets = run.lab.current_step().is_some_and(|step| step.id == "change-password");
-                let password =
-                    if has_brackets { format!("<{}>", script::OWN_PASSWORD) } else { script::OWN_PASSWORD.to_owned() };
-                let way: Vec<_> = situation.way.iter().map(|line| line.replace(course::YOURS, &password)).collect();
+                let has_brackets = run
+                    .lab
+                    .current_step()
+                    .is_some_and(|step| step.id == "change-password");
+                let password = if has_brackets {
+                    format!("<{}>", script::OWN_PASSWORD)
+                } else {
+                    script::OWN_PASSWORD.to_owned()
+                };
+                let way: Vec<_> = situation
+                    .way
+                    .iter()
+                    .map(|line| line.replace(course::YOURS, &password))
+                    .collect();
                 script::play(run, &way)?;
-                require(way.is_empty() || run.situation() != Some(&situation.id), || {
-                    format!("{name} still applies after the lines in its `way` field run.")
-                })
+                require(
+                    way.is_empty() || run.situation() != Some(&situation.id),
+                    || format!("{name} still applies after the lines in its `way` field run."),
+                )
             });
         }
     }
@@ -364,7 +517,16 @@ impl<'a> Trial<'a> {
     /// Plays the routes.
     pub fn routes(&mut self) {
         let authored = &self.written.authored;
-        for (Route { lines, reaches, misses, says }, line) in authored.routes.iter().zip(&authored.lines.routes) {
+        for (
+            Route {
+                lines,
+                reaches,
+                misses,
+                says,
+            },
+            line,
+        ) in authored.routes.iter().zip(&authored.lines.routes)
+        {
             let (run, rest) = self.begin(lines);
             self.test(run, *line, "routes:", |run| {
                 let unknown = reaches.iter().chain(misses).find(|id| authored.lesson.step(id).is_none());

@@ -14,15 +14,25 @@ use crate::{
 
 /// Checks that a world has an HSM. One with an account may get others.
 fn address(address: &str, world: &World) -> Result<(), String> {
-    let known: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
+    let known: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.as_str())
+        .collect();
     match known.contains(&address) || world.account().is_some() {
         true => Ok(()),
-        false => Err(format!("there's no HSM at {address} (this scenario's HSMs are at {})", known.join(", "))),
+        false => Err(format!(
+            "there's no HSM at {address} (this scenario's HSMs are at {})",
+            known.join(", ")
+        )),
     }
 }
 
 fn fault(words: &str) -> Result<(), String> {
-    Fault::find_all(words).map(drop).ok_or_else(|| StagingError::InvalidFault(words.to_owned()).to_string())
+    Fault::find_all(words)
+        .map(drop)
+        .ok_or_else(|| StagingError::InvalidFault(words.to_owned()).to_string())
 }
 
 fn program(name: &str) -> Result<(), String> {
@@ -42,14 +52,24 @@ pub(super) fn goal(checked: &Goal, world: &World) -> Result<(), String> {
         }
         Goal::Worded(part, _) => goal(part, world),
         Goal::Holds(held) => fact(held, world),
-        Goal::Happened(event) if event.stream == Stream::AuditLog && Opcode::find(&event.name).is_none() => {
-            Err(format!("there's no audit log opcode named \"{}\"", event.name))
+        Goal::Happened(event)
+            if event.stream == Stream::AuditLog && Opcode::find(&event.name).is_none() =>
+        {
+            Err(format!(
+                "there's no audit log opcode named \"{}\"",
+                event.name
+            ))
         }
-        Goal::Happened(event) => event.fields.iter().try_for_each(|(field, value)| match field.as_str() {
-            "address" => address(value, world),
-            "program" => program(value),
-            _ => Ok(()),
-        }),
+        Goal::Happened(event) => {
+            event
+                .fields
+                .iter()
+                .try_for_each(|(field, value)| match field.as_str() {
+                    "address" => address(value, world),
+                    "program" => program(value),
+                    _ => Ok(()),
+                })
+        }
     }
 }
 
@@ -76,7 +96,10 @@ fn fact(fact: &Fact, world: &World) -> Result<(), String> {
 /// # Errors
 /// Why it cannot be made.
 pub(super) fn change(change: &Change, world: &mut World) -> Result<(), String> {
-    change.server.iter().try_for_each(|server| address(server, world))?;
+    change
+        .server
+        .iter()
+        .try_for_each(|server| address(server, world))?;
     if let WorldChange::HasUser { name, .. } = &change.what
         && !is_user_name(name)
     {

@@ -98,12 +98,15 @@ impl Exercise {
 
     /// Returns its stable name.
     pub fn id(self) -> Cow<'static, str> {
-        self.drill.map_or(self.entry.id.into(), |drill| drill.to_string().into())
+        self.drill
+            .map_or(self.entry.id.into(), |drill| drill.to_string().into())
     }
 
     /// Returns its title.
     pub fn title(self) -> Cow<'static, str> {
-        self.drill.map_or(self.entry.title.into(), |drill| drill.title(self.entry.title).into())
+        self.drill.map_or(self.entry.title.into(), |drill| {
+            drill.title(self.entry.title).into()
+        })
     }
 
     /// Returns true for a drill.
@@ -143,14 +146,19 @@ impl Entry {
 #[cfg(not(target_arch = "wasm32"))]
 pub fn built_in(id: &str) -> Option<Lesson> {
     let exercise = Exercise::find(id)?;
-    let (_, text) = TEXTS.iter().find(|(file, _)| *file == exercise.entry.file)?;
+    let (_, text) = TEXTS
+        .iter()
+        .find(|(file, _)| *file == exercise.entry.file)?;
     exercise.read(text).ok()
 }
 
 /// Reads all lessons in the program, in the order of the catalogue.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn lessons() -> Vec<Lesson> {
-    CATALOGUE.iter().filter_map(|entry| built_in(entry.id)).collect()
+    CATALOGUE
+        .iter()
+        .filter_map(|entry| built_in(entry.id))
+        .collect()
 }
 
 #[cfg(test)]
@@ -160,16 +168,60 @@ mod tests {
     #[test]
     fn the_catalogue_says_what_the_lessons_say() {
         let of_lesson = |lesson: &Lesson| {
-            let Lesson { id, title, summary, minutes, host, world, client, steps, next, .. } = lesson;
-            format!("{:?}", (id, title, summary, minutes, host, world, client, steps.len(), next))
+            let Lesson {
+                id,
+                title,
+                summary,
+                minutes,
+                host,
+                world,
+                client,
+                steps,
+                next,
+                ..
+            } = lesson;
+            format!(
+                "{:?}",
+                (
+                    id,
+                    title,
+                    summary,
+                    minutes,
+                    host,
+                    world,
+                    client,
+                    steps.len(),
+                    next
+                )
+            )
         };
         let of_entry = |entry: &Entry| {
-            let Entry { id, title, summary, minutes, host, world, client, steps, next, .. } = entry;
-            format!("{:?}", (id, title, summary, minutes, host, world, client, steps, next))
+            let Entry {
+                id,
+                title,
+                summary,
+                minutes,
+                host,
+                world,
+                client,
+                steps,
+                next,
+                ..
+            } = entry;
+            format!(
+                "{:?}",
+                (
+                    id, title, summary, minutes, host, world, client, steps, next
+                )
+            )
         };
         let said: Vec<_> = catalogue().iter().map(of_entry).collect();
         assert_eq!(said, lessons().iter().map(of_lesson).collect::<Vec<_>>());
-        assert!(catalogue().iter().all(|entry| Exercise::find(entry.id) == Some(Exercise { entry, drill: None })));
+        assert!(
+            catalogue()
+                .iter()
+                .all(|entry| Exercise::find(entry.id) == Some(Exercise { entry, drill: None }))
+        );
     }
 
     #[test]
@@ -183,16 +235,35 @@ mod tests {
     #[test]
     fn a_text_that_is_not_the_lesson_is_refused() {
         let exercise = Exercise::find("activate-linux").unwrap();
-        let (_, text) = TEXTS.iter().find(|(file, _)| *file == exercise.entry.file).unwrap();
+        let (_, text) = TEXTS
+            .iter()
+            .find(|(file, _)| *file == exercise.entry.file)
+            .unwrap();
         assert!(exercise.read(text).is_ok());
-        let other = TEXTS.iter().find(|(file, _)| file.contains("windows")).unwrap().1;
-        for wrong in
-            ["", "<!doctype html>", "{}", other, &text[..text.len() - 1], &text.replace("\"steps\"", "\"step\"")]
-        {
+        let other = TEXTS
+            .iter()
+            .find(|(file, _)| file.contains("windows"))
+            .unwrap()
+            .1;
+        for wrong in [
+            "",
+            "<!doctype html>",
+            "{}",
+            other,
+            &text[..text.len() - 1],
+            &text.replace("\"steps\"", "\"step\""),
+        ] {
             assert_eq!(exercise.read(wrong).unwrap_err(), NotTheLesson);
         }
-        for length in (0..text.len()).step_by(97).filter(|length| text.is_char_boundary(*length)) {
-            assert_eq!(exercise.read(&text[..length]).unwrap_err(), NotTheLesson, "cut at {length}");
+        for length in (0..text.len())
+            .step_by(97)
+            .filter(|length| text.is_char_boundary(*length))
+        {
+            assert_eq!(
+                exercise.read(&text[..length]).unwrap_err(),
+                NotTheLesson,
+                "cut at {length}"
+            );
         }
     }
 
@@ -200,7 +271,11 @@ mod tests {
     fn goals_that_are_nested_without_end_are_refused() {
         let text = TEXTS[0].1;
         let goal = r#""goal":{"#;
-        let deep = text.replacen(goal, &format!(r#""goal":{}"#, r#"{"all-of":["#.repeat(100_000)), 1);
+        let deep = text.replacen(
+            goal,
+            &format!(r#""goal":{}"#, r#"{"all-of":["#.repeat(100_000)),
+            1,
+        );
         assert_ne!(deep, text);
         assert!(saved::read::<Lesson>(text).is_ok());
         assert!(saved::read::<Lesson>(&deep).is_err());

@@ -8,8 +8,8 @@
 use std::fmt;
 
 use dojo_lesson::{
-    Aside, Block, CertificateProblem, Change, Comparison, Condition, Document, Fact, Goal, Inline, Lesson, PromptName,
-    Quantifier, UserKind, WorldChange,
+    Aside, Block, CertificateProblem, Change, Comparison, Condition, Document, Fact, Goal, Inline,
+    Lesson, PromptName, Quantifier, UserKind, WorldChange,
 };
 
 /// Id of the lesson that drills are made from.
@@ -30,7 +30,9 @@ pub(super) const SAMPLE: &str = "sample-";
 pub(super) const SERVERS: [&str; 3] = ["10.0.2.9", "10.0.3.11", "10.0.1.12"];
 pub(super) const ADMIN: (&str, &str) = ("admin", "co12345");
 const OFFICERS: [&str; 4] = ["officer_2", "ines", "marek", "olga"];
-pub(super) const USERS: [&str; 6] = ["payroll", "billing", "archive", "tls_edge", "signing", "kiosk"];
+pub(super) const USERS: [&str; 6] = [
+    "payroll", "billing", "archive", "tls_edge", "signing", "kiosk",
+];
 pub(super) const LEFTOVERS: [&str; 4] = ["intern", "test", "old_app", "tmp_user"];
 const PASSWORDS: [&str; 6] = ["Harbor", "Lantern", "Meadow", "Copper", "Willow", "Anchor"];
 
@@ -62,7 +64,13 @@ pub enum Level {
 
 impl Level {
     /// Every level.
-    pub const ALL: [Self; 5] = [Self::Easy, Self::Medium, Self::Hard, Self::Coverage, Self::Quorum];
+    pub const ALL: [Self; 5] = [
+        Self::Easy,
+        Self::Medium,
+        Self::Hard,
+        Self::Coverage,
+        Self::Quorum,
+    ];
 
     /// Returns its word, as in ids.
     pub const fn word(self) -> &'static str {
@@ -99,14 +107,20 @@ impl DrillId {
             None => (None, rest),
         };
         // Each drill has exactly one id.
-        let number = digits.parse().ok().filter(|number: &u32| number.to_string() == digits)?;
+        let number = digits
+            .parse()
+            .ok()
+            .filter(|number: &u32| number.to_string() == digits)?;
         Some(Self { level, number })
     }
 
     /// Returns the drill of a level that a random number selects.
     pub fn random(level: Level, random: u64) -> Self {
         let number = u32::try_from(random % RANDOM_DRILLS).unwrap_or_default();
-        Self { level: Some(level), number }
+        Self {
+            level: Some(level),
+            number,
+        }
     }
 
     /// Returns the id of the lesson that it is made from.
@@ -186,14 +200,23 @@ pub fn lesson(template: Lesson, id: DrillId) -> Lesson {
 
 /// Fills a template with what was drawn.
 pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Scenario) -> Lesson {
-    let next = DrillId { number: id.number.wrapping_add(1), ..id };
+    let next = DrillId {
+        number: id.number.wrapping_add(1),
+        ..id
+    };
     template.id = id.to_string();
     template.title = id.title(&template.title);
     template.changes = drill.changes();
-    template.findings = drill.findings().iter().map(|finding| words(finding)).collect();
+    template.findings = drill
+        .findings()
+        .iter()
+        .map(|finding| words(finding))
+        .collect();
     template.next = Some(next.to_string());
     put_sheet(&mut template.text, drill.listing());
-    template.situations.retain(|situation| !situation.id.starts_with(SAMPLE));
+    template
+        .situations
+        .retain(|situation| !situation.id.starts_with(SAMPLE));
     if let Some(step) = template.steps.iter_mut().find(|step| step.id == REPAIR) {
         // With the sheet again, because the introduction is collapsed by now.
         put_sheet(&mut step.text, drill.listing());
@@ -207,7 +230,11 @@ pub(super) fn fill(mut template: Lesson, id: DrillId, drill: &dyn Scenario) -> L
 
 /// Puts the sheet of a drill in place of the template's own.
 fn put_sheet(text: &mut Document, sheet: Block) {
-    match text.0.iter_mut().find(|block| matches!(block, Block::Listing(_))) {
+    match text
+        .0
+        .iter_mut()
+        .find(|block| matches!(block, Block::Listing(_)))
+    {
         Some(listing) => *listing = sheet,
         None => text.0.push(sheet),
     }
@@ -239,7 +266,9 @@ impl Trouble {
                 "Count the servers that CMU connects to when it starts. There should be one \
                  for each HSM on the handoff sheet."
             }
-            Self::Certificate { .. } => "Check CMU's startup output for messages about certificates.",
+            Self::Certificate { .. } => {
+                "Check CMU's startup output for messages about certificates."
+            }
         }
     }
 }
@@ -261,27 +290,43 @@ impl Scenario for Drill {
         // Leftover users come first, so that the ids of later users differ.
         let leftovers = self.troubles.iter().filter_map(|trouble| match *trouble {
             Trouble::Leftover { server, name } => {
-                let user = User { user_type: UserKind::Cu, name, password: "leftover1".to_owned() };
+                let user = User {
+                    user_type: UserKind::Cu,
+                    name,
+                    password: "leftover1".to_owned(),
+                };
                 Some(change(Some(server), has(&user, password(&user.password))))
             }
             _ => None,
         });
-        let users = self.sheet().skip(1).map(|user| change(None, has(user, password(&user.password))));
+        let users = self
+            .sheet()
+            .skip(1)
+            .map(|user| change(None, has(user, password(&user.password))));
         let others = self.troubles.iter().filter_map(|trouble| {
             Some(match *trouble {
-                Trouble::Missing { server, user } => change(Some(server), has(&self.users[user], Condition::Absent)),
-                Trouble::OtherPassword { server, user } => {
-                    change(Some(server), has(&self.users[user], password("Nobody-knows-1")))
+                Trouble::Missing { server, user } => {
+                    change(Some(server), has(&self.users[user], Condition::Absent))
                 }
-                Trouble::LockedOut { server, user } => {
-                    change(Some(server), has(&self.users[user], Condition::FailedLogins(6)))
-                }
+                Trouble::OtherPassword { server, user } => change(
+                    Some(server),
+                    has(&self.users[user], password("Nobody-knows-1")),
+                ),
+                Trouble::LockedOut { server, user } => change(
+                    Some(server),
+                    has(&self.users[user], Condition::FailedLogins(6)),
+                ),
                 Trouble::OfficersPassword { server } => {
                     change(Some(server), has(&self.admin, password("Nobody-knows-1")))
                 }
                 Trouble::NotListed { server } => {
-                    let listed = SERVERS.into_iter().filter(|address| *address != SERVERS[server]);
-                    change(None, WorldChange::Lists(listed.map(str::to_owned).collect()))
+                    let listed = SERVERS
+                        .into_iter()
+                        .filter(|address| *address != SERVERS[server]);
+                    change(
+                        None,
+                        WorldChange::Lists(listed.map(str::to_owned).collect()),
+                    )
                 }
                 Trouble::Certificate { which } => change(None, WorldChange::HasCertificate(which)),
                 Trouble::Leftover { .. } => return None,
@@ -292,7 +337,12 @@ impl Scenario for Drill {
 
     fn listing(&self) -> Block {
         let mut lines = format!("HSMs  {}", SERVERS.join(", "));
-        for User { user_type, name, password } in self.sheet() {
+        for User {
+            user_type,
+            name,
+            password,
+        } in self.sheet()
+        {
             lines.push_str(&format!("\n{user_type}    {name:<10}{password}"));
         }
         Block::Listing(lines)
@@ -305,7 +355,12 @@ impl Scenario for Drill {
         // What is wrong on the client instance comes first, because the rest needs all connections.
         for trouble in self.in_order() {
             let wrong = || self.is_wrong(trouble);
-            let mut hint = |when, blocks| hints.push(Aside { when, text: Document(blocks) });
+            let mut hint = |when, blocks| {
+                hints.push(Aside {
+                    when,
+                    text: Document(blocks),
+                })
+            };
             hint(wrong(), vec![paragraph(trouble.place())]);
             hint(wrong(), vec![paragraph(&self.pointer(trouble))]);
             match self.cluster_way(trouble) {
@@ -313,13 +368,26 @@ impl Scenario for Drill {
                     let lines = Block::Listing(Self::shell_way(trouble).join("\n"));
                     let then = "Then restart CMU, because it reads its configuration and certificate files only at \
                         startup.";
-                    hint(wrong(), vec![paragraph("In the shell on the client instance, run:"), lines, paragraph(then)]);
+                    hint(
+                        wrong(),
+                        vec![
+                            paragraph("In the shell on the client instance, run:"),
+                            lines,
+                            paragraph(then),
+                        ],
+                    );
                 }
                 lines => {
                     let first = "First, make sure that CMU connects to all three HSMs. Then ask for another hint \
                          to see which commands to run.";
-                    hint(Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]), vec![paragraph(first)]);
-                    let at = &format!("At the `aws-cloudhsm>` prompt, log in with `{}`, then run:", self.login());
+                    hint(
+                        Goal::AllOf(vec![wrong(), Goal::NoneOf(vec![connected()])]),
+                        vec![paragraph(first)],
+                    );
+                    let at = &format!(
+                        "At the `aws-cloudhsm>` prompt, log in with `{}`, then run:",
+                        self.login()
+                    );
                     let lines = vec![paragraph(at), Block::Listing(lines.join("\n"))];
                     hint(Goal::AllOf(vec![wrong(), connected()]), lines);
                 }
@@ -330,7 +398,10 @@ impl Scenario for Drill {
 
     fn solution(&self) -> Vec<String> {
         let troubles = self.in_order();
-        let host: Vec<String> = troubles.iter().flat_map(|trouble| Self::shell_way(*trouble)).collect();
+        let host: Vec<String> = troubles
+            .iter()
+            .flat_map(|trouble| Self::shell_way(*trouble))
+            .collect();
         let mut lines = Vec::new();
         if !host.is_empty() {
             lines.push("quit".to_owned());
@@ -338,31 +409,52 @@ impl Scenario for Drill {
             lines.push(START.to_owned());
         }
         lines.push(self.login());
-        lines.extend(troubles.iter().flat_map(|trouble| self.cluster_way(*trouble)));
+        lines.extend(
+            troubles
+                .iter()
+                .flat_map(|trouble| self.cluster_way(*trouble)),
+        );
         lines
     }
 
     fn findings(&self) -> Vec<String> {
         let finding = |trouble| match trouble {
             Trouble::Missing { server, user } => {
-                format!("`{}` was missing from {}.", self.users[user].name, SERVERS[server])
+                format!(
+                    "`{}` was missing from {}.",
+                    self.users[user].name, SERVERS[server]
+                )
             }
             Trouble::OtherPassword { server, user } => {
-                format!("`{}` had the wrong password on {}.", self.users[user].name, SERVERS[server])
+                format!(
+                    "`{}` had the wrong password on {}.",
+                    self.users[user].name, SERVERS[server]
+                )
             }
             Trouble::LockedOut { server, user } => {
-                format!("`{}` was locked out on {}.", self.users[user].name, SERVERS[server])
+                format!(
+                    "`{}` was locked out on {}.",
+                    self.users[user].name, SERVERS[server]
+                )
             }
-            Trouble::OfficersPassword { server } => format!("`admin` had the wrong password on {}.", SERVERS[server]),
+            Trouble::OfficersPassword { server } => {
+                format!("`admin` had the wrong password on {}.", SERVERS[server])
+            }
             Trouble::Leftover { server, name } => {
-                format!("`{name}` existed on {} but wasn't listed on the handoff sheet.", SERVERS[server])
+                format!(
+                    "`{name}` existed on {} but wasn't listed on the handoff sheet.",
+                    SERVERS[server]
+                )
             }
-            Trouble::NotListed { server } => format!("CMU's configuration file didn't list {}.", SERVERS[server]),
-            Trouble::Certificate { which: CertificateProblem::Missing } => {
-                "The issuing certificate was missing from the client instance.".to_owned()
+            Trouble::NotListed { server } => {
+                format!("CMU's configuration file didn't list {}.", SERVERS[server])
             }
+            Trouble::Certificate {
+                which: CertificateProblem::Missing,
+            } => "The issuing certificate was missing from the client instance.".to_owned(),
             Trouble::Certificate { .. } => {
-                "The issuing certificate on the client instance didn't belong to this cluster.".to_owned()
+                "The issuing certificate on the client instance didn't belong to this cluster."
+                    .to_owned()
             }
         };
         self.in_order().into_iter().map(finding).collect()
@@ -374,13 +466,20 @@ impl Scenario for Drill {
         // A user who is missing on an HSM has no other password there.
         let right_password = |user: &User| {
             let on = |server: &str| Quantifier::At(server.to_owned());
-            let right =
-                |server| Goal::AnyOf(vec![not(exists(user, on(server))), Goal::Holds(has_password(user, on(server)))]);
+            let right = |server| {
+                Goal::AnyOf(vec![
+                    not(exists(user, on(server))),
+                    Goal::Holds(has_password(user, on(server))),
+                ])
+            };
             Goal::AllOf(SERVERS.map(right).into())
         };
         let known = self.sheet().map(|user| user.name.to_owned()).collect();
         let parts = [
-            ("The HSMs in CMU's configuration file don't match the handoff sheet.", Goal::Holds(Fact::Configured)),
+            (
+                "The HSMs in CMU's configuration file don't match the handoff sheet.",
+                Goal::Holds(Fact::Configured),
+            ),
             (
                 "The issuing certificate on the client instance is missing or doesn't belong to this cluster.",
                 Goal::Holds(Fact::CertificateRight),
@@ -395,9 +494,15 @@ impl Scenario for Drill {
             ),
             (
                 "The HSMs don't all have the same users.",
-                Goal::Holds(Fact::ServersAgree { what: Comparison::Users, name: None }),
+                Goal::Holds(Fact::ServersAgree {
+                    what: Comparison::Users,
+                    name: None,
+                }),
             ),
-            ("On at least one HSM, a user's password doesn't match the handoff sheet.", each(&right_password)),
+            (
+                "On at least one HSM, a user's password doesn't match the handoff sheet.",
+                each(&right_password),
+            ),
             (
                 "A user listed on the handoff sheet is locked out on at least one HSM.",
                 each(&|user| not(is_locked(user, somewhere()))),
@@ -407,19 +512,31 @@ impl Scenario for Drill {
                 Goal::Holds(Fact::AtPrompt(PromptName::Command)),
             ),
         ];
-        Goal::AllOf(parts.into_iter().map(|(why, goal)| Goal::Worded(Box::new(goal), words(why))).collect())
+        Goal::AllOf(
+            parts
+                .into_iter()
+                .map(|(why, goal)| Goal::Worded(Box::new(goal), words(why)))
+                .collect(),
+        )
     }
 }
 
 impl Drill {
     fn drawn(id: DrillId) -> Self {
         let mut prng = id.prng();
-        let officer =
-            User { user_type: UserKind::Co, name: OFFICERS[prng.roll(OFFICERS.len())], password: prng.password() };
+        let officer = User {
+            user_type: UserKind::Co,
+            name: OFFICERS[prng.roll(OFFICERS.len())],
+            password: prng.password(),
+        };
         let first = prng.roll(USERS.len());
         let count = 3 + prng.roll(2);
         // Each trouble has a user of its own.
-        let count = if id.level == Some(Level::Hard) { 4 } else { count };
+        let count = if id.level == Some(Level::Hard) {
+            4
+        } else {
+            count
+        };
         let user = |index: usize| User {
             user_type: UserKind::Cu,
             name: USERS[(first + index) % USERS.len()],
@@ -427,8 +544,17 @@ impl Drill {
         };
         let users: Vec<User> = (0..count).map(user).collect();
         let (name, known) = ADMIN;
-        let admin = User { user_type: UserKind::Co, name, password: known.to_owned() };
-        let mut drill = Self { admin, officer, users, troubles: Vec::new() };
+        let admin = User {
+            user_type: UserKind::Co,
+            name,
+            password: known.to_owned(),
+        };
+        let mut drill = Self {
+            admin,
+            officer,
+            users,
+            troubles: Vec::new(),
+        };
         match id.level {
             None => (0..1 + prng.roll(3)).for_each(|_| drill.add_trouble(EVERY_KIND, &mut prng)),
             Some(Level::Easy) => drill.add_troubles(1, EASY_KINDS, &mut prng),
@@ -459,13 +585,17 @@ impl Drill {
             2 => Trouble::OtherPassword { server, user },
             3 => Trouble::LockedOut { server, user },
             4 => Trouble::OfficersPassword { server },
-            5 => Trouble::Leftover { server, name: LEFTOVERS[prng.roll(LEFTOVERS.len())] },
+            5 => Trouble::Leftover {
+                server,
+                name: LEFTOVERS[prng.roll(LEFTOVERS.len())],
+            },
             6 => Trouble::NotListed { server },
-            _ => {
-                Trouble::Certificate { which: [CertificateProblem::Missing, CertificateProblem::Foreign][prng.roll(2)] }
-            }
+            _ => Trouble::Certificate {
+                which: [CertificateProblem::Missing, CertificateProblem::Foreign][prng.roll(2)],
+            },
         };
-        let is_new = |known: &Trouble| std::mem::discriminant(known) != std::mem::discriminant(&trouble);
+        let is_new =
+            |known: &Trouble| std::mem::discriminant(known) != std::mem::discriminant(&trouble);
         if self.troubles.iter().all(is_new) {
             self.troubles.push(trouble);
         }
@@ -479,16 +609,25 @@ impl Drill {
     fn is_wrong(&self, trouble: Trouble) -> Goal {
         let at = |server: usize| Quantifier::At(SERVERS[server].to_owned());
         let another_password = |user: &User, on: Quantifier| {
-            Goal::AllOf(vec![Goal::Holds(exists(user, on.clone())), not(has_password(user, on))])
+            Goal::AllOf(vec![
+                Goal::Holds(exists(user, on.clone())),
+                not(has_password(user, on)),
+            ])
         };
         match trouble {
             Trouble::Missing { server, user } => not(exists(&self.users[user], at(server))),
-            Trouble::OtherPassword { server, user } => another_password(&self.users[user], at(server)),
-            Trouble::OfficersPassword { server } => another_password(&self.admin, at(server)),
-            Trouble::LockedOut { server, user } => Goal::Holds(is_locked(&self.users[user], at(server))),
-            Trouble::Leftover { server, name } => {
-                Goal::Holds(Fact::UserIs { name: name.to_owned(), user_type: UserKind::Cu, on: at(server) })
+            Trouble::OtherPassword { server, user } => {
+                another_password(&self.users[user], at(server))
             }
+            Trouble::OfficersPassword { server } => another_password(&self.admin, at(server)),
+            Trouble::LockedOut { server, user } => {
+                Goal::Holds(is_locked(&self.users[user], at(server)))
+            }
+            Trouble::Leftover { server, name } => Goal::Holds(Fact::UserIs {
+                name: name.to_owned(),
+                user_type: UserKind::Cu,
+                on: at(server),
+            }),
             Trouble::NotListed { .. } => not(Fact::Configured),
             Trouble::Certificate { .. } => not(Fact::CertificateRight),
         }
@@ -534,22 +673,34 @@ impl Drill {
             Trouble::Leftover { .. } => 3,
             _ => 2,
         };
-        let each = |now| self.troubles.iter().copied().filter(move |trouble| turn(trouble) == now);
+        let each = |now| {
+            self.troubles
+                .iter()
+                .copied()
+                .filter(move |trouble| turn(trouble) == now)
+        };
         (0..4).flat_map(each).collect()
     }
 
     /// Returns the lines that repair a trouble of the client instance.
     fn shell_way(trouble: Trouble) -> Vec<String> {
         match trouble {
-            Trouble::Certificate { .. } => vec!["sudo cp /home/ec2-user/customerCA.crt /opt/cloudhsm/etc/".to_owned()],
-            Trouble::NotListed { .. } => vec!["sudo /opt/cloudhsm/bin/configure --cmu 10.0.2.9".to_owned()],
+            Trouble::Certificate { .. } => {
+                vec!["sudo cp /home/ec2-user/customerCA.crt /opt/cloudhsm/etc/".to_owned()]
+            }
+            Trouble::NotListed { .. } => {
+                vec!["sudo /opt/cloudhsm/bin/configure --cmu 10.0.2.9".to_owned()]
+            }
             _ => Vec::new(),
         }
     }
 
     /// Returns the officer whose password is right on every HSM.
     fn logged_in(&self) -> &User {
-        let wrong = self.troubles.iter().any(|trouble| matches!(trouble, Trouble::OfficersPassword { .. }));
+        let wrong = self
+            .troubles
+            .iter()
+            .any(|trouble| matches!(trouble, Trouble::OfficersPassword { .. }));
         if wrong { &self.officer } else { &self.admin }
     }
 
@@ -562,16 +713,32 @@ impl Drill {
     /// Returns the lines that repair a trouble of the devices, for an officer who is logged in everywhere.
     fn cluster_way(&self, trouble: Trouble) -> Vec<String> {
         let new_password = |user: &User| {
-            vec![format!("changePswd {} {} {}", user.user_type, user.name, user.password), "y".to_owned()]
+            vec![
+                format!(
+                    "changePswd {} {} {}",
+                    user.user_type, user.name, user.password
+                ),
+                "y".to_owned(),
+            ]
         };
         match trouble {
             Trouble::Missing { server, user } => {
                 // The numbers are those of the learner's utility.
-                let (source, destination) = (SERVERS[(server + 1) % SERVERS.len()], SERVERS[server]);
-                let sync = format!("syncUser {{id {} {source}}} {{server {destination}}}", self.users[user].name);
-                vec![format!("server {{server {source}}}"), sync, "exit".to_owned()]
+                let (source, destination) =
+                    (SERVERS[(server + 1) % SERVERS.len()], SERVERS[server]);
+                let sync = format!(
+                    "syncUser {{id {} {source}}} {{server {destination}}}",
+                    self.users[user].name
+                );
+                vec![
+                    format!("server {{server {source}}}"),
+                    sync,
+                    "exit".to_owned(),
+                ]
             }
-            Trouble::OtherPassword { user, .. } | Trouble::LockedOut { user, .. } => new_password(&self.users[user]),
+            Trouble::OtherPassword { user, .. } | Trouble::LockedOut { user, .. } => {
+                new_password(&self.users[user])
+            }
             Trouble::OfficersPassword { .. } => new_password(&self.admin),
             Trouble::Leftover { server, name } => {
                 let server = format!("server {{server {}}}", SERVERS[server]);
@@ -603,15 +770,26 @@ impl Prng {
 }
 
 pub(super) fn exists(user: &User, on: Quantifier) -> Fact {
-    Fact::UserIs { name: user.name.to_owned(), user_type: user.user_type, on }
+    Fact::UserIs {
+        name: user.name.to_owned(),
+        user_type: user.user_type,
+        on,
+    }
 }
 
 pub(super) fn has_password(user: &User, on: Quantifier) -> Fact {
-    Fact::PasswordIs { name: user.name.to_owned(), password: user.password.clone(), on }
+    Fact::PasswordIs {
+        name: user.name.to_owned(),
+        password: user.password.clone(),
+        on,
+    }
 }
 
 pub(super) fn is_locked(user: &User, on: Quantifier) -> Fact {
-    Fact::LockedOut { name: user.name.to_owned(), on }
+    Fact::LockedOut {
+        name: user.name.to_owned(),
+        on,
+    }
 }
 
 pub(super) fn not(fact: Fact) -> Goal {

@@ -57,10 +57,15 @@ fn value(words: &str, scene: &Scene) -> Option<String> {
         ["server", address] => Some(scene.server_number(address)?.to_string()),
         ["id", name, address] => {
             let hsm = scene.world.cluster.at(address)?;
-            let user = hsm.users().iter().find(|user| user.name().eq_ignore_ascii_case(name));
+            let user = hsm
+                .users()
+                .iter()
+                .find(|user| user.name().eq_ignore_ascii_case(name));
             Some(user.map_or_else(|| NO_ID.to_owned(), |user| user.id().to_string()))
         }
-        ["password", name, ref known @ ..] => Some(known_password(scene.name(name), known, scene).to_owned()),
+        ["password", name, ref known @ ..] => {
+            Some(known_password(scene.name(name), known, scene).to_owned())
+        }
         [name] if name.starts_with('@') => Some(scene.name(name).to_owned()),
         ["refused"] => Some(last_refused(scene)?.0.clone()),
         ["tries"] => Some(tries_left(scene)?.to_string()),
@@ -83,8 +88,16 @@ fn tries_left(scene: &Scene) -> Option<u32> {
     let (name, user_type) = last_refused(scene)?;
     let left = scene.world.cluster.nodes().iter().filter_map(|node| {
         let mut users = node.hsm().users().iter();
-        let user = users.find(|user| user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name))?;
-        Some(node.hsm().policy().login_failures_max.checked_sub(user.login_failures())?.saturating_add(1))
+        let user = users.find(|user| {
+            user.user_type() == *user_type && user.name().eq_ignore_ascii_case(name)
+        })?;
+        Some(
+            node.hsm()
+                .policy()
+                .login_failures_max
+                .checked_sub(user.login_failures())?
+                .saturating_add(1),
+        )
     });
     Some(left.min().unwrap_or(0))
 }
@@ -92,8 +105,12 @@ fn tries_left(scene: &Scene) -> Option<u32> {
 /// Returns the first of these passwords that the user has wherever it exists. A user that does not exist has any.
 fn known_password<'a>(name: &str, known: &[&'a str], scene: &Scene) -> &'a str {
     let nodes = scene.world.cluster.nodes();
-    let users =
-        || nodes.iter().flat_map(|node| node.hsm().users()).filter(|user| user.name().eq_ignore_ascii_case(name));
+    let users = || {
+        nodes
+            .iter()
+            .flat_map(|node| node.hsm().users())
+            .filter(|user| user.name().eq_ignore_ascii_case(name))
+    };
     let is_its = |password: &&&str| {
         let secret = Secret::new(&scene.world.salt, password);
         users().all(|user| user.has_password(&secret))
@@ -105,7 +122,12 @@ fn known_password<'a>(name: &str, known: &[&'a str], scene: &Scene) -> &'a str {
 pub fn filled_document(document: &Document, scene: &Scene) -> Document {
     let blocks = document.0.iter().map(|block| match block {
         Block::Paragraph(said) => Block::Paragraph(filled_sentence(said, scene)),
-        Block::Points(items) => Block::Points(items.iter().map(|said| filled_sentence(said, scene)).collect()),
+        Block::Points(items) => Block::Points(
+            items
+                .iter()
+                .map(|said| filled_sentence(said, scene))
+                .collect(),
+        ),
         Block::Listing(code) => Block::Listing(filled(code, scene).into_owned()),
     });
     Document(blocks.collect())
@@ -132,16 +154,29 @@ mod tests {
 
     fn fill(text: &str, world: &World) -> String {
         let session = Session::shell(Client(1), MachineId::Instance, world);
-        filled(text, &Scene { world, session: Some(&session) }).into_owned()
+        filled(
+            text,
+            &Scene {
+                world,
+                session: Some(&session),
+            },
+        )
+        .into_owned()
     }
 
     #[test]
     fn what_a_text_leaves_open_is_filled_in() {
         let world = &Preset::OutOfSync.world(Flavour::Linux, 1);
-        let scene = Scene { world, session: None };
+        let scene = Scene {
+            world,
+            session: None,
+        };
         for (text, done) in [
             ("server {server 10.0.3.11}", "server 1"),
-            ("{id example_user 10.0.2.9}, {id EXAMPLE_USER 10.0.1.12}", "4, 4"),
+            (
+                "{id example_user 10.0.2.9}, {id EXAMPLE_USER 10.0.1.12}",
+                "4, 4",
+            ),
             ("{id example_user 10.0.3.11}", NO_ID),
             ("{password admin other12 co12345}", "co12345"),
             ("{password example_officer password1}", YOURS),
@@ -157,8 +192,14 @@ mod tests {
         let all = "{server 10.0.2.9}{server 10.0.3.11}{server 10.0.1.12}";
         assert_eq!(fill(all, &world), "012");
         let text = world.instance.configured_for(&["10.0.1.12", "10.0.2.9"]);
-        world.put_file(MachineId::Instance, world.instance.cmu_config(), Some(text)).unwrap();
-        assert_eq!(fill(all, &world), "110", "the one that is not listed has its number in the cluster");
+        world
+            .put_file(MachineId::Instance, world.instance.cmu_config(), Some(text))
+            .unwrap();
+        assert_eq!(
+            fill(all, &world),
+            "110",
+            "the one that is not listed has its number in the cluster"
+        );
         assert_eq!(fill("{server 10.9.9.9}", &world), "{server 10.9.9.9}");
     }
 
@@ -192,6 +233,9 @@ mod tests {
         ] {
             assert_eq!(fill(text, world), text);
         }
-        assert_eq!(fill("{ {server 10.0.2.9} {id app_user 10.0.2.9} }", world), "{ 0 2 }");
+        assert_eq!(
+            fill("{ {server 10.0.2.9} {id app_user 10.0.2.9} }", world),
+            "{ 0 2 }"
+        );
     }
 }

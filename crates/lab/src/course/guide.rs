@@ -22,7 +22,13 @@ pub struct Guide {
 impl Guide {
     /// Returns a guide to the goal of a step.
     pub fn new(step: &Step) -> Self {
-        Self { step: step.id.clone(), lines: Vec::new(), typed: 0, solving: false, detours: 0 }
+        Self {
+            step: step.id.clone(),
+            lines: Vec::new(),
+            typed: 0,
+            solving: false,
+            detours: 0,
+        }
     }
 
     /// Returns the id of the step that it leads to.
@@ -33,14 +39,22 @@ impl Guide {
     /// Returns the line to type next. `None` if another step is the current one, or if no line leads further.
     ///
     /// The ways out of situations come first, and then the solution.
-    pub fn next_line(&mut self, lesson: &Lesson, current: Option<&Step>, scene: &Scene) -> Option<String> {
+    pub fn next_line(
+        &mut self,
+        lesson: &Lesson,
+        current: Option<&Step>,
+        scene: &Scene,
+    ) -> Option<String> {
         let step = current.filter(|step| step.id == self.step)?;
         if self.typed == self.lines.len() && !self.solving {
             self.choose_lines(lesson, step, scene);
         }
         // `ssh` asks only at the first connection. As a command, the answer would never end.
-        let is_asked = scene.session.is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));
-        self.typed += usize::from(!is_asked && self.lines.get(self.typed).is_some_and(|line| line == "yes"));
+        let is_asked = scene
+            .session
+            .is_some_and(|session| session.input_kind() == Some(InputKind::HostKey));
+        self.typed +=
+            usize::from(!is_asked && self.lines.get(self.typed).is_some_and(|line| line == "yes"));
         let line = fill::filled(self.lines.get(self.typed)?, scene).into_owned();
         self.typed += 1;
         Some(line)
@@ -49,7 +63,10 @@ impl Guide {
     /// Chooses the lines to type from here.
     fn choose_lines(&mut self, lesson: &Lesson, step: &Step, scene: &Scene) {
         self.typed = 0;
-        match lesson.situation(step, scene).filter(|_| self.detours < DETOURS_MAX) {
+        match lesson
+            .situation(step, scene)
+            .filter(|_| self.detours < DETOURS_MAX)
+        {
             Some(situation) => {
                 self.lines.clone_from(&situation.way);
                 self.detours += 1;

@@ -57,10 +57,16 @@ pub enum Hint<'a> {
 impl HintLadder {
     /// Returns the hint to show next, or `None` if all are shown.
     pub fn next<'a>(&self, hints: &Hints<'a>) -> Option<Hint<'a>> {
-        if let Some(situation) = hints.situation.filter(|situation| !self.has_explained(situation)) {
+        if let Some(situation) = hints
+            .situation
+            .filter(|situation| !self.has_explained(situation))
+        {
             return Some(Hint::Situation(situation));
         }
-        let &(index, text) = hints.step.iter().find(|(index, _)| *index >= self.climbed)?;
+        let &(index, text) = hints
+            .step
+            .iter()
+            .find(|(index, _)| *index >= self.climbed)?;
         Some(Hint::Step { index, text })
     }
 
@@ -76,13 +82,18 @@ impl HintLadder {
 
     /// Returns the hints of the step that are shown, in their order.
     pub fn shown<'a>(&self, hints: &Hints<'a>) -> Vec<&'a Document> {
-        let shown = hints.step.iter().take_while(|(index, _)| *index < self.climbed);
+        let shown = hints
+            .step
+            .iter()
+            .take_while(|(index, _)| *index < self.climbed);
         shown.map(|(_, text)| *text).collect()
     }
 
     /// Returns the present situation if it was explained.
     pub fn explained<'a>(&self, hints: &Hints<'a>) -> Option<&'a Situation> {
-        hints.situation.filter(|situation| self.has_explained(situation))
+        hints
+            .situation
+            .filter(|situation| self.has_explained(situation))
     }
 
     fn has_explained(&self, situation: &Situation) -> bool {
@@ -97,12 +108,25 @@ mod tests {
 
     /// The hints of a step in two situations.
     fn example(lesson: &Lesson) -> [Hints<'_>; 2] {
-        let step = || lesson.steps[0].hints.iter().map(|hint| &hint.text).enumerate().collect();
-        [0, 1].map(|index| Hints { situation: Some(&lesson.situations[index]), step: step() })
+        let step = || {
+            lesson.steps[0]
+                .hints
+                .iter()
+                .map(|hint| &hint.text)
+                .enumerate()
+                .collect()
+        };
+        [0, 1].map(|index| Hints {
+            situation: Some(&lesson.situations[index]),
+            step: step(),
+        })
     }
 
     fn lesson() -> Lesson {
-        course::lessons().into_iter().find(|lesson| lesson.situations.len() > 1).unwrap()
+        course::lessons()
+            .into_iter()
+            .find(|lesson| lesson.situations.len() > 1)
+            .unwrap()
     }
 
     fn word(hint: Option<Hint>) -> String {

@@ -23,8 +23,8 @@ pub use catalogue::{Entry, Exercise, NotTheLesson, SHELL_BASICS, catalogue};
 #[cfg(not(target_arch = "wasm32"))]
 pub use catalogue::{built_in, lessons};
 pub use dojo_lesson::{
-    Aside, Block, Change, Condition, Document, EventPattern, Fact, Goal, Inline, Lesson, Note, Quantifier, Situation,
-    Step, Stream, WorldChange,
+    Aside, Block, Change, Condition, Document, EventPattern, Fact, Goal, Inline, Lesson, Note,
+    Quantifier, Situation, Step, Stream, WorldChange,
 };
 pub use fill::{YOURS, filled, filled_document, filled_sentence};
 pub use goal::{MatchableEvent, Scene};

@@ -88,19 +88,31 @@ impl Progress {
     /// Returns why the current step is not reached, if the learner has tried it or `asks`: a sentence for each part of
     /// its goal that is missing. Nobody has to try an optional step, so there the learner must ask.
     pub fn missing<'a>(&self, lesson: &'a Lesson, scene: &Scene, asks: bool) -> Vec<&'a [Inline]> {
-        let Some(step) = self.current(lesson) else { return Vec::new() };
+        let Some(step) = self.current(lesson) else {
+            return Vec::new();
+        };
         let has_tried = !step.by_word && !step.optional && self.tried.as_ref() == Some(&step.id);
         if !has_tried && !asks {
             return Vec::new();
         }
         let is_known = self.goals == lesson.goals;
-        let happened = self.happened.get(&step.id).filter(|_| is_known).map_or(&[][..], Vec::as_slice);
+        let happened = self
+            .happened
+            .get(&step.id)
+            .filter(|_| is_known)
+            .map_or(&[][..], Vec::as_slice);
         step.goal.missing(scene, &|index| happened.contains(&index))
     }
 
     /// Updates the progress after an input, and returns what the input has led to. A line that is typed is a try of
     /// the step that is current then, as soon as something happens. A program that started in an earlier step is none.
-    pub fn observe(&mut self, lesson: &Lesson, scene: &Scene, events: &[ToolEvent], cause: Cause) -> Observation {
+    pub fn observe(
+        &mut self,
+        lesson: &Lesson,
+        scene: &Scene,
+        events: &[ToolEvent],
+        cause: Cause,
+    ) -> Observation {
         if self.goals != lesson.goals {
             // An earlier version of the lesson had other events.
             self.happened.clear();
@@ -109,10 +121,15 @@ impl Progress {
         let mut events: Vec<MatchableEvent> = events.iter().map(MatchableEvent::from).collect();
         events.extend(self.new_audit_events(scene));
         let matches = |goal: &Goal| self.new_matches(goal, &events, scene);
-        let seen: Vec<(&Step, Vec<usize>)> = lesson.steps.iter().map(|step| (step, matches(&step.goal))).collect();
+        let seen: Vec<(&Step, Vec<usize>)> = lesson
+            .steps
+            .iter()
+            .map(|step| (step, matches(&step.goal)))
+            .collect();
         let said = lesson.coach.iter().filter(|note| {
             let indexes = matches(&note.when);
-            note.when.is_reached(scene, &|index| indexes.contains(&index))
+            note.when
+                .is_reached(scene, &|index| indexes.contains(&index))
         });
         let notes = without_overridden(said.collect());
         let current = self.current(lesson).map(|step| step.id.clone());
@@ -150,7 +167,10 @@ impl Progress {
 
     /// Returns the steps of the lesson with their states. One that is reached shows as done when its turn has come.
     pub fn states<'a>(&self, lesson: &'a Lesson) -> Vec<(&'a Step, StepState)> {
-        let last_done = lesson.steps.iter().rposition(|step| self.done.contains(&step.id));
+        let last_done = lesson
+            .steps
+            .iter()
+            .rposition(|step| self.done.contains(&step.id));
         let mut current = false;
         let state = |(index, step): (usize, &'a Step)| {
             let passed = step.optional && last_done.is_some_and(|last| index < last);
@@ -170,12 +190,18 @@ impl Progress {
 
     /// Returns the step to do next.
     pub fn current<'a>(&self, lesson: &'a Lesson) -> Option<&'a Step> {
-        self.states(lesson).into_iter().find(|(_, state)| *state == StepState::Current).map(|(step, _)| step)
+        self.states(lesson)
+            .into_iter()
+            .find(|(_, state)| *state == StepState::Current)
+            .map(|(step, _)| step)
     }
 
     /// Returns the steps just before the current one that were reached before their turn.
     pub fn done_ahead<'a>(&self, lesson: &'a Lesson) -> Vec<&'a Step> {
-        let done = self.states(lesson).into_iter().filter(|(_, state)| *state == StepState::Done);
+        let done = self
+            .states(lesson)
+            .into_iter()
+            .filter(|(_, state)| *state == StepState::Done);
         let mut done: Vec<&Step> = done.map(|(step, _)| step).collect();
         let in_turn = done.iter().rposition(|step| !self.ahead.contains(&step.id));
         done.split_off(in_turn.map_or(0, |index| index + 1))
@@ -188,7 +214,10 @@ impl Progress {
 
     /// Returns true if every step is reached, apart from optional ones.
     pub fn is_complete(&self, lesson: &Lesson) -> bool {
-        lesson.steps.iter().all(|step| step.optional || self.done.contains(&step.id))
+        lesson
+            .steps
+            .iter()
+            .all(|step| step.optional || self.done.contains(&step.id))
     }
 
     /// Returns the indexes of a goal's event patterns that one of these events matches and that count by now.
@@ -196,20 +225,33 @@ impl Progress {
         let counts = |after: Option<&str>| after.is_none_or(|step| self.done.contains(step));
         let event_patterns = goal.event_patterns();
         let hit = event_patterns.iter().enumerate().filter(|(_, pattern)| {
-            counts(pattern.after.as_deref()) && events.iter().any(|event| event.matches(pattern, scene))
+            counts(pattern.after.as_deref())
+                && events.iter().any(|event| event.matches(pattern, scene))
         });
         hit.map(|(index, _)| index).collect()
     }
 
     /// Records which events of a step's goal have happened. Returns true if the step is reached by that.
-    fn record_events(&mut self, step: &Step, indexes: Vec<usize>, scene: &Scene, may_end: bool) -> bool {
+    fn record_events(
+        &mut self,
+        step: &Step,
+        indexes: Vec<usize>,
+        scene: &Scene,
+        may_end: bool,
+    ) -> bool {
         if self.done.contains(&step.id) {
             return false;
         }
         let happened = self.happened.entry(step.id.clone()).or_default();
-        let new: Vec<usize> = indexes.into_iter().filter(|index| !happened.contains(index)).collect();
+        let new: Vec<usize> = indexes
+            .into_iter()
+            .filter(|index| !happened.contains(index))
+            .collect();
         happened.extend(new);
-        let reached = may_end && step.goal.is_reached(scene, &|index| happened.contains(&index));
+        let reached = may_end
+            && step
+                .goal
+                .is_reached(scene, &|index| happened.contains(&index));
         if reached {
             self.done.insert(step.id.clone());
         }
@@ -224,7 +266,10 @@ impl Progress {
         for node in scene.world.cluster.nodes() {
             let log = node.hsm().audit_log();
             let read = self.read.entry(node.hsm().id().to_owned()).or_default();
-            events.extend(log.since(*read).map(|event| MatchableEvent::audited(event, &node.eni_ip)));
+            events.extend(
+                log.since(*read)
+                    .map(|event| MatchableEvent::audited(event, &node.eni_ip)),
+            );
             *read = log.len();
         }
         events
@@ -234,8 +279,13 @@ impl Progress {
 /// Returns the ids of notes. Where one names the true cause of a mistake, the other notes on mistakes are left out.
 fn without_overridden(notes: Vec<&Note>) -> Vec<String> {
     let has_cause = notes.iter().any(|note| note.overrides);
-    let stays = |note: &&Note| !has_cause || note.overrides || note.dead_end || note.teaches.is_none();
-    notes.into_iter().filter(stays).map(|note| note.id.clone()).collect()
+    let stays =
+        |note: &&Note| !has_cause || note.overrides || note.dead_end || note.teaches.is_none();
+    notes
+        .into_iter()
+        .filter(stays)
+        .map(|note| note.id.clone())
+        .collect()
 }
 
 #[cfg(test)]
@@ -250,13 +300,26 @@ mod tests {
     fn events_of_an_earlier_version_of_the_goals_do_not_count() {
         let lesson = course::built_in("several-hsms").unwrap();
         let world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-        let scene = Scene { world: &world, session: None };
-        let step = lesson.steps.iter().rfind(|step| !step.goal.event_patterns().is_empty()).unwrap();
+        let scene = Scene {
+            world: &world,
+            session: None,
+        };
+        let step = lesson
+            .steps
+            .iter()
+            .rfind(|step| !step.goal.event_patterns().is_empty())
+            .unwrap();
         for (goals, counts) in [(lesson.goals.as_str(), true), ("", false)] {
-            let mut progress = Progress { goals: goals.to_owned(), ..Progress::begin(&scene) };
+            let mut progress = Progress {
+                goals: goals.to_owned(),
+                ..Progress::begin(&scene)
+            };
             progress.happened.insert(step.id.clone(), vec![0]);
             progress.observe(&lesson, &scene, &[], Cause::Other);
-            assert_eq!(progress.happened.contains_key(&step.id) || progress.done.contains(&step.id), counts);
+            assert_eq!(
+                progress.happened.contains_key(&step.id) || progress.done.contains(&step.id),
+                counts
+            );
             assert_eq!(progress.goals, lesson.goals);
         }
     }

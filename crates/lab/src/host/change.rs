@@ -45,7 +45,12 @@ impl World {
     /// The state is like that already, or the change is impossible.
     pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
         let (at, cluster) = (self.clock, &mut self.cluster);
-        let impossible = |why: String| Err(Unchanged { is_so_already: false, why });
+        let impossible = |why: String| {
+            Err(Unchanged {
+                is_so_already: false,
+                why,
+            })
+        };
         let Some(before) = cluster.faults(address).cloned() else {
             return impossible(format!("there is no HSM at {address}"));
         };
@@ -53,25 +58,51 @@ impl World {
             NodeChange::Faults(faults) => {
                 let mut now = before.clone();
                 faults.into_iter().for_each(|fault| now.set(fault));
-                (now.describe(address), before != now && cluster.set_faults(address, now))
+                (
+                    now.describe(address),
+                    before != now && cluster.set_faults(address, now),
+                )
             }
             NodeChange::LogIn { user_type, name } => {
                 let word = user_type_word(user_type);
-                let outcome = cluster.change_device(address, |hsm| hsm.log_in_elsewhere(at, user_type, &name));
-                if let Some(Err(error @ (HsmError::NoSuchUser | HsmError::LoginFailure | HsmError::NotPermitted))) =
-                    outcome
+                let outcome = cluster
+                    .change_device(address, |hsm| hsm.log_in_elsewhere(at, user_type, &name));
+                if let Some(Err(
+                    error
+                    @ (HsmError::NoSuchUser | HsmError::LoginFailure | HsmError::NotPermitted),
+                )) = outcome
                 {
-                    return impossible(format!("{word} {name} can't log in to {address} ({})", error.id()));
+                    return impossible(format!(
+                        "{word} {name} can't log in to {address} ({})",
+                        error.id()
+                    ));
                 }
-                (format!("{word} {name} is logged in to {address} from another session"), outcome == Some(Ok(())))
+                (
+                    format!("{word} {name} is logged in to {address} from another session"),
+                    outcome == Some(Ok(())),
+                )
             }
             NodeChange::LogOut => {
-                let changed = cluster.change_device(address, |hsm| hsm.log_out_elsewhere(at)) == Some(true);
-                (format!("{address} has no users logged in from another session"), changed)
+                let changed =
+                    cluster.change_device(address, |hsm| hsm.log_out_elsewhere(at)) == Some(true);
+                (
+                    format!("{address} has no users logged in from another session"),
+                    changed,
+                )
             }
-            NodeChange::Remove => (format!("{address} was removed from the cluster"), cluster.remove(address)),
+            NodeChange::Remove => (
+                format!("{address} was removed from the cluster"),
+                cluster.remove(address),
+            ),
         };
-        if changed { Ok(state) } else { Err(Unchanged { is_so_already: true, why: state }) }
+        if changed {
+            Ok(state)
+        } else {
+            Err(Unchanged {
+                is_so_already: true,
+                why: state,
+            })
+        }
     }
 
     /// Adds an HSM from a backup of the first one, and returns a sentence without a full stop that says where it is.
@@ -80,15 +111,26 @@ impl World {
     /// # Errors
     /// The change is impossible.
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
-        let impossible = |why: &str| Unchanged { is_so_already: false, why: why.to_owned() };
+        let impossible = |why: &str| Unchanged {
+            is_so_already: false,
+            why: why.to_owned(),
+        };
         if self.account().is_some_and(|account| account.has_role) {
-            return Err(impossible("in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'"));
+            return Err(impossible(
+                "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
+            ));
         }
         // A cluster that lost its only HSM before activation gets one in the same state.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
-            return Err(impossible("the cluster must be ACTIVE before you can add another HSM"));
+            return Err(impossible(
+                "the cluster must be ACTIVE before you can add another HSM",
+            ));
         }
-        let address = self.restore_hsm().ok_or_else(|| impossible("the cluster has no room for another HSM"))?;
-        Ok(format!("{address} was added from a backup, but it isn't in any client configuration file yet"))
+        let address = self
+            .restore_hsm()
+            .ok_or_else(|| impossible("the cluster has no room for another HSM"))?;
+        Ok(format!(
+            "{address} was added from a backup, but it isn't in any client configuration file yet"
+        ))
     }
 }

@@ -51,7 +51,10 @@ impl dojo_machine::World for World {
     /// The security group of the cluster admits only the client instance, and only to these ports
     /// (`docs/reference/lifecycle.md` 8).
     fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
-        let is_reached = self.cluster.with_hsm_at(address).is_some_and(|cluster| cluster.is_reached(address, port));
+        let is_reached = self
+            .cluster
+            .with_hsm_at(address)
+            .is_some_and(|cluster| cluster.is_reached(address, port));
         match port {
             _ if from != MachineId::Instance || !is_reached => Port::Silent,
             SDK_PORT..=PORT => Port::Open,

@@ -103,8 +103,12 @@ impl Preset {
                 "A cluster with one HSM, initialized but not yet activated. This is where AWS's activation guide \
                  begins."
             }
-            Self::Single => "An active cluster with one HSM. Crypto officer: admin (password co12345).",
-            Self::ThreeHsms => "An active cluster with three HSMs. Crypto officer: admin (password co12345).",
+            Self::Single => {
+                "An active cluster with one HSM. Crypto officer: admin (password co12345)."
+            }
+            Self::ThreeHsms => {
+                "An active cluster with three HSMs. Crypto officer: admin (password co12345)."
+            }
             Self::OutOfSync => {
                 "A cluster of three HSMs whose users are out of sync. Find out how the HSMs differ. Crypto officers: \
                  admin (password co12345) and example_officer. Crypto user: example_user. The password for both \
@@ -168,7 +172,10 @@ impl Preset {
 
     fn recipe(self) -> Recipe {
         let fixed = |servers: &[(&str, &str)]| {
-            servers.iter().map(|(ip, zone)| ((*ip).to_owned(), (*zone).to_owned())).collect()
+            servers
+                .iter()
+                .map(|(ip, zone)| ((*ip).to_owned(), (*zone).to_owned()))
+                .collect()
         };
         let active = |addresses| Recipe {
             addresses,
@@ -179,8 +186,13 @@ impl Preset {
             login_failures_max: Policy::default().login_failures_max,
         };
         let single = || active(fixed(&[("10.0.2.9", "us-west-2a")]));
-        let three =
-            || active(fixed(&[("10.0.2.9", "us-west-2a"), ("10.0.3.11", "us-west-2b"), ("10.0.1.12", "us-west-2c")]));
+        let three = || {
+            active(fixed(&[
+                ("10.0.2.9", "us-west-2a"),
+                ("10.0.3.11", "us-west-2b"),
+                ("10.0.1.12", "us-west-2c"),
+            ]))
+        };
         match self {
             Self::Activation | Self::NewClient => Recipe {
                 server_name: Some("server1"),
@@ -190,17 +202,31 @@ impl Preset {
             Self::EmptyAccount | Self::EmptyAccount2023 => active(Vec::new()),
             Self::Single => single(),
             Self::ThreeHsms => three(),
-            Self::OutOfSync => Recipe { users: out_of_sync_users, ..three() },
+            Self::OutOfSync => Recipe {
+                users: out_of_sync_users,
+                ..three()
+            },
             Self::Quorum => Recipe {
                 officer: (UserType::Pco, "co12345"),
                 users: |_| &OFFICERS,
-                ..active(fixed(&[("10.0.2.14", "us-west-2b"), ("10.0.1.4", "us-west-2a")]))
+                ..active(fixed(&[
+                    ("10.0.2.14", "us-west-2b"),
+                    ("10.0.1.4", "us-west-2a"),
+                ]))
             },
-            Self::Keys | Self::ActiveCluster => {
-                Recipe { users: |_| &CRYPTO_USERS, ..active((0..2).map(spread).collect()) }
-            }
-            Self::OldCluster => Recipe { officer: (UserType::Pco, "co12345"), login_failures_max: 20, ..single() },
-            Self::Big => Recipe { crypto_users: USERS_MAX as u32 - 2, ..active((0..HSMS_MAX).map(spread).collect()) },
+            Self::Keys | Self::ActiveCluster => Recipe {
+                users: |_| &CRYPTO_USERS,
+                ..active((0..2).map(spread).collect())
+            },
+            Self::OldCluster => Recipe {
+                officer: (UserType::Pco, "co12345"),
+                login_failures_max: 20,
+                ..single()
+            },
+            Self::Big => Recipe {
+                crypto_users: USERS_MAX as u32 - 2,
+                ..active((0..HSMS_MAX).map(spread).collect())
+            },
         }
     }
 
@@ -220,8 +246,17 @@ impl Preset {
 
     /// Returns the world of this preset with one HSM at each of these addresses, for a configuration file from outside.
     pub fn world_at(self, flavour: Flavour, seed: u64, addresses: &[String]) -> World {
-        let servers: Vec<_> = addresses.iter().map(|ip| (ip.clone(), "us-west-2a".to_owned())).collect();
-        self.finish(build(flavour, seed, &self.recipe(), &servers, Software::Both))
+        let servers: Vec<_> = addresses
+            .iter()
+            .map(|ip| (ip.clone(), "us-west-2a".to_owned()))
+            .collect();
+        self.finish(build(
+            flavour,
+            seed,
+            &self.recipe(),
+            &servers,
+            Software::Both,
+        ))
     }
 
     fn finish(self, mut world: World) -> World {
@@ -243,8 +278,11 @@ const OFFICERS: [(UserType, &str, &str); 5] = [
 ];
 
 /// The crypto users of the presets for keys.
-const CRYPTO_USERS: [(UserType, &str, &str); 3] =
-    [(UserType::Cu, "alice", "password1"), (UserType::Cu, "bob", "password1"), (UserType::Cu, "carol", "password1")];
+const CRYPTO_USERS: [(UserType, &str, &str); 3] = [
+    (UserType::Cu, "alice", "password1"),
+    (UserType::Cu, "bob", "password1"),
+    (UserType::Cu, "carol", "password1"),
+];
 
 /// Returns the further users of an HSM of [`Preset::OutOfSync`].
 fn out_of_sync_users(index: usize) -> &'static [(UserType, &'static str, &'static str)] {
@@ -257,12 +295,21 @@ fn out_of_sync_users(index: usize) -> &'static [(UserType, &'static str, &'stati
     }
 }
 
-fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, String)], software: Software) -> World {
+fn build(
+    flavour: Flavour,
+    seed: u64,
+    recipe: &Recipe,
+    servers: &[(String, String)],
+    software: Software,
+) -> World {
     let salt = Salt::from_seed(seed);
     let (user_type, password) = recipe.officer;
     let device = |index: usize| {
         let officer = (user_type, "admin", Secret::new(&salt, password));
-        let policy = Policy { login_failures_max: recipe.login_failures_max, ..Policy::default() };
+        let policy = Policy {
+            login_failures_max: recipe.login_failures_max,
+            ..Policy::default()
+        };
         // In the published example the first HSM has the highest number (`docs/reference/cmu.md` 9.26).
         let node_id = (servers.len() - 1 - index) as u32;
         let device = Hsm::initialized(hsm_id(seed, index), policy, officer).with_node_id(node_id);
@@ -272,11 +319,24 @@ fn build(flavour: Flavour, seed: u64, recipe: &Recipe, servers: &[(String, Strin
         }
         device.with_crypto_users(recipe.crypto_users, &Secret::new(&salt, "cu12345"))
     };
-    let nodes = servers.iter().enumerate().map(|(index, (ip, zone))| Node::new(ip, zone, device(index))).collect();
+    let nodes = servers
+        .iter()
+        .enumerate()
+        .map(|(index, (ip, zone))| Node::new(ip, zone, device(index)))
+        .collect();
     let names: Vec<_> = servers
         .iter()
         .enumerate()
-        .map(|(index, (ip, _))| (recipe.server_name.filter(|_| index == 0).unwrap_or(ip).to_owned(), ip.clone()))
+        .map(|(index, (ip, _))| {
+            (
+                recipe
+                    .server_name
+                    .filter(|_| index == 0)
+                    .unwrap_or(ip)
+                    .to_owned(),
+                ip.clone(),
+            )
+        })
         .collect();
     World {
         clock: LabTime::default(),
@@ -313,16 +373,26 @@ impl World {
     /// Lets a new world begin at this time.
     pub fn begin_at(&mut self, time: LabTime) {
         self.clock = time;
-        [&mut self.laptop, &mut self.instance].into_iter().for_each(|machine| machine.begin_at(time));
+        [&mut self.laptop, &mut self.instance]
+            .into_iter()
+            .for_each(|machine| machine.begin_at(time));
     }
 
     /// Makes the client what its packages bring: its configurations name no HSM. The trust anchor is moved to the
     /// learner's home.
     pub fn unconfigure(&mut self) {
-        let (anchor, machine) = (Contents::text(self.cluster.trust_anchor()), &mut self.instance);
+        let (anchor, machine) = (
+            Contents::text(self.cluster.trust_anchor()),
+            &mut self.instance,
+        );
         install::unconfigure(machine);
-        let home = machine.files.style().display(&machine.home.join(CUSTOMER_CA));
-        machine.files.put(&home, anchor, &machine.user, 0o644, LabTime::default());
+        let home = machine
+            .files
+            .style()
+            .display(&machine.home.join(CUSTOMER_CA));
+        machine
+            .files
+            .put(&home, anchor, &machine.user, 0o644, LabTime::default());
     }
 
     /// Makes the first certificate in a text the trust anchor of the cluster, and puts the text in place of the lab's
@@ -330,7 +400,10 @@ impl World {
     pub fn trust(&mut self, pem: &str) {
         self.cluster.trust(pem);
         let machine = &mut self.instance;
-        let home = machine.files.style().display(&machine.home.join(CUSTOMER_CA));
+        let home = machine
+            .files
+            .style()
+            .display(&machine.home.join(CUSTOMER_CA));
         for path in [machine.flavour.customer_ca(), &home] {
             if let Some(entry) = machine.files.entry_mut(&machine.files.style().path(path)) {
                 entry.contents = Contents::text(pem);
@@ -344,15 +417,40 @@ impl World {
     pub(super) fn restore_hsm(&mut self) -> Option<String> {
         let count = self.cluster.nodes().len();
         let (backup, room) = (self.cluster.source_of_added()?, count < HSMS_MAX);
-        let is_taken =
-            |ip: &str| self.cluster.at(ip).is_some() || self.account().is_some_and(|account| account.has_hsm_at(ip));
-        let (ip, zone) = (count..).map(spread).find(|(ip, _)| !is_taken(ip)).filter(|_| room)?;
+        let is_taken = |ip: &str| {
+            self.cluster.at(ip).is_some()
+                || self.account().is_some_and(|account| account.has_hsm_at(ip))
+        };
+        let (ip, zone) = (count..)
+            .map(spread)
+            .find(|(ip, _)| !is_taken(ip))
+            .filter(|_| room)?;
         // A world does not keep its seed. Lab time and cluster make the new identifier differ from all others.
-        let id = |number| format!("hsm-{}", base32(self.clock.micros(), self.cluster.id(), number));
-        let is_free = |id: &String| self.cluster.nodes().iter().all(|node| node.hsm().id() != id);
+        let id = |number| {
+            format!(
+                "hsm-{}",
+                base32(self.clock.micros(), self.cluster.id(), number)
+            )
+        };
+        let is_free = |id: &String| {
+            self.cluster
+                .nodes()
+                .iter()
+                .all(|node| node.hsm().id() != id)
+        };
         let id = (count as u64..).map(id).find(is_free)?;
-        let cards: Vec<_> = self.cluster.nodes().iter().map(|node| node.hsm().card()).collect();
-        let highest = self.cluster.nodes().iter().map(|node| node.hsm().node_id()).max();
+        let cards: Vec<_> = self
+            .cluster
+            .nodes()
+            .iter()
+            .map(|node| node.hsm().card())
+            .collect();
+        let highest = self
+            .cluster
+            .nodes()
+            .iter()
+            .map(|node| node.hsm().node_id())
+            .max();
         let device = backup.restored(id, Card::next_free(&cards), self.clock);
         let device = device.with_node_id(highest.map_or(0, |highest| highest + 1));
         self.cluster.add(Node::new(&ip, zone, device));
@@ -364,7 +462,10 @@ impl World {
 fn spread(index: usize) -> (String, String) {
     let zone = index % 3;
     let letter = ["a", "b", "c"][zone];
-    (format!("10.0.{}.{}", zone + 1, 10 + index / 3), format!("us-west-2{letter}"))
+    (
+        format!("10.0.{}.{}", zone + 1, 10 + index / 3),
+        format!("us-west-2{letter}"),
+    )
 }
 
 fn hsm_id(seed: u64, index: usize) -> String {
@@ -379,7 +480,12 @@ fn base32(seed: u64, what: &str, number: u64) -> String {
     hasher.update(what.as_bytes());
     hasher.update(seed.to_be_bytes());
     hasher.update(number.to_be_bytes());
-    hasher.finalize().iter().take(11).map(|byte| char::from(ALPHABET[usize::from(byte & 31)])).collect()
+    hasher
+        .finalize()
+        .iter()
+        .take(11)
+        .map(|byte| char::from(ALPHABET[usize::from(byte & 31)]))
+        .collect()
 }
 
 #[cfg(test)]
@@ -397,38 +503,71 @@ mod tests {
             let active = world.cluster.state() == ClusterState::Active;
             assert_eq!(
                 active,
-                !matches!(preset, Preset::Activation | Preset::NewClient) && preset.empty_in().is_none(),
+                !matches!(preset, Preset::Activation | Preset::NewClient)
+                    && preset.empty_in().is_none(),
                 "{}",
                 preset.id()
             );
-            let users: usize = world.cluster.nodes().iter().map(|node| node.hsm().users().len()).sum();
+            let users: usize = world
+                .cluster
+                .nodes()
+                .iter()
+                .map(|node| node.hsm().users().len())
+                .sum();
             let expected = match preset {
                 Preset::Keys | Preset::ActiveCluster => (2, 10),
-                Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => (1, 2),
+                Preset::Activation | Preset::NewClient | Preset::Single | Preset::OldCluster => {
+                    (1, 2)
+                }
                 Preset::EmptyAccount | Preset::EmptyAccount2023 => (0, 0),
                 Preset::ThreeHsms => (3, 6),
                 Preset::OutOfSync => (3, 11),
                 Preset::Quorum => (2, 14),
                 Preset::Big => (28, 28_672),
             };
-            assert_eq!((world.cluster.nodes().len(), users), expected, "{}", preset.id());
+            assert_eq!(
+                (world.cluster.nodes().len(), users),
+                expected,
+                "{}",
+                preset.id()
+            );
         }
     }
 
     #[test]
     fn the_hsms_of_out_of_sync_differ_in_a_user_and_in_a_password() {
-        let (world, summary) = (Preset::OutOfSync.world(Flavour::Linux, 1), Preset::OutOfSync.summary());
+        let (world, summary) = (
+            Preset::OutOfSync.world(Flavour::Linux, 1),
+            Preset::OutOfSync.summary(),
+        );
         let users = |index: usize| world.cluster.nodes()[index].hsm();
         let knows = |index: usize, user_type, name: &str, password: &str| {
-            assert!(summary.contains(name) && summary.contains(password), "{summary}");
+            assert!(
+                summary.contains(name) && summary.contains(password),
+                "{summary}"
+            );
             let user = users(index).user(user_type, name);
-            user.map(|user| (user.id(), user.has_password(&Secret::new(&world.salt, password))))
+            user.map(|user| {
+                (
+                    user.id(),
+                    user.has_password(&Secret::new(&world.salt, password)),
+                )
+            })
         };
         for index in 0..3 {
-            assert_eq!(knows(index, UserType::Co, "admin", "co12345"), Some((1, true)));
-            assert_eq!(knows(index, UserType::Co, "example_officer", "password1"), Some((3, index != 2)));
+            assert_eq!(
+                knows(index, UserType::Co, "admin", "co12345"),
+                Some((1, true))
+            );
+            assert_eq!(
+                knows(index, UserType::Co, "example_officer", "password1"),
+                Some((3, index != 2))
+            );
             let user = if index == 1 { None } else { Some((4, true)) };
-            assert_eq!(knows(index, UserType::Cu, "example_user", "password1"), user);
+            assert_eq!(
+                knows(index, UserType::Cu, "example_user", "password1"),
+                user
+            );
         }
         // The words do not say what the lesson of this preset asks.
         assert!(!summary.contains("password3"), "{summary}");
@@ -457,6 +596,9 @@ mod tests {
     fn identifiers_have_the_published_form() {
         let id = hsm_id(3, 1);
         let body = id.strip_prefix("hsm-").unwrap();
-        assert!(body.len() == 11 && body.chars().all(|c| matches!(c, 'a'..='z' | '2'..='7')), "{id}");
+        assert!(
+            body.len() == 11 && body.chars().all(|c| matches!(c, 'a'..='z' | '2'..='7')),
+            "{id}"
+        );
     }
 }

@@ -60,7 +60,14 @@ impl Session {
         console: &mut Console,
     ) -> Self {
         let derived = derived(&environment);
-        Self(dojo_machine::Session::alone(client.0, tool.installed(), arguments, derived, world, console))
+        Self(dojo_machine::Session::alone(
+            client.0,
+            tool.installed(),
+            arguments,
+            derived,
+            world,
+            console,
+        ))
     }
 
     /// Returns the session as it was when its terminal was opened; `None` for one without a shell.
@@ -75,19 +82,29 @@ impl Session {
 
     /// Returns the mode of the utility, where that has the terminal: `global`, `server` or `limited`; else empty.
     pub fn mode(&self, world: &World) -> &'static str {
-        self.foreground().map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(&world.cluster))
+        self.foreground()
+            .map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(&world.cluster))
     }
 
     /// Returns who is logged in on each server of the tool that has the terminal, by address; nothing without a tool.
     pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
-        let of_cmu = self.foreground().map(|CloudhsmMgmtUtil { cmu }| cmu.logins(&world.cluster));
-        let of_cli = || self.foreground().map(|Cli { cli }| cli.logins(&world.cluster));
-        let of_kmu = || self.foreground().map(|KeyMgmtUtil { kmu }| kmu.logins(&world.cluster));
+        let of_cmu = self
+            .foreground()
+            .map(|CloudhsmMgmtUtil { cmu }| cmu.logins(&world.cluster));
+        let of_cli = || {
+            self.foreground()
+                .map(|Cli { cli }| cli.logins(&world.cluster))
+        };
+        let of_kmu = || {
+            self.foreground()
+                .map(|KeyMgmtUtil { kmu }| kmu.logins(&world.cluster))
+        };
         of_cmu.or_else(of_cli).or_else(of_kmu).unwrap_or_default()
     }
 
     /// Returns true if the utility asks what to do about a deletion that a roll-back would take back on some server.
     pub fn can_restore(&self) -> bool {
-        self.foreground().is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_restore())
+        self.foreground()
+            .is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_restore())
     }
 }

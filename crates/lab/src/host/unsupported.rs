@@ -59,7 +59,11 @@ impl UnsupportedCalls {
 
     /// Returns the number of calls, listed or not.
     pub fn total(&self) -> u64 {
-        self.listed.iter().map(|call| u64::from(call.count)).sum::<u64>() + u64::from(self.unlisted)
+        self.listed
+            .iter()
+            .map(|call| u64::from(call.count))
+            .sum::<u64>()
+            + u64::from(self.unlisted)
     }
 
     fn add(&mut self, summary: String) {
@@ -78,7 +82,11 @@ impl World {
     pub fn record_unsupported(&mut self, notice: &str) {
         let is_password = |word: &str| {
             let secret = Secret::new(&self.salt, word);
-            self.cluster.nodes().iter().flat_map(|node| node.hsm().users()).any(|user| user.has_password(&secret))
+            self.cluster
+                .nodes()
+                .iter()
+                .flat_map(|node| node.hsm().users())
+                .any(|user| user.has_password(&secret))
         };
         let summary = summarize(notice, is_password);
         self.unsupported.add(summary);
@@ -94,7 +102,8 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     let mut follows_secret_option = false;
     for word in notice.split_whitespace() {
         let bare = word.strip_suffix(['.', ',', ';']).unwrap_or(word);
-        let is_safe = !follows_secret_option && is_name(bare) && !is_password(bare) && !is_password(word);
+        let is_safe =
+            !follows_secret_option && is_name(bare) && !is_password(bare) && !is_password(word);
         if !is_safe || summary.len() + word.len() > SUMMARY_BYTES_MAX {
             return summary + "...";
         }
@@ -103,7 +112,8 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
             return summary;
         }
         summary.push(' ');
-        follows_secret_option = word.starts_with('-') && SECRET_OPTIONS.iter().any(|part| word.contains(part));
+        follows_secret_option =
+            word.starts_with('-') && SECRET_OPTIONS.iter().any(|part| word.contains(part));
     }
     summary.trim_end().to_owned()
 }
@@ -111,9 +121,15 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
 /// Returns `true` for what looks like a word, a command or an option. Only short names like `ec2` may have digits.
 fn is_name(word: &str) -> bool {
     let has_digit = word.contains(|c: char| c.is_ascii_digit());
-    let is_plain = word.chars().all(|c| c.is_ascii_alphanumeric() || "-_'".contains(c));
+    let is_plain = word
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || "-_'".contains(c));
     let is_long_option = word.starts_with("--");
-    is_plain && (!has_digit || word.len() < PASSWORD_LENGTH_MIN || is_long_option || KNOWN_NAMES.contains(&word))
+    is_plain
+        && (!has_digit
+            || word.len() < PASSWORD_LENGTH_MIN
+            || is_long_option
+            || KNOWN_NAMES.contains(&word))
 }
 
 #[cfg(test)]
@@ -124,11 +140,17 @@ mod tests {
     fn a_summary_is_the_first_sentence_up_to_anything_secret() {
         for (notice, summary) in [
             ("No aws s3. It has sts. Nothing was sent.", "No aws s3."),
-            ("No aws cloudhsmv2 --ipv6-only, or -x", "No aws cloudhsmv2 --ipv6-only, or -x"),
+            (
+                "No aws cloudhsmv2 --ipv6-only, or -x",
+                "No aws cloudhsmv2 --ipv6-only, or -x",
+            ),
             ("No https://ann:correct horse@example.com here.", "No ..."),
             ("No tool Kiyomizu7 here.", "No tool ..."),
             ("No tool pass:abcd here.", "No tool ..."),
-            ("No tool --key-store-password letters here.", "No tool --key-store-password ..."),
+            (
+                "No tool --key-store-password letters here.",
+                "No tool --key-store-password ...",
+            ),
             ("No tool swordfish. Nothing was run.", "No tool ..."),
         ] {
             assert_eq!(summarize(notice, |word| word == "swordfish"), summary);
@@ -137,7 +159,10 @@ mod tests {
 
     #[test]
     fn a_long_notice_is_marked_as_shortened() {
-        assert_eq!(summarize(&"abc ".repeat(1_000), |_| false), "abc ".repeat(SUMMARY_BYTES_MAX / 4) + "...");
+        assert_eq!(
+            summarize(&"abc ".repeat(1_000), |_| false),
+            "abc ".repeat(SUMMARY_BYTES_MAX / 4) + "..."
+        );
     }
 
     #[test]
@@ -147,7 +172,13 @@ mod tests {
             calls.add(format!("call {number}"));
         }
         assert_eq!(calls.listed().len(), SUMMARIES_MAX);
-        assert_eq!(calls.listed()[0], UnsupportedCall { summary: "call 0".to_owned(), count: 2 });
+        assert_eq!(
+            calls.listed()[0],
+            UnsupportedCall {
+                summary: "call 0".to_owned(),
+                count: 2
+            }
+        );
         assert_eq!(calls.unlisted(), 80);
         assert_eq!(calls.total(), 101);
     }

@@ -58,20 +58,59 @@ struct SavedWorld {
 }
 
 impl From<World> for SavedWorld {
-    fn from(World { salt, clock, cluster, laptop, instance, whole, unsupported, .. }: World) -> Self {
+    fn from(
+        World {
+            salt,
+            clock,
+            cluster,
+            laptop,
+            instance,
+            whole,
+            unsupported,
+            ..
+        }: World,
+    ) -> Self {
         let (cluster, account) = cluster.to_saved();
-        Self { salt, clock, cluster, account, laptop, instance, whole, unsupported }
+        Self {
+            salt,
+            clock,
+            cluster,
+            account,
+            laptop,
+            instance,
+            whole,
+            unsupported,
+        }
     }
 }
 
 impl From<SavedWorld> for World {
     fn from(saved: SavedWorld) -> Self {
-        let SavedWorld { salt, clock, cluster, account, mut laptop, mut instance, whole, unsupported } = saved;
+        let SavedWorld {
+            salt,
+            clock,
+            cluster,
+            account,
+            mut laptop,
+            mut instance,
+            whole,
+            unsupported,
+        } = saved;
         // A machine saves only the names of its built-in certificates and keys.
         laptop.files.attach_assets(assets::installed);
         instance.files.attach_assets(assets::installed);
         let cluster = Clusters::from_saved(cluster, account);
-        Self { salt, clock, cluster, laptop, instance, whole, unsupported, certificates: None, real_time: None }
+        Self {
+            salt,
+            clock,
+            cluster,
+            laptop,
+            instance,
+            whole,
+            unsupported,
+            certificates: None,
+            real_time: None,
+        }
     }
 }
 
@@ -98,7 +137,9 @@ impl World {
         let devices = nodes.filter(|(one, other)| !one.shares_device(other));
         self.laptop.files.bytes_apart(&other.laptop.files)
             + self.instance.files.bytes_apart(&other.instance.files)
-            + devices.map(|(one, other)| one.hsm().bytes_apart(other.hsm())).sum::<usize>()
+            + devices
+                .map(|(one, other)| one.hsm().bytes_apart(other.hsm()))
+                .sum::<usize>()
     }
 
     /// Returns true when the configuration of the utility on the client instance lists every HSM of the cluster, and
@@ -111,9 +152,14 @@ impl World {
     /// Returns true when the configuration of CloudHSM CLI on the client instance lists an HSM of the cluster, and
     /// names its trust anchor.
     pub fn is_cli_configured(&self) -> bool {
-        let Some((servers, trust_anchor)) = self.instance.cli_configuration() else { return false };
-        let is_listed =
-            |node: &Node| servers.iter().any(|server| server.hostname == node.eni_ip && server.port == SDK_PORT);
+        let Some((servers, trust_anchor)) = self.instance.cli_configuration() else {
+            return false;
+        };
+        let is_listed = |node: &Node| {
+            servers
+                .iter()
+                .any(|server| server.hostname == node.eni_ip && server.port == SDK_PORT)
+        };
         self.cluster.nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
     }
 
@@ -127,7 +173,11 @@ impl World {
         let has_owner = !self.cluster.nodes().is_empty()
             || self.cluster.state() == ClusterState::Active
             || self.account().is_none();
-        has_owner && self.instance.bytes(path).is_some_and(|file| self.cluster.is_owned_by(file))
+        has_owner
+            && self
+                .instance
+                .bytes(path)
+                .is_some_and(|file| self.cluster.is_owned_by(file))
     }
 
     /// Puts text into a file of a machine, or removes the file, regardless of its owner. A relative path begins at the
@@ -135,12 +185,19 @@ impl World {
     ///
     /// # Errors
     /// As [`Files::write`](dojo_machine::files::Files::write).
-    pub fn put_file(&mut self, id: MachineId, written: &str, text: Option<String>) -> Result<(), FileError> {
+    pub fn put_file(
+        &mut self,
+        id: MachineId,
+        written: &str,
+        text: Option<String>,
+    ) -> Result<(), FileError> {
         let clock = self.clock;
         let machine = self.machine_mut(id);
         let path = machine.files.style().resolve(&machine.home, written);
         match text {
-            Some(text) => machine.files.write(&path, text.into_bytes(), &machine.user, clock),
+            Some(text) => machine
+                .files
+                .write(&path, text.into_bytes(), &machine.user, clock),
             None => machine.files.remove(&path),
         }
     }
@@ -148,11 +205,16 @@ impl World {
     /// Returns true if the learner's home on the client instance has a file with this text. If there is another file
     /// called `newer`, it must not have been written since.
     pub fn has_file(&self, name: &str, text: &str, newer: Option<&str>) -> bool {
-        let Machine { files, home, user, .. } = &self.instance;
+        let Machine {
+            files, home, user, ..
+        } = &self.instance;
         let find = |name| files.find(&files.style().resolve(home, name), user).ok();
         find(name).is_some_and(|file| {
             let has_text = String::from_utf8_lossy(file.contents.bytes()).contains(text);
-            has_text && newer.and_then(find).is_none_or(|newer| newer.modified <= file.modified)
+            has_text
+                && newer
+                    .and_then(find)
+                    .is_none_or(|newer| newer.modified <= file.modified)
         })
     }
 }

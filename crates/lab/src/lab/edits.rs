@@ -10,13 +10,21 @@ use crate::host::MachineId;
 pub const FILE_MAX: usize = 64 * 1024;
 
 impl Lab {
-    pub(super) fn put_file(&mut self, machine: MachineId, path: &str, text: Option<String>, console: &mut Console) {
+    pub(super) fn put_file(
+        &mut self,
+        machine: MachineId,
+        path: &str,
+        text: Option<String>,
+        console: &mut Console,
+    ) {
         let (label, done, verb) = match text {
             Some(_) => ("Edit", "Saved", "save"),
             None => ("Delete", "Deleted", "delete"),
         };
         if text.as_ref().is_some_and(|text| text.len() > FILE_MAX) {
-            return console.notice(format!("Couldn't save {path}: the file is larger than the {FILE_MAX}-byte limit."));
+            return console.notice(format!(
+                "Couldn't save {path}: the file is larger than the {FILE_MAX}-byte limit."
+            ));
         }
         let mut world = self.state.world.clone();
         match world.put_file(machine, path, text) {

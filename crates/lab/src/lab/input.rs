@@ -29,7 +29,11 @@ impl LineError {
     /// Returns what's wrong with a line, if anything.
     pub fn of(line: &str) -> Option<Self> {
         let length = line.chars().count();
-        if length > LINE_MAX { Some(Self::TooLong(length)) } else { line.contains('\0').then_some(Self::Nul) }
+        if length > LINE_MAX {
+            Some(Self::TooLong(length))
+        } else {
+            line.contains('\0').then_some(Self::Nul)
+        }
     }
 }
 
@@ -37,7 +41,10 @@ impl fmt::Display for LineError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::TooLong(length) => {
-                write!(f, "The line wasn't run because it has {length} characters. The limit is {LINE_MAX}.")
+                write!(
+                    f,
+                    "The line wasn't run because it has {length} characters. The limit is {LINE_MAX}."
+                )
             }
             Self::Nul => f.write_str("The line wasn't run because it contains a NUL character."),
         }

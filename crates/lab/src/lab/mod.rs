@@ -96,7 +96,9 @@ impl Lab {
         start.assert_own(lesson.as_deref());
         let mut without_commands = lesson.as_deref().cloned();
         if let Some(lesson) = &mut without_commands {
-            lesson.changes.retain(|change| !matches!(change.what, WorldChange::WasTyped(_)));
+            lesson
+                .changes
+                .retain(|change| !matches!(change.what, WorldChange::WasTyped(_)));
         }
         let state = start.state(without_commands.as_ref());
         Self::in_state(start, lesson, state)
@@ -166,8 +168,14 @@ impl Lab {
             Input::Skip(step) => self.skip(&step, &mut console),
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
-            Input::Check => self.count(Counter::Checks, usize::from(!self.waits_for_word(terminal))),
-            Input::PutFile { machine, path, text } => self.put_file(machine, &path, text, &mut console),
+            Input::Check => {
+                self.count(Counter::Checks, usize::from(!self.waits_for_word(terminal)))
+            }
+            Input::PutFile {
+                machine,
+                path,
+                text,
+            } => self.put_file(machine, &path, text, &mut console),
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
             input => self.pass_to_program(terminal, input, &mut console),
         }
@@ -184,7 +192,10 @@ impl Lab {
             console.notice(error.to_string());
             return Input::WaitUntil(LabTime::default());
         }
-        let is_help = matches!(input, Input::Show(_) | Input::Hint | Input::Undo | Input::Redo | Input::Reset);
+        let is_help = matches!(
+            input,
+            Input::Show(_) | Input::Hint | Input::Undo | Input::Redo | Input::Reset
+        );
         if !(is_help && self.is_exam()) {
             return input;
         }
@@ -203,14 +214,20 @@ impl Lab {
         let before = *clock;
         *clock = before.max(at);
         let micros = clock.micros() - before.micros();
-        self.count(Counter::Millis, usize::try_from(micros / 1000).unwrap_or(usize::MAX));
+        self.count(
+            Counter::Millis,
+            usize::try_from(micros / 1000).unwrap_or(usize::MAX),
+        );
         self.state.world.settle();
     }
 
     /// Returns the effects that show what a terminal waits for now. If the lesson is at a dead end, the coach says so
     /// again.
     pub fn resume(&self, terminal: TerminalId) -> Vec<Effect> {
-        let dead_end = self.dead_end(terminal).filter(|_| !self.is_exam()).map(|note| Effect::Coach(note.id.clone()));
+        let dead_end = self
+            .dead_end(terminal)
+            .filter(|_| !self.is_exam())
+            .map(|note| Effect::Coach(note.id.clone()));
         dead_end.into_iter().chain(self.waiting(terminal)).collect()
     }
 
@@ -226,6 +243,10 @@ impl Lab {
 
     /// Applies [`Input::ReplaceWorld`].
     pub fn set_world(&mut self, world: World) {
-        self.apply(self.world().clock, FIRST_TERMINAL, Input::ReplaceWorld(Box::new(world)));
+        self.apply(
+            self.world().clock,
+            FIRST_TERMINAL,
+            Input::ReplaceWorld(Box::new(world)),
+        );
     }
 }

@@ -95,14 +95,29 @@ impl TryFrom<Value> for Own {
         if depth(&tree) > DEPTH_MAX {
             return Err("the exercise's goal conditions are nested too deeply".to_owned());
         }
-        let Saved { mut lesson, mut state, faults, .. } = saved::read_tree(&tree).map_err(|error| error.to_string())?;
+        let Saved {
+            mut lesson,
+            mut state,
+            faults,
+            ..
+        } = saved::read_tree(&tree).map_err(|error| error.to_string())?;
         let (preset, flavour) = check(&lesson)?;
         state.iter_mut().for_each(State::serve_files);
-        if state.as_ref().is_some_and(|state| !state.is_sound() || state.progress.is_none()) {
+        if state
+            .as_ref()
+            .is_some_and(|state| !state.is_sound() || state.progress.is_none())
+        {
             return Err("state: the terminal has no running program".to_owned());
         }
         lesson.id = OWN_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
-        Ok(Self { tree, lesson: Rc::new(lesson), preset, flavour, state, has_faults: faults })
+        Ok(Self {
+            tree,
+            lesson: Rc::new(lesson),
+            preset,
+            flavour,
+            state,
+            has_faults: faults,
+        })
     }
 }
 
@@ -116,26 +131,40 @@ fn depth(tree: &Value) -> usize {
 
 /// Checks what a lab takes for granted of a lesson. Returns its world.
 fn check(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
-    let presets = Preset::ALL.into_iter().filter(|preset| *preset != Preset::Big);
+    let presets = Preset::ALL
+        .into_iter()
+        .filter(|preset| *preset != Preset::Big);
     let Some(preset) = presets.clone().find(|preset| preset.id() == lesson.world) else {
         return Err(format!(
             "world: the value must be one of {}, not \"{}\"",
-            presets.map(|preset| format!("\"{}\"", preset.id())).collect::<Vec<_>>().join(", "),
+            presets
+                .map(|preset| format!("\"{}\"", preset.id()))
+                .collect::<Vec<_>>()
+                .join(", "),
             lesson.world
         ));
     };
-    let flavour = Flavour::find(&lesson.host).ok_or("host: the value must be \"linux\" or \"windows\"")?;
-    let typed = lesson
-        .changes
-        .iter()
-        .map(|change| if let WorldChange::WasTyped(lines) = &change.what { lines.len() } else { 1 });
+    let flavour =
+        Flavour::find(&lesson.host).ok_or("host: the value must be \"linux\" or \"windows\"")?;
+    let typed = lesson.changes.iter().map(|change| {
+        if let WorldChange::WasTyped(lines) = &change.what {
+            lines.len()
+        } else {
+            1
+        }
+    });
     let mut ids = BTreeSet::new();
     match lesson.steps.iter().find(|step| !ids.insert(&step.id)) {
-        Some(step) => Err(format!("steps.id: the ID \"{}\" is used more than once", step.id)),
+        Some(step) => Err(format!(
+            "steps.id: the ID \"{}\" is used more than once",
+            step.id
+        )),
         None if lesson.steps.iter().all(|step| step.optional) => {
             Err("steps: a lesson needs at least one required step".to_owned())
         }
-        None if lesson.steps.len() > PARTS_MAX => Err(format!("steps: a lesson can have at most {PARTS_MAX} steps")),
+        None if lesson.steps.len() > PARTS_MAX => Err(format!(
+            "steps: a lesson can have at most {PARTS_MAX} steps"
+        )),
         None if lesson.changes.len().max(typed.sum()) > PARTS_MAX => Err(format!(
             "changes: a lesson can have at most {PARTS_MAX} changes (each line in `typed` counts as one change)"
         )),
@@ -149,7 +178,13 @@ impl Own {
     /// # Errors
     /// The field that a lab cannot use, and why.
     pub fn of_lesson(lesson: Lesson) -> Result<Self, String> {
-        saved::write_tree(&Saved { lesson, state: None, faults: false, screens: None }).try_into()
+        saved::write_tree(&Saved {
+            lesson,
+            state: None,
+            faults: false,
+            screens: None,
+        })
+        .try_into()
     }
 
     /// Returns a task: a lesson that begins as this lab is now.
@@ -159,7 +194,10 @@ impl Own {
     pub fn of_task(
         lesson: Lesson,
         lab: &Lab,
-        Preparation { screens, has_faults }: Preparation,
+        Preparation {
+            screens,
+            has_faults,
+        }: Preparation,
     ) -> Result<Self, String> {
         let mut state = lab.state.clone();
         if screens.is_none() {
@@ -168,7 +206,13 @@ impl Own {
             state.sessions = [(FIRST_TERMINAL, session)].into();
         }
         state.progress = Some(Progress::begin(&state.scene(FIRST_TERMINAL)));
-        saved::write_tree(&Saved { lesson, state: Some(state), faults: has_faults, screens }).try_into()
+        saved::write_tree(&Saved {
+            lesson,
+            state: Some(state),
+            faults: has_faults,
+            screens,
+        })
+        .try_into()
     }
 
     /// Returns its id.
@@ -193,12 +237,16 @@ impl Own {
 
     /// Returns where a lab of it starts.
     pub fn start(&self, seed: u64) -> Start {
-        Start { lesson: Some(self.id().to_owned()), ..Start::sandbox(self.preset, self.flavour, seed) }
+        Start {
+            lesson: Some(self.id().to_owned()),
+            ..Start::sandbox(self.preset, self.flavour, seed)
+        }
     }
 
     /// Returns true for the start of one of its labs.
     pub fn has_start(&self, start: &Start) -> bool {
-        (start.lesson.as_deref(), start.preset, start.flavour) == (Some(self.id()), self.preset, self.flavour)
+        (start.lesson.as_deref(), start.preset, start.flavour)
+            == (Some(self.id()), self.preset, self.flavour)
     }
 }
 
@@ -209,8 +257,14 @@ impl Lab {
     /// Where the start is that of another lesson.
     pub fn of_own(start: Start, own: Rc<Own>) -> Self {
         start.assert_own(Some(&own.lesson));
-        let state = own.state.clone().unwrap_or_else(|| start.state(Some(&own.lesson)));
-        Self { own: Some(Rc::clone(&own)), ..Self::in_state(start, Some(Rc::clone(&own.lesson)), state) }
+        let state = own
+            .state
+            .clone()
+            .unwrap_or_else(|| start.state(Some(&own.lesson)));
+        Self {
+            own: Some(Rc::clone(&own)),
+            ..Self::in_state(start, Some(Rc::clone(&own.lesson)), state)
+        }
     }
 
     /// Returns the lesson or the task that it carries.
@@ -226,11 +280,20 @@ impl Lab {
     /// Returns this lab with another version of the lesson that it carries, so that its author goes on at the same
     /// place; `None` where that version begins in another world.
     pub fn with_version(&self, own: Rc<Own>) -> Option<Self> {
-        let world = |lesson: &Lesson| saved::write(&(&lesson.world, &lesson.host, &lesson.client, &lesson.changes));
+        let world = |lesson: &Lesson| {
+            saved::write(&(&lesson.world, &lesson.host, &lesson.client, &lesson.changes))
+        };
         (world(self.lesson()?) == world(&own.lesson)).then(|| {
-            let start = Start { lesson: Some(own.id().to_owned()), ..self.start.clone() };
+            let start = Start {
+                lesson: Some(own.id().to_owned()),
+                ..self.start.clone()
+            };
             let lab = Self::in_state(start, Some(Rc::clone(&own.lesson)), self.state.clone());
-            Self { own: Some(own), tally: self.tally.clone(), ..lab }
+            Self {
+                own: Some(own),
+                tally: self.tally.clone(),
+                ..lab
+            }
         })
     }
 }

@@ -58,7 +58,12 @@ impl<S, T, O> Head<S, T, O> {
     fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         let logs = self.sealed.iter().flatten().flatten();
         let keys = self.keys.iter().flatten().flatten();
-        logs.chain(keys).chain(self.accounts.iter().flatten().flat_map(AccountChunks::roots))
+        logs.chain(keys).chain(
+            self.accounts
+                .iter()
+                .flatten()
+                .flat_map(AccountChunks::roots),
+        )
     }
 }
 
@@ -69,7 +74,14 @@ impl<S, T> Head<S, T> {
         Self: Serialize,
     {
         let chunks = writer.reachable(self.roots());
-        SavedParts { head: if chunks.is_empty() { one_text() } else { saved::write(&self) }, chunks }
+        SavedParts {
+            head: if chunks.is_empty() {
+                one_text()
+            } else {
+                saved::write(&self)
+            },
+            chunks,
+        }
     }
 
     /// Separates the references from the rest of the head.
@@ -97,18 +109,36 @@ impl Detached {
         let mut keys = Vec::new();
         for hsm in state.world.devices_mut() {
             sealed.push(writer.seal_end(&hsm.detach_sealed()));
-            keys.push(key_pages(hsm.detach_keys().as_slice()).map(|page| writer.key_page(page)).collect());
+            keys.push(
+                key_pages(hsm.detach_keys().as_slice())
+                    .map(|page| writer.key_page(page))
+                    .collect(),
+            );
         }
         self.sealed.push(sealed);
         self.keys.push(keys);
-        let is_bulky = state.world.account().is_some_and(Account::has_bulky_backups);
+        let is_bulky = state
+            .world
+            .account()
+            .is_some_and(Account::has_bulky_backups);
         let account = state.world.cluster.account_mut().filter(|_| is_bulky);
-        self.accounts.push(account.map(|account| writer.detach_account(account)));
+        self.accounts
+            .push(account.map(|account| writer.detach_account(account)));
     }
 
     /// Returns the head for what is left of the states, in the oldest format that can express it.
-    fn into_head<'a, T>(self, start: &'a Start, state: T, tally: &Tally, own: Option<Rc<Own>>) -> Head<&'a Start, T> {
-        let Self { sealed, mut keys, mut accounts } = self;
+    fn into_head<'a, T>(
+        self,
+        start: &'a Start,
+        state: T,
+        tally: &Tally,
+        own: Option<Rc<Own>>,
+    ) -> Head<&'a Start, T> {
+        let Self {
+            sealed,
+            mut keys,
+            mut accounts,
+        } = self;
         if keys.iter().flatten().all(Vec::is_empty) {
             keys.clear();
         }
@@ -117,7 +147,11 @@ impl Detached {
         }
         Head {
             program: PROGRAM.to_owned(),
-            format: if accounts.is_empty() { PARTS_FORMAT } else { BACKUPS_FORMAT },
+            format: if accounts.is_empty() {
+                PARTS_FORMAT
+            } else {
+                BACKUPS_FORMAT
+            },
             start,
             state,
             tally: tally.clone(),
@@ -130,7 +164,11 @@ impl Detached {
     }
 
     /// Reverses [`Detached::add`] for each state, in the same order.
-    fn attach(&self, states: Vec<&mut State>, chunks: &mut ChunkReader<'_>) -> Result<(), LoadError> {
+    fn attach(
+        &self,
+        states: Vec<&mut State>,
+        chunks: &mut ChunkReader<'_>,
+    ) -> Result<(), LoadError> {
         same_length(states.len(), self.sealed.len())?;
         for optional in [self.keys.len(), self.accounts.len()] {
             if optional > 0 {
@@ -158,7 +196,8 @@ impl Detached {
 }
 
 fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
-    let damaged = || LoadError::Damaged("its audit logs, keys, or backups don't match its HSMs".to_owned());
+    let damaged =
+        || LoadError::Damaged("its audit logs, keys, or backups don't match its HSMs".to_owned());
     (one == other).then_some(()).ok_or_else(damaged)
 }
 
@@ -192,12 +231,21 @@ pub(super) fn needs_bundle(world: &World) -> bool {
 }
 
 /// Returns a lab as a bundle.
-pub(super) fn write_bundle(start: &Start, state: &State, tally: &Tally, own: Option<Rc<Own>>) -> String {
+pub(super) fn write_bundle(
+    start: &Start,
+    state: &State,
+    tally: &Tally,
+    own: Option<Rc<Own>>,
+) -> String {
     let mut writer = ChunkWriter::default();
     let mut head = lab_head(start, state, tally, own, &mut writer);
     let keys = writer.reachable(head.roots());
     head.format = BACKUPS_FORMAT;
-    head.chunks = Some(keys.into_iter().filter_map(|key| writer.text(&key).map(|text| (key, text))).collect());
+    head.chunks = Some(
+        keys.into_iter()
+            .filter_map(|key| writer.text(&key).map(|text| (key, text)))
+            .collect(),
+    );
     saved::write(&head)
 }
 
@@ -208,12 +256,22 @@ impl SavedLab {
     /// [`LoadError`], also where a chunk is missing or damaged.
     pub fn read_parts(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
         let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
-        if names_outside_chunks(&tree) { Self::from_head(read_head(&tree)?, chunks) } else { Self::read_tree(&tree) }
+        if names_outside_chunks(&tree) {
+            Self::from_head(read_head(&tree)?, chunks)
+        } else {
+            Self::read_tree(&tree)
+        }
     }
 
     /// Returns the lab in parts.
     pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
-        let head = lab_head(&self.start, &self.state, &self.tally, self.own.clone(), chunk_writer);
+        let head = lab_head(
+            &self.start,
+            &self.state,
+            &self.tally,
+            self.own.clone(),
+            chunk_writer,
+        );
         head.into_parts(chunk_writer, || self.save())
     }
 
@@ -224,7 +282,10 @@ impl SavedLab {
         Self::from_head(head, &mut ChunkReader::new(|key| texts.get(key).cloned()))
     }
 
-    fn from_head(mut head: Head<Start, State>, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
+    fn from_head(
+        mut head: Head<Start, State>,
+        chunks: &mut ChunkReader<'_>,
+    ) -> Result<Self, LoadError> {
         head.take_detached().attach(vec![&mut head.state], chunks)?;
         Self::checked(head.start, head.state, head.tally, head.own)
     }
@@ -233,7 +294,13 @@ impl SavedLab {
 impl Lab {
     /// Returns the lab in parts, without its undo history ([`Lab::save_undo_parts`]).
     pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
-        let head = lab_head(&self.start, &self.state, &self.tally, self.own.clone(), chunk_writer);
+        let head = lab_head(
+            &self.start,
+            &self.state,
+            &self.tally,
+            self.own.clone(),
+            chunk_writer,
+        );
         head.into_parts(chunk_writer, || self.save())
     }
 
@@ -253,14 +320,21 @@ impl Lab {
     ///
     /// # Errors
     /// [`LoadError`], also where it belongs to another lab, or a chunk is missing. Nothing changes then.
-    pub fn load_undo_parts(&mut self, head: &str, chunks: &mut ChunkReader<'_>) -> Result<(), LoadError> {
+    pub fn load_undo_parts(
+        &mut self,
+        head: &str,
+        chunks: &mut ChunkReader<'_>,
+    ) -> Result<(), LoadError> {
         let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
         if !names_outside_chunks(&tree) {
             return self.load_undo_history(head);
         }
         let mut head = read_head::<UndoHistory, Rc<Own>>(&tree)?;
         let detached = head.take_detached();
-        let states = head.state.snapshots_mut().map(|snapshot| Rc::make_mut(&mut snapshot.state));
+        let states = head
+            .state
+            .snapshots_mut()
+            .map(|snapshot| Rc::make_mut(&mut snapshot.state));
         detached.attach(states.collect(), chunks)?;
         self.replace_undo_history(&head.start, &head.tally, head.state)
     }
@@ -268,12 +342,15 @@ impl Lab {
 
 /// Returns `true` for a head whose chunks are stored separately.
 pub fn is_in_parts(head: &str) -> bool {
-    saved::parse(head).is_ok_and(|tree| names_outside_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok())
+    saved::parse(head).is_ok_and(|tree| {
+        names_outside_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok()
+    })
 }
 
 fn is_head(tree: &Value) -> bool {
-    saved::read_tree::<SavedHead>(tree)
-        .is_ok_and(|head| head.program == PROGRAM && [PARTS_FORMAT, BACKUPS_FORMAT].contains(&head.format))
+    saved::read_tree::<SavedHead>(tree).is_ok_and(|head| {
+        head.program == PROGRAM && [PARTS_FORMAT, BACKUPS_FORMAT].contains(&head.format)
+    })
 }
 
 /// Returns `true` for a head that carries its chunks with it.
@@ -285,7 +362,9 @@ fn names_outside_chunks(tree: &Value) -> bool {
     is_head(tree) && !is_bundle(tree)
 }
 
-fn read_head<T: DeserializeOwned, O: DeserializeOwned>(tree: &Value) -> Result<Head<Start, T, O>, LoadError> {
+fn read_head<T: DeserializeOwned, O: DeserializeOwned>(
+    tree: &Value,
+) -> Result<Head<Start, T, O>, LoadError> {
     saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
 }
 
@@ -298,6 +377,8 @@ pub fn named_chunks(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Vec<Chun
     if !names_outside_chunks(&tree) {
         return Ok(Vec::new());
     }
-    let named = reachable(read_head::<IgnoredAny, IgnoredAny>(&tree)?.roots(), |key| chunks.references(key))?;
+    let named = reachable(read_head::<IgnoredAny, IgnoredAny>(&tree)?.roots(), |key| {
+        chunks.references(key)
+    })?;
     Ok(named.into_iter().collect())
 }

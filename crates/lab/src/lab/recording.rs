@@ -108,14 +108,25 @@ impl Attempt {
 
     /// Returns the number of its inputs, with their repetitions.
     pub fn count(inputs: &[Rc<Recorded>]) -> usize {
-        inputs.iter().fold(0, |count, recorded| count.saturating_add(recorded.again as usize).saturating_add(1))
+        inputs.iter().fold(0, |count, recorded| {
+            count
+                .saturating_add(recorded.again as usize)
+                .saturating_add(1)
+        })
     }
 
     /// Returns true if it is the other attempt, or has gone on from there.
     pub fn continues(&self, other: &Self) -> bool {
-        let Some((last, before)) = other.inputs.split_last() else { return self.start == other.start };
-        let goes_on =
-            |own: &Rc<Recorded>| own.again >= last.again && Recorded { again: last.again, ..(**own).clone() } == **last;
+        let Some((last, before)) = other.inputs.split_last() else {
+            return self.start == other.start;
+        };
+        let goes_on = |own: &Rc<Recorded>| {
+            own.again >= last.again
+                && Recorded {
+                    again: last.again,
+                    ..(**own).clone()
+                } == **last
+        };
         self.start == other.start
             && self.inputs.starts_with(before)
             && self.inputs.get(before.len()).is_some_and(goes_on)
@@ -123,15 +134,24 @@ impl Attempt {
 
     fn push(&mut self, recorded: Recorded) {
         let weight: usize = self.inputs.iter().map(|recorded| recorded.weight()).sum();
-        let is_full =
-            weight + recorded.weight() > Self::WEIGHT_MAX || Self::count(&self.inputs) + 1 >= Self::INPUTS_MAX;
-        let is_turn = |one: &Recorded| matches!(one.input, Done::Tick) && one.after == 0 && !one.early;
+        let is_full = weight + recorded.weight() > Self::WEIGHT_MAX
+            || Self::count(&self.inputs) + 1 >= Self::INPUTS_MAX;
+        let is_turn =
+            |one: &Recorded| matches!(one.input, Done::Tick) && one.after == 0 && !one.early;
         match self.inputs.last_mut() {
             Some(last) if is_full && matches!(last.input, Done::Gap) => {}
-            _ if is_full => self.inputs.push(Rc::new(Recorded { input: Done::Gap, ..recorded })),
+            _ if is_full => self.inputs.push(Rc::new(Recorded {
+                input: Done::Gap,
+                ..recorded
+            })),
             // A program that never ends has many turns.
-            Some(last) if is_turn(last) && is_turn(&recorded) && last.terminal == recorded.terminal => {
-                *last = Rc::new(Recorded { again: last.again + 1, ..recorded });
+            Some(last)
+                if is_turn(last) && is_turn(&recorded) && last.terminal == recorded.terminal =>
+            {
+                *last = Rc::new(Recorded {
+                    again: last.again + 1,
+                    ..recorded
+                });
             }
             _ => self.inputs.push(Rc::new(recorded)),
         }
@@ -141,7 +161,10 @@ impl Attempt {
 impl Recorded {
     fn weight(&self) -> usize {
         50 + match &self.input {
-            Done::Line(text) | Done::Hidden(text) | Done::Show(text) | Done::PutFile(_, _, Some(text)) => text.len(),
+            Done::Line(text)
+            | Done::Hidden(text)
+            | Done::Show(text)
+            | Done::PutFile(_, _, Some(text)) => text.len(),
             Done::File(Some(bytes)) => bytes.0.len(),
             _ => 0,
         }
@@ -173,27 +196,50 @@ impl Lab {
 
     /// Returns what the present attempt has come to.
     pub fn outcome(&self) -> Outcome {
-        let mut done = self.progress().map(|progress| progress.done().clone()).unwrap_or_default();
+        let mut done = self
+            .progress()
+            .map(|progress| progress.done().clone())
+            .unwrap_or_default();
         // The end of an examination is the learner's word that it is done, and it may come while the page is closed.
         if let Some(step) = self.current_step()
             && self.is_exam()
-            && self.terminals().any(|terminal| self.waits_for_word(terminal))
+            && self
+                .terminals()
+                .any(|terminal| self.waits_for_word(terminal))
         {
             done.insert(step.id.clone());
         }
-        Outcome { clock: self.world().clock, tally: self.tally.clone(), done }
+        Outcome {
+            clock: self.world().clock,
+            tally: self.tally.clone(),
+            done,
+        }
     }
 
     fn begin_attempt(&mut self) {
-        let number = self.attempts.iter().map(|attempt| attempt.number).max().unwrap_or(0).saturating_add(1);
-        let attempt = Attempt { start: self.start.clone(), number, inputs: Vec::new(), outcome: self.outcome() };
+        let number = self
+            .attempts
+            .iter()
+            .map(|attempt| attempt.number)
+            .max()
+            .unwrap_or(0)
+            .saturating_add(1);
+        let attempt = Attempt {
+            start: self.start.clone(),
+            number,
+            inputs: Vec::new(),
+            outcome: self.outcome(),
+        };
         self.attempts.push(Rc::new(attempt));
     }
 
     /// Goes on with the attempt that has led to the present state, among the first `count`.
     fn find_attempt(&mut self, count: usize) {
         let now = self.outcome();
-        match self.attempts[..count].iter().rposition(|attempt| attempt.outcome == now) {
+        match self.attempts[..count]
+            .iter()
+            .rposition(|attempt| attempt.outcome == now)
+        {
             Some(index) => {
                 let found = self.attempts.remove(index);
                 self.attempts.push(found);
@@ -214,8 +260,17 @@ impl Lab {
         }
         // Undo leaves the terminals open that the other attempt had.
         for id in self.terminals().skip(1).collect::<Vec<_>>() {
-            let is_connected = self.session(id).is_some_and(|session| session.is_connected());
-            self.record(id, Done::Open(if is_connected { MachineId::Instance } else { MachineId::Laptop }));
+            let is_connected = self
+                .session(id)
+                .is_some_and(|session| session.is_connected());
+            self.record(
+                id,
+                Done::Open(if is_connected {
+                    MachineId::Instance
+                } else {
+                    MachineId::Laptop
+                }),
+            );
         }
         self.record(terminal, WAIT);
     }
@@ -225,18 +280,28 @@ impl Lab {
         if self.attempts.is_empty() {
             return;
         }
-        let waiting = self.session(terminal).and_then(|session| session.waiting(self.world()));
+        let waiting = self
+            .session(terminal)
+            .and_then(|session| session.waiting(self.world()));
         let line = |line: &str| {
             let line = first_line(line);
             // Nobody reads a line while a program is busy, and it may be a password.
-            let reader = self.session(terminal).filter(|_| matches!(waiting, Some(Waiting::Line(_))));
-            reader.map(|session| session.recorded(line, self.world())).unwrap_or_default()
+            let reader = self
+                .session(terminal)
+                .filter(|_| matches!(waiting, Some(Waiting::Line(_))));
+            reader
+                .map(|session| session.recorded(line, self.world()))
+                .unwrap_or_default()
         };
         let within = |is_undo, done| {
-            self.history.stays_in_attempt(is_undo).map_or(WAIT, |stays| if stays { done } else { Done::Leave })
+            self.history
+                .stays_in_attempt(is_undo)
+                .map_or(WAIT, |stays| if stays { done } else { Done::Leave })
         };
         let done = match (input, &waiting) {
-            (Input::Line(typed), Some(Waiting::Line(prompt))) if !prompt.echoes() => Done::Hidden(line(typed)),
+            (Input::Line(typed), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
+                Done::Hidden(line(typed))
+            }
             (Input::Line(typed), _) => Done::Line(line(typed)),
             (Input::Show(typed), _) => Done::Show(line(typed)),
             (Input::Hint, _) => Done::Hint,
@@ -250,7 +315,14 @@ impl Lab {
             (Input::WaitUntil(time), _) => Done::WaitUntil(*time),
             (Input::Connect, _) => Done::Connect,
             (Input::Skip(step), _) => Done::Skip(step.clone()),
-            (Input::PutFile { machine, path, text }, _) => Done::PutFile(*machine, path.clone(), text.clone()),
+            (
+                Input::PutFile {
+                    machine,
+                    path,
+                    text,
+                },
+                _,
+            ) => Done::PutFile(*machine, path.clone(), text.clone()),
             (Input::File(file), _) => Done::File(file.clone().ok().map(Bytes)),
             (Input::Fault { address, change }, _) => Done::Fault(address.clone(), change.clone()),
             (Input::AddHsm, _) => Done::AddHsm,
@@ -258,9 +330,19 @@ impl Lab {
             (Input::Redo, _) => within(false, Done::Redo),
             (Input::Reset, _) => Done::Leave,
             // A terminal is recorded when it actually opens or closes. The other two aren't replayed.
-            (Input::OpenTerminal | Input::CloseTerminal | Input::Draft(_) | Input::ReplaceWorld(_), _) => return,
+            (
+                Input::OpenTerminal
+                | Input::CloseTerminal
+                | Input::Draft(_)
+                | Input::ReplaceWorld(_),
+                _,
+            ) => return,
         };
-        self.record_after_time(at.micros().saturating_sub(self.world().clock.micros()), terminal, done);
+        self.record_after_time(
+            at.micros().saturating_sub(self.world().clock.micros()),
+            terminal,
+            done,
+        );
     }
 
     /// Records what takes no time.
@@ -271,7 +353,13 @@ impl Lab {
     fn record_after_time(&mut self, after: u64, terminal: TerminalId, input: Done) {
         let early = self.certificates.is_none();
         if let Some(attempt) = self.attempts.last_mut() {
-            Rc::make_mut(attempt).push(Recorded { after, terminal, input, again: 0, early });
+            Rc::make_mut(attempt).push(Recorded {
+                after,
+                terminal,
+                input,
+                again: 0,
+                early,
+            });
         }
     }
 
@@ -292,9 +380,18 @@ impl Lab {
     }
 
     /// Handles a recorded input once. `job` is the awaited job with its answer, for [`Done::Job`].
-    pub fn replay(&mut self, recorded: &Recorded, job: Option<(Job, JobOutput)>, certificates: &Rc<Certificates>) {
-        let (at, terminal) = (self.world().clock.plus_micros(recorded.after), recorded.terminal);
-        (self.certificates, self.run_job) = ((!recorded.early).then(|| Rc::clone(certificates)), None);
+    pub fn replay(
+        &mut self,
+        recorded: &Recorded,
+        job: Option<(Job, JobOutput)>,
+        certificates: &Rc<Certificates>,
+    ) {
+        let (at, terminal) = (
+            self.world().clock.plus_micros(recorded.after),
+            recorded.terminal,
+        );
+        (self.certificates, self.run_job) =
+            ((!recorded.early).then(|| Rc::clone(certificates)), None);
         self.state.world.salt.takes_stand_ins = true;
         let input = match recorded.input.clone() {
             Done::Line(line) | Done::Hidden(line) => Input::Line(line),
@@ -308,7 +405,11 @@ impl Lab {
             Done::WaitUntil(time) => Input::WaitUntil(time),
             Done::Connect => Input::Connect,
             Done::Skip(step) => Input::Skip(step),
-            Done::PutFile(machine, path, text) => Input::PutFile { machine, path, text },
+            Done::PutFile(machine, path, text) => Input::PutFile {
+                machine,
+                path,
+                text,
+            },
             Done::File(file) => Input::File(file.map(|bytes| bytes.0).ok_or(FileFailure)),
             Done::Fault(address, change) => Input::Fault { address, change },
             Done::AddHsm => Input::AddHsm,

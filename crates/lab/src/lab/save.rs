@@ -87,7 +87,10 @@ impl fmt::Display for LoadError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unreadable(saved::Error::NotJson(why)) => {
-                write!(f, "this isn't an HSM Dojo lab, or it's corrupted (invalid JSON: {why})")
+                write!(
+                    f,
+                    "this isn't an HSM Dojo lab, or it's corrupted (invalid JSON: {why})"
+                )
             }
             Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo lab: {error}"),
             Self::Foreign => write!(f, "this isn't an HSM Dojo lab"),
@@ -136,7 +139,13 @@ impl SavedLab {
         if parts::is_bundle(tree) {
             return Self::read_bundle(tree);
         }
-        let Saved { start, state, tally, own, .. } = read::<State>(tree)?;
+        let Saved {
+            start,
+            state,
+            tally,
+            own,
+            ..
+        } = read::<State>(tree)?;
         Self::checked(start, state, tally, own)
     }
 
@@ -147,8 +156,14 @@ impl SavedLab {
         own: Option<Rc<Own>>,
     ) -> Result<Self, LoadError> {
         match &own {
-            Some(own) if !own.has_start(&start) => return Err(damaged("the embedded lesson doesn't match the lab")),
-            None if start.lesson.as_deref().is_some_and(|id| Exercise::find(id).is_none()) => {
+            Some(own) if !own.has_start(&start) => {
+                return Err(damaged("the embedded lesson doesn't match the lab"));
+            }
+            None if start
+                .lesson
+                .as_deref()
+                .is_some_and(|id| Exercise::find(id).is_none()) =>
+            {
                 return Err(damaged("it refers to an unknown lesson"));
             }
             _ => {}
@@ -158,7 +173,12 @@ impl SavedLab {
         }
         state.serve_files();
         match state.is_sound() {
-            true => Ok(Self { start, state, tally, own }),
+            true => Ok(Self {
+                start,
+                state,
+                tally,
+                own,
+            }),
             false => Err(damaged("its terminal has no running program")),
         }
     }
@@ -180,7 +200,10 @@ impl SavedLab {
 
     /// True if this client is one of the lab's own terminals.
     pub fn has_terminal_of(&self, client: Client) -> bool {
-        self.state.sessions.values().any(|session| session.client() == client)
+        self.state
+            .sessions
+            .values()
+            .any(|session| session.client() == client)
     }
 
     /// Replaces the world. New audit events do not count as done by the learner.
@@ -198,10 +221,19 @@ impl SavedLab {
     /// # Panics
     /// Where the lesson is missing or another one.
     pub fn open(self, lesson: Option<Rc<Lesson>>) -> Lab {
-        let Self { start, state, tally, own } = self;
+        let Self {
+            start,
+            state,
+            tally,
+            own,
+        } = self;
         let lesson = own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
         start.assert_own(lesson.as_deref());
-        Lab { tally, own, ..Lab::in_state(start, lesson, state) }
+        Lab {
+            tally,
+            own,
+            ..Lab::in_state(start, lesson, state)
+        }
     }
 }
 
@@ -214,20 +246,36 @@ impl Lab {
     /// Returns the undo history as text to be saved beside the lab: the next `steps_max` snapshots for undo and for
     /// redo.
     pub fn save_undo_history(&self, steps_max: usize) -> String {
-        write(&self.start, &self.history.truncated(steps_max), &self.tally, None)
+        write(
+            &self.start,
+            &self.history.truncated(steps_max),
+            &self.tally,
+            None,
+        )
     }
 
     /// Returns a notice that says where an earlier version may have saved a mask in place of a word. The
     /// lab counts as whole from then on, so there is one notice at most.
     pub fn take_mask_notice(&mut self) -> Option<String> {
-        for snapshot in self.history.snapshots_mut().filter(|snapshot| !snapshot.state.world.whole) {
+        for snapshot in self
+            .history
+            .snapshots_mut()
+            .filter(|snapshot| !snapshot.state.world.whole)
+        {
             Rc::make_mut(&mut snapshot.state).world.whole = true;
         }
-        let World { whole, instance, laptop, .. } = &mut self.state.world;
+        let World {
+            whole,
+            instance,
+            laptop,
+            ..
+        } = &mut self.state.world;
         if std::mem::replace(whole, true) {
             return None;
         }
-        let files = [instance.files.masked_paths(), laptop.files.masked_paths()].concat().join(", ");
+        let files = [instance.files.masked_paths(), laptop.files.masked_paths()]
+            .concat()
+            .join(", ");
         let mut advice = String::new();
         if !files.is_empty() {
             advice += &format!(" Check these files and restore any missing text: {files}.");
@@ -249,7 +297,12 @@ impl Lab {
     /// [`LoadError`], also if the history belongs to another lab. Nothing is changed then.
     pub fn load_undo_history(&mut self, text: &str) -> Result<(), LoadError> {
         let tree = saved::parse(text).map_err(LoadError::Unreadable)?;
-        let Saved { start, state: history, tally, .. } = read::<UndoHistory>(&tree)?;
+        let Saved {
+            start,
+            state: history,
+            tally,
+            ..
+        } = read::<UndoHistory>(&tree)?;
         self.replace_undo_history(&start, &tally, history)
     }
 
@@ -290,7 +343,14 @@ fn write_lab(start: &Start, state: &State, tally: &Tally, own: Option<Rc<Own>>) 
 }
 
 fn write(start: &Start, state: &impl Serialize, tally: &Tally, own: Option<Rc<Own>>) -> String {
-    let saved = Saved { program: PROGRAM.to_owned(), format: SAVE_FORMAT, start, state, tally: tally.clone(), own };
+    let saved = Saved {
+        program: PROGRAM.to_owned(),
+        format: SAVE_FORMAT,
+        start,
+        state,
+        tally: tally.clone(),
+        own,
+    };
     saved::write(&saved)
 }
 

@@ -37,7 +37,10 @@ pub(super) fn apply_due(
     is_over: impl Fn(&str) -> bool,
     world: &mut World,
 ) {
-    let due = lesson.changes.iter().filter(|change| is_due(change.after.as_deref()));
+    let due = lesson
+        .changes
+        .iter()
+        .filter(|change| is_due(change.after.as_deref()));
     for change in due.filter(|change| !change.until.as_deref().is_some_and(&is_over)) {
         // The learner may have removed the HSM or user that a later change is about. The lesson continues without it.
         _ = apply(change, world);
@@ -46,7 +49,11 @@ pub(super) fn apply_due(
 
 /// Ends what is left of the planned faults that belong to steps that are reached.
 pub(super) fn end_planned(lesson: &Lesson, is_reached: impl Fn(&str) -> bool, world: &mut World) {
-    for change in lesson.changes.iter().filter(|change| change.until.as_deref().is_some_and(&is_reached)) {
+    for change in lesson
+        .changes
+        .iter()
+        .filter(|change| change.until.as_deref().is_some_and(&is_reached))
+    {
         if let (WorldChange::HasFault(fault), Some(server)) = (&change.what, &change.server) {
             world.cluster.end_fault(server, fault);
         }
@@ -88,14 +95,20 @@ impl fmt::Display for StagingError {
                 "\"{text}\" isn't a valid fault (use \"slow\", \"unreachable\", \"healthy\", or a planned fault that \
                  starts with \"fails\" or \"drops\")"
             ),
-            Self::InvalidUserType(text) => write!(f, "type: the value must be \"CO\" or \"CU\", not \"{text}\""),
+            Self::InvalidUserType(text) => write!(
+                f,
+                "type: the value must be \"CO\" or \"CU\", not \"{text}\""
+            ),
             Self::NoSuchUser(user_type, name) => write!(
                 f,
                 "the {} user \"{name}\" doesn't exist; create the user with an earlier change that sets a password",
                 user_type_word(*user_type)
             ),
             Self::LoginRejected(name) => {
-                write!(f, "\"{name}\" can't log in; the user is locked out, already logged in, or the appliance user")
+                write!(
+                    f,
+                    "\"{name}\" can't log in; the user is locked out, already logged in, or the appliance user"
+                )
             }
             Self::InvalidKey(text) => write!(
                 f,
@@ -131,8 +144,14 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             }
         }
         WorldChange::HasCertificate(problem) => {
-            let name = if *problem == CertificateProblem::ToInstall { NEW_CUSTOMER_CA } else { assets::CUSTOMER_CA };
-            world.instance.spoil_issuing_certificate(*problem == CertificateProblem::Foreign, name);
+            let name = if *problem == CertificateProblem::ToInstall {
+                NEW_CUSTOMER_CA
+            } else {
+                assets::CUSTOMER_CA
+            };
+            world
+                .instance
+                .spoil_issuing_certificate(*problem == CertificateProblem::Foreign, name);
         }
         WorldChange::Road(stages) => {
             for stage in stages {
@@ -141,31 +160,62 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
         }
         WorldChange::HasFile { name, text } => put_file(name, text.clone(), world)?,
         WorldChange::HasKey(words) => {
-            let keys = keys::described(words, world).ok_or_else(|| StagingError::InvalidKey(words.clone()))?;
+            let keys = keys::described(words, world)
+                .ok_or_else(|| StagingError::InvalidKey(words.clone()))?;
             on_each_hsm(change, world, |address, world| {
-                let is_added = world.cluster.change_device(address, |hsm| keys.iter().all(|key| hsm.put_key(key)));
-                if is_added == Some(true) { Ok(()) } else { Err(StagingError::KeyRejected(words.clone())) }
+                let is_added = world
+                    .cluster
+                    .change_device(address, |hsm| keys.iter().all(|key| hsm.put_key(key)));
+                if is_added == Some(true) {
+                    Ok(())
+                } else {
+                    Err(StagingError::KeyRejected(words.clone()))
+                }
             })?;
         }
         WorldChange::HasFault(text) => {
-            let faults = Fault::find_all(text).ok_or_else(|| StagingError::InvalidFault(text.clone()))?;
+            let faults =
+                Fault::find_all(text).ok_or_else(|| StagingError::InvalidFault(text.clone()))?;
             on_each_hsm(change, world, |address, world| {
-                let is_set = faults.iter().all(|fault| world.cluster.set_fault(address, fault.clone()));
-                if is_set { Ok(()) } else { Err(StagingError::InvalidFault(text.clone())) }
+                let is_set = faults
+                    .iter()
+                    .all(|fault| world.cluster.set_fault(address, fault.clone()));
+                if is_set {
+                    Ok(())
+                } else {
+                    Err(StagingError::InvalidFault(text.clone()))
+                }
             })?;
         }
-        WorldChange::HasUser { user_type, name, with } => {
-            let user_type =
-                parse_user_type(user_type).ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
-            on_each_hsm(change, world, |address, World { cluster, salt, clock, .. }| {
-                let changed =
-                    cluster.change_device(address, |hsm| change_user(hsm, user_type, name, with, salt, *clock));
-                changed.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
-            })?;
+        WorldChange::HasUser {
+            user_type,
+            name,
+            with,
+        } => {
+            let user_type = parse_user_type(user_type)
+                .ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
+            on_each_hsm(
+                change,
+                world,
+                |address,
+                 World {
+                     cluster,
+                     salt,
+                     clock,
+                     ..
+                 }| {
+                    let changed = cluster.change_device(address, |hsm| {
+                        change_user(hsm, user_type, name, with, salt, *clock)
+                    });
+                    changed.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
+                },
+            )?;
         }
         WorldChange::TokensExpired => on_each_hsm(change, world, |address, world| {
             let later = world.clock.plus_micros(VALIDITY * 1_000_000);
-            world.cluster.change_device(address, |hsm| hsm.purge_tokens(later));
+            world
+                .cluster
+                .change_device(address, |hsm| hsm.purge_tokens(later));
             Ok(())
         })?,
     }
@@ -173,7 +223,9 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
 }
 
 fn put_file(path: &str, text: String, world: &mut World) -> Result<(), StagingError> {
-    world.put_file(MachineId::Instance, path, Some(text)).map_err(|_| StagingError::File(path.to_owned()))
+    world
+        .put_file(MachineId::Instance, path, Some(text))
+        .map_err(|_| StagingError::File(path.to_owned()))
 }
 
 /// Calls `act` with the address of every HSM that the change is for, even after one fails.
@@ -183,11 +235,19 @@ fn on_each_hsm(
     mut act: impl FnMut(&str, &mut World) -> Result<(), StagingError>,
 ) -> Result<(), StagingError> {
     let all = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
-    let addresses: Vec<_> = all.filter(|ip| change.server.as_ref().is_none_or(|server| server == ip)).collect();
+    let addresses: Vec<_> = all
+        .filter(|ip| change.server.as_ref().is_none_or(|server| server == ip))
+        .collect();
     if addresses.is_empty() {
-        return Err(change.server.clone().map_or(StagingError::NoHsms, StagingError::NoHsmAt));
+        return Err(change
+            .server
+            .clone()
+            .map_or(StagingError::NoHsms, StagingError::NoHsmAt));
     }
-    let results: Vec<_> = addresses.iter().map(|address| act(address, world)).collect();
+    let results: Vec<_> = addresses
+        .iter()
+        .map(|address| act(address, world))
+        .collect();
     results.into_iter().collect()
 }
 
@@ -200,7 +260,9 @@ fn change_user(
     now: LabTime,
 ) -> Result<(), StagingError> {
     let exists = match condition {
-        Condition::Password(password) => hsm.set_user_password(user_type, name, Secret::new(salt, password)),
+        Condition::Password(password) => {
+            hsm.set_user_password(user_type, name, Secret::new(salt, password))
+        }
         Condition::FailedLogins(failures) => hsm.set_login_failures(user_type, name, *failures),
         Condition::Absent => hsm.remove_user(user_type, name),
         Condition::QuorumKey(key) => hsm.register_quorum_key(user_type, name, PublicKey::new(key)),
@@ -210,7 +272,11 @@ fn change_user(
             Err(_) => return Err(StagingError::LoginRejected(name.to_owned())),
         },
     };
-    if exists { Ok(()) } else { Err(StagingError::NoSuchUser(user_type, name.to_owned())) }
+    if exists {
+        Ok(())
+    } else {
+        Err(StagingError::NoSuchUser(user_type, name.to_owned()))
+    }
 }
 
 /// Types lines in a terminal of another person. Programs that still run at the end keep their device sessions. There
@@ -246,8 +312,20 @@ mod tests {
         for over in [false, true] {
             let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
             let is_over = |step: &str| over && step == "retry";
-            apply_due(&lesson, |after| after == Some("repair"), is_over, &mut world);
-            assert_eq!(world.cluster.faults("10.0.1.12").unwrap().has_planned(fault), !over);
+            apply_due(
+                &lesson,
+                |after| after == Some("repair"),
+                is_over,
+                &mut world,
+            );
+            assert_eq!(
+                world
+                    .cluster
+                    .faults("10.0.1.12")
+                    .unwrap()
+                    .has_planned(fault),
+                !over
+            );
         }
     }
 }

@@ -45,41 +45,74 @@ impl Start {
     pub fn lesson(exercise: Exercise, seed: u64) -> Option<Self> {
         let preset = Preset::find(exercise.entry.world)?;
         let flavour = Flavour::find(exercise.entry.host)?;
-        Some(Self { lesson: Some(exercise.id().into_owned()), ..Self::sandbox(preset, flavour, seed) })
+        Some(Self {
+            lesson: Some(exercise.id().into_owned()),
+            ..Self::sandbox(preset, flavour, seed)
+        })
     }
 
     /// Returns the start of the sandbox: on the client instance.
     pub fn sandbox(preset: Preset, flavour: Flavour, seed: u64) -> Self {
-        Self { lesson: None, preset, flavour, seed, fixed_clock: false, begins: None, exam: None }
+        Self {
+            lesson: None,
+            preset,
+            flavour,
+            seed,
+            fixed_clock: false,
+            begins: None,
+            exam: None,
+        }
     }
 
     /// Returns the same start at a real date, in Unix seconds. Only a lab of today with a running clock has one.
     #[must_use]
     pub fn on(self, today: u64) -> Self {
         let has_date = self.preset.empty_in() == Some(Era::Y2026) && !self.fixed_clock;
-        Self { begins: has_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning())), ..self }
+        Self {
+            begins: has_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning())),
+            ..self
+        }
     }
 
     /// Panics where a lesson is not the one that this start names.
     pub(super) fn assert_own(&self, lesson: Option<&Lesson>) {
         let id = lesson.map(|lesson| lesson.id.as_str());
-        assert!(id == self.lesson.as_deref(), "a lab of {:?} was given the lesson {id:?}", self.lesson);
+        assert!(
+            id == self.lesson.as_deref(),
+            "a lab of {:?} was given the lesson {id:?}",
+            self.lesson
+        );
     }
 
     /// Builds the initial state, including the lesson's initial changes.
     pub(super) fn state(&self, lesson: Option<&Lesson>) -> State {
-        let software = lesson.and_then(|lesson| Software::find(&lesson.client)).unwrap_or_default();
+        let software = lesson
+            .and_then(|lesson| Software::find(&lesson.client))
+            .unwrap_or_default();
         let mut world = self.preset.world_with(software, self.flavour, self.seed);
-        self.begins.into_iter().for_each(|time| world.begin_at(time));
+        self.begins
+            .into_iter()
+            .for_each(|time| world.begin_at(time));
         if let Some(lesson) = lesson {
             staging::apply_due(lesson, |after| after.is_none(), |_| false, &mut world);
         }
-        let machine = if self.lesson.is_some() { MachineId::Laptop } else { MachineId::Instance };
+        let machine = if self.lesson.is_some() {
+            MachineId::Laptop
+        } else {
+            MachineId::Instance
+        };
         let session = Session::shell(Client(FIRST_TERMINAL), machine, &world);
-        let scene = Scene { world: &world, session: Some(&session) };
+        let scene = Scene {
+            world: &world,
+            session: Some(&session),
+        };
         let progress = self.lesson.is_some().then(|| Progress::begin(&scene));
         let sessions = BTreeMap::from([(FIRST_TERMINAL, session)]);
-        State { sessions, progress, world }
+        State {
+            sessions,
+            progress,
+            world,
+        }
     }
 }
 
@@ -100,13 +133,19 @@ impl State {
     pub fn set_world(&mut self, world: World) {
         self.world = world;
         if let Some(progress) = &mut self.progress {
-            progress.mark_audit_read(&Scene { world: &self.world, session: None });
+            progress.mark_audit_read(&Scene {
+                world: &self.world,
+                session: None,
+            });
         }
     }
 
     /// Returns what a lesson sees at a terminal.
     pub fn scene(&self, id: TerminalId) -> Scene<'_> {
-        Scene { world: &self.world, session: self.sessions.get(&id) }
+        Scene {
+            world: &self.world,
+            session: self.sessions.get(&id),
+        }
     }
 
     /// Returns the effect for what a terminal waits for.
@@ -115,11 +154,19 @@ impl State {
             Waiting::Line(prompt) => Some(Effect::Prompt(prompt)),
             Waiting::Time(due) => Some(Effect::WakeAt(due)),
             Waiting::File(FileRequest::Read { path }) => Some(Effect::ReadFile(path)),
-            Waiting::File(FileRequest::Digest { path, hash }) => Some(Effect::DigestFile { path, hash }),
-            Waiting::File(FileRequest::Write { path, bytes }) => Some(Effect::WriteFile { path, bytes }),
+            Waiting::File(FileRequest::Digest { path, hash }) => {
+                Some(Effect::DigestFile { path, hash })
+            }
+            Waiting::File(FileRequest::Write { path, bytes }) => {
+                Some(Effect::WriteFile { path, bytes })
+            }
             Waiting::Code => Some(Effect::AwaitCode),
             Waiting::Job(job) => Some(Effect::RunJob(job)),
-            Waiting::Editor(_) => self.sessions.get(&id)?.editing(&self.world).map(Effect::Edit),
+            Waiting::Editor(_) => self
+                .sessions
+                .get(&id)?
+                .editing(&self.world)
+                .map(Effect::Edit),
             Waiting::Keyboard(_) | Waiting::Input | Waiting::Turn => None,
         }
     }

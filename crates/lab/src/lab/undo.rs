@@ -46,7 +46,12 @@ impl UndoHistory {
             self.undo.remove(0);
         }
         self.last_number += 1;
-        self.undo.push(Snapshot { number: self.last_number, label, state: Rc::new(state.clone()), tally });
+        self.undo.push(Snapshot {
+            number: self.last_number,
+            label,
+            state: Rc::new(state.clone()),
+            tally,
+        });
         self.redo.clear();
         self.bound_bytes();
     }
@@ -63,7 +68,9 @@ impl UndoHistory {
 
     /// Returns whether the next undo or redo stays within the attempt; `None` where there is none.
     pub fn stays_in_attempt(&self, is_undo: bool) -> Option<bool> {
-        (if is_undo { &self.undo } else { &self.redo }).last().map(|snapshot| snapshot.tally.is_none())
+        (if is_undo { &self.undo } else { &self.redo })
+            .last()
+            .map(|snapshot| snapshot.tally.is_none())
     }
 
     /// Returns all snapshots.
@@ -79,7 +86,11 @@ impl UndoHistory {
     /// Returns the next `steps_max` snapshots of each kind.
     pub fn truncated(&self, steps_max: usize) -> Self {
         let next = |list: &[Snapshot]| list[list.len().saturating_sub(steps_max)..].to_vec();
-        Self { undo: next(&self.undo), redo: next(&self.redo), last_number: self.last_number }
+        Self {
+            undo: next(&self.undo),
+            redo: next(&self.redo),
+            last_number: self.last_number,
+        }
     }
 
     /// Gives the snapshots new numbers, after `last_number`.
@@ -100,17 +111,26 @@ impl UndoHistory {
 impl Lab {
     /// Returns the labels of the commands that can be undone, the last command first. Secrets are masked.
     pub fn undo_labels(&self) -> impl Iterator<Item = &str> {
-        self.history.undo.iter().rev().map(|snapshot| snapshot.label.as_str())
+        self.history
+            .undo
+            .iter()
+            .rev()
+            .map(|snapshot| snapshot.label.as_str())
     }
 
     /// Returns the labels of the commands that can be redone, the next command first.
     pub fn redo_labels(&self) -> impl Iterator<Item = &str> {
-        self.history.redo.iter().rev().map(|snapshot| snapshot.label.as_str())
+        self.history
+            .redo
+            .iter()
+            .rev()
+            .map(|snapshot| snapshot.label.as_str())
     }
 
     /// Returns the numbers of the snapshots for undo and of those for redo, in each list the next one first.
     pub fn snapshot_numbers(&self) -> [Vec<u64>; 2] {
-        [&self.history.undo, &self.history.redo].map(|list| list.iter().rev().map(|snapshot| snapshot.number).collect())
+        [&self.history.undo, &self.history.redo]
+            .map(|list| list.iter().rev().map(|snapshot| snapshot.number).collect())
     }
 
     /// Returns the number of the snapshot that the next undo restores. A snapshot keeps its number when it is undone or
@@ -126,13 +146,18 @@ impl Lab {
 
     /// Returns true if a snapshot of this number can be restored.
     pub fn has_snapshot(&self, number: u64) -> bool {
-        self.history.snapshots().any(|snapshot| snapshot.number == number)
+        self.history
+            .snapshots()
+            .any(|snapshot| snapshot.number == number)
     }
 
     /// Forgets all snapshots. Another process has changed the world since, and restoring them would undo that, too.
     pub fn forget_history(&mut self) {
         let last_number = self.history.last_number;
-        self.history = UndoHistory { last_number, ..UndoHistory::default() };
+        self.history = UndoHistory {
+            last_number,
+            ..UndoHistory::default()
+        };
     }
 
     /// Takes a snapshot before a change.
@@ -143,7 +168,9 @@ impl Lab {
     }
 
     pub(super) fn undo(&mut self, terminal: TerminalId, console: &mut Console) {
-        let Some(snapshot) = self.history.undo.pop() else { return console.notice("There's nothing to undo.") };
+        let Some(snapshot) = self.history.undo.pop() else {
+            return console.notice("There's nothing to undo.");
+        };
         console.notice(format!("Undone: {}", snapshot.label));
         let left = self.restore(snapshot, terminal);
         let is_within_attempt = left.tally.is_none();
@@ -153,7 +180,9 @@ impl Lab {
     }
 
     pub(super) fn redo(&mut self, terminal: TerminalId, console: &mut Console) {
-        let Some(snapshot) = self.history.redo.pop() else { return console.notice("There's nothing to redo.") };
+        let Some(snapshot) = self.history.redo.pop() else {
+            return console.notice("There's nothing to redo.");
+        };
         console.notice(format!("Redone: {}", snapshot.label));
         let left = self.restore(snapshot, terminal);
         self.history.undo.push(left);
@@ -161,7 +190,16 @@ impl Lab {
     }
 
     /// Restores a snapshot. Returns the state before that, under the same label and number.
-    fn restore(&mut self, Snapshot { number, label, state, tally }: Snapshot, terminal: TerminalId) -> Snapshot {
+    fn restore(
+        &mut self,
+        Snapshot {
+            number,
+            label,
+            state,
+            tally,
+        }: Snapshot,
+        terminal: TerminalId,
+    ) -> Snapshot {
         self.record_outcome();
         let left = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(state));
         self.state.reopen_terminals(&left);
@@ -169,14 +207,20 @@ impl Lab {
         if tally.is_some() {
             self.record_change_of_attempt(terminal, false);
         }
-        Snapshot { number, label, state: Rc::new(left), tally }
+        Snapshot {
+            number,
+            label,
+            state: Rc::new(left),
+            tally,
+        }
     }
 
     /// Starts the lab over, with a new attempt at the lesson.
     pub(super) fn reset(&mut self, terminal: TerminalId, console: &mut Console) {
         self.record_outcome();
         let tally = std::mem::take(&mut self.tally);
-        self.history.push("Start over".to_owned(), &self.state, Some(tally));
+        self.history
+            .push("Start over".to_owned(), &self.state, Some(tally));
         let prepared = self.own.as_ref().and_then(|own| own.state.clone());
         self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref()));
         self.record_change_of_attempt(terminal, true);

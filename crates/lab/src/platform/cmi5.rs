@@ -41,7 +41,10 @@ impl Launch {
     /// Returns who learns: the account, which stays when the learner's name changes.
     pub fn learner(&self) -> String {
         let actor = saved::parse(&self.actor).unwrap_or_default();
-        match (actor["account"]["homePage"].as_str(), actor["account"]["name"].as_str()) {
+        match (
+            actor["account"]["homePage"].as_str(),
+            actor["account"]["name"].as_str(),
+        ) {
             (Some(platform), Some(name)) => format!("{platform} {name}"),
             _ => self.actor.clone(),
         }
@@ -67,13 +70,17 @@ impl LaunchData {
         let context = &tree["contextTemplate"];
         context["contextActivities"].as_object()?;
         // Any other address could be a script.
-        let is_page = |address: &&str| address.starts_with("https://") || address.starts_with("http://");
+        let is_page =
+            |address: &&str| address.starts_with("https://") || address.starts_with("http://");
         Some(Self {
             context: context.clone(),
             session: context["extensions"][SESSION].as_str()?.to_owned(),
             mastery: tree["masteryScore"].clone(),
             counts: tree["launchMode"] == "Normal",
-            return_to: tree["returnURL"].as_str().filter(is_page).map(str::to_owned),
+            return_to: tree["returnURL"]
+                .as_str()
+                .filter(is_page)
+                .map(str::to_owned),
         })
     }
 
@@ -90,8 +97,13 @@ impl LaunchData {
             Some(true) => Verb::Passed,
             Some(false) => Verb::Failed,
         };
-        let was_told =
-            |verb: Verb| report.told.contains(if verb == Verb::Failed { report.failure.as_str() } else { verb.name() });
+        let was_told = |verb: Verb| {
+            report.told.contains(if verb == Verb::Failed {
+                report.failure.as_str()
+            } else {
+                verb.name()
+            })
+        };
         let mut verbs = vec![Verb::Completed, judgement];
         verbs.retain(|verb| !(was_told(*verb) || *verb == Verb::Failed && was_told(Verb::Passed)));
         verbs
@@ -154,19 +166,36 @@ impl Statement {
         seconds: u64,
         timestamp: &str,
     ) -> Self {
-        let once_in = if verb.is_final() { &launch.registration } else { &data.session };
+        let once_in = if verb.is_final() {
+            &launch.registration
+        } else {
+            &data.session
+        };
         let id = uuid(&format!("{once_in} {} {}", launch.activity, verb.name()));
         let mut statement = tree(verb, &id, (launch, data), timestamp);
         if verb != Verb::Initialized {
             statement["result"] = result(verb, score, seconds);
         }
-        Self { verb, id, text: saved::write(&statement) }
+        Self {
+            verb,
+            id,
+            text: saved::write(&statement),
+        }
     }
 
     /// Makes the statement about an interaction. It is one that the specification allows and does not define (7.1.3),
     /// so it has the context of the platform and no category.
-    pub fn answered(one: &Interaction, (launch, data): (&Launch, &LaunchData), timestamp: &str) -> Self {
-        let id = uuid(&format!("{} {} {}", launch.registration, launch.activity, one.name()));
+    pub fn answered(
+        one: &Interaction,
+        (launch, data): (&Launch, &LaunchData),
+        timestamp: &str,
+    ) -> Self {
+        let id = uuid(&format!(
+            "{} {} {}",
+            launch.registration,
+            launch.activity,
+            one.name()
+        ));
         let mut statement = tree(Verb::Answered, &id, (launch, data), timestamp);
         statement["object"] = json!({
             "objectType": "Activity",
@@ -179,7 +208,11 @@ impl Statement {
             },
         });
         statement["result"] = json!({ "success": one.is_right, "response": one.response });
-        Self { verb: Verb::Answered, id, text: saved::write(&statement) }
+        Self {
+            verb: Verb::Answered,
+            id,
+            text: saved::write(&statement),
+        }
     }
 }
 
@@ -195,7 +228,8 @@ impl Timestamps {
     pub fn issue(&mut self, now_millis: u64) -> String {
         self.last_millis = now_millis.max(self.last_millis.saturating_add(1));
         let nanos = i128::from(self.last_millis) * 1_000_000;
-        let time = OffsetDateTime::from_unix_timestamp_nanos(nanos).unwrap_or(OffsetDateTime::UNIX_EPOCH);
+        let time =
+            OffsetDateTime::from_unix_timestamp_nanos(nanos).unwrap_or(OffsetDateTime::UNIX_EPOCH);
         format!(
             "{}T{:02}:{:02}:{:02}.{:03}Z",
             time.date(),
@@ -215,7 +249,10 @@ impl Timestamps {
 pub fn closing_batch(statements: &[Statement]) -> (Vec<&Statement>, String) {
     let is_new = |statement: &&Statement| matches!(statement.verb, Verb::Failed | Verb::Terminated);
     let (batch, singles): (Vec<_>, Vec<_>) = statements.iter().partition(is_new);
-    let texts: Vec<_> = batch.iter().map(|statement| statement.text.as_str()).collect();
+    let texts: Vec<_> = batch
+        .iter()
+        .map(|statement| statement.text.as_str())
+        .collect();
     (singles, format!("[{}]", texts.join(",")))
 }
 
@@ -225,8 +262,15 @@ const CLOSING_MAX: usize = 65_536;
 /// Returns the form of the record that fits beside the statements at the end of a session.
 pub fn last_record<'a>(report: &'a Report, statements: &[Statement]) -> Option<&'a str> {
     let (singles, batch) = closing_batch(statements);
-    let taken = batch.len() + singles.iter().map(|statement| statement.text.len()).sum::<usize>();
-    [&report.record, &report.brief].into_iter().map(String::as_str).find(|record| taken + record.len() <= CLOSING_MAX)
+    let taken = batch.len()
+        + singles
+            .iter()
+            .map(|statement| statement.text.len())
+            .sum::<usize>();
+    [&report.record, &report.brief]
+        .into_iter()
+        .map(String::as_str)
+        .find(|record| taken + record.len() <= CLOSING_MAX)
 }
 
 fn tree(verb: Verb, id: &str, (launch, data): (&Launch, &LaunchData), timestamp: &str) -> Value {
@@ -266,7 +310,8 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     context["registration"] = launch.registration.as_str().into();
     if verb == Verb::Answered {
         if context["contextActivities"]["parent"].is_null() {
-            context["contextActivities"]["parent"] = json!([{ "objectType": "Activity", "id": launch.activity }]);
+            context["contextActivities"]["parent"] =
+                json!([{ "objectType": "Activity", "id": launch.activity }]);
         }
         return context;
     }
@@ -281,7 +326,8 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
     }
     context["contextActivities"]["category"] = categories.into();
     if matches!(verb, Verb::Passed | Verb::Failed) && data.mastery.is_number() {
-        context["extensions"]["https://w3id.org/xapi/cmi5/context/extensions/masteryscore"] = data.mastery.clone();
+        context["extensions"]["https://w3id.org/xapi/cmi5/context/extensions/masteryscore"] =
+            data.mastery.clone();
     }
     context
 }
@@ -290,5 +336,7 @@ fn context(verb: Verb, launch: &Launch, data: &LaunchData) -> Value {
 fn uuid(text: &str) -> String {
     let mut bytes = [0; 16];
     bytes.copy_from_slice(&Sha256::digest(text)[..16]);
-    uuid::Builder::from_random_bytes(bytes).into_uuid().to_string()
+    uuid::Builder::from_random_bytes(bytes)
+        .into_uuid()
+        .to_string()
 }

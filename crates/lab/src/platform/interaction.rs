@@ -21,8 +21,13 @@ pub struct Interaction {
 impl Interaction {
     /// Returns those of the present attempt in a lab.
     pub fn of(lab: &Lab) -> Vec<Self> {
-        let Some(lesson) = lab.lesson() else { return Vec::new() };
-        let made = lesson.coach.iter().filter(|note| lab.tally().of(Counter::Note(&note.id)) > 0);
+        let Some(lesson) = lab.lesson() else {
+            return Vec::new();
+        };
+        let made = lesson
+            .coach
+            .iter()
+            .filter(|note| lab.tally().of(Counter::Note(&note.id)) > 0);
         let mistakes = made.filter_map(|note| {
             let teaches = short(note.teaches.as_ref()?);
             Some(Self {
@@ -34,16 +39,32 @@ impl Interaction {
         });
         let drill = (lab.is_complete() && !lesson.findings.is_empty()).then(|| {
             let claim = Claim::of(lesson, &lab.outcome());
-            let findings: Vec<_> = lesson.findings.iter().map(|said| view::plain_sentence(said)).collect();
-            let (response, is_right) = (format!("{}: {}", claim.words(), claim.counts()), claim.shown.is_empty());
-            Self { id: lesson.id.clone(), description: short(&findings.join(" ")), response, is_right }
+            let findings: Vec<_> = lesson
+                .findings
+                .iter()
+                .map(|said| view::plain_sentence(said))
+                .collect();
+            let (response, is_right) = (
+                format!("{}: {}", claim.words(), claim.counts()),
+                claim.shown.is_empty(),
+            );
+            Self {
+                id: lesson.id.clone(),
+                description: short(&findings.join(" ")),
+                response,
+                is_right,
+            }
         });
         mistakes.chain(drill).collect()
     }
 
     /// Returns the name under which it counts as told. A drill that was shown can still be repaired alone.
     pub fn name(&self) -> String {
-        if self.is_right { format!("{} alone", self.id) } else { self.id.clone() }
+        if self.is_right {
+            format!("{} alone", self.id)
+        } else {
+            self.id.clone()
+        }
     }
 }
 

@@ -43,7 +43,11 @@ pub struct Record {
 impl Record {
     /// Returns the record of a new enrolment.
     pub fn new(enrolment: u64) -> Self {
-        Self { format: FORMAT, enrolment, ..Self::default() }
+        Self {
+            format: FORMAT,
+            enrolment,
+            ..Self::default()
+        }
     }
 
     /// Notes that the learner has done something, so that this record is newer than others.
@@ -54,12 +58,18 @@ impl Record {
     /// Adds what was reached in a lab. Returns true if that was new.
     pub fn observe(&mut self, lab: &Lab) -> bool {
         let before = (self.steps.clone(), self.score);
-        for (step, _) in lab.steps().into_iter().filter(|(_, state)| *state == StepState::Done) {
+        for (step, _) in lab
+            .steps()
+            .into_iter()
+            .filter(|(_, state)| *state == StepState::Done)
+        {
             let is_own = lab.tally().of(Counter::Shown(&step.id)) == 0;
             *self.steps.entry(step.id.clone()).or_default() |= is_own;
         }
         let was_finished = std::mem::replace(&mut self.is_finished, lab.is_complete());
-        self.finishes = self.finishes.saturating_add(u32::from(self.is_finished && !was_finished));
+        self.finishes = self
+            .finishes
+            .saturating_add(u32::from(self.is_finished && !was_finished));
         if self.reached(lab, false) == 100 {
             self.score = self.score.max(Some(self.reached(lab, true)));
         }
@@ -69,15 +79,28 @@ impl Record {
     /// Returns the percentage of the steps that were reached, apart from optional ones: of all, or only of those that
     /// the learner has reached without `Show me`.
     fn reached(&self, lab: &Lab, only_own: bool) -> u8 {
-        let needed = || lab.lesson().into_iter().flat_map(|lesson| &lesson.steps).filter(|step| !step.optional);
-        let reached = needed().filter(|step| self.steps.get(&step.id).is_some_and(|is_own| *is_own || !only_own));
+        let needed = || {
+            lab.lesson()
+                .into_iter()
+                .flat_map(|lesson| &lesson.steps)
+                .filter(|step| !step.optional)
+        };
+        let reached = needed().filter(|step| {
+            self.steps
+                .get(&step.id)
+                .is_some_and(|is_own| *is_own || !only_own)
+        });
         // A percentage fits.
         (reached.count() * 100 / needed().count().max(1)) as u8
     }
 
     /// Returns the percentage of the lesson that was reached.
     pub fn progress(&self, lab: &Lab) -> u8 {
-        if self.score.is_some() { 100 } else { self.reached(lab, false) }
+        if self.score.is_some() {
+            100
+        } else {
+            self.reached(lab, false)
+        }
     }
 
     /// Returns the best score in percent; `None` while the lesson is not complete.
@@ -112,7 +135,9 @@ impl Record {
             // The platform has forgotten it, so it begins anew with the learner.
             (Some(browser), None) if browser.is_known => (Self::new(enrolment), Newer::Neither),
             (Some(browser), None) => (browser, Newer::Browser),
-            (Some(browser), Some(platform)) if browser.enrolment == platform.enrolment || !browser.is_known => {
+            (Some(browser), Some(platform))
+                if browser.enrolment == platform.enrolment || !browser.is_known =>
+            {
                 browser.joined(platform)
             }
             (_, Some(platform)) => (platform, Newer::Platform),
@@ -120,7 +145,11 @@ impl Record {
     }
 
     fn joined(mut self, platform: Self) -> (Self, Newer) {
-        let newer = if platform.revision > self.revision { Newer::Platform } else { Newer::Browser };
+        let newer = if platform.revision > self.revision {
+            Newer::Platform
+        } else {
+            Newer::Browser
+        };
         for (step, is_own) in platform.steps {
             *self.steps.entry(step).or_default() |= is_own;
         }
@@ -157,7 +186,11 @@ pub fn write(record: &Record, lab: &str, characters_max: usize) -> String {
     let head = saved::write(record);
     // Neither text has line breaks.
     let whole = pack(&format!("{head}\n{lab}"));
-    if whole.len() <= characters_max { whole } else { pack(&head) }
+    if whole.len() <= characters_max {
+        whole
+    } else {
+        pack(&head)
+    }
 }
 
 /// Reads a record with its lab, if that is there.
@@ -166,10 +199,21 @@ pub fn write(record: &Record, lab: &str, characters_max: usize) -> String {
 /// Why it cannot be read, in words for the learner.
 pub fn read(text: &str) -> Result<(Record, Option<String>), String> {
     let damaged = || "the data is corrupted".to_owned();
-    let text = BASE64.decode(text.trim()).ok().and_then(|bytes| packing::unpack(&bytes)).ok_or_else(damaged)?;
-    let (head, lab) = text.split_once('\n').map_or((text.as_str(), None), |(head, lab)| (head, Some(lab.to_owned())));
+    let text = BASE64
+        .decode(text.trim())
+        .ok()
+        .and_then(|bytes| packing::unpack(&bytes))
+        .ok_or_else(damaged)?;
+    let (head, lab) = text
+        .split_once('\n')
+        .map_or((text.as_str(), None), |(head, lab)| {
+            (head, Some(lab.to_owned()))
+        });
     let tree = saved::parse(head).map_err(|_| damaged())?;
-    if tree["format"].as_u64().is_some_and(|format| format > FORMAT.into()) {
+    if tree["format"]
+        .as_u64()
+        .is_some_and(|format| format > FORMAT.into())
+    {
         return Err("it was saved by a newer version of HSM Dojo".to_owned());
     }
     let mut record: Record = saved::read_tree(&tree).map_err(|_| damaged())?;

@@ -38,7 +38,10 @@ impl Report {
             record: write(record, &lab.save(), standard.record_max()),
             brief: write(record, "", 0),
             failure: record.failure(),
-            interactions: Interaction::of(lab).into_iter().filter(|one| !record.told().contains(&one.name())).collect(),
+            interactions: Interaction::of(lab)
+                .into_iter()
+                .filter(|one| !record.told().contains(&one.name()))
+                .collect(),
             seconds,
             told: record.told().clone(),
         }
@@ -60,5 +63,10 @@ pub fn fraction(percent: u8) -> String {
 
 /// Returns a time as ISO 8601 writes it.
 pub fn duration(seconds: u64) -> String {
-    format!("PT{}H{}M{}S", seconds / 3600, seconds / 60 % 60, seconds % 60)
+    format!(
+        "PT{}H{}M{}S",
+        seconds / 3600,
+        seconds / 60 % 60,
+        seconds % 60
+    )
 }

@@ -55,7 +55,11 @@ impl Edition {
     /// Reads the share of the score that a platform asks for; `None` where it asks for none.
     pub fn mastery(self, text: &str) -> Option<f64> {
         let mastery: f64 = text.trim().parse().ok()?;
-        Some(if self == Self::Scorm12 { mastery / 100.0 } else { mastery })
+        Some(if self == Self::Scorm12 {
+            mastery / 100.0
+        } else {
+            mastery
+        })
     }
 
     /// Returns what a platform is told, by the names of its elements. The learner continues the same attempt, so a
@@ -69,7 +73,14 @@ impl Edition {
             Some(true) => "passed".to_owned(),
             Some(false) => "failed".to_owned(),
         };
-        let exit = |ended: &str| if passed == Some(false) { ended } else { "suspend" }.to_owned();
+        let exit = |ended: &str| {
+            if passed == Some(false) {
+                ended
+            } else {
+                "suspend"
+            }
+            .to_owned()
+        };
         let mut told = match self {
             Self::Scorm12 => vec![
                 ("cmi.core.lesson_status", word("incomplete")),
@@ -78,7 +89,15 @@ impl Edition {
                 ("cmi.core.exit", exit("")),
             ],
             Self::Scorm2004 => vec![
-                ("cmi.completion_status", if passed.is_some() { "completed" } else { "incomplete" }.to_owned()),
+                (
+                    "cmi.completion_status",
+                    if passed.is_some() {
+                        "completed"
+                    } else {
+                        "incomplete"
+                    }
+                    .to_owned(),
+                ),
                 ("cmi.success_status", word("unknown")),
                 ("cmi.progress_measure", fraction(report.progress)),
                 ("cmi.location", step),
@@ -89,7 +108,11 @@ impl Edition {
         told.push(("cmi.suspend_data", record));
         if let Some(score) = score {
             let [min, max, raw] = match self {
-                Self::Scorm12 => ["cmi.core.score.min", "cmi.core.score.max", "cmi.core.score.raw"],
+                Self::Scorm12 => [
+                    "cmi.core.score.min",
+                    "cmi.core.score.max",
+                    "cmi.core.score.raw",
+                ],
                 Self::Scorm2004 => ["cmi.score.min", "cmi.score.max", "cmi.score.raw"],
             };
             told.extend([(min, "0".to_owned()), (max, "100".to_owned()), (raw, score)]);
@@ -120,11 +143,19 @@ impl Edition {
                 ("result", result("incorrect")),
             ],
         };
-        fields.into_iter().map(|(name, value)| (format!("cmi.interactions.{index}.{name}"), value.to_owned())).collect()
+        fields
+            .into_iter()
+            .map(|(name, value)| (format!("cmi.interactions.{index}.{name}"), value.to_owned()))
+            .collect()
     }
 }
 
 /// Returns a time as SCORM 1.2 writes it. It has at most four digits for the hours.
 fn timespan(seconds: u64) -> String {
-    format!("{:04}:{:02}:{:02}.00", (seconds / 3600).min(9_999), seconds / 60 % 60, seconds % 60)
+    format!(
+        "{:04}:{:02}:{:02}.00",
+        (seconds / 3600).min(9_999),
+        seconds / 60 % 60,
+        seconds % 60
+    )
 }

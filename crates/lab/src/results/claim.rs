@@ -66,9 +66,16 @@ impl Claim {
     pub fn of(lesson: &Lesson, Outcome { tally, done, .. }: &Outcome) -> Self {
         let needed = lesson.steps.iter().filter(|step| !step.optional);
         // An undo after the end does not take the end back.
-        let open = needed.clone().filter(|step| !done.contains(&step.id) && tally.of(Counter::Closed) == 0);
-        let shown = lesson.steps.iter().filter(|step| tally.of(Counter::Shown(&step.id)) > 0);
-        let mistakes = view::mistakes(lesson, tally).into_iter().map(|(teaches, times)| Mistake { teaches, times });
+        let open = needed
+            .clone()
+            .filter(|step| !done.contains(&step.id) && tally.of(Counter::Closed) == 0);
+        let shown = lesson
+            .steps
+            .iter()
+            .filter(|step| tally.of(Counter::Shown(&step.id)) > 0);
+        let mistakes = view::mistakes(lesson, tally)
+            .into_iter()
+            .map(|(teaches, times)| Mistake { teaches, times });
         let (steps, missed) = (needed.count(), open.clone().count());
         let stopped_at = open.clone().next();
         let notes = lesson.coach.iter().filter(|note| note.teaches.is_some());
@@ -101,7 +108,9 @@ impl Claim {
     pub(super) fn contradiction(&self, replayed: &Self) -> Option<String> {
         let mut fields = self.comparable().into_iter().zip(replayed.comparable());
         let ((name, claimed), (_, found)) = fields.find(|(claimed, found)| claimed != found)?;
-        Some(format!("{name}: the file says {claimed}, but the replay produces {found}"))
+        Some(format!(
+            "{name}: the file says {claimed}, but the replay produces {found}"
+        ))
     }
 
     /// Lists the values that don't depend on wording, by field name. The IDs come last, if there are any.
@@ -134,14 +143,26 @@ impl Claim {
 
     /// Returns how many mistakes were made.
     pub fn mistake_count(&self) -> usize {
-        self.mistakes.iter().fold(0, |count, mistake| count.saturating_add(mistake.times))
+        self.mistakes
+            .iter()
+            .fold(0, |count, mistake| count.saturating_add(mistake.times))
     }
 
     /// Returns time and counts in one line.
     pub fn counts(&self) -> String {
-        let counts = [(self.commands, "command"), (self.hints, "hint"), (self.mistake_count(), "mistake")];
-        let counts = counts.map(|(count, one)| view::counted(count, one)).join(", ");
-        let undone = if self.undone > 0 { format!(", {} undone", self.undone) } else { String::new() };
+        let counts = [
+            (self.commands, "command"),
+            (self.hints, "hint"),
+            (self.mistake_count(), "mistake"),
+        ];
+        let counts = counts
+            .map(|(count, one)| view::counted(count, one))
+            .join(", ");
+        let undone = if self.undone > 0 {
+            format!(", {} undone", self.undone)
+        } else {
+            String::new()
+        };
         format!("{} min, {counts}{undone}", view::clock_words(self.seconds))
     }
 }

@@ -90,22 +90,54 @@ pub struct Opened {
 impl ResultFile {
     /// Returns the result of the attempts at a lesson. Those in which nothing was done are left out, except in an
     /// examination.
-    pub fn new(name: &str, date: &str, lesson: &Lesson, own: Option<Rc<Own>>, mut attempts: Vec<Dated>) -> Self {
+    pub fn new(
+        name: &str,
+        date: &str,
+        lesson: &Lesson,
+        own: Option<Rc<Own>>,
+        mut attempts: Vec<Dated>,
+    ) -> Self {
         attempts.retain(|Dated { attempt, .. }| {
             let is_begun = !attempt.outcome.tally.is_blank() || !attempt.outcome.done.is_empty();
-            attempt.start.lesson.as_ref() == Some(&lesson.id) && (is_begun || attempt.start.exam.is_some())
+            attempt.start.lesson.as_ref() == Some(&lesson.id)
+                && (is_begun || attempt.start.exam.is_some())
         });
-        let all: Vec<_> = attempts.iter().map(|dated| Rc::clone(&dated.attempt)).collect();
+        let all: Vec<_> = attempts
+            .iter()
+            .map(|dated| Rc::clone(&dated.attempt))
+            .collect();
         let is_longer = |other: &Attempt, own: &Attempt| {
             other.number == own.number && other.continues(own) && !own.continues(other)
         };
         attempts.retain(|own| !all.iter().any(|other| is_longer(other, &own.attempt)));
         attempts.sort_by(|one, other| {
-            (&one.began, one.attempt.number, &one.ended).cmp(&(&other.began, other.attempt.number, &other.ended))
+            (&one.began, one.attempt.number, &one.ended).cmp(&(
+                &other.began,
+                other.attempt.number,
+                &other.ended,
+            ))
         });
-        let entry = |Dated { began, ended, version, attempt }| {
-            let Attempt { start, number, inputs, outcome } = Rc::unwrap_or_clone(attempt);
-            Entry { began, ended, version, number, claim: Claim::of(lesson, &outcome), start, inputs }
+        let entry = |Dated {
+                         began,
+                         ended,
+                         version,
+                         attempt,
+                     }| {
+            let Attempt {
+                start,
+                number,
+                inputs,
+                outcome,
+            } = Rc::unwrap_or_clone(attempt);
+            Entry {
+                began,
+                ended,
+                version,
+                number,
+                claim: Claim::of(lesson, &outcome),
+                start,
+                inputs,
+            }
         };
         Self {
             program: PROGRAM.to_owned(),
@@ -128,7 +160,11 @@ impl ResultFile {
 
     /// Returns the name of its file.
     pub fn file_name(&self) -> String {
-        format!("hsm-dojo-result-{}-{}.json", handed::file_stem(&self.name), self.exercise)
+        format!(
+            "hsm-dojo-result-{}-{}.json",
+            handed::file_stem(&self.name),
+            self.exercise
+        )
     }
 
     /// Reads the text of a file.
@@ -140,9 +176,10 @@ impl ResultFile {
         let changed = seal::first_change(&tree);
         match (saved::read_tree(&tree), tree["version"].as_str()) {
             (Ok(result), _) => Ok(Opened { result, changed }),
-            (Err(error), Some(version)) if version != VERSION => {
-                Err(format!("this version can't read a result saved by HSM Dojo {} ({error})", visible(version)))
-            }
+            (Err(error), Some(version)) if version != VERSION => Err(format!(
+                "this version can't read a result saved by HSM Dojo {} ({error})",
+                visible(version)
+            )),
             (Err(error), _) => Err(format!("the result was edited or corrupted ({error})")),
         }
     }
@@ -150,9 +187,17 @@ impl ResultFile {
     /// Returns the index of the attempt that counts: the first one in an examination, or else the last complete one, or
     /// else the last one.
     pub fn counting(&self) -> Option<usize> {
-        let first = self.attempts.iter().find(|entry| entry.start.exam.is_some());
-        let exam = first.and_then(|first| self.attempts.iter().rposition(|entry| entry.is_way_of(first)));
-        exam.or(self.attempts.iter().rposition(|entry| entry.claim.complete)).or(self.attempts.len().checked_sub(1))
+        let first = self
+            .attempts
+            .iter()
+            .find(|entry| entry.start.exam.is_some());
+        let exam = first.and_then(|first| {
+            self.attempts
+                .iter()
+                .rposition(|entry| entry.is_way_of(first))
+        });
+        exam.or(self.attempts.iter().rposition(|entry| entry.claim.complete))
+            .or(self.attempts.len().checked_sub(1))
     }
 }
 
@@ -164,10 +209,16 @@ impl Entry {
 
     /// Returns why it cannot be replayed, as the end of a sentence about it.
     pub fn gap(&self) -> Option<&'static str> {
-        Some(match self.inputs.iter().position(|recorded| recorded.input == Done::Gap)? {
-            0 => "was resumed from a lab saved elsewhere or by an earlier version",
-            _ => "includes input that wasn't recorded",
-        })
+        Some(
+            match self
+                .inputs
+                .iter()
+                .position(|recorded| recorded.input == Done::Gap)?
+            {
+                0 => "was resumed from a lab saved elsewhere or by an earlier version",
+                _ => "includes input that wasn't recorded",
+            },
+        )
     }
 }
 
@@ -202,7 +253,11 @@ pub fn typed_lines(entry: &Entry) -> Vec<(String, String)> {
             | Done::Close
             | Done::Leave => return None,
         };
-        let place = if recorded.terminal == 1 { String::new() } else { format!("(terminal {}) ", recorded.terminal) };
+        let place = if recorded.terminal == 1 {
+            String::new()
+        } else {
+            format!("(terminal {}) ", recorded.terminal)
+        };
         let seconds = usize::try_from(micros / 1_000_000).unwrap_or(usize::MAX);
         Some((view::clock_words(seconds), place + &visible(&words)))
     };

@@ -28,15 +28,23 @@ pub fn sealed(mut tree: Value) -> String {
 
 /// Returns the first place that is not as it was sealed, in words.
 pub(super) fn first_change(tree: &Value) -> Option<String> {
-    let (all, parts) =
-        (tree[SEAL]["all"].as_str().unwrap_or_default(), tree[SEAL]["places"].as_str().unwrap_or_default());
+    let (all, parts) = (
+        tree[SEAL]["all"].as_str().unwrap_or_default(),
+        tree[SEAL]["places"].as_str().unwrap_or_default(),
+    );
     let places = places(tree);
-    let is_kept = |index: &usize| parts.get(index * DIGITS..(index + 1) * DIGITS) == Some(&short(all, &places[*index]));
+    let is_kept = |index: &usize| {
+        parts.get(index * DIGITS..(index + 1) * DIGITS) == Some(&short(all, &places[*index]))
+    };
     match (0..places.len()).find(|index| !is_kept(index)) {
         None if whole(&places) == all && parts.len() == places.len() * DIGITS => None,
         Some(index) if whole(&places) != all && (0..places.len()).any(|index| is_kept(&index)) => {
             // Place names are hashed into the seal, so this one can only be reworded for display.
-            Some(places[index].0.replace("the end of its inputs", "the number of inputs"))
+            Some(
+                places[index]
+                    .0
+                    .replace("the end of its inputs", "the number of inputs"),
+            )
         }
         _ => Some("the checksum".to_owned()),
     }
@@ -59,25 +67,44 @@ fn short(all: &str, place: &Place) -> String {
 /// The names are hashed into the seal, so rewording one would make every saved result look edited.
 fn places(tree: &Value) -> Vec<Place> {
     let mut places = Vec::new();
-    for (name, value) in fields(tree).into_iter().filter(|(name, _)| ![SEAL, "version", "attempts"].contains(name)) {
+    for (name, value) in fields(tree)
+        .into_iter()
+        .filter(|(name, _)| ![SEAL, "version", "attempts"].contains(name))
+    {
         places.push((name.to_owned(), text(value)));
     }
     let attempts = items(&tree["attempts"]);
-    places.push(("the number of attempts".to_owned(), attempts.len().to_string()));
+    places.push((
+        "the number of attempts".to_owned(),
+        attempts.len().to_string(),
+    ));
     for (number, attempt) in (1..).zip(attempts) {
         let place = |name: &str, text| (format!("attempt {number}, {name}"), text);
-        let own = fields(attempt).into_iter().filter(|(name, _)| !["version", "claim", "inputs"].contains(name));
-        places.extend(own.chain(fields(&attempt["claim"])).map(|(name, value)| place(name, text(value))));
+        let own = fields(attempt)
+            .into_iter()
+            .filter(|(name, _)| !["version", "claim", "inputs"].contains(name));
+        places.extend(
+            own.chain(fields(&attempt["claim"]))
+                .map(|(name, value)| place(name, text(value))),
+        );
         let inputs = items(&attempt["inputs"]);
-        places.extend((1..).zip(inputs).map(|(number, input)| place(&format!("input {number}"), text(input))));
+        places.extend(
+            (1..)
+                .zip(inputs)
+                .map(|(number, input)| place(&format!("input {number}"), text(input))),
+        );
         places.push(place("the end of its inputs", inputs.len().to_string()));
     }
     places
 }
 
 fn fields(value: &Value) -> Vec<(&str, &Value)> {
-    let mut fields: Vec<_> =
-        value.as_object().into_iter().flatten().map(|(name, value)| (name.as_str(), value)).collect();
+    let mut fields: Vec<_> = value
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, value)| (name.as_str(), value))
+        .collect();
     fields.sort_by_key(|(name, _)| *name);
     fields
 }

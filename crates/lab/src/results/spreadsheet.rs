@@ -36,21 +36,40 @@ pub fn csv(all: &[Checked]) -> String {
     let mut rows = vec![HEADS.map(str::to_owned).to_vec()];
     for checked in Class::of(all).standing().map(|index| &all[index]) {
         let attempts = checked.result.attempts.iter().enumerate();
-        rows.extend(
-            attempts.map(|(index, entry)| row(checked, index, entry).iter().map(|cell| as_text(cell)).collect()),
-        );
+        rows.extend(attempts.map(|(index, entry)| {
+            row(checked, index, entry)
+                .iter()
+                .map(|cell| as_text(cell))
+                .collect()
+        }));
     }
     // With quotes around every field, no semicolon begins a new cell in a spreadsheet that expects those.
-    let mut writer =
-        WriterBuilder::new().quote_style(QuoteStyle::Always).terminator(Terminator::CRLF).from_writer(Vec::new());
+    let mut writer = WriterBuilder::new()
+        .quote_style(QuoteStyle::Always)
+        .terminator(Terminator::CRLF)
+        .from_writer(Vec::new());
     // Writing to memory does not fail.
     rows.iter().for_each(|row| _ = writer.write_record(row));
     "\u{feff}".to_owned() + &String::from_utf8_lossy(&writer.into_inner().unwrap_or_default())
 }
 
-fn row(Checked { file, result, verdict }: &Checked, index: usize, entry: &Entry) -> [String; HEADS.len()] {
-    let (claim, yes) = (&entry.claim, |holds: bool| if holds { "yes" } else { "no" }.to_owned());
-    let teach: Vec<_> = claim.mistakes.iter().map(|mistake| mistake.teaches.as_str()).collect();
+fn row(
+    Checked {
+        file,
+        result,
+        verdict,
+    }: &Checked,
+    index: usize,
+    entry: &Entry,
+) -> [String; HEADS.len()] {
+    let (claim, yes) = (&entry.claim, |holds: bool| {
+        if holds { "yes" } else { "no" }.to_owned()
+    });
+    let teach: Vec<_> = claim
+        .mistakes
+        .iter()
+        .map(|mistake| mistake.teaches.as_str())
+        .collect();
     [
         result.name.clone(),
         result.exercise.clone(),
@@ -58,7 +77,11 @@ fn row(Checked { file, result, verdict }: &Checked, index: usize, entry: &Entry)
         verdict.word().to_owned(),
         (index + 1).to_string(),
         yes(result.counting() == Some(index)),
-        entry.start.exam.map(|minutes| minutes.to_string()).unwrap_or_default(),
+        entry
+            .start
+            .exam
+            .map(|minutes| minutes.to_string())
+            .unwrap_or_default(),
         entry.began.clone(),
         entry.ended.clone(),
         // Who counts this column must not count a forgery.
@@ -83,9 +106,15 @@ fn row(Checked { file, result, verdict }: &Checked, index: usize, entry: &Entry)
 /// also so behind a semicolon, at which some spreadsheets divide a line whatever its quotes.
 fn as_text(cell: &str) -> String {
     const SIGNS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
-    let part = |part: &str| match part.trim_start_matches(|c: char| c.is_whitespace() || c == '"').starts_with(SIGNS) {
+    let part = |part: &str| match part
+        .trim_start_matches(|c: char| c.is_whitespace() || c == '"')
+        .starts_with(SIGNS)
+    {
         true => format!("'{part}"),
         false => part.to_owned(),
     };
-    undirected(&visible(cell)).split_inclusive(';').map(part).collect()
+    undirected(&visible(cell))
+        .split_inclusive(';')
+        .map(part)
+        .collect()
 }

@@ -88,12 +88,18 @@ impl Verdict {
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words = match self {
-            Self::Follows(_) => "Verified. Replaying the recorded commands produces this result.".to_owned(),
+            Self::Follows(_) => {
+                "Verified. Replaying the recorded commands produces this result.".to_owned()
+            }
             Self::Edited(place) => {
-                format!("The file was edited after it was saved (location of the first change: {place}).")
+                format!(
+                    "The file was edited after it was saved (location of the first change: {place})."
+                )
             }
             Self::DoesNotFollow(how) => {
-                format!("Failed verification. Replaying the recorded commands doesn't produce this result ({how}).")
+                format!(
+                    "Failed verification. Replaying the recorded commands doesn't produce this result ({how})."
+                )
             }
             Self::OtherVersion(version) => format!(
                 "This result was recorded with HSM Dojo {version} and can't be verified with this version ({VERSION}). \
@@ -113,46 +119,79 @@ impl fmt::Display for Verdict {
 /// Verifies a result. `lesson` is the built-in lesson for its exercise, if there is one.
 ///
 /// The verdict doesn't cover the titles and sentences in `opened`. To display a result, use [`check`] instead.
-pub async fn verify(opened: &Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
-    check(String::new(), opened.clone(), lesson, runner).await.verdict
+pub async fn verify(
+    opened: &Opened,
+    lesson: Option<Rc<Lesson>>,
+    runner: &mut impl Runner,
+) -> Verdict {
+    check(String::new(), opened.clone(), lesson, runner)
+        .await
+        .verdict
 }
 
 /// Verifies the result that was read from `file`, and updates its wording to match the lesson.
 ///
 /// Verification ignores titles and sentences, so the ones in the file can't be trusted. Replacing them also lets a
 /// class report group the same mistake across results that were saved before and after a lesson was reworded.
-pub async fn check(file: String, opened: Opened, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Checked {
-    let Opened { mut result, changed } = opened;
+pub async fn check(
+    file: String,
+    opened: Opened,
+    lesson: Option<Rc<Lesson>>,
+    runner: &mut impl Runner,
+) -> Checked {
+    let Opened {
+        mut result,
+        changed,
+    } = opened;
     let verdict = match changed {
         Some(place) => Verdict::Edited(place),
         None => replay_attempts(&mut result, lesson, runner).await,
     };
-    Checked { file, result, verdict }
+    Checked {
+        file,
+        result,
+        verdict,
+    }
 }
 
 /// Replays every attempt, replacing each confirmed claim with the one from its replay.
-async fn replay_attempts(result: &mut ResultFile, lesson: Option<Rc<Lesson>>, runner: &mut impl Runner) -> Verdict {
-    let lesson = result.own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
+async fn replay_attempts(
+    result: &mut ResultFile,
+    lesson: Option<Rc<Lesson>>,
+    runner: &mut impl Runner,
+) -> Verdict {
+    let lesson = result
+        .own
+        .as_ref()
+        .map(|own| Rc::clone(own.lesson()))
+        .or(lesson);
     let Some(lesson) = lesson.filter(|lesson| lesson.id == result.exercise) else {
         return match result.version == VERSION {
-            true => Verdict::DoesNotFollow(format!("exercise: there's no exercise with the ID {}", result.exercise)),
+            true => Verdict::DoesNotFollow(format!(
+                "exercise: there's no exercise with the ID {}",
+                result.exercise
+            )),
             false => Verdict::OtherVersion(result.version.clone()),
         };
     };
     result.title.clone_from(&lesson.title);
-    let work = result
-        .attempts
-        .iter()
-        .fold(0_usize, |work, entry| work.saturating_add(Attempt::count(&entry.inputs)).saturating_add(START_WORK));
+    let work = result.attempts.iter().fold(0_usize, |work, entry| {
+        work.saturating_add(Attempt::count(&entry.inputs))
+            .saturating_add(START_WORK)
+    });
     if work > WORK_MAX {
-        return Verdict::NotReplayed(format!("the attempts in the file exceed the replay limit of {WORK_MAX} inputs"));
+        return Verdict::NotReplayed(format!(
+            "the attempts in the file exceed the replay limit of {WORK_MAX} inputs"
+        ));
     }
     let mut verdict = Verdict::Follows(Vec::new());
     for index in 0..result.attempts.len() {
         let entry = &result.attempts[index];
         let (number, counts) = (index + 1, result.counting() == Some(index));
         // Another version may simulate differently, so a mismatch isn't evidence of forgery.
-        let other = [&result.version, &entry.version].into_iter().find(|version| *version != VERSION);
+        let other = [&result.version, &entry.version]
+            .into_iter()
+            .find(|version| *version != VERSION);
         // What keeps another attempt from being checked is a remark.
         let replayed = match entry.gap() {
             Some(_) if !counts => continue,
@@ -166,8 +205,12 @@ async fn replay_attempts(result: &mut ResultFile, lesson: Option<Rc<Lesson>>, ru
                 }
                 result.attempts[index].claim = claim;
             }
-            (Err(Stop::NotReplayed(why)), _) => return Verdict::NotReplayed(format!("attempt {number} {why}")),
-            (Err(Stop::Differs(how)), None) => return Verdict::DoesNotFollow(format!("attempt {number}, {how}")),
+            (Err(Stop::NotReplayed(why)), _) => {
+                return Verdict::NotReplayed(format!("attempt {number} {why}"));
+            }
+            (Err(Stop::Differs(how)), None) => {
+                return Verdict::DoesNotFollow(format!("attempt {number}, {how}"));
+            }
             (Err(Stop::Differs(_)), Some(other)) if counts || result.version != VERSION => {
                 return Verdict::OtherVersion(other.clone());
             }
@@ -192,19 +235,27 @@ async fn replay(
     lesson: &Rc<Lesson>,
     runner: &mut impl Runner,
 ) -> Result<(Lab, Claim), Stop> {
-    let mut lab = begin(result, &entry.start, lesson)
-        .ok_or(Stop::Differs("start: the starting state doesn't match the exercise".to_owned()))?;
+    let mut lab = begin(result, &entry.start, lesson).ok_or(Stop::Differs(
+        "start: the starting state doesn't match the exercise".to_owned(),
+    ))?;
     for (number, recorded) in (1..).zip(&entry.inputs) {
         if matches!(recorded.input, Done::Fault(..) | Done::AddHsm) && !lab.offers_faults() {
-            return Err(Stop::Differs(format!("input {number}: the Faults tab isn't available in this exercise")));
+            return Err(Stop::Differs(format!(
+                "input {number}: the Faults tab isn't available in this exercise"
+            )));
         }
         for _ in 0..=recorded.again {
-            let job = match lab.awaited_job(recorded.terminal).filter(|_| recorded.input == Done::Job) {
+            let job = match lab
+                .awaited_job(recorded.terminal)
+                .filter(|_| recorded.input == Done::Job)
+            {
                 Some(job) => {
                     let answer = runner.run(&job).await;
                     Some((
                         job,
-                        answer.ok_or(Stop::NotReplayed("needs the cryptography module, which isn't available"))?,
+                        answer.ok_or(Stop::NotReplayed(
+                            "needs the cryptography module, which isn't available",
+                        ))?,
                     ))
                 }
                 None => None,
@@ -225,16 +276,22 @@ async fn replay(
 /// Returns a lab at this start, if that is a start of the exercise.
 fn begin(result: &ResultFile, start: &Start, lesson: &Rc<Lesson>) -> Option<Lab> {
     if let Some(own) = &result.own {
-        return own.has_start(start).then(|| Lab::of_own(start.clone(), Rc::clone(own)));
+        return own
+            .has_start(start)
+            .then(|| Lab::of_own(start.clone(), Rc::clone(own)));
     }
     let usual = Start::lesson(Exercise::find(&lesson.id)?, start.seed)?;
-    let is_own = (&usual.lesson, usual.preset, usual.flavour) == (&start.lesson, start.preset, start.flavour);
+    let is_own = (&usual.lesson, usual.preset, usual.flavour)
+        == (&start.lesson, start.preset, start.flavour);
     is_own.then(|| Lab::new(start.clone(), Some(Rc::clone(lesson))))
 }
 
 /// Returns what is missing of the current step of a lab, a sentence for each part.
 fn lacks(lab: Lab) -> Vec<String> {
-    lab.missing_parts(FIRST_TERMINAL, true).iter().map(|said| view::plain_sentence(said)).collect()
+    lab.missing_parts(FIRST_TERMINAL, true)
+        .iter()
+        .map(|said| view::plain_sentence(said))
+        .collect()
 }
 
 /// The blocking form of [`verify`]. `run` performs the cryptographic jobs.
@@ -262,7 +319,9 @@ pub fn check_now(file: String, opened: Opened, run: fn(&Job) -> JobOutput) -> Ch
 
     let lesson = crate::course::built_in(&opened.result.exercise).map(Rc::new);
     let mut runner = InPlace(Rc::new(Certificates::built_in()), run);
-    match std::pin::pin!(check(file, opened, lesson, &mut runner)).poll(&mut Context::from_waker(Waker::noop())) {
+    match std::pin::pin!(check(file, opened, lesson, &mut runner))
+        .poll(&mut Context::from_waker(Waker::noop()))
+    {
         Poll::Ready(checked) => checked,
         Poll::Pending => unreachable!("this runner never waits"),
     }

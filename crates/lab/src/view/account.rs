@@ -50,8 +50,15 @@ pub fn account(world: &World) -> Option<AccountView> {
     let (account, cluster, state) = (world.account()?, &world.cluster, world.cluster.state());
     let record = account.selected_record();
     let zone = |name: &&'static str| {
-        let nodes = cluster.nodes().iter().filter(|node| node.availability_zone == *name).map(|_| Phase::Unclaimed);
-        let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.zone == *name);
+        let nodes = cluster
+            .nodes()
+            .iter()
+            .filter(|node| node.availability_zone == *name)
+            .map(|_| Phase::Unclaimed);
+        let slots = record
+            .into_iter()
+            .flat_map(|record| &record.slots)
+            .filter(|slot| slot.zone == *name);
         let word = |phase| match phase {
             Phase::Unclaimed => "ready",
             Phase::Creating(_) => "creating",
@@ -59,7 +66,14 @@ pub fn account(world: &World) -> Option<AccountView> {
             Phase::Deleting(_) => "deleting",
         };
         let is_used = record.is_some_and(|record| record.subnet_in(name).is_some());
-        Zone { name, is_used, hsms: nodes.chain(slots.map(|slot| slot.phase)).map(word).collect() }
+        Zone {
+            name,
+            is_used,
+            hsms: nodes
+                .chain(slots.map(|slot| slot.phase))
+                .map(word)
+                .collect(),
+        }
     };
     let is_initialized = matches!(state, ClusterState::Initialized | ClusterState::Active);
     let is_claimed = state.is_claimed();
@@ -68,9 +82,14 @@ pub fn account(world: &World) -> Option<AccountView> {
         network: format!("VPC {VPC_RANGE}"),
         cluster: record.map(|_| cluster.id().to_owned()),
         zones: ZONES[..3].iter().map(zone).collect(),
-        ports_are_open: record.filter(|_| state != ClusterState::CreateInProgress).map(|_| cluster.admits(SDK_PORT)),
+        ports_are_open: record
+            .filter(|_| state != ClusterState::CreateInProgress)
+            .map(|_| cluster.admits(SDK_PORT)),
         trust: [
-            ("CSR", is_claimed || record.is_some_and(|record| record.identity().is_some())),
+            (
+                "CSR",
+                is_claimed || record.is_some_and(|record| record.identity().is_some()),
+            ),
             ("Signed", is_claimed || is_signed(world)),
             ("Initialized", is_initialized),
             ("Active", state == ClusterState::Active),
@@ -80,8 +99,19 @@ pub fn account(world: &World) -> Option<AccountView> {
             .map(|other| format!("{}: {}", other.cluster.id(), other.cluster.state()))
             .collect(),
         pending: account.pending().map(|pending| {
-            let minutes = pending.due.micros().saturating_sub(world.clock.micros()).div_ceil(60_000_000).max(1);
-            (format!("{} in about {minutes} min (simulated time).", pending.result), pending.due)
+            let minutes = pending
+                .due
+                .micros()
+                .saturating_sub(world.clock.micros())
+                .div_ceil(60_000_000)
+                .max(1);
+            (
+                format!(
+                    "{} in about {minutes} min (simulated time).",
+                    pending.result
+                ),
+                pending.due,
+            )
         }),
     })
 }

@@ -43,9 +43,19 @@ pub struct AuditColumns {
 impl AuditRow<'_> {
     /// Returns the columns of this record.
     pub fn columns(&self) -> AuditColumns {
-        let AuditEvent { at, sequence, response, about, keys, .. } = self.event;
+        let AuditEvent {
+            at,
+            sequence,
+            response,
+            about,
+            keys,
+            ..
+        } = self.event;
         // The text before the colon only says that this is a response.
-        let text = response_text(response).rsplit(": ").next().unwrap_or_default();
+        let text = response_text(response)
+            .rsplit(": ")
+            .next()
+            .unwrap_or_default();
         AuditColumns {
             time: at.format("%T"),
             sequence: format!("{sequence:#x}"),
@@ -66,28 +76,37 @@ impl AuditFilter<'_> {
         let named = || {
             holds(event.opcode.name())
                 || holds(response_text(&event.response))
-                || event
-                    .about
-                    .as_ref()
-                    .is_some_and(|(name, user_type)| holds(name) || holds(user_type_word(*user_type)))
+                || event.about.as_ref().is_some_and(|(name, user_type)| {
+                    holds(name) || holds(user_type_word(*user_type))
+                })
         };
         (!self.failed_only || event.response.code != 0) && (find.is_empty() || named())
     }
 }
 
 /// Returns the newest `most` records that match a filter, oldest first, and the number of all matching records.
-pub fn audit<'a>(world: &'a World, filter: &AuditFilter, most: usize) -> (Vec<AuditRow<'a>>, usize) {
+pub fn audit<'a>(
+    world: &'a World,
+    filter: &AuditFilter,
+    most: usize,
+) -> (Vec<AuditRow<'a>>, usize) {
     let nodes = world.cluster.nodes();
     let find = filter.find.trim().to_ascii_lowercase();
     let logs: Vec<_> = nodes.iter().map(|node| node.hsm().audit_log()).collect();
     let wanted = |hsm: usize| filter.hsm.is_none_or(|only| only == hsm);
-    let mut left: Vec<_> = logs.iter().enumerate().map(|(hsm, log)| if wanted(hsm) { log.len() } else { 0 }).collect();
+    let mut left: Vec<_> = logs
+        .iter()
+        .enumerate()
+        .map(|(hsm, log)| if wanted(hsm) { log.len() } else { 0 })
+        .collect();
     let (mut rows, mut total) = (Vec::new(), 0);
     // Each log is sorted by time, so the newest remaining record is the last one of some log.
     // A log ends where its older records are not in memory.
-    let newest = |left: &[usize], hsm: usize| Some((hsm, logs[hsm].get(left[hsm].checked_sub(1)?)?));
-    while let Some((hsm, event)) =
-        (0..logs.len()).filter_map(|hsm| newest(&left, hsm)).max_by_key(|(_, event)| event.at)
+    let newest =
+        |left: &[usize], hsm: usize| Some((hsm, logs[hsm].get(left[hsm].checked_sub(1)?)?));
+    while let Some((hsm, event)) = (0..logs.len())
+        .filter_map(|hsm| newest(&left, hsm))
+        .max_by_key(|(_, event)| event.at)
     {
         left[hsm] -= 1;
         if filter.matches(event, &find) {

@@ -10,19 +10,33 @@ use dojo_cluster::{
 use crate::host::World;
 
 /// The tools by the names of their programs, each with its usual name.
-const TOOLS: [(&str, &str); 3] =
-    [(cloudhsm_cli::PROGRAM, "CloudHSM CLI"), (cmu::PROGRAM, "CMU"), (kmu::PROGRAM, "KMU")];
+const TOOLS: [(&str, &str); 3] = [
+    (cloudhsm_cli::PROGRAM, "CloudHSM CLI"),
+    (cmu::PROGRAM, "CMU"),
+    (kmu::PROGRAM, "KMU"),
+];
 
 /// Returns the usual name of a program: that of a tool for HSMs is shorter than the name of its file.
 pub fn tool_name(program: &str) -> &str {
-    TOOLS.iter().find(|(tool, _)| *tool == program).map_or(program, |(_, name)| name)
+    TOOLS
+        .iter()
+        .find(|(tool, _)| *tool == program)
+        .map_or(program, |(_, name)| name)
 }
 
 /// Returns the tools that are installed on the client instance, by the names of their programs. KMU counts
 /// once there are keys.
 pub fn installed_tools(world: &World) -> Vec<&'static str> {
-    let tools = &TOOLS[..if world.cluster.has_keys() { TOOLS.len() } else { 2 }];
-    tools.iter().map(|(program, _)| *program).filter(|program| world.instance.files.has_program(program)).collect()
+    let tools = &TOOLS[..if world.cluster.has_keys() {
+        TOOLS.len()
+    } else {
+        2
+    }];
+    tools
+        .iter()
+        .map(|(program, _)| *program)
+        .filter(|program| world.instance.files.has_program(program))
+        .collect()
 }
 
 /// A command of a tool.
@@ -52,12 +66,19 @@ pub fn commands(program: &str, find: &str) -> Vec<CommandRow> {
         _ => rows.extend(cmu::COMMANDS.iter().map(|command| of_cmu(command))),
     }
     let find = find.trim().to_ascii_lowercase();
-    rows.retain(|row| [&*row.syntax, row.about].iter().any(|text| text.to_ascii_lowercase().contains(&find)));
+    rows.retain(|row| {
+        [&*row.syntax, row.about]
+            .iter()
+            .any(|text| text.to_ascii_lowercase().contains(&find))
+    });
     rows
 }
 
 fn of_cmu(command: &cmu::CmuCommand) -> CommandRow {
-    let params = command.params.iter().filter_map(|param| Some((param.syntax.to_owned(), param.help?.to_owned())));
+    let params = command
+        .params
+        .iter()
+        .filter_map(|param| Some((param.syntax.to_owned(), param.help?.to_owned())));
     CommandRow {
         name: command.name.to_owned(),
         syntax: command.syntax(),
@@ -81,15 +102,29 @@ fn collect(path: &mut Vec<&'static CommandSpec>, rows: &mut Vec<CommandRow>) {
 
 fn of_cli(path: &[&'static CommandSpec]) -> CommandRow {
     let command = path[path.len() - 1];
-    let name = path.iter().map(|command| command.name).collect::<Vec<_>>().join(" ");
-    let options =
-        command.options.iter().filter(|option| !OPTIONS_LATER.contains(&option.name) && option.name != "cluster-id");
-    let form = |option: &Opt| if option.required { format!(" {option}") } else { format!(" [{option}]") };
+    let name = path
+        .iter()
+        .map(|command| command.name)
+        .collect::<Vec<_>>()
+        .join(" ");
+    let options = command
+        .options
+        .iter()
+        .filter(|option| !OPTIONS_LATER.contains(&option.name) && option.name != "cluster-id");
+    let form = |option: &Opt| {
+        if option.required {
+            format!(" {option}")
+        } else {
+            format!(" [{option}]")
+        }
+    };
     let choices = options.clone().filter(|option| !option.possible.is_empty());
     CommandRow {
         syntax: options.fold(name.clone(), |line, option| line + &form(option)),
         name,
         about: command.about,
-        params: choices.map(|option| (option.to_string(), option.possible.join(", "))).collect(),
+        params: choices
+            .map(|option| (option.to_string(), option.possible.join(", ")))
+            .collect(),
     }
 }

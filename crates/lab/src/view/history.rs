@@ -16,7 +16,11 @@ const LINES_MAX: usize = 1_000;
 
 impl History {
     /// A history without lines.
-    pub const NEW: Self = Self { lines: Vec::new(), back: 0, draft: String::new() };
+    pub const NEW: Self = Self {
+        lines: Vec::new(),
+        back: 0,
+        draft: String::new(),
+    };
 
     /// Adds a submitted line, unless it is empty or equals the last one.
     pub fn submit(&mut self, line: &str) {

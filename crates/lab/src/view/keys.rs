@@ -47,18 +47,35 @@ pub fn keys<'a>(world: &'a World, find: &str, most: usize) -> (Vec<KeyRow<'a>>, 
     let has = |text: &String| text.to_ascii_lowercase().contains(&find);
     let fits = |key: &Key| {
         find.is_empty()
-            || [&key.label, &key.owner].into_iter().chain(&key.shared).any(has)
-            || [key.handle.to_string(), format!("{:#x}", key.handle), reference(key.handle)].contains(&find)
+            || [&key.label, &key.owner]
+                .into_iter()
+                .chain(&key.shared)
+                .any(has)
+            || [
+                key.handle.to_string(),
+                format!("{:#x}", key.handle),
+                reference(key.handle),
+            ]
+            .contains(&find)
     };
     let mut all = merged(nodes.iter().flat_map(|node| node.hsm().keys()));
     all.retain(|copies| fits(copies[0]));
-    (all.iter().take(most).map(|copies| row(copies, nodes)).collect(), all.len())
+    (
+        all.iter()
+            .take(most)
+            .map(|copies| row(copies, nodes))
+            .collect(),
+        all.len(),
+    )
 }
 
 fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
     let key = copies[0];
-    let having: Vec<_> =
-        nodes.iter().filter(|node| node.hsm().key(key.handle).is_some()).map(|node| &*node.eni_ip).collect();
+    let having: Vec<_> = nodes
+        .iter()
+        .filter(|node| node.hsm().key(key.handle).is_some())
+        .map(|node| &*node.eni_ip)
+        .collect();
     let differs = copies.iter().any(|copy| *copy != key);
     let place = match (&having[..], nodes.len()) {
         ([only], _) if !key.is_token() => format!("session key on {only}"),
@@ -71,21 +88,31 @@ fn row<'a>(copies: &[&'a Rc<Key>], nodes: &[Node]) -> KeyRow<'a> {
         key,
         handle: format!("{0} ({0:#x})", key.handle),
         kind: kind(key),
-        uses: USES.iter().filter(|(flag, _)| key.has(*flag)).map(|(_, word)| *word).collect(),
+        uses: USES
+            .iter()
+            .filter(|(flag, _)| key.has(*flag))
+            .map(|(_, word)| *word)
+            .collect(),
         leaves: match key.class {
             Class::Public => "",
             _ if !may_leave(key) => "not extractable",
             _ if key.has(Flag::WrapWithTrusted) => "extractable only with a trusted key",
             _ => "extractable",
         },
-        place: if differs { place + ", but the copies differ" } else { place },
+        place: if differs {
+            place + ", but the copies differ"
+        } else {
+            place
+        },
         is_odd: differs || key.is_token() && having.len() < nodes.len(),
     }
 }
 
 fn kind(key: &Key) -> String {
-    let word =
-        |attribute| shown(key, attribute, DeviceKind::default()).and_then(|value| Some(value.as_str()?.to_owned()));
+    let word = |attribute| {
+        shown(key, attribute, DeviceKind::default())
+            .and_then(|value| Some(value.as_str()?.to_owned()))
+    };
     let name = match key.material.algorithm {
         Algorithm::Aes => format!("AES {}", 8 * key.length()),
         Algorithm::Des3 => "Triple DES".to_owned(),

@@ -36,5 +36,8 @@ pub fn listing<'a>(machine: &'a Machine, find: &str) -> Vec<(String, Vec<FileRow
 /// Returns a file by its full path.
 pub fn file<'a>(machine: &'a Machine, path: &str) -> Option<&'a Entry> {
     let files = &machine.files;
-    files.find(&files.style().path(path), "root").ok().filter(|entry| !entry.is_folder())
+    files
+        .find(&files.style().path(path), "root")
+        .ok()
+        .filter(|entry| !entry.is_folder())
 }

@@ -100,7 +100,12 @@ pub struct Picture {
 const NARROW: usize = 216;
 const WIDE: usize = 480;
 /// Height of the machines in the upper row, and space between two rows of HSMs.
-const MACHINE: Area = Area { x: 0, y: 0, width: 100, height: 52 };
+const MACHINE: Area = Area {
+    x: 0,
+    y: 0,
+    width: 100,
+    height: 52,
+};
 const GAP: usize = 12;
 /// Space at the left for the line to further rows.
 const TRUNK: usize = 8;
@@ -130,7 +135,12 @@ fn style(count: usize, wide: bool) -> Style {
         (_, false) => (4, 40, 60, 0),
         (_, true) => (7, 40, 60, 0),
     };
-    Style { columns, height, gate_percent, users }
+    Style {
+        columns,
+        height,
+        gate_percent,
+        users,
+    }
 }
 
 /// Returns the drawing of a lab.
@@ -141,8 +151,17 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
     let mut style = style(nodes.len(), wide);
     if style.users > 0 {
         let stands_out = |hsm: &Hsm, user: &User| hsm.is_locked(user) || is_logged_in(hsm, user);
-        let count = |hsm: &Hsm| hsm.users().iter().filter(|user| stands_out(hsm, user)).count();
-        let most = nodes.iter().map(|node| count(node.hsm())).max().unwrap_or(0);
+        let count = |hsm: &Hsm| {
+            hsm.users()
+                .iter()
+                .filter(|user| stands_out(hsm, user))
+                .count()
+        };
+        let most = nodes
+            .iter()
+            .map(|node| count(node.hsm()))
+            .max()
+            .unwrap_or(0);
         let lines = match nodes {
             [only] => only.hsm().users().len().min(USERS_ALONE_MAX),
             _ => most.min(USERS_MAX),
@@ -156,16 +175,35 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
         style.height += LINE;
     }
     let has_keys = style.users > 0 && world.cluster.has_keys();
-    let keys = if has_keys { keys::summaries(&world.cluster) } else { Vec::new() };
+    let keys = if has_keys {
+        keys::summaries(&world.cluster)
+    } else {
+        Vec::new()
+    };
     style.height += if keys.is_empty() { 0 } else { LINE };
-    let mut cards = vec![machine(lab, MachineId::Laptop, width), machine(lab, MachineId::Instance, width)];
+    let mut cards = vec![
+        machine(lab, MachineId::Laptop, width),
+        machine(lab, MachineId::Instance, width),
+    ];
     let bus = MACHINE.height + 8;
     let start = cards[1].area.x + cards[1].area.width / 2;
-    let trunk = if nodes.len() > style.columns { TRUNK } else { 0 };
+    let trunk = if nodes.len() > style.columns {
+        TRUNK
+    } else {
+        0
+    };
     let column = (width - trunk + 6) / style.columns;
     for (index, node) in nodes.iter().enumerate() {
-        let (x, y) = (trunk + index % style.columns * column, bus + 8 + index / style.columns * (style.height + GAP));
-        let area = Area { x, y, width: column - 6, height: style.height };
+        let (x, y) = (
+            trunk + index % style.columns * column,
+            bus + 8 + index / style.columns * (style.height + GAP),
+        );
+        let area = Area {
+            x,
+            y,
+            width: column - 6,
+            height: style.height,
+        };
         let gate = gate_x(area, &style) + 16 * style.gate_percent / 100;
         let turn = match (trunk, style.columns) {
             (0, _) => format!("H{gate}V{y}"),
@@ -173,15 +211,37 @@ pub fn picture(lab: &Lab, wide: bool) -> Picture {
             _ => format!("H2V{}H{gate}V{y}", y - 6),
         };
         let link = format!("M{start} {}V{bus}{turn}", MACHINE.height);
-        cards.push(hsm(lab, node, Card { area, link, ..Card::default() }, &style, keys.get(index)));
+        cards.push(hsm(
+            lab,
+            node,
+            Card {
+                area,
+                link,
+                ..Card::default()
+            },
+            &style,
+            keys.get(index),
+        ));
     }
-    let height = cards.last().map_or(0, |last| last.area.y + last.area.height);
-    Picture { width, height, cards, summary: summary(lab) }
+    let height = cards
+        .last()
+        .map_or(0, |last| last.area.y + last.area.height);
+    Picture {
+        width,
+        height,
+        cards,
+        summary: summary(lab),
+    }
 }
 
 fn gate_x(area: Area, style: &Style) -> usize {
     let gate = 32 * style.gate_percent / 100;
-    area.x + if style.users > 0 { 8 } else { (area.width - gate) / 2 }
+    area.x
+        + if style.users > 0 {
+            8
+        } else {
+            (area.width - gate) / 2
+        }
 }
 
 /// Returns the learner's computer at the left and the client instance at the right.
@@ -189,7 +249,10 @@ fn machine(lab: &Lab, id: MachineId, width: usize) -> Card {
     let machine = lab.world().machine(id);
     let here: Vec<_> = lab
         .terminals()
-        .filter(|terminal| lab.session(*terminal).is_some_and(|session| machine_of(session) == id))
+        .filter(|terminal| {
+            lab.session(*terminal)
+                .is_some_and(|session| machine_of(session) == id)
+        })
         .collect();
     let (x, title) = match id {
         MachineId::Laptop => (0, "Local computer"),
@@ -202,7 +265,12 @@ fn machine(lab: &Lab, id: MachineId, width: usize) -> Card {
     };
     let linked = id == MachineId::Instance && !here.is_empty();
     let (x, fits) = (area.x + 7, 15);
-    let mut card = Card { area, link, linked, ..Card::default() };
+    let mut card = Card {
+        area,
+        link,
+        linked,
+        ..Card::default()
+    };
     card.write(x, 17, "title", title.to_owned());
     card.write(x, 31, "address", cut(&machine.address, fits));
     card.write(x, 44, "program", cut(&terminals(lab, &here), fits + 2));
@@ -210,7 +278,11 @@ fn machine(lab: &Lab, id: MachineId, width: usize) -> Card {
 }
 
 fn machine_of(session: &Session) -> MachineId {
-    if session.is_connected() { MachineId::Instance } else { MachineId::Laptop }
+    if session.is_connected() {
+        MachineId::Instance
+    } else {
+        MachineId::Laptop
+    }
 }
 
 /// Returns the programs of these terminals, such as `CMU` or `1: CMU, 2: shell`.
@@ -218,9 +290,15 @@ fn terminals(lab: &Lab, here: &[u32]) -> String {
     let only = lab.terminals().count() == 1;
     let mut words = String::new();
     for id in here {
-        let program = lab.session(*id).map_or("", |session| tool_name(session.program()));
+        let program = lab
+            .session(*id)
+            .map_or("", |session| tool_name(session.program()));
         words += if words.is_empty() { "" } else { ", " };
-        words += &if only { program.to_owned() } else { format!("{id}: {program}") };
+        words += &if only {
+            program.to_owned()
+        } else {
+            format!("{id}: {program}")
+        };
     }
     words
 }
@@ -233,7 +311,10 @@ fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style, keys: Option<&Stri
         x: gate_x(area, style),
         y: area.y + 6,
         percent: style.gate_percent,
-        built: !hsm.users().iter().any(|user| user.user_type() == UserType::Preco),
+        built: !hsm
+            .users()
+            .iter()
+            .any(|user| user.user_type() == UserType::Preco),
         open: hsm.logged_in_users().next().is_some(),
         locked: hsm.users().iter().any(|user| hsm.is_locked(user)),
     };
@@ -241,9 +322,19 @@ fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style, keys: Option<&Stri
     let bottom = area.y + area.height - 7;
     if style.users == 0 {
         let x = area.x + area.width / 2;
-        card.write(x, bottom, "tile", short(lab, &node.eni_ip, area.width * 2 / 11));
+        card.write(
+            x,
+            bottom,
+            "tile",
+            short(lab, &node.eni_ip, area.width * 2 / 11),
+        );
         if let Some((sign, _)) = slow_or_unreachable(node) {
-            card.write(area.x + area.width - 11, area.y + 12, "fault", sign.to_owned());
+            card.write(
+                area.x + area.width - 11,
+                area.y + 12,
+                "fault",
+                sign.to_owned(),
+            );
         }
         return card;
     }
@@ -287,7 +378,11 @@ fn hsm(lab: &Lab, node: &Node, mut card: Card, style: &Style, keys: Option<&Stri
 /// Returns the text for a user, such as `admin CO`, with the state of the user.
 fn user_words(lab: &Lab, hsm: &Hsm, user: &User, fits: usize) -> (&'static str, String) {
     let (user_type, name) = (user_type_word(user.user_type()), user.name());
-    let at = if hsm.is_locked(user) { String::new() } else { login_origins(lab, hsm, user) };
+    let at = if hsm.is_locked(user) {
+        String::new()
+    } else {
+        login_origins(lab, hsm, user)
+    };
     let (class, states): (_, &[&str]) = match () {
         () if hsm.is_locked(user) => ("locked", &[" locked"]),
         () if !is_logged_in(hsm, user) => ("user", &[""]),
@@ -297,8 +392,16 @@ fn user_words(lab: &Lab, hsm: &Hsm, user: &User, fits: usize) -> (&'static str, 
     // The name comes first. If there is room for no state behind it, it is cut before the shortest one.
     let room = |state: &str| fits.saturating_sub(1 + user_type.len() + state.len() + at.len());
     let has_room = |state: &&&str| name.chars().count() <= room(state);
-    let state = states.iter().find(has_room).or(states.last()).copied().unwrap_or_default();
-    (class, cut(name, room(state)) + " " + user_type + state + &at)
+    let state = states
+        .iter()
+        .find(has_room)
+        .or(states.last())
+        .copied()
+        .unwrap_or_default();
+    (
+        class,
+        cut(name, room(state)) + " " + user_type + state + &at,
+    )
 }
 
 /// Cuts a text to a number of characters. A sign marks what is missing.
@@ -306,7 +409,10 @@ fn cut(text: &str, fits: usize) -> String {
     if text.chars().count() <= fits {
         text.to_owned()
     } else {
-        text.chars().take(fits.saturating_sub(1)).chain(['…']).collect()
+        text.chars()
+            .take(fits.saturating_sub(1))
+            .chain(['…'])
+            .collect()
     }
 }
 
@@ -316,23 +422,39 @@ fn short(lab: &Lab, address: &str, fits: usize) -> String {
     let mut rest = address;
     // The sign needs room too.
     while rest.len() + usize::from(rest.len() < address.len()) > fits && all.len() > 1 {
-        let Some((_, tail)) = rest.split_once('.') else { break };
+        let Some((_, tail)) = rest.split_once('.') else {
+            break;
+        };
         let begin = &address[..address.len() - tail.len()];
         if !all.iter().all(|node| node.eni_ip.starts_with(begin)) {
             break;
         }
         rest = tail;
     }
-    if rest.len() < address.len() { cut(&format!("…{rest}"), fits) } else { cut(rest, fits) }
+    if rest.len() < address.len() {
+        cut(&format!("…{rest}"), fits)
+    } else {
+        cut(rest, fits)
+    }
 }
 
 /// Describes the drawing in words.
 fn summary(lab: &Lab) -> String {
     let nodes = lab.world().cluster.nodes();
     let count = |so: &dyn Fn(&Hsm) -> bool| nodes.iter().filter(|node| so(node.hsm())).count();
-    let connected = lab.session(FIRST_TERMINAL).is_some_and(|session| session.is_connected());
-    let machine = if connected { "the client instance" } else { "your local computer" };
-    let late = match nodes.iter().filter(|node| slow_or_unreachable(node).is_some()).count() {
+    let connected = lab
+        .session(FIRST_TERMINAL)
+        .is_some_and(|session| session.is_connected());
+    let machine = if connected {
+        "the client instance"
+    } else {
+        "your local computer"
+    };
+    let late = match nodes
+        .iter()
+        .filter(|node| slow_or_unreachable(node).is_some())
+        .count()
+    {
         0 => String::new(),
         1 => " 1 HSM is slow or unreachable.".to_owned(),
         late => format!(" {late} HSMs are slow or unreachable."),

@@ -36,13 +36,27 @@ impl Pulses {
             if !old.shares_device(new)
                 && let Some((succeeded, words)) = between(old.hsm(), new.hsm())
             {
-                list.push(Pulse { hsm, succeeded, words });
+                list.push(Pulse {
+                    hsm,
+                    succeeded,
+                    words,
+                });
             }
         }
         let activated = before.state() != after.state() && !list.is_empty();
-        let events = |cluster: &Cluster| cluster.nodes().iter().map(|node| node.hsm().audit_log().len()).sum::<usize>();
+        let events = |cluster: &Cluster| {
+            cluster
+                .nodes()
+                .iter()
+                .map(|node| node.hsm().audit_log().len())
+                .sum::<usize>()
+        };
         if !list.is_empty() || events(after) < events(before) {
-            *self = Self { number: self.number + 1, list, activated };
+            *self = Self {
+                number: self.number + 1,
+                list,
+                activated,
+            };
         }
     }
 }
@@ -53,7 +67,12 @@ fn between(old: &Hsm, new: &Hsm) -> Option<(bool, &'static str)> {
     if old.id() != new.id() || log.len() < before.len() {
         return None;
     }
-    let locked = |hsm: &Hsm| hsm.users().iter().filter(|user| hsm.is_locked(user)).count();
+    let locked = |hsm: &Hsm| {
+        hsm.users()
+            .iter()
+            .filter(|user| hsm.is_locked(user))
+            .count()
+    };
     match log.since(before.len()).next_back() {
         _ if locked(new) > locked(old) => Some((false, "user locked")),
         Some(event) => Some((event.response.code == 0, words(event))),
@@ -88,9 +107,10 @@ fn words(event: &AuditEvent) -> &'static str {
         Opcode::GetToken => ("token issued", REFUSED),
         Opcode::ApproveToken => ("token approved", "approval denied"),
         Opcode::DeleteToken => ("token deleted", REFUSED),
-        Opcode::GenerateKey | Opcode::GenerateKeyPair | Opcode::CreateObject | Opcode::UnwrapKey => {
-            ("key created", REFUSED)
-        }
+        Opcode::GenerateKey
+        | Opcode::GenerateKeyPair
+        | Opcode::CreateObject
+        | Opcode::UnwrapKey => ("key created", REFUSED),
         Opcode::ModifyObject | Opcode::ShareObject => ("key changed", REFUSED),
         Opcode::DestroyObject => ("key deleted", REFUSED),
         Opcode::WrapKey => ("key wrapped", REFUSED),
@@ -99,9 +119,14 @@ fn words(event: &AuditEvent) -> &'static str {
         Opcode::ExtractUser => ("user sent", REFUSED),
         Opcode::InsertUser => ("user received", REFUSED),
         Opcode::RestoreBegin | Opcode::RestoreEnd => ("restored", REFUSED),
-        Opcode::InitToken | Opcode::GenPswdEncKey | Opcode::CreateApplianceUser | Opcode::InitDone => {
-            ("initialized", REFUSED)
-        }
+        Opcode::InitToken
+        | Opcode::GenPswdEncKey
+        | Opcode::CreateApplianceUser
+        | Opcode::InitDone => ("initialized", REFUSED),
     };
-    if event.response.code == 0 { done } else { refused }
+    if event.response.code == 0 {
+        done
+    } else {
+        refused
+    }
 }

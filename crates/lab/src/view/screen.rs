@@ -49,11 +49,16 @@ mod saved_pages {
 
     use super::{Block, Page, pages_of};
 
-    pub fn serialize<S: Serializer>(pages: &Rc<Vec<Rc<Page>>>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(
+        pages: &Rc<Vec<Rc<Page>>>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(pages.iter().flat_map(|page| page.iter()))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Rc<Vec<Rc<Page>>>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Rc<Vec<Rc<Page>>>, D::Error> {
         Vec::<Rc<Block>>::deserialize(deserializer).map(|blocks| pages_of(&blocks))
     }
 }
@@ -82,7 +87,11 @@ impl Block {
     }
 
     fn bytes(&self) -> usize {
-        self.lines.iter().flat_map(|line| &line.0).map(|span| span.text.len()).sum()
+        self.lines
+            .iter()
+            .flat_map(|line| &line.0)
+            .map(|span| span.text.len())
+            .sum()
     }
 
     /// Returns true if a page of such blocks would be too large.
@@ -150,7 +159,10 @@ impl Screen {
 
     /// Returns the output in front of the prompt on its line, which a program printed without a line break.
     pub fn open_line(&self) -> Text {
-        self.last().and_then(|block| block.lines.last()).cloned().unwrap_or_default()
+        self.last()
+            .and_then(|block| block.lines.last())
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Returns true if it has a secret or a mask in place of one.
@@ -162,7 +174,10 @@ impl Screen {
     /// Returns true if the numbers of the blocks rise and leave room for the next one. A screen from a file may violate
     /// this.
     pub fn is_sound(&self) -> bool {
-        let rises = self.blocks().zip(self.blocks().skip(1)).all(|(one, next)| one.id < next.id);
+        let rises = self
+            .blocks()
+            .zip(self.blocks().skip(1))
+            .all(|(one, next)| one.id < next.id);
         rises && self.next_id < u64::MAX && self.last().is_none_or(|last| last.id < self.next_id)
     }
 
@@ -173,7 +188,9 @@ impl Screen {
             Effect::Print(text) => self.open_block().push(text),
             Effect::Clear => (self.pages, self.is_cut) = (Rc::default(), false),
             Effect::Prompt(prompt) => self.prompt = Some(prompt.clone()),
-            Effect::WakeAt(_) | Effect::RunJob(_) | Effect::AwaitCode | Effect::Edit(_) => self.prompt = None,
+            Effect::WakeAt(_) | Effect::RunJob(_) | Effect::AwaitCode | Effect::Edit(_) => {
+                self.prompt = None
+            }
             _ => {}
         }
     }
@@ -182,7 +199,12 @@ impl Screen {
     #[must_use]
     pub fn masked_tail(&self, lines_max: usize) -> Self {
         let masked = |lines: &[Text]| lines.iter().map(Text::masked).collect();
-        self.tail_with(lines_max, |block, from| Rc::new(Block { id: block.id, lines: masked(&block.lines[from..]) }))
+        self.tail_with(lines_max, |block, from| {
+            Rc::new(Block {
+                id: block.id,
+                lines: masked(&block.lines[from..]),
+            })
+        })
     }
 
     /// Returns the screen with at most `lines_max` lines. It shares their blocks.
@@ -190,7 +212,10 @@ impl Screen {
     pub fn tail(&self, lines_max: usize) -> Self {
         self.tail_with(lines_max, |block, from| match from {
             0 => block.clone(),
-            from => Rc::new(Block { id: block.id, lines: block.lines[from..].to_vec() }),
+            from => Rc::new(Block {
+                id: block.id,
+                lines: block.lines[from..].to_vec(),
+            }),
         })
     }
 
@@ -209,13 +234,21 @@ impl Screen {
             blocks.push(copy(block, from));
         }
         blocks.reverse();
-        Self { pages: pages_of(&blocks), next_id: self.next_id, is_cut, prompt: None }
+        Self {
+            pages: pages_of(&blocks),
+            next_id: self.next_id,
+            is_cut,
+            prompt: None,
+        }
     }
 
     /// Returns where it ends: the number of the next block, and the number of lines of the last one.
     pub fn end(&self) -> [usize; 2] {
         // A screen never has so many blocks that the number does not fit.
-        [self.next_id as usize, self.last().map_or(0, |block| block.lines.len())]
+        [
+            self.next_id as usize,
+            self.last().map_or(0, |block| block.lines.len()),
+        ]
     }
 
     /// Returns the screen as it was when it ended there, without what was dropped since. What ended within a line then
@@ -223,7 +256,12 @@ impl Screen {
     #[must_use]
     pub fn up_to(&self, [next_id, lines]: [usize; 2]) -> Self {
         let next_id = next_id as u64;
-        let mut pages: Vec<_> = self.pages.iter().filter(|page| page[0].id < next_id).cloned().collect();
+        let mut pages: Vec<_> = self
+            .pages
+            .iter()
+            .filter(|page| page[0].id < next_id)
+            .cloned()
+            .collect();
         if let Some(last) = pages.last_mut() {
             if last.iter().any(|block| block.id >= next_id) {
                 Rc::make_mut(last).retain(|block| block.id < next_id);
@@ -234,14 +272,23 @@ impl Screen {
                 last.lines.push(Text::default());
             }
         }
-        Self { pages: Rc::new(pages), next_id: self.next_id.min(next_id), is_cut: self.is_cut, prompt: None }
+        Self {
+            pages: Rc::new(pages),
+            next_id: self.next_id.min(next_id),
+            is_cut: self.is_cut,
+            prompt: None,
+        }
     }
 
     /// Returns true if it has the end of an earlier screen.
     pub fn continues(&self, earlier: &Self) -> bool {
         // After an undo, another command may have the same number.
-        let is_same = |one: &Block, other: &Block| one.id == other.id && one.lines.first() == other.lines.first();
-        earlier.last().is_none_or(|last| self.blocks().any(|block| is_same(block, last)))
+        let is_same = |one: &Block, other: &Block| {
+            one.id == other.id && one.lines.first() == other.lines.first()
+        };
+        earlier
+            .last()
+            .is_none_or(|last| self.blocks().any(|block| is_same(block, last)))
     }
 
     /// Removes the blocks, and returns them.
@@ -258,8 +305,12 @@ impl Screen {
     }
 
     fn typed(&mut self, text: &Text, newline: bool) {
-        let Some(prompt) = self.prompt.take() else { return self.interrupted(text) };
-        let is_long = |last: &Rc<Block>| last.lines.len() > LINES_LONG && last.lines.last().is_some_and(Text::is_empty);
+        let Some(prompt) = self.prompt.take() else {
+            return self.interrupted(text);
+        };
+        let is_long = |last: &Rc<Block>| {
+            last.lines.len() > LINES_LONG && last.lines.last().is_some_and(Text::is_empty)
+        };
         if prompt.kind == PromptKind::Command || self.last().is_some_and(is_long) {
             self.new_block();
         }
@@ -282,7 +333,10 @@ impl Screen {
     }
 
     fn new_block(&mut self) {
-        let block = Rc::new(Block { id: self.next_id, lines: Vec::new() });
+        let block = Rc::new(Block {
+            id: self.next_id,
+            lines: Vec::new(),
+        });
         let begins_page = self.next_id.is_multiple_of(PAGE_BLOCKS);
         // To count all lines at every command would cost more than the command.
         if begins_page || self.last().is_some_and(|last| last.is_large()) {
@@ -309,11 +363,20 @@ impl Screen {
     fn trim(&mut self) {
         let (mut lines, mut bytes) = (SCREEN_LINES, BYTES_MAX);
         let fits = |block: &&Rc<Block>| {
-            let room = (lines.checked_sub(block.lines.len()), bytes.checked_sub(block.bytes()));
+            let room = (
+                lines.checked_sub(block.lines.len()),
+                bytes.checked_sub(block.bytes()),
+            );
             (lines, bytes) = (room.0.unwrap_or(0), room.1.unwrap_or(0));
             room.0.is_some() && room.1.is_some()
         };
-        let first = self.blocks().rev().take_while(fits).last().or(self.last()).map_or(0, |block| block.id);
+        let first = self
+            .blocks()
+            .rev()
+            .take_while(fits)
+            .last()
+            .or(self.last())
+            .map_or(0, |block| block.id);
         if self.blocks().next().is_some_and(|oldest| oldest.id < first) {
             self.is_cut = true;
             let pages = Rc::make_mut(&mut self.pages);
@@ -345,7 +408,10 @@ mod tests {
     }
 
     fn typed(text: &str, newline: bool) -> Effect {
-        Effect::Typed { text: Text::of(Meaning::Typed, text), newline }
+        Effect::Typed {
+            text: Text::of(Meaning::Typed, text),
+            newline,
+        }
     }
 
     #[test]
@@ -363,14 +429,25 @@ mod tests {
         ] {
             screen.apply(&effect);
         }
-        assert_eq!(plain(&screen), [vec!["welcome"], vec!["$ change", "", "box", "", "sure?y", "done"]]);
+        assert_eq!(
+            plain(&screen),
+            [
+                vec!["welcome"],
+                vec!["$ change", "", "box", "", "sure?y", "done"]
+            ]
+        );
         assert_eq!(screen.prompt(), Some(&Prompt::command("$ ")));
     }
 
     #[test]
     fn ctrl_c_is_shown_behind_the_output_of_a_program_at_work() {
         let mut screen = Screen::default();
-        for effect in [Effect::Prompt(Prompt::command("$ ")), typed("search", true), output("..."), typed("^C", true)] {
+        for effect in [
+            Effect::Prompt(Prompt::command("$ ")),
+            typed("search", true),
+            output("..."),
+            typed("^C", true),
+        ] {
             screen.apply(&effect);
         }
         assert_eq!(plain(&screen), [vec!["$ search", "...^C"]]);
@@ -381,12 +458,18 @@ mod tests {
         let mut screen = Screen::default();
         for effect in [
             Effect::Prompt(Prompt::hidden("Enter password: ")),
-            Effect::Typed { text: Text::default(), newline: false },
+            Effect::Typed {
+                text: Text::default(),
+                newline: false,
+            },
             output("\n\nloginHSM success\n"),
         ] {
             screen.apply(&effect);
         }
-        assert_eq!(plain(&screen), [vec!["Enter password: ", "", "loginHSM success"]]);
+        assert_eq!(
+            plain(&screen),
+            [vec!["Enter password: ", "", "loginHSM success"]]
+        );
     }
 
     #[test]
@@ -394,23 +477,38 @@ mod tests {
         let mut screen = Screen::default();
         for number in 0..10 {
             screen.apply(&Effect::Prompt(Prompt::command("$ ")));
-            let text = Text::of(Meaning::Typed, format!("{number} ")).with(Meaning::Secret, "hunter2");
-            screen.apply(&Effect::Typed { text, newline: true });
+            let text =
+                Text::of(Meaning::Typed, format!("{number} ")).with(Meaning::Secret, "hunter2");
+            screen.apply(&Effect::Typed {
+                text,
+                newline: true,
+            });
         }
         let tail = screen.masked_tail(6);
-        assert_eq!(plain(&tail), [["$ 7 ********"], ["$ 8 ********"], ["$ 9 ********"]]);
+        assert_eq!(
+            plain(&tail),
+            [["$ 7 ********"], ["$ 8 ********"], ["$ 9 ********"]]
+        );
         assert!(!saved::write(&tail).contains("hunter2"));
     }
 
     #[test]
     fn an_earlier_end_leaves_out_what_came_later() {
         let mut screen = Screen::default();
-        for effect in [output("welcome\n"), Effect::Prompt(Prompt::command("$ ")), typed("one", true), output("box\n")]
-        {
+        for effect in [
+            output("welcome\n"),
+            Effect::Prompt(Prompt::command("$ ")),
+            typed("one", true),
+            output("box\n"),
+        ] {
             screen.apply(&effect);
         }
         let (one, then) = (screen.clone(), screen.end());
-        for effect in [Effect::Prompt(Prompt::answer("sure?")), typed("^C", true), output("gone\n")] {
+        for effect in [
+            Effect::Prompt(Prompt::answer("sure?")),
+            typed("^C", true),
+            output("gone\n"),
+        ] {
             screen.apply(&effect);
         }
         let within = screen.end();
@@ -418,8 +516,14 @@ mod tests {
             screen.apply(&effect);
         }
         assert_eq!(plain(&screen.up_to(then)), plain(&one));
-        assert_eq!(plain(&screen.up_to(within)), [vec!["welcome"], vec!["$ one", "box", "sure?^C", "gone"]]);
-        assert_eq!(plain(&screen.up_to([usize::MAX, usize::MAX])), plain(&screen));
+        assert_eq!(
+            plain(&screen.up_to(within)),
+            [vec!["welcome"], vec!["$ one", "box", "sure?^C", "gone"]]
+        );
+        assert_eq!(
+            plain(&screen.up_to([usize::MAX, usize::MAX])),
+            plain(&screen)
+        );
         assert!(screen.up_to(then).is_sound() && screen.up_to([0, 0]).is_empty());
     }
 
@@ -430,7 +534,10 @@ mod tests {
         screen.apply(&output("one\n"));
         run(&mut screen, "");
         assert!(screen.is_sound() && screen.masked_tail(1).is_sound());
-        let too_low = Screen { next_id: 1, ..screen.clone() };
+        let too_low = Screen {
+            next_id: 1,
+            ..screen.clone()
+        };
         assert!(!too_low.is_sound());
         let mut blocks = screen.take_blocks();
         blocks.reverse();
@@ -448,7 +555,11 @@ mod tests {
 
     /// Enters a command that prints this.
     fn run(screen: &mut Screen, text: &str) {
-        for effect in [Effect::Prompt(Prompt::command("$ ")), typed("x", true), output(text)] {
+        for effect in [
+            Effect::Prompt(Prompt::command("$ ")),
+            typed("x", true),
+            output(text),
+        ] {
             screen.apply(&effect);
         }
     }
@@ -485,7 +596,10 @@ mod tests {
             run(&mut screen, &"row\n".repeat(SCREEN_LINES * 2));
         }
         run(&mut screen, "late\n");
-        assert_eq!((lines(&screen), screen.blocks().count()), (SCREEN_LINES * 2 + 2 + 3, 2));
+        assert_eq!(
+            (lines(&screen), screen.blocks().count()),
+            (SCREEN_LINES * 2 + 2 + 3, 2)
+        );
     }
 
     #[test]
@@ -510,7 +624,11 @@ mod tests {
         run(&mut screen, "row\n");
         let earlier = screen.up_to(before.end());
         for later in [&screen, &earlier] {
-            let shared = before.pages().iter().zip(later.pages()).map(|(one, other)| Rc::ptr_eq(one, other));
+            let shared = before
+                .pages()
+                .iter()
+                .zip(later.pages())
+                .map(|(one, other)| Rc::ptr_eq(one, other));
             assert_eq!(shared.collect::<Vec<_>>(), [true, true, false]);
         }
         assert_eq!(plain(&earlier), plain(&before));

@@ -31,8 +31,14 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         return None;
     }
     let titles = |selects: &dyn Fn(&str, StepState) -> bool| {
-        let steps = lab.steps().into_iter().filter(|(step, state)| selects(&step.id, *state));
-        steps.map(|(step, _)| step.title.as_str()).collect::<Vec<_>>().join("; ")
+        let steps = lab
+            .steps()
+            .into_iter()
+            .filter(|(step, state)| selects(&step.id, *state));
+        steps
+            .map(|(step, _)| step.title.as_str())
+            .collect::<Vec<_>>()
+            .join("; ")
     };
     let counted = |what| match tally.of(what) {
         0 => String::new(),
@@ -44,11 +50,20 @@ pub fn summary(lab: &Lab) -> Option<Summary> {
         ("Hints", counted(Counter::Hints)),
         ("Failed \"I'm done\" checks", counted(Counter::Checks)),
         ("Undos", counted(Counter::TakenBack)),
-        ("Completed by \"Show me\"", titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0)),
+        (
+            "Completed by \"Show me\"",
+            titles(&|id, state| state == StepState::Done && tally.of(Counter::Shown(id)) > 0),
+        ),
         ("Skipped", titles(&|_, state| state == StepState::Skipped)),
     ];
-    let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-    Some(Summary { facts, mistakes: mistakes(lesson, tally) })
+    let facts = facts
+        .into_iter()
+        .filter(|(_, value)| !value.is_empty())
+        .collect();
+    Some(Summary {
+        facts,
+        mistakes: mistakes(lesson, tally),
+    })
 }
 
 /// Returns what the mistakes of an attempt teach, each sentence with how often it applied.
@@ -56,7 +71,9 @@ pub fn mistakes(lesson: &Lesson, tally: &Tally) -> Vec<(String, usize)> {
     let mut mistakes: Vec<(String, usize)> = Vec::new();
     for note in &lesson.coach {
         let times = tally.of(Counter::Note(&note.id));
-        let Some(teaches) = note.teaches.as_ref().filter(|_| times > 0) else { continue };
+        let Some(teaches) = note.teaches.as_ref().filter(|_| times > 0) else {
+            continue;
+        };
         // Several notes may teach the same.
         match mistakes.iter_mut().find(|(said, _)| said == teaches) {
             Some((_, all)) => *all = all.saturating_add(times),

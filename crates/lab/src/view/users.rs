@@ -51,21 +51,49 @@ impl UserRow<'_> {
 
     /// Returns how HSMs differ from the first one that has the user; empty if all agree.
     pub fn differences(&self, addresses: &[&str]) -> String {
-        let Some(first) = self.cells.iter().flatten().next() else { return String::new() };
-        let locks = self.cells.iter().flatten().filter(|cell| cell.locked).count();
+        let Some(first) = self.cells.iter().flatten().next() else {
+            return String::new();
+        };
+        let locks = self
+            .cells
+            .iter()
+            .flatten()
+            .filter(|cell| cell.locked)
+            .count();
         let lock_differs = locks > 0 && locks < self.cells.iter().flatten().count();
         let mut words = String::new();
         for (what, differs) in [
-            ("missing on", (|_, cell| cell.is_none()) as fn(&UserCell, Option<&UserCell>) -> bool),
-            ("different ID on", |first, cell| cell.is_some_and(|cell| cell.id != first.id)),
-            ("different type on", |first, cell| cell.is_some_and(|cell| cell.user_type != first.user_type)),
-            ("no quorum key on", |first, cell| cell.is_some_and(|cell| first.quorum_key && !cell.quorum_key)),
-            ("has a quorum key on", |first, cell| cell.is_some_and(|cell| !first.quorum_key && cell.quorum_key)),
-            ("no 2FA on", |first, cell| cell.is_some_and(|cell| first.two_factor && !cell.two_factor)),
-            ("has 2FA on", |first, cell| cell.is_some_and(|cell| !first.two_factor && cell.two_factor)),
-            ("locked out on", |_, cell| cell.is_some_and(|cell| cell.locked)),
+            (
+                "missing on",
+                (|_, cell| cell.is_none()) as fn(&UserCell, Option<&UserCell>) -> bool,
+            ),
+            ("different ID on", |first, cell| {
+                cell.is_some_and(|cell| cell.id != first.id)
+            }),
+            ("different type on", |first, cell| {
+                cell.is_some_and(|cell| cell.user_type != first.user_type)
+            }),
+            ("no quorum key on", |first, cell| {
+                cell.is_some_and(|cell| first.quorum_key && !cell.quorum_key)
+            }),
+            ("has a quorum key on", |first, cell| {
+                cell.is_some_and(|cell| !first.quorum_key && cell.quorum_key)
+            }),
+            ("no 2FA on", |first, cell| {
+                cell.is_some_and(|cell| first.two_factor && !cell.two_factor)
+            }),
+            ("has 2FA on", |first, cell| {
+                cell.is_some_and(|cell| !first.two_factor && cell.two_factor)
+            }),
+            ("locked out on", |_, cell| {
+                cell.is_some_and(|cell| cell.locked)
+            }),
         ] {
-            let differing = self.cells.iter().zip(addresses).filter(|(cell, _)| differs(first, cell.as_ref()));
+            let differing = self
+                .cells
+                .iter()
+                .zip(addresses)
+                .filter(|(cell, _)| differs(first, cell.as_ref()));
             let differing: Vec<_> = differing.map(|(_, address)| *address).collect();
             if differing.is_empty() || (what == "locked out on" && !lock_differs) {
                 continue;
@@ -82,8 +110,15 @@ impl UserRow<'_> {
     pub fn is_odd(&self, cell: &Option<UserCell>) -> bool {
         let like = |other: &UserCell| match cell {
             Some(cell) => {
-                let compared =
-                    |cell: &UserCell| (cell.id, cell.user_type, cell.locked, cell.quorum_key, cell.two_factor);
+                let compared = |cell: &UserCell| {
+                    (
+                        cell.id,
+                        cell.user_type,
+                        cell.locked,
+                        cell.quorum_key,
+                        cell.two_factor,
+                    )
+                };
                 compared(cell) == compared(other)
             }
             None => false,
@@ -110,15 +145,23 @@ pub fn users<'a>(world: &'a World, find: &str) -> Vec<UserRow<'a>> {
     for (index, node) in nodes.iter().enumerate() {
         let hsm = node.hsm();
         let mut next = 0;
-        for user in
-            hsm.users().iter().filter(|user| find.is_empty() || user.name().to_ascii_lowercase().contains(&find))
+        for user in hsm
+            .users()
+            .iter()
+            .filter(|user| find.is_empty() || user.name().to_ascii_lowercase().contains(&find))
         {
             // Most HSMs have the same users in the same order, so the row is usually the one after the last.
             let fits = |row: &UserRow| row.cells[index].is_none() && is_same(row, user);
-            let found = (next..rows.len()).chain(0..next.min(rows.len())).find(|row| fits(&rows[*row]));
+            let found = (next..rows.len())
+                .chain(0..next.min(rows.len()))
+                .find(|row| fits(&rows[*row]));
             let row = found.unwrap_or(rows.len());
             if found.is_none() {
-                rows.push(UserRow { name: user.name(), cells: vec![None; nodes.len()], user_type: user.user_type() });
+                rows.push(UserRow {
+                    name: user.name(),
+                    cells: vec![None; nodes.len()],
+                    user_type: user.user_type(),
+                });
             }
             rows[row].cells[index] = Some(cell(hsm, user));
             next = row + 1;

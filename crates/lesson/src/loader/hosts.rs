@@ -31,11 +31,14 @@ pub(super) type Error = (Range<usize>, String);
 
 /// Lists the hosts that a file describes: its `host` first, then the other one if the file has a table for it.
 pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
-    let field = lesson
-        .get("host")
-        .ok_or((0..0, "host: this field is required; set it to \"linux\" or \"windows\"".to_owned()))?;
+    let field = lesson.get("host").ok_or((
+        0..0,
+        "host: this field is required; set it to \"linux\" or \"windows\"".to_owned(),
+    ))?;
     let default = host_named(field, "host")?;
-    let others = HOSTS.into_iter().filter(|host| *host != default && lesson.contains_key(*host));
+    let others = HOSTS
+        .into_iter()
+        .filter(|host| *host != default && lesson.contains_key(*host));
     Ok([default].into_iter().chain(others).collect())
 }
 
@@ -52,7 +55,9 @@ pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Er
             resolve_entries(entries, host, &hosts)?;
         }
     }
-    lesson.iter_mut().try_for_each(|(_, value)| variables.expand(value))
+    lesson
+        .iter_mut()
+        .try_for_each(|(_, value)| variables.expand(value))
 }
 
 fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<(), Error> {
@@ -61,8 +66,12 @@ fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<
             if let Some(field) = table.remove("only") {
                 let only = host_named(&field, "only")?;
                 require_described(only, hosts, field.span())?;
-                if let Some((name, unused)) = HOSTS.into_iter().find_map(|name| Some((name, table.get(name)?))) {
-                    let message = format!("{name}: an entry that's limited to one host can't have overrides");
+                if let Some((name, unused)) = HOSTS
+                    .into_iter()
+                    .find_map(|name| Some((name, table.get(name)?)))
+                {
+                    let message =
+                        format!("{name}: an entry that's limited to one host can't have overrides");
                     return Err((unused.span(), message));
                 }
                 if only != host {
@@ -83,13 +92,19 @@ fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<()
         let span = value.span();
         require_described(name, hosts, span.clone())?;
         let DeValue::Table(fields) = value.into_inner() else {
-            return Err((span, format!("{name}: the value must be a table of the fields that differ on this host")));
+            return Err((
+                span,
+                format!("{name}: the value must be a table of the fields that differ on this host"),
+            ));
         };
         for (key, value) in fields {
             if FIXED_FIELDS.contains(&key.get_ref().as_ref()) {
                 return Err((
                     key.span(),
-                    format!("{name}.{}: this field can't be overridden for a single host", key.get_ref()),
+                    format!(
+                        "{name}.{}: this field can't be overridden for a single host",
+                        key.get_ref()
+                    ),
                 ));
             }
             if name == host {
@@ -101,8 +116,15 @@ fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<()
 }
 
 fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Error> {
-    let host = HOSTS.into_iter().find(|host| value.get_ref().as_str() == Some(host));
-    host.ok_or_else(|| (value.span(), format!("{field}: the value must be \"linux\" or \"windows\"")))
+    let host = HOSTS
+        .into_iter()
+        .find(|host| value.get_ref().as_str() == Some(host));
+    host.ok_or_else(|| {
+        (
+            value.span(),
+            format!("{field}: the value must be \"linux\" or \"windows\""),
+        )
+    })
 }
 
 /// Rejects text for a host that the lesson doesn't run on, which would otherwise be silently ignored.
@@ -110,7 +132,12 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     if hosts.contains(&host) {
         return Ok(());
     }
-    Err((span, format!("{host}: the lesson has no \"{host}\" version; to create one, add a top-level [{host}] table")))
+    Err((
+        span,
+        format!(
+            "{host}: the lesson has no \"{host}\" version; to create one, add a top-level [{host}] table"
+        ),
+    ))
 }
 
 /// The values of `vars` for one host.
@@ -124,26 +151,45 @@ struct Variables {
 impl Variables {
     /// Removes the `vars` table from `lesson` and keeps the values for `host`.
     fn take(lesson: &mut DeTable, host: &'static str) -> Result<Self, Error> {
-        let mut variables = Self { host, values: BTreeMap::new(), expanded_bytes: 0 };
-        let Some(vars) = lesson.remove("vars") else { return Ok(variables) };
-        let table = vars.get_ref().as_table().ok_or((vars.span(), "vars: the value must be a table".to_owned()))?;
+        let mut variables = Self {
+            host,
+            values: BTreeMap::new(),
+            expanded_bytes: 0,
+        };
+        let Some(vars) = lesson.remove("vars") else {
+            return Ok(variables);
+        };
+        let table = vars
+            .get_ref()
+            .as_table()
+            .ok_or((vars.span(), "vars: the value must be a table".to_owned()))?;
         for (key, value) in table {
             let name = key.get_ref();
             if !is_variable_name(name) {
                 return Err((
                     key.span(),
-                    format!("vars.{name}: a variable name can contain only letters, digits, hyphens, and underscores"),
+                    format!(
+                        "vars.{name}: a variable name can contain only letters, digits, hyphens, and underscores"
+                    ),
                 ));
             }
-            let Some(by_host) = value.get_ref().as_table().filter(|table| has_one_string_per_host(table)) else {
+            let Some(by_host) = value
+                .get_ref()
+                .as_table()
+                .filter(|table| has_one_string_per_host(table))
+            else {
                 let example = r#"{ linux = "...", windows = "..." }"#;
                 return Err((
                     value.span(),
-                    format!("vars.{name}: the variable must have a string for each host, as in {example}"),
+                    format!(
+                        "vars.{name}: the variable must have a string for each host, as in {example}"
+                    ),
                 ));
             };
             let text = by_host.get(host).and_then(|text| text.get_ref().as_str());
-            variables.values.insert(name.to_string(), text.map(str::to_owned));
+            variables
+                .values
+                .insert(name.to_string(), text.map(str::to_owned));
         }
         Ok(variables)
     }
@@ -157,7 +203,9 @@ impl Variables {
                 Ok(())
             }
             DeValue::Array(items) => items.iter_mut().try_for_each(|item| self.expand(item)),
-            DeValue::Table(fields) => fields.iter_mut().try_for_each(|(_, field)| self.expand(field)),
+            DeValue::Table(fields) => fields
+                .iter_mut()
+                .try_for_each(|(_, field)| self.expand(field)),
             _ => Ok(()),
         }
     }
@@ -165,7 +213,9 @@ impl Variables {
     fn expand_text(&mut self, text: &str) -> Result<String, String> {
         let mut expanded = String::new();
         for piece in text.split_inclusive("}}") {
-            let reference = piece.strip_suffix("}}").and_then(|piece| piece.rsplit_once("{{"));
+            let reference = piece
+                .strip_suffix("}}")
+                .and_then(|piece| piece.rsplit_once("{{"));
             match reference.filter(|(_, name)| is_variable_name(name)) {
                 Some((before, name)) => {
                     expanded.push_str(before);
@@ -181,7 +231,12 @@ impl Variables {
     fn value(&mut self, name: &str) -> Result<&str, String> {
         let value = match self.values.get(name) {
             Some(Some(value)) => value,
-            Some(None) => return Err(format!("vars.{name}: the variable has no value for the \"{}\" host", self.host)),
+            Some(None) => {
+                return Err(format!(
+                    "vars.{name}: the variable has no value for the \"{}\" host",
+                    self.host
+                ));
+            }
             None => return Err(format!("vars: there's no variable named \"{name}\"")),
         };
         self.expanded_bytes += value.len();
@@ -196,9 +251,14 @@ impl Variables {
 }
 
 fn has_one_string_per_host(table: &DeTable) -> bool {
-    table.iter().all(|(host, text)| HOSTS.contains(&host.get_ref().as_ref()) && text.get_ref().is_str())
+    table
+        .iter()
+        .all(|(host, text)| HOSTS.contains(&host.get_ref().as_ref()) && text.get_ref().is_str())
 }
 
 fn is_variable_name(name: &str) -> bool {
-    !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
+    !name.is_empty()
+        && name
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
 }

@@ -35,7 +35,9 @@ enum Stress {
 impl Markdown {
     fn add_event(&mut self, event: Event) -> Result<(), String> {
         match event {
-            Event::Start(Tag::Paragraph) if !self.in_list => self.blocks.push(Block::Paragraph(Vec::new())),
+            Event::Start(Tag::Paragraph) if !self.in_list => {
+                self.blocks.push(Block::Paragraph(Vec::new()))
+            }
             Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph | TagEnd::Item) => {}
             Event::Start(Tag::List(_)) if !self.in_list => {
                 self.in_list = true;
@@ -56,7 +58,9 @@ impl Markdown {
             Event::Code(code) => return self.add(Inline::Code(code.to_string())),
             Event::SoftBreak | Event::HardBreak => return self.add_words(" "),
             Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
-                return Err("HTML isn't supported; put backticks around any text in angle brackets".into());
+                return Err(
+                    "HTML isn't supported; put backticks around any text in angle brackets".into(),
+                );
             }
             _ => {
                 return Err(

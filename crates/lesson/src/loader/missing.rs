@@ -2,13 +2,28 @@
 //!
 //! Each sentence is the opposite of its part, so it is true whenever the part is missing.
 
-use crate::{CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier, Stream};
+use crate::{
+    CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier,
+    Stream,
+};
 
 /// Returns a sentence for what is missing, in Markdown; `None` for a part that needs words of the author.
 pub(super) fn sentence(goal: &Goal) -> Option<String> {
     // A name that the learner may have chosen is filled in where the sentence is shown.
-    let open = |part: &str| if part.starts_with('@') { format!("{{{part}}}") } else { part.to_owned() };
-    Some(plain_sentence(goal)?.split('`').map(open).collect::<Vec<_>>().join("`"))
+    let open = |part: &str| {
+        if part.starts_with('@') {
+            format!("{{{part}}}")
+        } else {
+            part.to_owned()
+        }
+    };
+    Some(
+        plain_sentence(goal)?
+            .split('`')
+            .map(open)
+            .collect::<Vec<_>>()
+            .join("`"),
+    )
 }
 
 fn plain_sentence(goal: &Goal) -> Option<String> {
@@ -141,20 +156,37 @@ fn opposite(fact: &Fact) -> Option<String> {
 /// Says that a fact holds.
 fn present(fact: &Fact) -> Option<String> {
     Some(match fact {
-        Fact::UserIs { name, user_type, on } => match on {
+        Fact::UserIs {
+            name,
+            user_type,
+            on,
+        } => match on {
             Quantifier::Somewhere => format!("The `{user_type}` user `{name}` still exists."),
-            _ => format!("The `{user_type}` user `{name}` still exists{}.", on_some(on)),
+            _ => format!(
+                "The `{user_type}` user `{name}` still exists{}.",
+                on_some(on)
+            ),
         },
         Fact::LockedOut { name, on } => format!("`{name}` is locked out{}.", on_some(on)),
-        Fact::Failures { name, on, .. } => format!("`{name}` has failed login attempts{}.", on_some(on)),
-        Fact::TopProgram(program) if program == "shell" => "You're still at the shell prompt.".to_owned(),
+        Fact::Failures { name, on, .. } => {
+            format!("`{name}` has failed login attempts{}.", on_some(on))
+        }
+        Fact::TopProgram(program) if program == "shell" => {
+            "You're still at the shell prompt.".to_owned()
+        }
         Fact::TopProgram(program) => format!("{} is still running.", tool(program)),
         Fact::LoggedInAs { name, on, .. } => format!("`{name}` is still logged in{}.", on_some(on)),
         Fact::OfficerLoggedIn(on) => format!("A crypto officer is still logged in{}.", on_some(on)),
-        Fact::LoggedInElsewhere { name, .. } => format!("`{name}` is still logged in from another terminal."),
+        Fact::LoggedInElsewhere { name, .. } => {
+            format!("`{name}` is still logged in from another terminal.")
+        }
         Fact::PasswordIs { name, .. } => format!("`{name}` still has the old password."),
-        Fact::PasswordIsPlaceholder { name } => format!("The password for `{name}` still includes the angle brackets."),
-        Fact::KeyRegistered { name, on, .. } => format!("`{name}` still has a registered key{}.", on_some(on)),
+        Fact::PasswordIsPlaceholder { name } => {
+            format!("The password for `{name}` still includes the angle brackets.")
+        }
+        Fact::KeyRegistered { name, on, .. } => {
+            format!("`{name}` still has a registered key{}.", on_some(on))
+        }
         _ => return None,
     })
 }
@@ -188,17 +220,29 @@ fn on_some(on: &Quantifier) -> String {
 
 /// Says that an event has not happened.
 fn not_yet(pattern: &EventPattern) -> String {
-    let field = |key: &str| pattern.fields.iter().find(|(name, _)| name == key).map(|(_, value)| value.as_str());
+    let field = |key: &str| {
+        pattern
+            .fields
+            .iter()
+            .find(|(name, _)| name == key)
+            .map(|(_, value)| value.as_str())
+    };
     let user = field("user").map_or("a user".to_owned(), |user| format!("`{user}`"));
     let by = field("by").map_or(String::new(), |by| format!(" while logged in as `{by}`"));
-    let hsm = |preposition| field("address").map_or(String::new(), |address| format!(" {preposition} `{address}`"));
+    let hsm = |preposition| {
+        field("address").map_or(String::new(), |address| {
+            format!(" {preposition} `{address}`")
+        })
+    };
     let at = hsm("on");
     let program = field("program").map_or("the tool".to_owned(), tool);
     let action = match (pattern.stream, pattern.name.as_str()) {
         (Stream::Keyboard, "connected") => "connected to the client instance".to_owned(),
         (Stream::Keyboard, "program-started") => format!("started {program}"),
         (Stream::Keyboard, "program-ended") => format!("exited {program} as instructed"),
-        (Stream::Keyboard, "script-ended") => format!("run {program} with input from a here-document, file, or pipe"),
+        (Stream::Keyboard, "script-ended") => {
+            format!("run {program} with input from a here-document, file, or pipe")
+        }
         (Stream::Keyboard, "status-read") => match field("failed") {
             Some("true") => "checked the exit status of a failed command".to_owned(),
             _ => "checked a command's exit status".to_owned(),
@@ -209,7 +253,9 @@ fn not_yet(pattern: &EventPattern) -> String {
         (Stream::Keyboard, "m-value-shown") => format!("checked the quorum minimum value{at}"),
         (Stream::Keyboard, "tokens-listed") => format!("listed the quorum tokens{at}"),
         (Stream::Keyboard, "token-issued") => format!("requested a quorum token{at}{by}"),
-        (Stream::Keyboard, "token-approved") => format!("submitted an approval for a quorum token{at}"),
+        (Stream::Keyboard, "token-approved") => {
+            format!("submitted an approval for a quorum token{at}")
+        }
         (Stream::Keyboard, "printed") => "run a command that prints the expected output".to_owned(),
         (Stream::Keyboard, "certificate-saved") => "saved the required certificate".to_owned(),
         (Stream::Keyboard, "user-created") => format!("created {user}{at}{by}"),
@@ -218,7 +264,11 @@ fn not_yet(pattern: &EventPattern) -> String {
         (Stream::Keyboard, "password-set") => format!("changed {user}'s password{at}{by}"),
         (Stream::AuditLog, "CN_LOGIN") => {
             let user = field("user").map_or(String::new(), |user| format!(" as `{user}`"));
-            let verb = if field("response") == Some("0") { "logged in" } else { "made the required login attempt" };
+            let verb = if field("response") == Some("0") {
+                "logged in"
+            } else {
+                "made the required login attempt"
+            };
             format!("{verb}{user}{at}")
         }
         _ => "performed the required action".to_owned(),

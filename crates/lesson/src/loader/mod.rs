@@ -18,11 +18,14 @@ use toml::de::{DeTable, Deserializer};
 
 pub use self::raw::RawRoute as Route;
 use self::raw::{
-    RawAside, RawChange, RawFormat, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation, RawStep, Spanned,
+    RawAside, RawChange, RawFormat, RawGoal, RawKey, RawLesson, RawNote, RawShared, RawSituation,
+    RawStep, Spanned,
 };
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
-use crate::{Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices};
+use crate::{
+    Aside, Change, Document, Goal, Inline, Lesson, Note, Situation, Step, events::choices,
+};
 
 /// The newest lesson format. It adds per-host overrides to format 1.
 const FORMAT: u32 = 2;
@@ -123,9 +126,16 @@ pub fn load(file: &str, text: &str, shared: (&str, &str)) -> Result<Authored, Le
 /// # Errors
 /// The first error: invalid TOML, a missing, unknown or mistyped field, an empty text, Markdown other than paragraphs,
 /// lists, code and emphasis, a duplicate ID, an unknown step in `after`, or an unsupported format.
-pub fn load_all(file: &str, text: &str, shared: (&str, &str)) -> Result<Vec<Authored>, LessonError> {
+pub fn load_all(
+    file: &str,
+    text: &str,
+    shared: (&str, &str),
+) -> Result<Vec<Authored>, LessonError> {
     let loader = Loader { file, text };
-    let shared = Loader { file: shared.0, text: shared.1 };
+    let shared = Loader {
+        file: shared.0,
+        text: shared.1,
+    };
     let tree = loader.parse()?;
     // A newer format may have different fields, so check the version before reading anything else.
     if loader.format(&loader.deserialize(tree.clone())?)? == 1 {
@@ -140,7 +150,13 @@ pub fn load_all(file: &str, text: &str, shared: (&str, &str)) -> Result<Vec<Auth
     let mut versions = Vec::new();
     for host in hosts::described(tree.get_ref()).map_err(locate)? {
         let is_default = versions.is_empty();
-        versions.push(load_for(host).map_err(|error| if is_default { error } else { error.on_host(host) })?);
+        versions.push(load_for(host).map_err(|error| {
+            if is_default {
+                error
+            } else {
+                error.on_host(host)
+            }
+        })?);
     }
     Ok(versions)
 }
@@ -173,16 +189,26 @@ impl Loader<'_> {
         DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
     }
 
-    fn deserialize<T: serde::de::DeserializeOwned>(&self, tree: toml::Spanned<DeTable>) -> Result<T, LessonError> {
+    fn deserialize<T: serde::de::DeserializeOwned>(
+        &self,
+        tree: toml::Spanned<DeTable>,
+    ) -> Result<T, LessonError> {
         T::deserialize(Deserializer::from(tree)).map_err(|error| self.toml_error(&error))
     }
 
     fn toml_error(&self, error: &toml::de::Error) -> LessonError {
         let span = error.span().unwrap_or_default();
         // The span of a missing field is its whole table.
-        let field =
-            if error.message().starts_with("missing field") { String::new() } else { self.field_at(span.start) };
-        let message = format!("{field}{}{}", error.message(), self.advice(span.start, error.message()));
+        let field = if error.message().starts_with("missing field") {
+            String::new()
+        } else {
+            self.field_at(span.start)
+        };
+        let message = format!(
+            "{field}{}{}",
+            error.message(),
+            self.advice(span.start, error.message())
+        );
         self.error(span, message)
     }
 
@@ -201,27 +227,52 @@ impl Loader<'_> {
     fn compile(&self, raw: RawLesson, from: &Loader) -> Result<Authored, LessonError> {
         self.check(&raw)?;
         let taken = self.taken(&raw, from)?;
-        let known: BTreeSet<&str> = raw.steps.iter().map(|step| step.id.get_ref().as_str()).collect();
-        let changes =
-            raw.changes.iter().map(|change| self.change(change, &known, &taken.keys)).collect::<Result<Vec<_>, _>>()?;
-        let steps: Vec<Step> = raw.steps.iter().map(|step| self.step(step, &known)).collect::<Result<_, _>>()?;
+        let known: BTreeSet<&str> = raw
+            .steps
+            .iter()
+            .map(|step| step.id.get_ref().as_str())
+            .collect();
+        let changes = raw
+            .changes
+            .iter()
+            .map(|change| self.change(change, &known, &taken.keys))
+            .collect::<Result<Vec<_>, _>>()?;
+        let steps: Vec<Step> = raw
+            .steps
+            .iter()
+            .map(|step| self.step(step, &known))
+            .collect::<Result<_, _>>()?;
         // The shared situations are about open questions and places, which come before anything of a lesson.
         let situations = || {
             let shared = taken.situations.iter().map(|one| (from, one));
             shared.chain(raw.situations.iter().map(|one| (self, one)))
         };
-        let notes = || raw.coach.iter().map(|one| (self, one)).chain(taken.coach.iter().map(|one| (from, one)));
+        let notes = || {
+            raw.coach
+                .iter()
+                .map(|one| (self, one))
+                .chain(taken.coach.iter().map(|one| (from, one)))
+        };
         let mut claims = Claims::default();
         for step in &raw.steps {
-            claims.steps.extend(self.claim(&step.id, step.states.as_ref(), &known)?);
+            claims
+                .steps
+                .extend(self.claim(&step.id, step.states.as_ref(), &known)?);
         }
         for (loader, one) in situations() {
-            claims.situations.extend(loader.claim(&one.id, one.states.as_ref(), &known)?);
+            claims
+                .situations
+                .extend(loader.claim(&one.id, one.states.as_ref(), &known)?);
         }
         for (loader, one) in notes() {
-            claims.notes.extend(loader.claim(&one.id, one.states.as_ref(), &known)?);
+            claims
+                .notes
+                .extend(loader.claim(&one.id, one.states.as_ref(), &known)?);
         }
-        let events: Vec<_> = steps.iter().map(|step| (&step.id, step.goal.event_patterns())).collect();
+        let events: Vec<_> = steps
+            .iter()
+            .map(|step| (&step.id, step.goal.event_patterns()))
+            .collect();
         let lesson = Lesson {
             goals: digest(&format!("{events:?}")),
             id: self.filled(&raw.id, "id")?,
@@ -232,39 +283,77 @@ impl Loader<'_> {
             host: self.filled(&raw.host, "host")?,
             world: raw.world.get_ref().clone(),
             client: raw.client.get_ref().clone(),
-            chooses: raw.chooses.as_ref().map(|choice| (choice.name.clone(), choice.password.clone())),
+            chooses: raw
+                .chooses
+                .as_ref()
+                .map(|choice| (choice.name.clone(), choice.password.clone())),
             changes,
             text: self.document(&raw.text, "text")?,
             shows: raw.shows.as_ref().map(|part| part.get_ref().clone()),
-            findings: raw.findings.iter().map(|text| self.sentence(text, "findings")).collect::<Result<_, _>>()?,
+            findings: raw
+                .findings
+                .iter()
+                .map(|text| self.sentence(text, "findings"))
+                .collect::<Result<_, _>>()?,
             next: raw.next.as_ref().map(|id| id.get_ref().clone()),
             steps,
             situations: situations()
                 .map(|(loader, one)| loader.situation(one, &raw.steps))
                 .collect::<Result<_, _>>()?,
-            coach: notes().map(|(loader, note)| loader.note(note, &known)).collect::<Result<_, _>>()?,
+            coach: notes()
+                .map(|(loader, note)| loader.note(note, &known))
+                .collect::<Result<_, _>>()?,
         };
-        let examples = notes().map(|(_, note)| note.example.get_ref().clone()).collect();
+        let examples = notes()
+            .map(|(_, note)| note.example.get_ref().clone())
+            .collect();
         let silences = notes().map(|(_, note)| note.never.clone()).collect();
-        let arrivals = situations().map(|(_, one)| one.example.get_ref().clone()).collect();
-        let own = |loader: &Loader, id: &Spanned<String>| std::ptr::eq(loader, self).then(|| self.line(id.span()));
+        let arrivals = situations()
+            .map(|(_, one)| one.example.get_ref().clone())
+            .collect();
+        let own = |loader: &Loader, id: &Spanned<String>| {
+            std::ptr::eq(loader, self).then(|| self.line(id.span()))
+        };
         let lines = Lines {
             world: self.line(raw.world.span()),
             next: raw.next.as_ref().map(|id| self.line(id.span())),
-            changes: raw.changes.iter().map(|change| self.line(change.span())).collect(),
-            steps: raw.steps.iter().map(|step| self.line(step.id.span())).collect(),
-            situations: situations().map(|(loader, one)| own(loader, &one.id)).collect(),
-            notes: notes().map(|(loader, note)| own(loader, &note.id)).collect(),
-            routes: raw.routes.iter().map(|route| self.line(route.span())).collect(),
+            changes: raw
+                .changes
+                .iter()
+                .map(|change| self.line(change.span()))
+                .collect(),
+            steps: raw
+                .steps
+                .iter()
+                .map(|step| self.line(step.id.span()))
+                .collect(),
+            situations: situations()
+                .map(|(loader, one)| own(loader, &one.id))
+                .collect(),
+            notes: notes()
+                .map(|(loader, note)| own(loader, &note.id))
+                .collect(),
+            routes: raw
+                .routes
+                .iter()
+                .map(|route| self.line(route.span()))
+                .collect(),
         };
-        let trial = |step: RawStep| StepTests { alternatives: step.alternatives, near_misses: step.near_misses };
+        let trial = |step: RawStep| StepTests {
+            alternatives: step.alternatives,
+            near_misses: step.near_misses,
+        };
         Ok(Authored {
             lesson,
             trials: raw.steps.into_iter().map(trial).collect(),
             examples,
             silences,
             arrivals,
-            routes: raw.routes.iter().map(|route| route.get_ref().clone()).collect(),
+            routes: raw
+                .routes
+                .iter()
+                .map(|route| route.get_ref().clone())
+                .collect(),
             step_claims: claims.steps,
             situation_claims: claims.situations,
             note_claims: claims.notes,
@@ -279,18 +368,33 @@ impl Loader<'_> {
             let situations = shared.situations.iter().map(|one| one.id.get_ref());
             situations.chain(shared.coach.iter().map(|one| one.id.get_ref()))
         };
-        if let Some(name) = raw.shared.iter().find(|name| !ids().any(|id| id == name.get_ref())) {
+        if let Some(name) = raw
+            .shared
+            .iter()
+            .find(|name| !ids().any(|id| id == name.get_ref()))
+        {
             return Err(self.error(
                 name.span(),
-                format!("shared: {} has no note or situation with the ID \"{}\"", from.file, name.get_ref()),
+                format!(
+                    "shared: {} has no note or situation with the ID \"{}\"",
+                    from.file,
+                    name.get_ref()
+                ),
             ));
         }
-        let named = |id: &Spanned<String>| raw.shared.iter().any(|name| name.get_ref() == id.get_ref());
+        let named =
+            |id: &Spanned<String>| raw.shared.iter().any(|name| name.get_ref() == id.get_ref());
         shared.situations.retain(|one| named(&one.id));
         shared.coach.retain(|one| named(&one.id));
         let own = raw.situations.iter().map(|one| &one.id);
-        self.distinct(shared.situations.iter().map(|one| &one.id).chain(own), "situations.id")?;
-        self.distinct(shared.coach.iter().chain(&raw.coach).map(|one| &one.id), "coach.id")?;
+        self.distinct(
+            shared.situations.iter().map(|one| &one.id).chain(own),
+            "situations.id",
+        )?;
+        self.distinct(
+            shared.coach.iter().chain(&raw.coach).map(|one| &one.id),
+            "coach.id",
+        )?;
         Ok(shared)
     }
 
@@ -307,11 +411,19 @@ impl Loader<'_> {
     }
 
     /// Returns a goal that has facts only.
-    fn facts(&self, raw: &Spanned<RawGoal>, known: &BTreeSet<&str>, field: &str) -> Result<Goal, LessonError> {
+    fn facts(
+        &self,
+        raw: &Spanned<RawGoal>,
+        known: &BTreeSet<&str>,
+        field: &str,
+    ) -> Result<Goal, LessonError> {
         let goal = self.goal(raw, known, field)?;
         match goal.event_patterns().is_empty() {
             true => Ok(goal),
-            false => Err(self.error(raw.span(), format!("{field}: this condition can use only facts, not events"))),
+            false => Err(self.error(
+                raw.span(),
+                format!("{field}: this condition can use only facts, not events"),
+            )),
         }
     }
 
@@ -335,73 +447,151 @@ impl Loader<'_> {
     }
 
     fn check(&self, raw: &RawLesson) -> Result<(), LessonError> {
-        if let Some(route) = raw.routes.iter().find(|route| route.get_ref().lines.is_empty()) {
-            return Err(
-                self.error(route.span(), "routes.lines: the list must contain at least one line of input".into())
-            );
+        if let Some(route) = raw
+            .routes
+            .iter()
+            .find(|route| route.get_ref().lines.is_empty())
+        {
+            return Err(self.error(
+                route.span(),
+                "routes.lines: the list must contain at least one line of input".into(),
+            ));
         }
         if !hosts::HOSTS.contains(&raw.host.get_ref().as_str()) {
-            return Err(self.error(raw.host.span(), "host: the value must be \"linux\" or \"windows\"".into()));
+            return Err(self.error(
+                raw.host.span(),
+                "host: the value must be \"linux\" or \"windows\"".into(),
+            ));
         }
-        if !matches!(raw.client.get_ref().as_str(), "sdk-3" | "sdk-5" | "both" | "none") {
+        if !matches!(
+            raw.client.get_ref().as_str(),
+            "sdk-3" | "sdk-5" | "both" | "none"
+        ) {
             let message = r#"client: the value must be "sdk-3", "sdk-5", "both", or "none""#;
             return Err(self.error(raw.client.span(), message.into()));
         }
-        if let Some(part) = raw.shows.as_ref().filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture")) {
-            return Err(self.error(part.span(), "shows: the value must be \"audit\" or \"picture\"".into()));
+        if let Some(part) = raw
+            .shows
+            .as_ref()
+            .filter(|part| !matches!(part.get_ref().as_str(), "audit" | "picture"))
+        {
+            return Err(self.error(
+                part.span(),
+                "shows: the value must be \"audit\" or \"picture\"".into(),
+            ));
         }
         self.distinct(raw.steps.iter().map(|step| &step.id), "steps.id")
     }
 
-    fn change(&self, raw: &Spanned<RawChange>, known: &BTreeSet<&str>, keys: &[RawKey]) -> Result<Change, LessonError> {
-        let RawChange { after, until, server, .. } = raw.get_ref();
+    fn change(
+        &self,
+        raw: &Spanned<RawChange>,
+        known: &BTreeSet<&str>,
+        keys: &[RawKey],
+    ) -> Result<Change, LessonError> {
+        let RawChange {
+            after,
+            until,
+            server,
+            ..
+        } = raw.get_ref();
         let at = |what: String| self.error(raw.span(), format!("changes: {what}"));
         for (field, step) in [("after", after), ("until", until)] {
             if let Some(step) = step.as_deref().filter(|step| !known.contains(step)) {
-                return Err(at(format!("{field}: there's no step with the ID \"{step}\"")));
+                return Err(at(format!(
+                    "{field}: there's no step with the ID \"{step}\""
+                )));
             }
         }
         let what = raw.get_ref().what(keys).map_err(at)?;
-        Ok(Change { after: after.clone(), until: until.clone(), server: server.clone(), what })
+        Ok(Change {
+            after: after.clone(),
+            until: until.clone(),
+            server: server.clone(),
+            what,
+        })
     }
 
     fn step(&self, raw: &RawStep, known: &BTreeSet<&str>) -> Result<Step, LessonError> {
         if raw.solution.get_ref().is_empty() {
-            return Err(
-                self.error(raw.solution.span(), "solution: the list must contain at least one line of input".into())
-            );
+            return Err(self.error(
+                raw.solution.span(),
+                "solution: the list must contain at least one line of input".into(),
+            ));
         }
-        if raw.solution.get_ref().iter().any(|line| line.contains('\n')) {
+        if raw
+            .solution
+            .get_ref()
+            .iter()
+            .any(|line| line.contains('\n'))
+        {
             let message = "solution: a string can't contain a line break; put each line of input in a separate string";
             return Err(self.error(raw.solution.span(), message.into()));
         }
-        if raw.alternatives.iter().chain(&raw.near_misses).any(Vec::is_empty) {
+        if raw
+            .alternatives
+            .iter()
+            .chain(&raw.near_misses)
+            .any(Vec::is_empty)
+        {
             return Err(self.error(
                 raw.id.span(),
-                "alternatives, near_misses: each test must contain at least one line of input".into(),
+                "alternatives, near_misses: each test must contain at least one line of input"
+                    .into(),
             ));
         }
         if raw.hints.get_ref().is_empty() {
-            return Err(self.error(raw.hints.span(), "hints: the list must contain at least one hint".into()));
+            return Err(self.error(
+                raw.hints.span(),
+                "hints: the list must contain at least one hint".into(),
+            ));
         }
-        let hint = |text| Ok(Aside { when: Goal::AllOf(Vec::new()), text: self.document(text, "hints")? });
+        let hint = |text| {
+            Ok(Aside {
+                when: Goal::AllOf(Vec::new()),
+                text: self.document(text, "hints")?,
+            })
+        };
         let aside = |aside: &RawAside| {
             let when = self.facts(&aside.when, known, "asides.when")?;
-            Ok(Aside { when, text: self.document(&aside.text, "asides.text")? })
+            Ok(Aside {
+                when,
+                text: self.document(&aside.text, "asides.text")?,
+            })
         };
-        if let Some(part) = raw.conceals.iter().find(|part| !CONCEALED.contains(&part.get_ref().as_str())) {
-            return Err(self.error(part.span(), format!("conceals: each value must be {}", choices(&CONCEALED))));
+        if let Some(part) = raw
+            .conceals
+            .iter()
+            .find(|part| !CONCEALED.contains(&part.get_ref().as_str()))
+        {
+            return Err(self.error(
+                part.span(),
+                format!("conceals: each value must be {}", choices(&CONCEALED)),
+            ));
         }
         Ok(Step {
             id: self.filled(&raw.id, "steps.id")?,
             title: self.filled(&raw.title, "steps.title")?,
             optional: raw.optional,
-            irreversible: raw.irreversible.as_ref().map(|why| self.filled(why, "steps.irreversible")).transpose()?,
+            irreversible: raw
+                .irreversible
+                .as_ref()
+                .map(|why| self.filled(why, "steps.irreversible"))
+                .transpose()?,
             text: self.document(&raw.text, "steps.text")?,
             asides: raw.asides.iter().map(aside).collect::<Result<_, _>>()?,
-            conceals: raw.conceals.iter().map(|part| part.get_ref().clone()).collect(),
+            conceals: raw
+                .conceals
+                .iter()
+                .map(|part| part.get_ref().clone())
+                .collect(),
             by_word: raw.by_word,
-            hints: raw.hints.get_ref().iter().map(hint).collect::<Result<_, _>>()?,
+            hints: raw
+                .hints
+                .get_ref()
+                .iter()
+                .map(hint)
+                .collect::<Result<_, _>>()?,
             solution: raw.solution.get_ref().clone(),
             goal: self.checked(&raw.goal, known, "goal", RawGoal::worded_goal)?,
         })
@@ -409,15 +599,31 @@ impl Loader<'_> {
 
     fn situation(&self, raw: &RawSituation, all: &[RawStep]) -> Result<Situation, LessonError> {
         let known: BTreeSet<&str> = all.iter().map(|step| step.id.get_ref().as_str()).collect();
-        if let Some(step) = raw.steps.iter().find(|step| !known.contains(step.get_ref().as_str())) {
-            return Err(self
-                .error(step.span(), format!("situations.steps: there's no step with the ID \"{}\"", step.get_ref())));
+        if let Some(step) = raw
+            .steps
+            .iter()
+            .find(|step| !known.contains(step.get_ref().as_str()))
+        {
+            return Err(self.error(
+                step.span(),
+                format!(
+                    "situations.steps: there's no step with the ID \"{}\"",
+                    step.get_ref()
+                ),
+            ));
         }
         let steps = match raw.except.is_empty() {
-            true => raw.steps.iter().map(|step| step.get_ref().clone()).collect(),
+            true => raw
+                .steps
+                .iter()
+                .map(|step| step.get_ref().clone())
+                .collect(),
             false => {
                 let others = all.iter().map(|step| step.id.get_ref());
-                others.filter(|id| !raw.except.iter().any(|except| except.get_ref() == *id)).cloned().collect()
+                others
+                    .filter(|id| !raw.except.iter().any(|except| except.get_ref() == *id))
+                    .cloned()
+                    .collect()
             }
         };
         Ok(Situation {
@@ -431,20 +637,31 @@ impl Loader<'_> {
 
     fn note(&self, raw: &RawNote, known: &BTreeSet<&str>) -> Result<Note, LessonError> {
         if raw.example.get_ref().is_empty() {
-            return Err(self
-                .error(raw.example.span(), "coach.example: the list must contain at least one line of input".into()));
+            return Err(self.error(
+                raw.example.span(),
+                "coach.example: the list must contain at least one line of input".into(),
+            ));
         }
         Ok(Note {
             id: self.filled(&raw.id, "coach.id")?,
             when: self.goal(&raw.when, known, "coach.when")?,
             text: self.document(&raw.text, "coach.text")?,
-            teaches: raw.teaches.as_ref().map(|text| self.filled(text, "coach.teaches")).transpose()?,
+            teaches: raw
+                .teaches
+                .as_ref()
+                .map(|text| self.filled(text, "coach.teaches"))
+                .transpose()?,
             dead_end: raw.dead_end,
             overrides: raw.overrides,
         })
     }
 
-    fn goal(&self, raw: &Spanned<RawGoal>, known: &BTreeSet<&str>, field: &str) -> Result<Goal, LessonError> {
+    fn goal(
+        &self,
+        raw: &Spanned<RawGoal>,
+        known: &BTreeSet<&str>,
+        field: &str,
+    ) -> Result<Goal, LessonError> {
         self.checked(raw, known, field, RawGoal::goal)
     }
 
@@ -458,11 +675,15 @@ impl Loader<'_> {
     ) -> Result<Goal, LessonError> {
         let at = |what: String| self.error(raw.span(), format!("{field}: {what}"));
         let goal = goal(raw.get_ref()).map_err(at)?;
-        let unknown = goal.event_patterns().into_iter().filter_map(|pattern| pattern.after.as_deref());
+        let unknown = goal
+            .event_patterns()
+            .into_iter()
+            .filter_map(|pattern| pattern.after.as_deref());
         match unknown.into_iter().find(|after| !known.contains(after)) {
-            Some(after) => {
-                Err(self.error(raw.span(), format!("{field}.after: there's no step with the ID \"{after}\"")))
-            }
+            Some(after) => Err(self.error(
+                raw.span(),
+                format!("{field}.after: there's no step with the ID \"{after}\""),
+            )),
             None => Ok(goal),
         }
     }
@@ -470,20 +691,29 @@ impl Loader<'_> {
     fn filled(&self, text: &Spanned<String>, field: &str) -> Result<String, LessonError> {
         match text.get_ref().trim() {
             "" => Err(self.error(text.span(), format!("{field}: the value can't be empty"))),
-            filled if filled.contains(|c: char| c.is_control() && c != '\n') => {
-                Err(self.error(text.span(), format!("{field}: the text can't contain tabs or control characters")))
-            }
+            filled if filled.contains(|c: char| c.is_control() && c != '\n') => Err(self.error(
+                text.span(),
+                format!("{field}: the text can't contain tabs or control characters"),
+            )),
             filled => Ok(filled.to_owned()),
         }
     }
 
-    fn distinct<'b>(&self, ids: impl Iterator<Item = &'b Spanned<String>>, field: &str) -> Result<(), LessonError> {
+    fn distinct<'b>(
+        &self,
+        ids: impl Iterator<Item = &'b Spanned<String>>,
+        field: &str,
+    ) -> Result<(), LessonError> {
         let mut seen = BTreeSet::new();
         for id in ids {
             if !seen.insert(id.get_ref()) {
-                return Err(
-                    self.error(id.span(), format!("{field}: the ID \"{}\" is used more than once", id.get_ref()))
-                );
+                return Err(self.error(
+                    id.span(),
+                    format!(
+                        "{field}: the ID \"{}\" is used more than once",
+                        id.get_ref()
+                    ),
+                ));
             }
         }
         Ok(())
@@ -491,20 +721,29 @@ impl Loader<'_> {
 
     fn document(&self, text: &Spanned<String>, field: &str) -> Result<Document, LessonError> {
         let filled = self.filled(text, field)?;
-        markdown::document(&filled).map_err(|what| self.error(text.span(), format!("{field}: {what}")))
+        markdown::document(&filled)
+            .map_err(|what| self.error(text.span(), format!("{field}: {what}")))
     }
 
     fn sentence(&self, text: &Spanned<String>, field: &str) -> Result<Vec<Inline>, LessonError> {
-        markdown::sentence(text.get_ref()).map_err(|what| self.error(text.span(), format!("{field}: {what}")))
+        markdown::sentence(text.get_ref())
+            .map_err(|what| self.error(text.span(), format!("{field}: {what}")))
     }
 
     /// Returns the likely cause of an error of TOML at an offset, as the end of a message.
     fn advice(&self, offset: usize, error: &str) -> &'static str {
-        match self.text.lines().nth(self.line(offset..offset) - 1).unwrap_or_default() {
+        match self
+            .text
+            .lines()
+            .nth(self.line(offset..offset) - 1)
+            .unwrap_or_default()
+        {
             _ if error.contains("escape") || error.contains("unicode") => {
                 "; double each backslash, or put the string in single quotes"
             }
-            _ if error.contains("multi-line") => "; an earlier string might be missing its closing quotes",
+            _ if error.contains("multi-line") => {
+                "; an earlier string might be missing its closing quotes"
+            }
             line if error.contains("quoted") && line.contains(['“', '”', '„', '\u{a0}']) => {
                 "; this line contains curly quotes or a nonbreaking space"
             }
@@ -514,18 +753,42 @@ impl Loader<'_> {
 
     /// Returns the key on the line at an offset, as the start of a message; empty if the line has none.
     fn field_at(&self, offset: usize) -> String {
-        let start = self.text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |newline| newline + 1);
-        let line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
+        let start = self
+            .text
+            .get(..offset)
+            .and_then(|before| before.rfind('\n'))
+            .map_or(0, |newline| newline + 1);
+        let line = self
+            .text
+            .get(start..)
+            .and_then(|rest| rest.lines().next())
+            .unwrap_or_default();
         let key = line.split_once('=').map_or("", |(key, _)| key.trim());
-        let is_key = !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "_-.".contains(c));
-        if is_key { format!("{key}: ") } else { String::new() }
+        let is_key = !key.is_empty()
+            && key
+                .chars()
+                .all(|c| c.is_alphanumeric() || "_-.".contains(c));
+        if is_key {
+            format!("{key}: ")
+        } else {
+            String::new()
+        }
     }
 
     fn error(&self, span: Range<usize>, message: String) -> LessonError {
-        LessonError { file: self.file.to_owned(), line: self.line(span), message: message.trim().to_owned() }
+        LessonError {
+            file: self.file.to_owned(),
+            line: self.line(span),
+            message: message.trim().to_owned(),
+        }
     }
 
     fn line(&self, span: Range<usize>) -> usize {
-        self.text.get(..span.start).unwrap_or_default().matches('\n').count() + 1
+        self.text
+            .get(..span.start)
+            .unwrap_or_default()
+            .matches('\n')
+            .count()
+            + 1
     }
 }

@@ -26,7 +26,11 @@ impl<T> Deref for Spanned<T> {
 
 /// An HSM Dojo lesson. For a full guide, see docs/lesson-format.md.
 #[derive(Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(title = "Lesson"))]
+#[cfg_attr(
+    feature = "schema",
+    derive(schemars::JsonSchema),
+    schemars(title = "Lesson")
+)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawLesson {
     /// The format version: 2, or 1 for a file without per-host overrides.
@@ -356,17 +360,37 @@ impl fmt::Display for Scalar {
 impl RawChange {
     /// Returns the change itself.
     pub fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let Self { fault, user, lists, certificate, file, tokens_expired, typed, road, key, .. } = self;
+        let Self {
+            fault,
+            user,
+            lists,
+            certificate,
+            file,
+            tokens_expired,
+            typed,
+            road,
+            key,
+            ..
+        } = self;
         let mut set = [
-            fault.as_ref().map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
+            fault
+                .as_ref()
+                .map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
             user.as_ref().map(|user| user.what(keys)),
-            lists.as_ref().map(|hosts| Ok(WorldChange::Lists(hosts.clone()))),
-            certificate.as_ref().map(|which| parse_value("certificate", which).map(WorldChange::HasCertificate)),
+            lists
+                .as_ref()
+                .map(|hosts| Ok(WorldChange::Lists(hosts.clone()))),
+            certificate
+                .as_ref()
+                .map(|which| parse_value("certificate", which).map(WorldChange::HasCertificate)),
             file.as_ref().map(|file| file.what(keys)),
             tokens_expired.then_some(Ok(WorldChange::TokensExpired)),
-            typed.as_ref().map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
+            typed
+                .as_ref()
+                .map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
             road.as_deref().map(road_change),
-            key.as_ref().map(|words| Ok(WorldChange::HasKey(words.clone()))),
+            key.as_ref()
+                .map(|words| Ok(WorldChange::HasKey(words.clone()))),
         ]
         .into_iter()
         .flatten();
@@ -383,9 +407,18 @@ impl RawChange {
 
 fn road_change(parts: &[String]) -> Result<WorldChange, String> {
     let stage = |name: &String| {
-        name.parse().map_err(|_| format!("road: each stage must be {}, not \"{name}\"", choices(Stage::VARIANTS)))
+        name.parse().map_err(|_| {
+            format!(
+                "road: each stage must be {}, not \"{name}\"",
+                choices(Stage::VARIANTS)
+            )
+        })
     };
-    parts.iter().map(stage).collect::<Result<_, _>>().map(WorldChange::Road)
+    parts
+        .iter()
+        .map(stage)
+        .collect::<Result<_, _>>()
+        .map(WorldChange::Road)
 }
 
 fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
@@ -396,30 +429,51 @@ fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
 
 impl RawFile {
     fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let text = match (&self.text, &self.key, &self.public) {
-            (Some(text), None, None) => text.clone(),
-            (None, Some(name), None) => key(keys, name)?.private.clone(),
-            (None, None, Some(name)) => key(keys, name)?.public.clone(),
-            _ => return Err(r#"file: you must set exactly one of the fields "text", "key", or "public""#.into()),
-        };
-        Ok(WorldChange::HasFile { name: self.name.clone(), text })
+        let text =
+            match (&self.text, &self.key, &self.public) {
+                (Some(text), None, None) => text.clone(),
+                (None, Some(name), None) => key(keys, name)?.private.clone(),
+                (None, None, Some(name)) => key(keys, name)?.public.clone(),
+                _ => return Err(
+                    r#"file: you must set exactly one of the fields "text", "key", or "public""#
+                        .into(),
+                ),
+            };
+        Ok(WorldChange::HasFile {
+            name: self.name.clone(),
+            text,
+        })
     }
 }
 
 impl RawUser {
     fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let with = match (&self.password, self.failures, self.absent, self.elsewhere, &self.key) {
+        let with = match (
+            &self.password,
+            self.failures,
+            self.absent,
+            self.elsewhere,
+            &self.key,
+        ) {
             (Some(password), None, false, false, None) => Condition::Password(password.clone()),
             (None, Some(failures), false, false, None) => Condition::FailedLogins(failures),
             (None, None, true, false, None) => Condition::Absent,
             (None, None, false, true, None) => Condition::Elsewhere,
-            (None, None, false, false, Some(name)) => Condition::QuorumKey(key(keys, name)?.public.clone()),
+            (None, None, false, false, Some(name)) => {
+                Condition::QuorumKey(key(keys, name)?.public.clone())
+            }
             _ => {
                 let fields = choices(&["password", "failures", "absent", "elsewhere", "key"]);
-                return Err(format!("user: you must set exactly one of the fields {fields}"));
+                return Err(format!(
+                    "user: you must set exactly one of the fields {fields}"
+                ));
             }
         };
-        Ok(WorldChange::HasUser { user_type: self.user_type.clone(), name: self.name.clone(), with })
+        Ok(WorldChange::HasUser {
+            user_type: self.user_type.clone(),
+            name: self.name.clone(),
+            with,
+        })
     }
 }
 
@@ -427,7 +481,10 @@ impl RawUser {
 fn with_sentence(goal: Goal) -> Result<Goal, String> {
     let words = super::missing::sentence(&goal)
         .ok_or("this goal has no default message, so add a `because` field that tells the learner what's missing")?;
-    Ok(Goal::Worded(Box::new(goal), super::markdown::sentence(&words)?))
+    Ok(Goal::Worded(
+        Box::new(goal),
+        super::markdown::sentence(&words)?,
+    ))
 }
 
 impl RawGoal {
@@ -438,14 +495,24 @@ impl RawGoal {
             let words = super::markdown::sentence(because)?;
             return Ok(Goal::Worded(Box::new(self.goal()?), words));
         }
-        let each = |raw: &[Self]| raw.iter().map(Self::worded_goal).collect::<Result<Vec<_>, String>>();
+        let each = |raw: &[Self]| {
+            raw.iter()
+                .map(Self::worded_goal)
+                .collect::<Result<Vec<_>, String>>()
+        };
         match self {
             Self { all: Some(raw), .. } => self.goal().and(each(raw)).map(Goal::AllOf),
             Self { any: Some(raw), .. } => self.goal().and(each(raw)).map(Goal::AnyOf),
             // None of these: each has a sentence of its own.
             Self { not: Some(raw), .. } if raw.any.is_some() => {
-                let each = raw.any.iter().flatten().map(|goal| with_sentence(Goal::NoneOf(vec![goal.goal()?])));
-                self.goal().and(each.collect::<Result<Vec<_>, String>>()).map(Goal::AllOf)
+                let each = raw
+                    .any
+                    .iter()
+                    .flatten()
+                    .map(|goal| with_sentence(Goal::NoneOf(vec![goal.goal()?])));
+                self.goal()
+                    .and(each.collect::<Result<Vec<_>, String>>())
+                    .map(Goal::AllOf)
             }
             _ => with_sentence(self.goal()?),
         }
@@ -453,9 +520,23 @@ impl RawGoal {
 
     /// Returns the goal as data.
     pub fn goal(&self) -> Result<Goal, String> {
-        let Self { all, any, not, event, audit, fact, after, fields, because: _ } = self;
+        let Self {
+            all,
+            any,
+            not,
+            event,
+            audit,
+            fact,
+            after,
+            fields,
+            because: _,
+        } = self;
         let bare = fields.is_empty() && after.is_none();
-        let goals = |raw: &[Self]| raw.iter().map(Self::goal).collect::<Result<Vec<_>, String>>();
+        let goals = |raw: &[Self]| {
+            raw.iter()
+                .map(Self::goal)
+                .collect::<Result<Vec<_>, String>>()
+        };
         match (all, any, not, event, audit, fact) {
             (Some(raw), None, None, None, None, None) if bare && !raw.is_empty() => Ok(Goal::AllOf(goals(raw)?)),
             (None, Some(raw), None, None, None, None) if bare && !raw.is_empty() => Ok(Goal::AnyOf(goals(raw)?)),
@@ -475,7 +556,9 @@ impl RawGoal {
 
     fn happened(&self, stream: Stream, name: &str) -> Result<Goal, String> {
         check_event(stream, name, self.fields.keys().map(String::as_str))?;
-        self.texts().iter().try_for_each(|(field, value)| check_value(field, value))?;
+        self.texts()
+            .iter()
+            .try_for_each(|(field, value)| check_value(field, value))?;
         Ok(Goal::Happened(EventPattern {
             stream,
             name: name.to_owned(),
@@ -486,6 +569,9 @@ impl RawGoal {
 
     /// Returns the fields with their values as text.
     fn texts(&self) -> Vec<(String, String)> {
-        self.fields.iter().map(|(key, value)| (key.clone(), value.to_string())).collect()
+        self.fields
+            .iter()
+            .map(|(key, value)| (key.clone(), value.to_string()))
+            .collect()
     }
 }

@@ -16,38 +16,68 @@ use crate::{
 /// The description of every field that a fact or event can have.
 const GOAL_FIELDS: &[(&str, &str)] = &[
     ("address", "The HSM's IP address."),
-    ("after", "A step ID. The event counts only if it happens after that step is completed."),
+    (
+        "after",
+        "A step ID. The event counts only if it happens after that step is completed.",
+    ),
     (
         "alone",
         "Whether CMU was in server mode when the change was made. For the `password-shown` event, whether the password \
          was entered on a line by itself.",
     ),
-    ("answer", "The learner's answer to the prompt, in lowercase, or `invalid` if the prompt didn't accept it."),
+    (
+        "answer",
+        "The learner's answer to the prompt, in lowercase, or `invalid` if the prompt didn't accept it.",
+    ),
     (
         "approvals",
         "The number of approvals on the quorum token. For the `token` fact, the minimum number of approvals.",
     ),
     ("at", "The path of a file on the client instance."),
-    ("because", "The message that the learner sees while this part of the goal isn't met."),
+    (
+        "because",
+        "The message that the learner sees while this part of the goal isn't met.",
+    ),
     ("by", "The logged-in user who made the change."),
     ("class", "The key class: `secret`, `public`, or `private`."),
     ("command", "The name of the command that failed."),
     ("failed", "Whether the exit status was nonzero."),
-    ("file", "A file in the learner's home directory that must contain the registered public key."),
-    ("for", "What the key is registered for: `quorum` or `login` (two-factor authentication)."),
+    (
+        "file",
+        "A file in the learner's home directory that must contain the registered public key.",
+    ),
+    (
+        "for",
+        "What the key is registered for: `quorum` or `login` (two-factor authentication).",
+    ),
     ("id", "The ID of the user who was copied to another HSM."),
     (
         "in",
         "For the `servers-agree` fact, what to compare: `users`, `ids`, or `passwords`. For the `copied` fact, the \
          directory that must contain the copy.",
     ),
-    ("is", "The value that the fact checks for, such as a cluster state, a password, or a program name."),
-    ("kind", "The number of the certificate type that was passed to `getCert`."),
+    (
+        "is",
+        "The value that the fact checks for, such as a cluster state, a password, or a program name.",
+    ),
+    (
+        "kind",
+        "The number of the certificate type that was passed to `getCert`.",
+    ),
     ("label", "The key's label."),
-    ("least", "The minimum number of crypto officers or failed login attempts. The value must be 1 or greater."),
+    (
+        "least",
+        "The minimum number of crypto officers or failed login attempts. The value must be 1 or greater.",
+    ),
     ("length", "The number of certificates in the chain."),
-    ("line", "Words that must all appear on at least one line of the output."),
-    ("lines", "Words that must all appear on every line of the output."),
+    (
+        "line",
+        "Words that must all appear on at least one line of the output.",
+    ),
+    (
+        "lines",
+        "Words that must all appear on every line of the output.",
+    ),
     ("mode", "The CMU mode: `global`, `server`, or `limited`."),
     ("name", "The username. For the `file` fact, the file name."),
     ("names", "The allowed usernames, separated by spaces."),
@@ -57,27 +87,72 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
         "The name of another file in the home directory. The file specified by `name` must be at least as recent as \
          this other file.",
     ),
-    ("of", "The OpenSSL command that printed the public key: `req` or `x509`."),
-    ("on", "Which HSMs to check: `everywhere` (the default), `somewhere`, or one HSM's IP address."),
-    ("operation", "The AWS CLI operation, such as `describe-clusters`."),
-    ("path", "The path of the original file on the client instance."),
-    ("placeholder", "Whether the password was enclosed in angle brackets."),
-    ("program", "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`."),
-    ("prompt", "The kind of prompt, such as `confirm` or `host-key`."),
-    ("reason", "Why the command failed, such as `login-failure` or `not-logged-in`."),
-    ("response", "The response code in the audit log record. A value of 0 means success."),
+    (
+        "of",
+        "The OpenSSL command that printed the public key: `req` or `x509`.",
+    ),
+    (
+        "on",
+        "Which HSMs to check: `everywhere` (the default), `somewhere`, or one HSM's IP address.",
+    ),
+    (
+        "operation",
+        "The AWS CLI operation, such as `describe-clusters`.",
+    ),
+    (
+        "path",
+        "The path of the original file on the client instance.",
+    ),
+    (
+        "placeholder",
+        "Whether the password was enclosed in angle brackets.",
+    ),
+    (
+        "program",
+        "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`.",
+    ),
+    (
+        "prompt",
+        "The kind of prompt, such as `confirm` or `host-key`.",
+    ),
+    (
+        "reason",
+        "Why the command failed, such as `login-failure` or `not-logged-in`.",
+    ),
+    (
+        "response",
+        "The response code in the audit log record. A value of 0 means success.",
+    ),
     ("result", "The last word of the command's output."),
-    ("right-password", "Whether the password was correct on at least one HSM."),
+    (
+        "right-password",
+        "Whether the password was correct on at least one HSM.",
+    ),
     ("root", "The common name of the chain's root certificate."),
-    ("service", "The quorum service: 3 for user management or 4 for quorum settings."),
+    (
+        "service",
+        "The quorum service: 3 for user management or 4 for quorum settings.",
+    ),
     ("single", "Whether CloudHSM CLI ran in single command mode."),
     ("status", "The program's exit status."),
-    ("type", "The user type: `PRECO`, `CO`, `PCO`, `CU`, or `AU`."),
-    ("unchanged", "Whether the new password is the same as the old one."),
+    (
+        "type",
+        "The user type: `PRECO`, `CO`, `PCO`, `CU`, or `AU`.",
+    ),
+    (
+        "unchanged",
+        "Whether the new password is the same as the old one.",
+    ),
     ("user", "The name of the user that the event applies to."),
-    ("user-type", "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in CloudHSM CLI."),
+    (
+        "user-type",
+        "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in CloudHSM CLI.",
+    ),
     ("value", "The new quorum minimum value."),
-    ("verbose", "Whether the keys were listed with their details."),
+    (
+        "verbose",
+        "Whether the keys were listed with their details.",
+    ),
     (
         "with",
         "The text that the file must contain. For the `key` fact, the attributes that the key must have, such as \
@@ -87,13 +162,25 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
 
 /// Returns the schema, in the draft that editors for TOML know.
 pub fn schema() -> Schema {
-    let mut schema = SchemaSettings::draft07().into_generator().into_root_schema_for::<RawLesson>();
-    for entry in ["RawChange", "RawStep", "RawSituation", "RawNote", "RawRoute"] {
+    let mut schema = SchemaSettings::draft07()
+        .into_generator()
+        .into_root_schema_for::<RawLesson>();
+    for entry in [
+        "RawChange",
+        "RawStep",
+        "RawSituation",
+        "RawNote",
+        "RawRoute",
+    ] {
         let only = json_schema!({
             "description": "Includes this entry only in the version of the lesson for the specified host.",
             "enum": HOSTS,
         });
-        add_host_fields(&mut schema, &format!("/definitions/{entry}/properties"), ("only", only));
+        add_host_fields(
+            &mut schema,
+            &format!("/definitions/{entry}/properties"),
+            ("only", only),
+        );
     }
     let vars = json_schema!({
         "description": "Variables with a value for each host. To use a variable, write `{{name}}` in any string.",
@@ -111,22 +198,39 @@ pub fn schema() -> Schema {
 
 /// Defines each field of a goal once, because many facts and events share the same fields.
 fn add_goal_fields(schema: &mut Schema) {
-    let definitions = schema.get_mut("definitions").and_then(|value| value.as_object_mut());
+    let definitions = schema
+        .get_mut("definitions")
+        .and_then(|value| value.as_object_mut());
     let definitions = definitions.expect("the loader's types have definitions");
     for (name, description) in GOAL_FIELDS {
-        let types: &[&str] = if *name == "because" { &["string"] } else { &["string", "integer", "boolean"] };
-        definitions.insert(format!("Goal.{name}"), json_schema!({ "description": description, "type": types }).into());
+        let types: &[&str] = if *name == "because" {
+            &["string"]
+        } else {
+            &["string", "integer", "boolean"]
+        };
+        definitions.insert(
+            format!("Goal.{name}"),
+            json_schema!({ "description": description, "type": types }).into(),
+        );
     }
 }
 
 /// Adds the override tables and one `extra` field to the properties at `pointer`. The loader removes these fields
 /// before it deserializes a lesson, so they can't be derived from its types.
 fn add_host_fields(schema: &mut Schema, pointer: &str, extra: (&str, Schema)) {
-    let properties = schema.pointer_mut(pointer).and_then(|value| value.as_object_mut());
+    let properties = schema
+        .pointer_mut(pointer)
+        .and_then(|value| value.as_object_mut());
     let properties = properties.expect("the loader's types define these properties");
     let mut overrides = json_schema!({});
-    for name in properties.keys().filter(|name| !FIXED_FIELDS.contains(&name.as_str())) {
-        overrides.insert(name.clone(), json_schema!({ "$ref": format!("#{pointer}/{name}") }).into());
+    for name in properties
+        .keys()
+        .filter(|name| !FIXED_FIELDS.contains(&name.as_str()))
+    {
+        overrides.insert(
+            name.clone(),
+            json_schema!({ "$ref": format!("#{pointer}/{name}") }).into(),
+        );
     }
     for host in HOSTS {
         let table = json_schema!({
@@ -165,12 +269,24 @@ impl JsonSchema for RawGoal {
         let named = |name: &str, text: &str| json_schema!({ "description": text, "const": name });
         let mut forms = vec![
             form("all", &goals("Goals that must all be met."), &[]),
-            form("any", &goals("Alternative goals. At least one must be met."), &[]),
-            form("not", &json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] }), &[]),
+            form(
+                "any",
+                &goals("Alternative goals. At least one must be met."),
+                &[],
+            ),
+            form(
+                "not",
+                &json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] }),
+                &[],
+            ),
         ];
-        forms.extend(
-            FACTS.iter().map(|fact| form("fact", &named(fact.name, "A condition that must be true now."), fact.fields)),
-        );
+        forms.extend(FACTS.iter().map(|fact| {
+            form(
+                "fact",
+                &named(fact.name, "A condition that must be true now."),
+                fact.fields,
+            )
+        }));
         forms.extend(EVENTS.iter().map(|event| {
             let origin = if event.has_origin { ORIGIN_FIELDS } else { &[] };
             let name = named(event.name, "Something that must have happened.");
@@ -186,7 +302,10 @@ impl JsonSchema for RawGoal {
 fn form(key: &str, value: &Schema, fields: &[&str]) -> Schema {
     let mut properties = json_schema!({ key: value });
     for field in fields.iter().chain(&["because"]) {
-        properties.insert((*field).to_owned(), json_schema!({ "$ref": format!("#/definitions/Goal.{field}") }).into());
+        properties.insert(
+            (*field).to_owned(),
+            json_schema!({ "$ref": format!("#/definitions/Goal.{field}") }).into(),
+        );
     }
     json_schema!({ "type": "object", "properties": properties, "required": [key], "additionalProperties": false })
 }

@@ -21,7 +21,11 @@ impl Files {
 
     /// Checks that there is room for this many bytes more.
     pub(super) fn check_room(&self, more: usize) -> Result<(), FileError> {
-        if more > 0 && self.used() + more > QUOTA { Err(FileError::Full) } else { Ok(()) }
+        if more > 0 && self.used() + more > QUOTA {
+            Err(FileError::Full)
+        } else {
+            Ok(())
+        }
     }
 
     /// Checks that a user may add or remove an entry at a path.
@@ -33,14 +37,21 @@ impl Files {
             return Err(FileError::Denied);
         }
         if path.0.len() == 1 {
-            return if user == "root" { Ok(()) } else { Err(FileError::Denied) };
+            return if user == "root" {
+                Ok(())
+            } else {
+                Err(FileError::Denied)
+            };
         }
         let above = self.find(&path.parent(), user)?;
         let is_others = |entry: &Entry| entry.owner != user && above.owner != user;
         match () {
             () if !above.is_folder() => Err(FileError::NotAFolder),
             () if !above.allows(user, 3) => Err(FileError::Denied),
-            () if user != "root" && above.mode & STICKY != 0 && self.find(path, user).is_ok_and(is_others) => {
+            () if user != "root"
+                && above.mode & STICKY != 0
+                && self.find(path, user).is_ok_and(is_others) =>
+            {
                 Err(FileError::Denied)
             }
             () => Ok(()),
@@ -51,7 +62,13 @@ impl Files {
     ///
     /// # Errors
     /// As [`Files::check_change`]; also [`FileError::Full`].
-    pub fn create_folder(&mut self, path: &Path, mode: u16, user: &str, at: LabTime) -> Result<(), FileError> {
+    pub fn create_folder(
+        &mut self,
+        path: &Path,
+        mode: u16,
+        user: &str,
+        at: LabTime,
+    ) -> Result<(), FileError> {
         self.check_change(path, user)?;
         self.check_room(ENTRY_BYTES)?;
         self.put_at(path, Contents::Folder, user, mode, at);
@@ -60,9 +77,18 @@ impl Files {
 
     /// Returns everything in a folder and in the folders below it, in order of the keys.
     pub fn below(&self, folder: &Path) -> Vec<Path> {
-        let above = if folder.0.is_empty() { String::new() } else { self.style.key(folder) + "/" };
-        let inside = self.entries.range(above.clone()..).take_while(|(key, _)| key.starts_with(&above));
-        inside.map(|(key, _)| self.spelled(&Path(key.split('/').map(str::to_owned).collect()))).collect()
+        let above = if folder.0.is_empty() {
+            String::new()
+        } else {
+            self.style.key(folder) + "/"
+        };
+        let inside = self
+            .entries
+            .range(above.clone()..)
+            .take_while(|(key, _)| key.starts_with(&above));
+        inside
+            .map(|(key, _)| self.spelled(&Path(key.split('/').map(str::to_owned).collect())))
+            .collect()
     }
 
     /// Removes a file, or an empty folder, for a user.
@@ -99,7 +125,10 @@ impl Files {
             let target = Path([&to.0[..], &path.0[from.0.len()..]].concat());
             let entries = Rc::make_mut(&mut self.entries);
             if let Some(mut entry) = entries.remove(&self.style.key(&path)) {
-                target.name().unwrap_or_default().clone_into(&mut entry.name);
+                target
+                    .name()
+                    .unwrap_or_default()
+                    .clone_into(&mut entry.name);
                 entries.insert(self.style.key(&target), entry);
             }
         }

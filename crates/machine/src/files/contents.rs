@@ -68,7 +68,10 @@ impl Serialize for Contents {
                 Err(_) => Saved::Hex(to_hex(bytes)),
             },
             Self::Asset(name, _) => Saved::Asset(name.into()),
-            Self::Program { name, size } => Saved::Program { name: name.into(), size: *size },
+            Self::Program { name, size } => Saved::Program {
+                name: name.into(),
+                size: *size,
+            },
         };
         saved.serialize(serializer)
     }
@@ -81,11 +84,16 @@ impl TryFrom<Saved<'_>> for Contents {
         Ok(match saved {
             Saved::Folder => Self::Folder,
             Saved::Text(text) => Self::text(text),
-            Saved::Hex(digits) => {
-                Self::Bytes(from_hex(&digits).ok_or("a file's contents aren't valid hexadecimal")?.into())
-            }
+            Saved::Hex(digits) => Self::Bytes(
+                from_hex(&digits)
+                    .ok_or("a file's contents aren't valid hexadecimal")?
+                    .into(),
+            ),
             Saved::Asset(name) => Self::Asset(name.into_owned(), ""),
-            Saved::Program { name, size } => Self::Program { name: name.into_owned(), size },
+            Saved::Program { name, size } => Self::Program {
+                name: name.into_owned(),
+                size,
+            },
         })
     }
 }
@@ -101,9 +109,21 @@ mod tests {
         for (contents, text) in [
             (Contents::Folder, r#""folder""#),
             (Contents::text("a\n"), r#"{"text":"a\n"}"#),
-            (Contents::Bytes([0xff, 0, 0x1f].into()), r#"{"hex":"ff001f"}"#),
-            (Contents::Asset("client.crt".into(), ""), r#"{"asset":"client.crt"}"#),
-            (Contents::Program { name: "x".into(), size: 7 }, r#"{"program":{"name":"x","size":7}}"#),
+            (
+                Contents::Bytes([0xff, 0, 0x1f].into()),
+                r#"{"hex":"ff001f"}"#,
+            ),
+            (
+                Contents::Asset("client.crt".into(), ""),
+                r#"{"asset":"client.crt"}"#,
+            ),
+            (
+                Contents::Program {
+                    name: "x".into(),
+                    size: 7,
+                },
+                r#"{"program":{"name":"x","size":7}}"#,
+            ),
         ] {
             assert_eq!(saved::write(&contents), text);
             assert_eq!(saved::read::<Contents>(text).unwrap(), contents);
@@ -113,7 +133,10 @@ mod tests {
     #[test]
     fn damaged_bytes_are_refused() {
         for digits in ["f", "fg", "\u{e9}"] {
-            assert!(saved::read::<Contents>(&format!(r#"{{"hex":"{digits}"}}"#)).is_err(), "{digits}");
+            assert!(
+                saved::read::<Contents>(&format!(r#"{{"hex":"{digits}"}}"#)).is_err(),
+                "{digits}"
+            );
         }
     }
 }

@@ -47,7 +47,11 @@ impl Entry {
     /// Returns true when `user` has all the rights in `bits` (4 read, 2 write, 1 execute or enter). Root has every
     /// right.
     pub fn allows(&self, user: &str, bits: u16) -> bool {
-        let granted = if self.owner == user { self.mode >> 6 } else { self.mode };
+        let granted = if self.owner == user {
+            self.mode >> 6
+        } else {
+            self.mode
+        };
         user == "root" || granted & bits == bits
     }
 }
@@ -93,7 +97,10 @@ pub struct Files {
 impl Files {
     /// Returns an empty file system.
     pub fn new(style: PathStyle) -> Self {
-        Self { style, entries: Rc::default() }
+        Self {
+            style,
+            entries: Rc::default(),
+        }
     }
 
     /// Gives the assets among saved files their texts again, by their names. An unknown one is empty.
@@ -115,32 +122,64 @@ impl Files {
         if Rc::ptr_eq(&self.entries, &other.entries) {
             return 0;
         }
-        let own = |(key, entry): (&String, &Entry)| match (&entry.contents, other.entries.get(key)) {
-            (Contents::Bytes(own), Some(Entry { contents: Contents::Bytes(bytes), .. })) if Rc::ptr_eq(own, bytes) => 0,
+        let own = |(key, entry): (&String, &Entry)| match (&entry.contents, other.entries.get(key))
+        {
+            (
+                Contents::Bytes(own),
+                Some(Entry {
+                    contents: Contents::Bytes(bytes),
+                    ..
+                }),
+            ) if Rc::ptr_eq(own, bytes) => 0,
             (Contents::Bytes(own), _) => own.len(),
             _ => 0,
         };
-        self.entries.iter().map(|entry| size_of::<Entry>() + own(entry)).sum()
+        self.entries
+            .iter()
+            .map(|entry| size_of::<Entry>() + own(entry))
+            .sum()
     }
 
     /// Puts an entry at an absolute path and creates missing folders above it (owned by the same user, mode 755).
-    pub fn put(&mut self, written: &str, contents: Contents, owner: &str, mode: u16, modified: LabTime) {
+    pub fn put(
+        &mut self,
+        written: &str,
+        contents: Contents,
+        owner: &str,
+        mode: u16,
+        modified: LabTime,
+    ) {
         self.put_at(&self.style.path(written), contents, owner, mode, modified);
     }
 
-    fn put_at(&mut self, path: &Path, contents: Contents, owner: &str, mode: u16, modified: LabTime) {
+    fn put_at(
+        &mut self,
+        path: &Path,
+        contents: Contents,
+        owner: &str,
+        mode: u16,
+        modified: LabTime,
+    ) {
         for depth in 1..path.0.len() {
             let above = Path(path.0[..depth].to_vec());
-            Rc::make_mut(&mut self.entries).entry(self.style.key(&above)).or_insert_with(|| Entry {
-                name: above.name().unwrap_or_default().to_owned(),
-                contents: Contents::Folder,
-                owner: owner.to_owned(),
-                mode: 0o755,
-                modified,
-            });
+            Rc::make_mut(&mut self.entries)
+                .entry(self.style.key(&above))
+                .or_insert_with(|| Entry {
+                    name: above.name().unwrap_or_default().to_owned(),
+                    contents: Contents::Folder,
+                    owner: owner.to_owned(),
+                    mode: 0o755,
+                    modified,
+                });
         }
         let name = path.name().unwrap_or_default().to_owned();
-        let entry = Entry { name, contents, owner: owner.to_owned(), mode, modified };
+        let entry = Entry {
+            name,
+            contents,
+            owner: owner.to_owned(),
+            mode,
+            modified,
+        };
         Rc::make_mut(&mut self.entries).insert(self.style.key(path), entry);
     }
 
@@ -151,7 +190,10 @@ impl Files {
     /// folder above may not be entered.
     pub fn find(&self, path: &Path, user: &str) -> Result<&Entry, FileError> {
         for depth in 1..path.0.len() {
-            let above = self.entries.get(&self.style.key(&Path(path.0[..depth].to_vec()))).ok_or(FileError::Missing)?;
+            let above = self
+                .entries
+                .get(&self.style.key(&Path(path.0[..depth].to_vec())))
+                .ok_or(FileError::Missing)?;
             if !above.is_folder() {
                 return Err(FileError::NotAFolder);
             }
@@ -159,7 +201,9 @@ impl Files {
                 return Err(FileError::Denied);
             }
         }
-        self.entries.get(&self.style.key(path)).ok_or(FileError::Missing)
+        self.entries
+            .get(&self.style.key(path))
+            .ok_or(FileError::Missing)
     }
 
     /// Returns the bytes of a file, for a user.
@@ -184,7 +228,13 @@ impl Files {
     /// # Errors
     /// [`FileError::IsAFolder`], [`FileError::NotAFolder`] where a part above is a file, [`FileError::Denied`] for a
     /// program and for a name that the machine does not take, [`FileError::Full`].
-    pub fn write(&mut self, path: &Path, bytes: Vec<u8>, owner: &str, at: LabTime) -> Result<(), FileError> {
+    pub fn write(
+        &mut self,
+        path: &Path,
+        bytes: Vec<u8>,
+        owner: &str,
+        at: LabTime,
+    ) -> Result<(), FileError> {
         if self.is_root(path) {
             return Err(FileError::IsAFolder);
         }
@@ -192,9 +242,19 @@ impl Files {
             return Err(FileError::Denied);
         }
         let (before, owner, mode) = match self.find(path, "root") {
-            Ok(Entry { contents: Contents::Folder, .. }) => return Err(FileError::IsAFolder),
-            Ok(Entry { contents: Contents::Program { .. }, .. }) => return Err(FileError::Denied),
-            Ok(entry) => (entry.contents.bytes().len(), entry.owner.clone(), entry.mode),
+            Ok(Entry {
+                contents: Contents::Folder,
+                ..
+            }) => return Err(FileError::IsAFolder),
+            Ok(Entry {
+                contents: Contents::Program { .. },
+                ..
+            }) => return Err(FileError::Denied),
+            Ok(entry) => (
+                entry.contents.bytes().len(),
+                entry.owner.clone(),
+                entry.mode,
+            ),
             Err(FileError::Missing) => (0, owner.to_owned(), 0o644),
             Err(error) => return Err(error),
         };
@@ -207,9 +267,17 @@ impl Files {
     ///
     /// # Errors
     /// As [`Files::write`]; also [`FileError::Denied`], and [`FileError::Missing`] without a folder for it.
-    pub fn write_as(&mut self, path: &Path, bytes: Vec<u8>, user: &str, at: LabTime) -> Result<(), FileError> {
+    pub fn write_as(
+        &mut self,
+        path: &Path,
+        bytes: Vec<u8>,
+        user: &str,
+        at: LabTime,
+    ) -> Result<(), FileError> {
         match self.find(path, user) {
-            Ok(entry) if !entry.is_folder() && !entry.allows(user, 2) => return Err(FileError::Denied),
+            Ok(entry) if !entry.is_folder() && !entry.allows(user, 2) => {
+                return Err(FileError::Denied);
+            }
             Ok(_) => {}
             Err(FileError::Missing) if !self.is_root(path) => self.check_change(path, user)?,
             Err(error) => return Err(error),
@@ -221,7 +289,13 @@ impl Files {
     ///
     /// # Errors
     /// As [`Files::write`].
-    pub fn append(&mut self, path: &Path, bytes: &[u8], owner: &str, at: LabTime) -> Result<(), FileError> {
+    pub fn append(
+        &mut self,
+        path: &Path,
+        bytes: &[u8],
+        owner: &str,
+        at: LabTime,
+    ) -> Result<(), FileError> {
         let before = match self.read(path, "root") {
             Ok(before) => before,
             Err(FileError::Missing) => &[],
@@ -232,23 +306,36 @@ impl Files {
 
     /// Returns true when the machine takes every name of a path.
     fn takes_names(&self, path: &Path) -> bool {
-        let forbidden = |c: char| c.is_control() || (self.style == PathStyle::Windows && r#"<>:"|?*"#.contains(c));
+        let forbidden = |c: char| {
+            c.is_control() || (self.style == PathStyle::Windows && r#"<>:"|?*"#.contains(c))
+        };
         let drive = usize::from(self.style == PathStyle::Windows);
-        path.0.iter().skip(drive).all(|name| name.len() <= NAME_MAX && !name.contains(forbidden))
+        path.0
+            .iter()
+            .skip(drive)
+            .all(|name| name.len() <= NAME_MAX && !name.contains(forbidden))
     }
 
     /// Copies a file for a user: over a file, into a folder, or to a new path. An existing file keeps owner and mode.
     ///
     /// # Errors
     /// [`CopyError`], with the reasons of [`Files::read`] and [`Files::write`].
-    pub fn copy(&mut self, from: &Path, to: &Path, user: &str, at: LabTime) -> Result<(), CopyError> {
+    pub fn copy(
+        &mut self,
+        from: &Path,
+        to: &Path,
+        user: &str,
+        at: LabTime,
+    ) -> Result<(), CopyError> {
         self.read(from, user).map_err(CopyError::Source)?;
         let source = self.find(from, user).map_err(CopyError::Source)?;
         let (contents, mode, name) = (source.contents.clone(), source.mode, source.name.clone());
         let into = self.is_root(to) || self.find(to, user).is_ok_and(Entry::is_folder);
         let to = if into { to.join(&name) } else { to.clone() };
         let refuse = |why| Err(CopyError::Target(to.clone(), why));
-        let before = self.find(&to, user).map_or(0, |entry| entry.contents.bytes().len());
+        let before = self
+            .find(&to, user)
+            .map_or(0, |entry| entry.contents.bytes().len());
         if let Contents::Bytes(bytes) = &contents
             && let Err(full) = self.check_room(bytes.len().saturating_sub(before))
         {
@@ -262,7 +349,9 @@ impl Files {
                 self.put_at(&to, contents, &owner, mode, at);
                 Ok(())
             }
-            Err(FileError::Missing) if self.enter(&to.parent(), user) == Err(FileError::Missing) => {
+            Err(FileError::Missing)
+                if self.enter(&to.parent(), user) == Err(FileError::Missing) =>
+            {
                 refuse(FileError::Missing)
             }
             Err(FileError::Missing) if !self.takes_names(&to) || !self.may_write(&to, user) => {
@@ -282,7 +371,9 @@ impl Files {
         match self.find(path, user) {
             Ok(entry) => entry.allows(user, 2),
             Err(FileError::Missing) if path.0.len() == 1 => user == "root",
-            Err(FileError::Missing) => self.find(&path.parent(), user).is_ok_and(|above| above.allows(user, 3)),
+            Err(FileError::Missing) => self
+                .find(&path.parent(), user)
+                .is_ok_and(|above| above.allows(user, 3)),
             Err(_) => false,
         }
     }
@@ -304,32 +395,48 @@ impl Files {
 
     /// Returns the paths of the files that have a mask in them.
     pub fn masked_paths(&self) -> Vec<String> {
-        let masked = self.entries.iter().filter(|(_, entry)| has_mask(entry.contents.bytes()));
-        masked.map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key)))).collect()
+        let masked = self
+            .entries
+            .iter()
+            .filter(|(_, entry)| has_mask(entry.contents.bytes()));
+        masked
+            .map(|(key, _)| self.style.display(&self.spelled(&self.style.path(key))))
+            .collect()
     }
 
     /// Gives all entries this time of their last change.
     pub fn date_all(&mut self, time: LabTime) {
-        Rc::make_mut(&mut self.entries).values_mut().for_each(|entry| entry.modified = time);
+        Rc::make_mut(&mut self.entries)
+            .values_mut()
+            .for_each(|entry| entry.modified = time);
     }
 
     /// Returns true if a file whose name has this ending has this text.
     pub fn has_text(&self, ending: &str, text: &str) -> bool {
-        let has = |entry: &Entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(|own| own.contains(text));
-        self.entries.values().filter(|entry| entry.name.ends_with(ending)).any(has)
+        let has = |entry: &Entry| {
+            std::str::from_utf8(entry.contents.bytes()).is_ok_and(|own| own.contains(text))
+        };
+        self.entries
+            .values()
+            .filter(|entry| entry.name.ends_with(ending))
+            .any(has)
     }
 
     /// Returns true if a file has lines, and each of them has this text.
     pub fn has_lines_with(&self, text: &str) -> bool {
         let has = |own: &str| !own.is_empty() && own.lines().all(|line| line.contains(text));
-        self.entries.values().any(|entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(has))
+        self.entries
+            .values()
+            .any(|entry| std::str::from_utf8(entry.contents.bytes()).is_ok_and(has))
     }
 
     /// Returns true if a folder, or one in it, has another file with the same bytes as this one.
     pub fn has_copy(&self, path: &str, folder: &str) -> bool {
         let key = |written| self.style.key(&self.style.path(written));
         let (own, within) = (key(path), key(folder) + "/");
-        let Some(original) = self.entries.get(&own) else { return false };
+        let Some(original) = self.entries.get(&own) else {
+            return false;
+        };
         let bytes = original.contents.bytes();
         let is_copy = |(key, entry): (&String, &Entry)| {
             *key != own && key.starts_with(&within) && entry.contents.bytes() == bytes
@@ -345,9 +452,17 @@ impl Files {
 
     /// Returns every folder, the root first.
     pub fn folders(&self) -> Vec<Path> {
-        let root = if self.style == PathStyle::Linux { vec![Path(Vec::new())] } else { Vec::new() };
+        let root = if self.style == PathStyle::Linux {
+            vec![Path(Vec::new())]
+        } else {
+            Vec::new()
+        };
         let path = |key: &String| self.spelled(&Path(key.split('/').map(str::to_owned).collect()));
-        let folders = self.entries.iter().filter(|(_, entry)| entry.is_folder()).map(|(key, _)| path(key));
+        let folders = self
+            .entries
+            .iter()
+            .filter(|(_, entry)| entry.is_folder())
+            .map(|(key, _)| path(key));
         root.into_iter().chain(folders).collect()
     }
 
@@ -357,14 +472,27 @@ impl Files {
     /// As [`Files::find`]; also [`FileError::NotAFolder`] and [`FileError::Denied`].
     pub fn list(&self, path: &Path, user: &str) -> Result<Vec<&Entry>, FileError> {
         self.enter(path, user)?;
-        if let Some(entry) = self.entries.get(&self.style.key(path)).filter(|_| !self.is_root(path))
+        if let Some(entry) = self
+            .entries
+            .get(&self.style.key(path))
+            .filter(|_| !self.is_root(path))
             && !entry.allows(user, 4)
         {
             return Err(FileError::Denied);
         }
-        let within = if path.0.is_empty() { String::new() } else { self.style.key(path) + "/" };
-        let inside = self.entries.range(within.clone()..).take_while(|(key, _)| key.starts_with(&within));
-        Ok(inside.filter(|(key, _)| !key[within.len()..].contains('/')).map(|(_, entry)| entry).collect())
+        let within = if path.0.is_empty() {
+            String::new()
+        } else {
+            self.style.key(path) + "/"
+        };
+        let inside = self
+            .entries
+            .range(within.clone()..)
+            .take_while(|(key, _)| key.starts_with(&within));
+        Ok(inside
+            .filter(|(key, _)| !key[within.len()..].contains('/'))
+            .map(|(_, entry)| entry)
+            .collect())
     }
 
     /// Checks that a user may work in a folder.
@@ -386,14 +514,17 @@ impl Files {
     #[must_use]
     pub fn spelled(&self, path: &Path) -> Path {
         let spell = |depth: usize| {
-            let entry = self.entries.get(&self.style.key(&Path(path.0[..=depth].to_vec())));
+            let entry = self
+                .entries
+                .get(&self.style.key(&Path(path.0[..=depth].to_vec())));
             entry.map_or_else(|| path.0[depth].clone(), |entry| entry.name.clone())
         };
         Path((0..path.0.len()).map(spell).collect())
     }
 
     fn is_root(&self, path: &Path) -> bool {
-        path.0.is_empty() || (self.style == PathStyle::Windows && path.0.len() == 1 && path.0[0] == "C:")
+        path.0.is_empty()
+            || (self.style == PathStyle::Windows && path.0.len() == 1 && path.0[0] == "C:")
     }
 }
 

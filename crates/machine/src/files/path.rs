@@ -31,7 +31,10 @@ impl PathStyle {
             _ => folder.0.clone(),
         };
         let drive = usize::from(self == PathStyle::Windows);
-        for part in parts.into_iter().filter(|part| !is_drive(part) || self == PathStyle::Linux) {
+        for part in parts
+            .into_iter()
+            .filter(|part| !is_drive(part) || self == PathStyle::Linux)
+        {
             match part {
                 "" | "." => {}
                 ".." => resolved.truncate(resolved.len().saturating_sub(1).max(drive)),
@@ -108,7 +111,11 @@ mod tests {
             ("", "/home/ec2-user"),
             ("a:", "/home/ec2-user/a:"),
         ] {
-            assert_eq!(style.display(&style.resolve(&home, written)), shown, "{written}");
+            assert_eq!(
+                style.display(&style.resolve(&home, written)),
+                shown,
+                "{written}"
+            );
         }
     }
 
@@ -122,7 +129,11 @@ mod tests {
             (r"..\..\..\..\..", r"C:\"),
             ("bin", r"C:\Program Files\Amazon\Example\bin"),
         ] {
-            assert_eq!(style.display(&style.resolve(&folder, written)), shown, "{written}");
+            assert_eq!(
+                style.display(&style.resolve(&folder, written)),
+                shown,
+                "{written}"
+            );
         }
     }
 }

@@ -112,8 +112,13 @@ impl ProgramContext<'_> {
 
     /// Returns the number of an account; `None` where there is no such user.
     pub fn user_number(&self, user: &str) -> Option<u32> {
-        let found = ACCOUNTS.iter().chain(self.world.extension().accounts).find(|(name, _)| *name == user);
-        found.map(|(_, number)| *number).or_else(|| (user == self.machine().user).then_some(1000))
+        let found = ACCOUNTS
+            .iter()
+            .chain(self.world.extension().accounts)
+            .find(|(name, _)| *name == user);
+        found
+            .map(|(_, number)| *number)
+            .or_else(|| (user == self.machine().user).then_some(1000))
     }
 
     /// Returns the present lab time.
@@ -124,14 +129,27 @@ impl ProgramContext<'_> {
     /// Returns the value of an environment variable. Capitals do not matter in its name on Windows.
     pub fn variable(&self, name: &str) -> Option<String> {
         let is_windows = self.flavour() == Flavour::Windows;
-        let is_meant = |known: &str| known == name || is_windows && known.eq_ignore_ascii_case(name);
-        let own = self.variables.iter().find(|(known, _)| is_meant(known)).map(|(_, value)| value.clone());
-        own.or_else(|| self.system_variables().into_iter().find(|(known, _)| is_meant(known)).map(|(_, value)| value))
+        let is_meant =
+            |known: &str| known == name || is_windows && known.eq_ignore_ascii_case(name);
+        let own = self
+            .variables
+            .iter()
+            .find(|(known, _)| is_meant(known))
+            .map(|(_, value)| value.clone());
+        own.or_else(|| {
+            self.system_variables()
+                .into_iter()
+                .find(|(known, _)| is_meant(known))
+                .map(|(_, value)| value)
+        })
     }
 
     /// Returns the value of a variable that every program of the machine has.
     pub fn system_variable(&self, name: &str) -> Option<String> {
-        self.system_variables().into_iter().find(|(known, _)| *known == name).map(|(_, value)| value)
+        self.system_variables()
+            .into_iter()
+            .find(|(known, _)| *known == name)
+            .map(|(_, value)| value)
     }
 
     /// Returns the variables that every program of the machine has.
@@ -147,7 +165,11 @@ impl ProgramContext<'_> {
     fn windows_variables(&self) -> [(&'static str, String); 20] {
         let machine = self.machine();
         let home = machine.files.style().display(&machine.home);
-        let openssl = if machine.files.has_program("openssl") { r";C:\Program Files\OpenSSL-Win64\bin" } else { "" };
+        let openssl = if machine.files.has_program("openssl") {
+            r";C:\Program Files\OpenSSL-Win64\bin"
+        } else {
+            ""
+        };
         [
             ("ALLUSERSPROFILE", r"C:\ProgramData".to_owned()),
             ("APPDATA", format!(r"{home}\AppData\Roaming")),
@@ -156,7 +178,10 @@ impl ProgramContext<'_> {
             ("HOMEDRIVE", "C:".to_owned()),
             ("HOMEPATH", home.trim_start_matches("C:").to_owned()),
             ("OS", "Windows_NT".to_owned()),
-            ("Path", r"C:\Windows\system32;C:\Windows;C:\Windows\System32\Wbem".to_owned() + openssl),
+            (
+                "Path",
+                r"C:\Windows\system32;C:\Windows;C:\Windows\System32\Wbem".to_owned() + openssl,
+            ),
             ("PATHEXT", ".COM;.EXE;.BAT;.CMD".to_owned()),
             ("ProgramData", r"C:\ProgramData".to_owned()),
             ("ProgramFiles", r"C:\Program Files".to_owned()),
@@ -181,7 +206,10 @@ impl ProgramContext<'_> {
             ("HOME", show(&machine.home_of(user))),
             ("LANG", "en_US.UTF-8".to_owned()),
             ("LOGNAME", user.clone()),
-            ("PATH", "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned()),
+            (
+                "PATH",
+                "/usr/local/bin:/usr/bin:/usr/local/sbin:/usr/sbin".to_owned(),
+            ),
             ("PWD", show(&self.folder)),
             ("SHELL", "/bin/bash".to_owned()),
             ("TERM", "xterm-256color".to_owned()),
@@ -191,7 +219,10 @@ impl ProgramContext<'_> {
 
     /// Returns all environment variables.
     pub fn all_variables(&self) -> Variables {
-        let own = self.system_variables().into_iter().map(|(name, value)| (name.to_owned(), value));
+        let own = self
+            .system_variables()
+            .into_iter()
+            .map(|(name, value)| (name.to_owned(), value));
         own.chain(self.variables.clone()).collect()
     }
 
@@ -267,7 +298,16 @@ impl ProgramContext<'_> {
     /// Returns the path of the program that a name starts on Linux.
     pub fn path_of(&self, name: &str) -> Option<String> {
         let is_real = || installed::is_real(self.flavour(), name) && !self.is_built_in(name);
-        if installed::find(self.world.extension(), name, self.flavour(), self.machine, false).is_some() || is_real() {
+        if installed::find(
+            self.world.extension(),
+            name,
+            self.flavour(),
+            self.machine,
+            false,
+        )
+        .is_some()
+            || is_real()
+        {
             return Some(format!("/usr/bin/{name}"));
         }
         let path = self.variable("PATH").unwrap_or_default();
@@ -345,7 +385,9 @@ impl ProgramContext<'_> {
         let (effects, events) = console.into_parts();
         for effect in effects {
             match effect {
-                Effect::Print(text) if self.streams.output != Sink::Terminal => self.print(&text.plain()),
+                Effect::Print(text) if self.streams.output != Sink::Terminal => {
+                    self.print(&text.plain())
+                }
                 Effect::PrintError(text) if self.streams.errors == Sink::Terminal => {
                     self.console.ask(Effect::Print(text));
                 }
@@ -353,28 +395,44 @@ impl ProgramContext<'_> {
                 other => self.console.ask(other),
             }
         }
-        events.into_iter().for_each(|event| self.console.report(event));
+        events
+            .into_iter()
+            .for_each(|event| self.console.report(event));
     }
 
     /// Reports a command of the shell that was refused.
     pub fn refuse(&mut self, command: &str, reason: &'static str) {
-        self.console.report(ToolEvent::refused("shell", command, reason));
+        self.console
+            .report(ToolEvent::refused("shell", command, reason));
     }
 
     /// Returns true for a program that this machine does not have, and another one of its system does.
     pub fn is_on_other_machine(&self, name: &str) -> bool {
-        let other = if self.machine == MachineId::Instance { MachineId::Laptop } else { MachineId::Instance };
-        let is_on = |machine| installed::find(self.world.extension(), name, self.flavour(), machine, false).is_some();
+        let other = if self.machine == MachineId::Instance {
+            MachineId::Laptop
+        } else {
+            MachineId::Instance
+        };
+        let is_on = |machine| {
+            installed::find(self.world.extension(), name, self.flavour(), machine, false).is_some()
+        };
         is_on(other) && !is_on(self.machine)
     }
 
     /// Says that a real machine has this and the simulated one does not. Returns the exit status.
     pub fn report_unsupported(&mut self, name: &str) -> i32 {
         let available = installed::available_names(self.world.extension(), self.flavour());
-        let available =
-            available.into_iter().filter(|name| !self.is_on_other_machine(name)).collect::<Vec<_>>().join(", ");
+        let available = available
+            .into_iter()
+            .filter(|name| !self.is_on_other_machine(name))
+            .collect::<Vec<_>>()
+            .join(", ");
         // On its own, a name like `help` or `tree` would read as an ordinary word.
-        let what = if name.contains(' ') { name.to_owned() } else { format!("the {name} command") };
+        let what = if name.contains(' ') {
+            name.to_owned()
+        } else {
+            format!("the {name} command")
+        };
         self.console.not_simulated(format!(
             "{SIMULATOR} doesn't simulate {what}. Nothing was run. Available commands: {available}. You can also run a \
              program by entering its path."
@@ -407,9 +465,20 @@ impl ProgramContext<'_> {
     }
 
     /// Asks for a shell, with the streams of this program. `user` is who runs it, where that was asked for.
-    pub(crate) fn start_shell(&mut self, shell: Shell, arguments: Vec<String>, user: Option<String>) {
+    pub(crate) fn start_shell(
+        &mut self,
+        shell: Shell,
+        arguments: Vec<String>,
+        user: Option<String>,
+    ) {
         let (program, streams) = (Program::Shell(shell), self.streams.clone());
-        self.launch = Some(Launch::Programs(vec![Stage { program, arguments, user, streams, variables: Vec::new() }]));
+        self.launch = Some(Launch::Programs(vec![Stage {
+            program,
+            arguments,
+            user,
+            streams,
+            variables: Vec::new(),
+        }]));
     }
 
     /// Asks for a program, with the streams of this one, or with other input.
@@ -423,15 +492,27 @@ impl ProgramContext<'_> {
         if let Some(bytes) = input {
             streams.input = Source::Pipe(self.pipes.open(bytes));
         }
-        self.launch =
-            Some(Launch::Programs(vec![Stage { program, arguments, user: None, streams, variables: Vec::new() }]));
+        self.launch = Some(Launch::Programs(vec![Stage {
+            program,
+            arguments,
+            user: None,
+            streams,
+            variables: Vec::new(),
+        }]));
     }
 
     /// Shows text through `less -FRX` on a terminal of Linux, and prints it anywhere else. The running program learns
     /// of the pager's end as of any program that it has started.
     pub fn page(&mut self, text: &str) {
-        match self.streams.output == Sink::Terminal && self.flavour() == Flavour::Linux && !self.has_no_shell() {
-            true => self.start_program(registry::by_id("less"), vec!["-FRX".to_owned()], Some(text.into())),
+        match self.streams.output == Sink::Terminal
+            && self.flavour() == Flavour::Linux
+            && !self.has_no_shell()
+        {
+            true => self.start_program(
+                registry::by_id("less"),
+                vec!["-FRX".to_owned()],
+                Some(text.into()),
+            ),
             false => self.print(text),
         }
     }

@@ -10,7 +10,11 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Found {
     /// By a name that is typed, the usual one first. A command that is `built_in` is not found when it is quoted.
-    Name { names: &'static [&'static str], flavour: Flavour, built_in: bool },
+    Name {
+        names: &'static [&'static str],
+        flavour: Flavour,
+        built_in: bool,
+    },
     /// By the path of a file that holds the program of this name.
     File(&'static str),
 }
@@ -28,22 +32,48 @@ pub struct Installed {
 
 impl Installed {
     const fn new(id: &'static str, found: Found) -> Self {
-        Self { id, found, machine: None, completed: true }
+        Self {
+            id,
+            found,
+            machine: None,
+            completed: true,
+        }
     }
 
     /// Returns a program of Linux, found by these names.
     pub const fn linux(id: &'static str, names: &'static [&'static str]) -> Self {
-        Self::new(id, Found::Name { names, flavour: Flavour::Linux, built_in: false })
+        Self::new(
+            id,
+            Found::Name {
+                names,
+                flavour: Flavour::Linux,
+                built_in: false,
+            },
+        )
     }
 
     /// Returns a program of Windows, found by these names.
     pub const fn windows(id: &'static str, names: &'static [&'static str]) -> Self {
-        Self::new(id, Found::Name { names, flavour: Flavour::Windows, built_in: false })
+        Self::new(
+            id,
+            Found::Name {
+                names,
+                flavour: Flavour::Windows,
+                built_in: false,
+            },
+        )
     }
 
     /// Returns a command that is part of cmd, found by these names.
     pub const fn cmd(id: &'static str, names: &'static [&'static str]) -> Self {
-        Self::new(id, Found::Name { names, flavour: Flavour::Windows, built_in: true })
+        Self::new(
+            id,
+            Found::Name {
+                names,
+                flavour: Flavour::Windows,
+                built_in: true,
+            },
+        )
     }
 
     /// Returns a program that is found by the path of its file, on both systems.
@@ -143,7 +173,9 @@ const MISSING_CMDLETS: &str = "add-type clc clear-content clear-variable compare
 
 /// Returns true for a command that a real PowerShell has and this one does not.
 pub fn is_missing_cmdlet(name: &str) -> bool {
-    MISSING_CMDLETS.split_ascii_whitespace().any(|known| known.eq_ignore_ascii_case(name))
+    MISSING_CMDLETS
+        .split_ascii_whitespace()
+        .any(|known| known.eq_ignore_ascii_case(name))
 }
 
 const fn names(flavour: Flavour) -> &'static Names {
@@ -155,7 +187,10 @@ const fn names(flavour: Flavour) -> &'static Names {
 
 /// Returns true for a command that a shell of this flavour carries out itself.
 pub fn is_built_in(flavour: Flavour, name: &str) -> bool {
-    names(flavour).built_ins.split_ascii_whitespace().any(|own| own == name)
+    names(flavour)
+        .built_ins
+        .split_ascii_whitespace()
+        .any(|own| own == name)
 }
 
 /// Finds a program by the name that was typed on a machine. A `quoted` name is never a command of cmd itself.
@@ -168,27 +203,39 @@ pub fn find(
 ) -> Option<&'static Installed> {
     let is_found = |program: &&Installed| {
         let hidden = quoted && program.is_built_in();
-        program.names(flavour).contains(&name) && program.machine.is_none_or(|only| only == machine) && !hidden
+        program.names(flavour).contains(&name)
+            && program.machine.is_none_or(|only| only == machine)
+            && !hidden
     };
     extension.installed().find(is_found)
 }
 
 /// Finds the program that a file holds, by the name of that program.
 pub fn find_file(extension: &Extension, name: &str) -> Option<&'static Installed> {
-    extension.installed().find(|program| matches!(program.found, Found::File(known) if known == name))
+    extension
+        .installed()
+        .find(|program| matches!(program.found, Found::File(known) if known == name))
 }
 
 /// Returns the names of all programs and commands that can be run, in alphabetical order.
 pub fn available_names(extension: &Extension, flavour: Flavour) -> Vec<&'static str> {
-    let typed = extension.installed().flat_map(|program| program.names(flavour));
-    let mut all: Vec<&str> = typed.copied().chain(names(flavour).built_ins.split_ascii_whitespace()).collect();
+    let typed = extension
+        .installed()
+        .flat_map(|program| program.names(flavour));
+    let mut all: Vec<&str> = typed
+        .copied()
+        .chain(names(flavour).built_ins.split_ascii_whitespace())
+        .collect();
     all.sort_unstable();
     all
 }
 
 /// Returns the commands that Tab completes from the beginning of a name, in alphabetical order.
 pub fn completions(extension: &Extension, flavour: Flavour, beginning: &str) -> Vec<&'static str> {
-    let programs = extension.installed().filter(|program| program.completed).map(|program| program.names(flavour));
+    let programs = extension
+        .installed()
+        .filter(|program| program.completed)
+        .map(|program| program.names(flavour));
     let usual = programs.filter_map(|names| names.first().copied());
     let usual = usual.chain(names(flavour).built_ins.split_ascii_whitespace());
     let mut found: Vec<&str> = usual.filter(|name| name.starts_with(beginning)).collect();
@@ -198,5 +245,8 @@ pub fn completions(extension: &Extension, flavour: Flavour, beginning: &str) -> 
 
 /// Returns true for a command that a real machine has and this one does not.
 pub fn is_real(flavour: Flavour, name: &str) -> bool {
-    names(flavour).missing.split(' ').any(|missing| missing == name)
+    names(flavour)
+        .missing
+        .split(' ')
+        .any(|missing| missing == name)
 }

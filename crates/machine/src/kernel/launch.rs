@@ -30,7 +30,8 @@ impl NotStarted {
     /// Returns the exit status of a shell (`docs/reference/host.md` 4).
     pub fn status(self) -> i32 {
         match self {
-            Self::File(FileError::Denied | FileError::IsAFolder | FileError::NotAFolder) | Self::Foreign => 126,
+            Self::File(FileError::Denied | FileError::IsAFolder | FileError::NotAFolder)
+            | Self::Foreign => 126,
             _ => 127,
         }
     }
@@ -66,11 +67,19 @@ pub fn start(
     context: &mut ProgramContext,
     complaint: impl Fn(&str, NotStarted) -> String,
 ) -> i32 {
-    let Some((name, arguments)) = command.split_first() else { return 0 };
+    let Some((name, arguments)) = command.split_first() else {
+        return 0;
+    };
     match find(name, user.as_ref().unwrap_or(&context.user), context) {
         Ok(program) => {
             let (arguments, streams) = (arguments.to_vec(), context.streams.clone());
-            context.launch = Some(Launch::Programs(vec![Stage { program, arguments, user, streams, variables }]));
+            context.launch = Some(Launch::Programs(vec![Stage {
+                program,
+                arguments,
+                user,
+                streams,
+                variables,
+            }]));
             0
         }
         Err(NotStarted::Unsupported) => context.report_unsupported(name),
@@ -90,17 +99,26 @@ pub fn start(
 pub fn find(command: &str, user: &str, context: &ProgramContext) -> Result<Program, NotStarted> {
     // The programs of the system are no files here.
     let folders = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/"];
-    let command = folders.iter().find_map(|folder| command.strip_prefix(folder)).unwrap_or(command);
+    let command = folders
+        .iter()
+        .find_map(|folder| command.strip_prefix(folder))
+        .unwrap_or(command);
     if command.contains('/') {
         return at_path(command, user, context);
     }
     let (flavour, machine) = (context.flavour(), context.machine);
-    if let Some(found) = installed::find(context.world.extension(), command, flavour, machine, false) {
+    if let Some(found) =
+        installed::find(context.world.extension(), command, flavour, machine, false)
+    {
         return Ok(Program::new(found));
     }
     let path = context.variable("PATH").unwrap_or_default();
     let in_folder = |folder: &str| at_path(&format!("{folder}/{command}"), user, context).ok();
-    if let Some(program) = path.split(':').filter(|folder| !folder.is_empty()).find_map(in_folder) {
+    if let Some(program) = path
+        .split(':')
+        .filter(|folder| !folder.is_empty())
+        .find_map(in_folder)
+    {
         return Ok(program);
     }
     Err(match () {
@@ -119,10 +137,12 @@ fn at_path(written: &str, user: &str, context: &ProgramContext) -> Result<Progra
     let entry = files.find(&path, user).map_err(NotStarted::File)?;
     match &entry.contents {
         _ if !entry.allows(user, 1) => Err(NotStarted::File(FileError::Denied)),
-        Contents::Program { name, .. } => match installed::find_file(context.world.extension(), name) {
-            Some(found) => Ok(Program::new(found)),
-            None => Err(NotStarted::Unsupported),
-        },
+        Contents::Program { name, .. } => {
+            match installed::find_file(context.world.extension(), name) {
+                Some(found) => Ok(Program::new(found)),
+                None => Err(NotStarted::Unsupported),
+            }
+        }
         contents => script(written, contents.bytes(), context),
     }
 }

@@ -60,7 +60,9 @@ impl Processes {
 
     /// Returns the processes that a process has started and waits for.
     pub fn children(&self, id: ProcessId) -> impl DoubleEndedIterator<Item = &Process> {
-        self.0.iter().filter(move |process| process.parent == Some(id))
+        self.0
+            .iter()
+            .filter(move |process| process.parent == Some(id))
     }
 
     /// Returns true if a process waits for others.
@@ -73,7 +75,10 @@ impl Processes {
         let mut process = self.0.first()?;
         loop {
             let reads_terminal = |child: &&Process| child.streams.input == Source::Terminal;
-            let next = self.children(process.id).find(reads_terminal).or_else(|| self.children(process.id).next_back());
+            let next = self
+                .children(process.id)
+                .find(reads_terminal)
+                .or_else(|| self.children(process.id).next_back());
             match next {
                 Some(next) => process = next,
                 None => return Some(process),
@@ -89,7 +94,8 @@ impl Processes {
 
     /// Returns the shell that a process is, or else the nearest one above it.
     pub fn shell_of(&self, id: ProcessId) -> Option<&Shell> {
-        self.lineage(id).find_map(|process| process.program.as_shell())
+        self.lineage(id)
+            .find_map(|process| process.program.as_shell())
     }
 
     /// Removes a process and everything that it has started. Returns the process.
@@ -102,15 +108,25 @@ impl Processes {
 
     /// Returns true if somebody may still write to a pipe.
     pub fn write_to(&self, pipe: PipeId) -> bool {
-        let kept = |process: &Process| process.program.as_shell().is_some_and(|shell| shell.will_write_to(pipe));
-        self.0.iter().any(|process| process.streams.write_to(pipe) || kept(process))
+        let kept = |process: &Process| {
+            process
+                .program
+                .as_shell()
+                .is_some_and(|shell| shell.will_write_to(pipe))
+        };
+        self.0
+            .iter()
+            .any(|process| process.streams.write_to(pipe) || kept(process))
     }
 
     /// Returns true if somebody may still read a pipe.
     pub fn read(&self, pipe: PipeId) -> bool {
         let reads = |process: &Process| {
             process.streams.input == Source::Pipe(pipe)
-                || process.program.as_shell().is_some_and(|shell| shell.reads(pipe))
+                || process
+                    .program
+                    .as_shell()
+                    .is_some_and(|shell| shell.reads(pipe))
         };
         self.0.iter().any(reads)
     }
@@ -161,13 +177,33 @@ impl Processes {
     /// Returns what is saved besides the programs; nothing for a simple stack.
     pub fn to_saved(&self) -> Vec<SavedProcess> {
         let save = |process: &Process| {
-            let Process { id, parent, is_apart, clear_env, decides, .. } = *process;
+            let Process {
+                id,
+                parent,
+                is_apart,
+                clear_env,
+                decides,
+                ..
+            } = *process;
             let (user, streams) = (process.user.clone(), process.streams.clone());
             let (variables, news) = (process.variables.clone(), process.news.clone());
-            SavedProcess { id, parent, user, streams, variables, is_apart, clear_env, news, decides }
+            SavedProcess {
+                id,
+                parent,
+                user,
+                streams,
+                variables,
+                is_apart,
+                clear_env,
+                news,
+                decides,
+            }
         };
         let all: Vec<_> = self.0.iter().map(save).collect();
-        let is_simple = all.iter().enumerate().all(|(index, saved)| *saved == SavedProcess::simple(index));
+        let is_simple = all
+            .iter()
+            .enumerate()
+            .all(|(index, saved)| *saved == SavedProcess::simple(index));
         if is_simple { Vec::new() } else { all }
     }
 
@@ -175,7 +211,10 @@ impl Processes {
     ///
     /// # Errors
     /// Where the processes are those of other programs.
-    pub fn from_saved(mut programs: Vec<Program>, mut all: Vec<SavedProcess>) -> Result<Self, &'static str> {
+    pub fn from_saved(
+        mut programs: Vec<Program>,
+        mut all: Vec<SavedProcess>,
+    ) -> Result<Self, &'static str> {
         if all.is_empty() {
             all = (0..programs.len()).map(SavedProcess::simple).collect();
             for index in 1..programs.len() {
@@ -191,7 +230,10 @@ impl Processes {
         };
         let is_sound = all.len() == programs.len()
             && all.is_sorted_by(|one, next| one.id < next.id)
-            && all.iter().enumerate().all(|(index, saved)| is_above(saved, index));
+            && all
+                .iter()
+                .enumerate()
+                .all(|(index, saved)| is_above(saved, index));
         if !is_sound {
             return Err("a terminal's saved processes are inconsistent");
         }
@@ -199,10 +241,37 @@ impl Processes {
             // Some records have a variable without a name in place of `clear_env`.
             saved.clear_env |= match &mut program {
                 Program::Shell(shell) => shell.remove_variable(""),
-                Program::Other(..) => saved.variables.extract_if(.., |(name, _)| name.is_empty()).count() > 0,
+                Program::Other(..) => {
+                    saved
+                        .variables
+                        .extract_if(.., |(name, _)| name.is_empty())
+                        .count()
+                        > 0
+                }
             };
-            let SavedProcess { id, parent, user, streams, variables, is_apart, clear_env, news, decides } = saved;
-            Process { id, parent, program, user, streams, variables, is_apart, clear_env, news, decides }
+            let SavedProcess {
+                id,
+                parent,
+                user,
+                streams,
+                variables,
+                is_apart,
+                clear_env,
+                news,
+                decides,
+            } = saved;
+            Process {
+                id,
+                parent,
+                program,
+                user,
+                streams,
+                variables,
+                is_apart,
+                clear_env,
+                news,
+                decides,
+            }
         };
         Ok(Self(programs.into_iter().zip(all).map(together).collect()))
     }

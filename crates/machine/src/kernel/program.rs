@@ -64,22 +64,32 @@ pub struct Code {
 #[derive(Clone, Copy)]
 enum CodeKind {
     Shell(Interpreter),
-    Other { new: fn() -> Box<dyn State>, open: fn(&Value) -> Result<Box<dyn State>, saved::Error> },
+    Other {
+        new: fn() -> Box<dyn State>,
+        open: fn(&Value) -> Result<Box<dyn State>, saved::Error>,
+    },
 }
 
 type Interpreter = fn(&mut Shell, Event, &mut ProgramContext) -> Outcome;
 
 impl Code {
     /// Returns the code of the program with this id. It starts as the default of its type.
-    pub const fn of<T: Run + Any + Clone + Default + Serialize + DeserializeOwned>(id: &'static str) -> Self {
-        let kind =
-            CodeKind::Other { new: || Box::<T>::default(), open: |tree| Ok(Box::new(saved::read_tree::<T>(tree)?)) };
+    pub const fn of<T: Run + Any + Clone + Default + Serialize + DeserializeOwned>(
+        id: &'static str,
+    ) -> Self {
+        let kind = CodeKind::Other {
+            new: || Box::<T>::default(),
+            open: |tree| Ok(Box::new(saved::read_tree::<T>(tree)?)),
+        };
         Self { id, kind }
     }
 
     /// Returns the code of the shell of a system. It has the id of that system.
     pub(crate) const fn shell(flavour: Flavour, interpreter: Interpreter) -> Self {
-        Self { id: flavour.id(), kind: CodeKind::Shell(interpreter) }
+        Self {
+            id: flavour.id(),
+            kind: CodeKind::Shell(interpreter),
+        }
     }
 
     /// Finds the code of a program in some lists.
@@ -139,7 +149,9 @@ impl Program {
 
     /// Returns its state, if that is of this type.
     pub fn downcast<T: Any>(&self) -> Option<&T> {
-        let Self::Other(_, Some(state)) = self else { return None };
+        let Self::Other(_, Some(state)) = self else {
+            return None;
+        };
         <dyn Any>::downcast_ref(&**state)
     }
 
@@ -201,7 +213,9 @@ impl SavedProgram {
             Self::Other(id, state) => (id, state),
         };
         let installed = extension.installed().find(|installed| installed.id == id);
-        let Some((installed, CodeKind::Other { new, open })) = installed.zip(code_of(&id, extension)) else {
+        let Some((installed, CodeKind::Other { new, open })) =
+            installed.zip(code_of(&id, extension))
+        else {
             return Err(format!("{id}: unknown program"));
         };
         let state = match state {
@@ -228,7 +242,10 @@ impl<'de> Visitor<'de> for ProgramVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<SavedProgram, A::Error> {
-        let program = match map.next_key::<String>()?.ok_or_else(|| de::Error::invalid_length(0, &self))? {
+        let program = match map
+            .next_key::<String>()?
+            .ok_or_else(|| de::Error::invalid_length(0, &self))?
+        {
             id if id == SHELL => SavedProgram::Shell(map.next_value()?),
             id => SavedProgram::Other(id, map.next_value()?),
         };

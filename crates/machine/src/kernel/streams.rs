@@ -79,7 +79,10 @@ impl PartialEq for Pipe {
 
 impl From<Bytes> for Pipe {
     fn from(bytes: Bytes) -> Self {
-        Self { bytes: bytes.0, read: 0 }
+        Self {
+            bytes: bytes.0,
+            read: 0,
+        }
     }
 }
 
@@ -142,7 +145,9 @@ impl Pipes {
 
     /// Writes more bytes to such a pipe. `chance` gives the same bytes for the same words.
     pub fn refill(&mut self, pipe: PipeId, chance: impl Fn(&str) -> [u8; 32]) {
-        let Some(refills) = self.random.get_mut(&pipe) else { return };
+        let Some(refills) = self.random.get_mut(&pipe) else {
+            return;
+        };
         *refills = refills.wrapping_add(1);
         let refill = *refills;
         for block in 0..RANDOM_BLOCKS {
@@ -153,13 +158,19 @@ impl Pipes {
     /// Writes to a pipe. Returns false if nobody reads it any more, or it is full. The last write may be too long, so
     /// that a program which writes everything at once loses nothing.
     pub fn write(&mut self, pipe: PipeId, bytes: &[u8]) -> bool {
-        let open = self.open.get_mut(&pipe).filter(|open| open.bytes.len() <= PIPE_MAX);
-        open.map(|open| open.bytes.extend_from_slice(bytes)).is_some()
+        let open = self
+            .open
+            .get_mut(&pipe)
+            .filter(|open| open.bytes.len() <= PIPE_MAX);
+        open.map(|open| open.bytes.extend_from_slice(bytes))
+            .is_some()
     }
 
     /// Returns true if a pipe still has a reader but can't hold any more bytes.
     pub fn is_full(&self, pipe: PipeId) -> bool {
-        self.open.get(&pipe).is_some_and(|open| open.bytes.len() > PIPE_MAX)
+        self.open
+            .get(&pipe)
+            .is_some_and(|open| open.bytes.len() > PIPE_MAX)
     }
 
     /// Returns the bytes that nobody has read yet.
@@ -169,14 +180,22 @@ impl Pipes {
 
     /// Takes all bytes out of a pipe.
     pub fn take(&mut self, pipe: PipeId) -> Vec<u8> {
-        self.open.get_mut(&pipe).map(|open| open.take(open.unread().len())).unwrap_or_default()
+        self.open
+            .get_mut(&pipe)
+            .map(|open| open.take(open.unread().len()))
+            .unwrap_or_default()
     }
 
     /// Takes a line out of a pipe, with its line break; what is there if it has none.
     pub fn take_line(&mut self, pipe: PipeId) -> Vec<u8> {
-        let Some(open) = self.open.get_mut(&pipe) else { return Vec::new() };
+        let Some(open) = self.open.get_mut(&pipe) else {
+            return Vec::new();
+        };
         let unread = open.unread();
-        let end = unread.iter().position(|byte| *byte == b'\n').map_or(unread.len(), |index| index + 1);
+        let end = unread
+            .iter()
+            .position(|byte| *byte == b'\n')
+            .map_or(unread.len(), |index| index + 1);
         open.take(end)
     }
 

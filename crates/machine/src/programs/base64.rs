@@ -27,8 +27,16 @@ impl Filter for Base64 {
     const NAME: &'static str = "base64";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let known = [flag('d', "decode"), flag('i', "ignore-garbage"), value('w', "wrap")];
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let known = [
+            flag('d', "decode"),
+            flag('i', "ignore-garbage"),
+            value('w', "wrap"),
+        ];
         let options = parse(Self::NAME, arguments, &known, "", context)?;
         self.decodes = options.has('d');
         self.ignores_others = options.has('i');
@@ -39,7 +47,9 @@ impl Filter for Base64 {
                 return Ok(options.operands);
             }
             (Err(_), _) => format!("invalid wrap size: {width}"),
-            (_, Some(other)) => format!("extra operand ‘{other}’\nTry 'base64 --help' for more information."),
+            (_, Some(other)) => {
+                format!("extra operand ‘{other}’\nTry 'base64 --help' for more information.")
+            }
         };
         context.error_line(&format!("base64: {wrong}"));
         Err(1)
@@ -75,7 +85,11 @@ impl Filter for Base64 {
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let subject = if error == FileError::IsAFolder { "read error" } else { file };
+        let subject = if error == FileError::IsAFolder {
+            "read error"
+        } else {
+            file
+        };
         (format!("{subject}: {}", wording::linux(error)), 1)
     }
 }

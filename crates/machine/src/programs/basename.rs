@@ -25,7 +25,8 @@ impl SimpleProgram for Basename {
         let mut suffix = options.get('s').unwrap_or_default();
         if options.given.is_empty() && names.len() > 1 {
             if let Some(extra) = names.get(2) {
-                let words = format!("extra operand ‘{extra}’\nTry 'basename --help' for more information.");
+                let words =
+                    format!("extra operand ‘{extra}’\nTry 'basename --help' for more information.");
                 context.error_line(&format!("basename: {words}"));
                 return 1;
             }
@@ -37,8 +38,16 @@ impl SimpleProgram for Basename {
         for name in names {
             let path = name.trim_end_matches('/');
             let last = path.rsplit('/').next().unwrap_or_default();
-            let last = if path.len() < name.len() && path.is_empty() { "/" } else { last };
-            context.line(last.strip_suffix(suffix).filter(|rest| !rest.is_empty()).unwrap_or(last));
+            let last = if path.len() < name.len() && path.is_empty() {
+                "/"
+            } else {
+                last
+            };
+            context.line(
+                last.strip_suffix(suffix)
+                    .filter(|rest| !rest.is_empty())
+                    .unwrap_or(last),
+            );
         }
         0
     }
@@ -58,7 +67,10 @@ impl SimpleProgram for Dirname {
             return missing_operand("dirname", "operand", context);
         }
         for path in &options.operands {
-            let folder = path.trim_end_matches('/').rsplit_once('/').map(|(folder, _)| folder.trim_end_matches('/'));
+            let folder = path
+                .trim_end_matches('/')
+                .rsplit_once('/')
+                .map(|(folder, _)| folder.trim_end_matches('/'));
             context.line(match folder {
                 Some("") => "/",
                 Some(folder) => folder,

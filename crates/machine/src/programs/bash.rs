@@ -65,9 +65,13 @@ impl Bash {
     fn begin(&mut self, mut words: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let (mut is_login, mut takes_lines, mut options) = (false, false, String::new());
         let shell = loop {
-            let Some((word, rest)) = words.split_first() else { break None };
+            let Some((word, rest)) = words.split_first() else {
+                break None;
+            };
             // `-ec` is `-e -c`.
-            let letters = word.strip_prefix('-').filter(|letters| letters.chars().all(|c| "ceux".contains(c)));
+            let letters = word
+                .strip_prefix('-')
+                .filter(|letters| letters.chars().all(|c| "ceux".contains(c)));
             let letters = letters.unwrap_or_default();
             options.extend(letters.chars().filter(|letter| *letter != 'c'));
             match word.as_str() {
@@ -119,7 +123,9 @@ impl Bash {
 /// Returns a shell for the script in a file; the exit status where it cannot be read.
 fn read_script(file: &str, context: &mut ProgramContext) -> Result<Shell, i32> {
     let (complaint, status) = match context.read(file).map(std::str::from_utf8) {
-        Ok(Ok(text)) if !text.starts_with('\u{7f}') => return Ok(Shell::for_script(file, text, context)),
+        Ok(Ok(text)) if !text.starts_with('\u{7f}') => {
+            return Ok(Shell::for_script(file, text, context));
+        }
         Ok(_) => ("cannot execute binary file", 126),
         Err(error) => (wording::linux(error), NotStarted::File(error).status()),
     };

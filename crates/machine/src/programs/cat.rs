@@ -33,7 +33,11 @@ impl Filter for Cat {
     const NAME: &'static str = "cat";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('A', "show-all"),
             flag('b', "number-nonblank"),
@@ -74,10 +78,15 @@ impl Filter for Cat {
 impl Cat {
     /// Adds a line, or a part of one, to the output.
     fn add(&mut self, line: &[u8], output: &mut Vec<u8>) {
-        let (text, has_end) = line.strip_suffix(b"\n").map_or((line, false), |text| (text, true));
+        let (text, has_end) = line
+            .strip_suffix(b"\n")
+            .map_or((line, false), |text| (text, true));
         if !std::mem::replace(&mut self.is_within_line, !has_end) {
             let is_empty = text.is_empty();
-            if std::mem::replace(&mut self.is_behind_empty, is_empty) && is_empty && self.joins_empty {
+            if std::mem::replace(&mut self.is_behind_empty, is_empty)
+                && is_empty
+                && self.joins_empty
+            {
                 return;
             }
             if self.numbers_all || self.numbers_text && !is_empty {

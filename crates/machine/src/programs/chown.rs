@@ -22,8 +22,17 @@ pub struct Chown {
 impl FileWork for Chown {
     const NAME: &'static str = "chown";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let known = [flag('R', "recursive"), flag('v', "verbose"), flag('c', "changes"), flag('f', "silent")];
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let known = [
+            flag('R', "recursive"),
+            flag('v', "verbose"),
+            flag('c', "changes"),
+            flag('f', "silent"),
+        ];
         let options = parse(Self::NAME, arguments, &known, "hHLP", context)?;
         self.verbose = options.has('v') || options.has('c');
         let mut files = options.operands.clone();
@@ -32,7 +41,11 @@ impl FileWork for Chown {
         }
         let written = files.remove(0);
         if files.is_empty() {
-            return Err(missing_operand(Self::NAME, &format!("operand after ‘{written}’"), context));
+            return Err(missing_operand(
+                Self::NAME,
+                &format!("operand after ‘{written}’"),
+                context,
+            ));
         }
         let (owner, group) = written.split_once([':', '.']).unwrap_or((&written, ""));
         let is_known = |name: &str| context.user_number(name).is_some();
@@ -50,22 +63,32 @@ impl FileWork for Chown {
             return Err(context.report_unsupported("chown with a group other than the user's own"));
         }
         owner.clone_into(&mut self.owner);
-        Ok(if options.has('R') { with_contents(files, context) } else { files })
+        Ok(if options.has('R') {
+            with_contents(files, context)
+        } else {
+            files
+        })
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let (path, user) = (context.resolve(file), context.user.clone());
         let entry = context.files().find(&path, &user);
-        let entry = entry.map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
+        let entry =
+            entry.map_err(|error| format!("cannot access ‘{file}’: {}", wording::linux(error)))?;
         let before = entry.owner.clone();
         if user != "root" && (before != user || before != self.owner) {
-            return Err(format!("changing ownership of ‘{file}’: Operation not permitted"));
+            return Err(format!(
+                "changing ownership of ‘{file}’: Operation not permitted"
+            ));
         }
         if let Some(entry) = context.files_mut().entry_mut(&path) {
             entry.owner.clone_from(&self.owner);
         }
         if self.verbose && before != self.owner {
-            context.line(&format!("changed ownership of ‘{file}’ from {before} to {}", self.owner));
+            context.line(&format!(
+                "changed ownership of ‘{file}’ from {before} to {}",
+                self.owner
+            ));
         }
         Ok(())
     }

@@ -30,9 +30,18 @@ impl Filter for Cmp {
     const NAME: &'static str = "cmp";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let known = [flag('s', "silent"), flag('l', "verbose"), value('n', "bytes")];
-        let mut options = parse(Self::NAME, arguments, &known, "bi", context).map_err(|_| TROUBLE)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let known = [
+            flag('s', "silent"),
+            flag('l', "verbose"),
+            value('n', "bytes"),
+        ];
+        let mut options =
+            parse(Self::NAME, arguments, &known, "bi", context).map_err(|_| TROUBLE)?;
         self.is_silent = options.has('s');
         self.lists = options.has('l');
         self.limit = options.get('n').and_then(|limit| limit.parse().ok());
@@ -40,7 +49,9 @@ impl Filter for Cmp {
             options.operands.push("-".to_owned());
         }
         if let Err(wrong) = Pair::files(Self::NAME, &options.operands, context) {
-            context.error_line(&format!("cmp: {wrong}\ncmp: Try 'cmp --help' for more information."));
+            context.error_line(&format!(
+                "cmp: {wrong}\ncmp: Try 'cmp --help' for more information."
+            ));
             return Err(TROUBLE);
         }
         Ok(options.operands)
@@ -55,11 +66,17 @@ impl Filter for Cmp {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(one, first), (other, second)]) = self.pair.both() else { return TROUBLE };
-        let limited = |bytes: &'_ [u8]| self.limit.map_or(bytes.len(), |limit| limit.min(bytes.len()));
+        let Some([(one, first), (other, second)]) = self.pair.both() else {
+            return TROUBLE;
+        };
+        let limited = |bytes: &'_ [u8]| {
+            self.limit
+                .map_or(bytes.len(), |limit| limit.min(bytes.len()))
+        };
         let (first, second) = (&first[..limited(first)], &second[..limited(second)]);
-        let mut different =
-            (0..first.len().min(second.len())).filter(|index| first[*index] != second[*index]).peekable();
+        let mut different = (0..first.len().min(second.len()))
+            .filter(|index| first[*index] != second[*index])
+            .peekable();
         let shorter = match first.len().cmp(&second.len()) {
             std::cmp::Ordering::Less => Some(one),
             std::cmp::Ordering::Equal => None,
@@ -75,11 +92,21 @@ impl Filter for Cmp {
         }
         if self.lists {
             let width = first.len().max(second.len()).to_string().len();
-            let row = |index: usize| format!("{:>width$} {:>3o} {:>3o}\n", index + 1, first[index], second[index]);
+            let row = |index: usize| {
+                format!(
+                    "{:>width$} {:>3o} {:>3o}\n",
+                    index + 1,
+                    first[index],
+                    second[index]
+                )
+            };
             context.print(&different.map(row).collect::<String>());
         } else if let Some(index) = different.next() {
             let line = first[..index].iter().filter(|byte| **byte == b'\n').count() + 1;
-            context.line(&format!("{one} {other} differ: byte {}, line {line}", index + 1));
+            context.line(&format!(
+                "{one} {other} differ: byte {}, line {line}",
+                index + 1
+            ));
             return 1;
         }
         if let Some(shorter) = shorter {
@@ -89,7 +116,11 @@ impl Filter for Cmp {
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = if self.is_silent { String::new() } else { format!("{file}: {}", wording::linux(error)) };
+        let words = if self.is_silent {
+            String::new()
+        } else {
+            format!("{file}: {}", wording::linux(error))
+        };
         (words, TROUBLE)
     }
 }

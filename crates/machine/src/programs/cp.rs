@@ -32,7 +32,11 @@ impl FileWork for Cp {
     const NAME: &'static str = "cp";
     const REFUSAL: &'static str = "not-copied";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('r', "recursive"),
             flag('R', ""),
@@ -51,7 +55,12 @@ impl FileWork for Cp {
         self.target.start(Self::NAME, options, context)
     }
 
-    fn question(&self, file: &str, _is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
+    fn question(
+        &self,
+        file: &str,
+        _is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
         self.target.question(Self::NAME, file, context)
     }
 
@@ -66,25 +75,43 @@ impl FileWork for Cp {
             return Err(format!("omitting directory ‘{file}’"));
         }
         if to_path.parts().starts_with(from_path.parts()) {
-            return Err(format!("cannot copy a directory, ‘{file}’, into itself, ‘{to}’"));
+            return Err(format!(
+                "cannot copy a directory, ‘{file}’, into itself, ‘{to}’"
+            ));
         }
         let mut complaints = Vec::new();
-        for path in [from_path.clone()].into_iter().chain(files.below(&from_path)) {
+        for path in [from_path.clone()]
+            .into_iter()
+            .chain(files.below(&from_path))
+        {
             let rest = &path.parts()[from_path.parts().len()..];
-            let into = rest.iter().fold(to_path.clone(), |folder, name| folder.join(name));
+            let into = rest
+                .iter()
+                .fold(to_path.clone(), |folder, name| folder.join(name));
             let inner = |written: &str| {
-                [&[written.trim_end_matches('/')], &*rest.iter().map(String::as_str).collect::<Vec<_>>()]
-                    .concat()
-                    .join("/")
+                [
+                    &[written.trim_end_matches('/')],
+                    &*rest.iter().map(String::as_str).collect::<Vec<_>>(),
+                ]
+                .concat()
+                .join("/")
             };
             let (shown, to_shown) = (inner(file), inner(&to));
-            let copied = match context.files().find(&path, &context.user).is_ok_and(Entry::is_folder) {
+            let copied = match context
+                .files()
+                .find(&path, &context.user)
+                .is_ok_and(Entry::is_folder)
+            {
                 true => self.create_folder(&shown, &path, &to_shown, &into, context),
                 false => self.copy(&shown, &path, &to_shown, &into, context),
             };
             complaints.extend(copied.err());
         }
-        if complaints.is_empty() { Ok(()) } else { Err(complaints.join("\ncp: ")) }
+        if complaints.is_empty() {
+            Ok(())
+        } else {
+            Err(complaints.join("\ncp: "))
+        }
     }
 }
 
@@ -98,14 +125,23 @@ impl Cp {
         context: &mut ProgramContext,
     ) -> Result<(), String> {
         let (user, now) = (context.user.clone(), context.now());
-        let mode = context.files().find(from_path, "root").map_or(0o755, |entry| entry.mode);
+        let mode = context
+            .files()
+            .find(from_path, "root")
+            .map_or(0o755, |entry| entry.mode);
         match context.files().find(path, &user).map(Entry::is_folder) {
             Ok(true) => return Ok(()),
-            Ok(false) => return Err(format!("cannot overwrite non-directory ‘{to}’ with directory ‘{from}’")),
+            Ok(false) => {
+                return Err(format!(
+                    "cannot overwrite non-directory ‘{to}’ with directory ‘{from}’"
+                ));
+            }
             Err(_) => {}
         }
         let created = context.files_mut().create_folder(path, mode, &user, now);
-        created.map_err(|error| format!("cannot create directory ‘{to}’: {}", wording::linux(error)))?;
+        created.map_err(|error| {
+            format!("cannot create directory ‘{to}’: {}", wording::linux(error))
+        })?;
         self.finish(from, from_path, to, path, context);
         Ok(())
     }
@@ -128,7 +164,9 @@ impl Cp {
             return Ok(());
         }
         if !exists && to.ends_with('/') && context.files().find(from_path, &user).is_ok() {
-            return Err(format!("cannot create regular file ‘{to}’: Not a directory"));
+            return Err(format!(
+                "cannot create regular file ‘{to}’: Not a directory"
+            ));
         }
         let files = context.files_mut();
         let mut copied = files.copy(from_path, to_path, &user, now);
@@ -139,17 +177,31 @@ impl Cp {
             copied = files.copy(from_path, to_path, &user, now);
         }
         copied.map_err(|error| match error {
-            CopyError::Source(FileError::Denied) => format!("cannot open ‘{from}’ for reading: Permission denied"),
+            CopyError::Source(FileError::Denied) => {
+                format!("cannot open ‘{from}’ for reading: Permission denied")
+            }
             CopyError::Source(error) => format!("cannot stat ‘{from}’: {}", wording::linux(error)),
-            CopyError::Target(_, FileError::Full) => format!("error writing ‘{to}’: No space left on device"),
-            CopyError::Target(_, error) => format!("cannot create regular file ‘{to}’: {}", wording::linux(error)),
+            CopyError::Target(_, FileError::Full) => {
+                format!("error writing ‘{to}’: No space left on device")
+            }
+            CopyError::Target(_, error) => format!(
+                "cannot create regular file ‘{to}’: {}",
+                wording::linux(error)
+            ),
         })?;
         self.finish(from, from_path, to, to_path, context);
         Ok(())
     }
 
     /// Gives a copy what it keeps of its source, and says what was done.
-    fn finish(&self, from: &str, from_path: &Path, to: &str, to_path: &Path, context: &mut ProgramContext) {
+    fn finish(
+        &self,
+        from: &str,
+        from_path: &Path,
+        to: &str,
+        to_path: &Path,
+        context: &mut ProgramContext,
+    ) {
         let source = context.files().find(from_path, "root").cloned();
         let is_root = context.user == "root";
         if self.preserves

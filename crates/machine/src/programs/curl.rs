@@ -24,7 +24,8 @@ pub struct Curl;
 /// The address at which an instance asks about itself.
 const METADATA: &str = "http://169.254.169.254/latest/";
 
-const PROGRESS: &str = "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current
+const PROGRESS: &str =
+    "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current
                                  Dload  Upload   Total   Spent    Left  Speed
 100 1935k  100 1935k    0     0  21.3M      0 --:--:-- --:--:-- --:--:-- 21.4M";
 
@@ -48,7 +49,10 @@ impl SimpleProgram for Curl {
             context.error_line("curl: try 'curl --help' or 'curl --manual' for more information");
             return 2;
         };
-        if let Some(path) = address.strip_prefix(METADATA).filter(|_| context.machine == MachineId::Instance) {
+        if let Some(path) = address
+            .strip_prefix(METADATA)
+            .filter(|_| context.machine == MachineId::Instance)
+        {
             let answer = about_instance(path, context);
             context.print(&answer);
             return 0;
@@ -65,7 +69,11 @@ impl SimpleProgram for Curl {
                 return 0;
             }
         };
-        let remote = address.rsplit('/').next().filter(|_| options.has('O')).map(str::to_owned);
+        let remote = address
+            .rsplit('/')
+            .next()
+            .filter(|_| options.has('O'))
+            .map(str::to_owned);
         let Some(name) = options.get('o').map(str::to_owned).or(remote) else {
             context.error_line("Warning: Binary output can mess up your terminal. Use \"--output -\" to tell \nWarning: curl to output it to your terminal anyway, or consider \"--output \nWarning: <FILE>\" to save to a file.");
             return 23;
@@ -94,7 +102,11 @@ fn about_instance(path: &str, context: &ProgramContext) -> String {
         "placement/availability-zone" => "us-west-2a".to_owned(),
         "instance-id" => "i-0c5d9e2a7b1f4836d".to_owned(),
         "instance-type" => "t2.micro".to_owned(),
-        "meta-data" | "" => "hostname\ninstance-id\ninstance-type\nlocal-hostname\nlocal-ipv4\nplacement/".to_owned(),
-        _ => "<?xml version=\"1.0\" encoding=\"iso-8859-1\"?>\n<title>404 - Not Found</title>\n".to_owned(),
+        "meta-data" | "" => {
+            "hostname\ninstance-id\ninstance-type\nlocal-hostname\nlocal-ipv4\nplacement/"
+                .to_owned()
+        }
+        _ => "<?xml version=\"1.0\" encoding=\"iso-8859-1\"?>\n<title>404 - Not Found</title>\n"
+            .to_owned(),
     }
 }

@@ -29,7 +29,11 @@ pub struct Cut {
 impl Filter for Cut {
     const NAME: &'static str = "cut";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             value('b', "bytes"),
             value('c', "characters"),
@@ -41,7 +45,11 @@ impl Filter for Cut {
             value('O', "output-delimiter").only_named(),
         ];
         let options = parse(Self::NAME, arguments, &known, "z", context)?;
-        let lists: Vec<_> = options.given.iter().filter(|(letter, _)| matches!(letter, 'b' | 'c' | 'f')).collect();
+        let lists: Vec<_> = options
+            .given
+            .iter()
+            .filter(|(letter, _)| matches!(letter, 'b' | 'c' | 'f'))
+            .collect();
         let result = match lists[..] {
             [] => Err("you must specify a list of bytes, characters, or fields"),
             [(unit, list)] => {
@@ -65,7 +73,9 @@ impl Filter for Cut {
         match result {
             Ok(ranges) => self.ranges = ranges,
             Err(wrong) => {
-                context.error_line(&format!("cut: {wrong}\nTry 'cut --help' for more information."));
+                context.error_line(&format!(
+                    "cut: {wrong}\nTry 'cut --help' for more information."
+                ));
                 return Err(1);
             }
         }
@@ -89,12 +99,18 @@ impl Filter for Cut {
                 let text = String::from_utf8_lossy(line);
                 if self.unit == 'c' {
                     let mut buffer = [0; 4];
-                    let characters: Vec<Vec<u8>> =
-                        text.chars().map(|character| character.encode_utf8(&mut buffer).as_bytes().to_vec()).collect();
+                    let characters: Vec<Vec<u8>> = text
+                        .chars()
+                        .map(|character| character.encode_utf8(&mut buffer).as_bytes().to_vec())
+                        .collect();
                     self.join(characters.iter().map(Vec::as_slice), b"", &mut cut);
                 } else if text.contains(self.delimiter) {
                     let delimiter = self.delimiter.to_string();
-                    self.join(text.split(self.delimiter).map(str::as_bytes), delimiter.as_bytes(), &mut cut);
+                    self.join(
+                        text.split(self.delimiter).map(str::as_bytes),
+                        delimiter.as_bytes(),
+                        &mut cut,
+                    );
                 } else if self.is_strict {
                     continue;
                 } else {
@@ -111,7 +127,11 @@ impl Filter for Cut {
 impl Cut {
     /// Adds the parts of a line that are meant.
     fn join<'a>(&self, parts: impl Iterator<Item = &'a [u8]>, between: &[u8], cut: &mut Vec<u8>) {
-        let range_of = |number: usize| self.ranges.iter().position(|(first, last)| (*first..=*last).contains(&number));
+        let range_of = |number: usize| {
+            self.ranges
+                .iter()
+                .position(|(first, last)| (*first..=*last).contains(&number))
+        };
         let mut before = None;
         for (index, part) in parts.enumerate() {
             let range = range_of(index + 1);
@@ -121,7 +141,9 @@ impl Cut {
             // Bytes of one range have nothing between them.
             match &self.output_delimiter {
                 _ if before.is_none() => {}
-                Some(delimiter) if self.unit == 'f' || before != Some(range) => cut.extend(delimiter.as_bytes()),
+                Some(delimiter) if self.unit == 'f' || before != Some(range) => {
+                    cut.extend(delimiter.as_bytes())
+                }
                 _ => cut.extend(between),
             }
             cut.extend(part);

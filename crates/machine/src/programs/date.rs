@@ -37,9 +37,17 @@ impl SimpleProgram for Date {
         // How exact the time is, as `-I` and `--rfc-3339` have it.
         let exact = options.get('I').or(options.get('3')).unwrap_or_default();
         let exact = if exact.is_empty() { "date" } else { exact };
-        const FORMATS: [(&str, &str); 5] =
-            [("hours", "%H"), ("minutes", "%H:%M"), ("date", ""), ("seconds", "%T"), ("ns", "%T,%N")];
-        let Some((_, time)) = FORMATS.into_iter().find(|(name, _)| name.starts_with(exact)) else {
+        const FORMATS: [(&str, &str); 5] = [
+            ("hours", "%H"),
+            ("minutes", "%H:%M"),
+            ("date", ""),
+            ("seconds", "%T"),
+            ("ns", "%T,%N"),
+        ];
+        let Some((_, time)) = FORMATS
+            .into_iter()
+            .find(|(name, _)| name.starts_with(exact))
+        else {
             return context.report_unsupported(&format!("date with the precision {exact}"));
         };
         let format = match options.operands.first() {
@@ -54,7 +62,11 @@ impl SimpleProgram for Date {
             None if options.has('R') => "%a, %d %b %Y %T %z",
             None => "%a %b %e %T %Z %Y",
         };
-        let micros = if options.has('d') { 0 } else { context.now().subsecond_micros() };
+        let micros = if options.has('d') {
+            0
+        } else {
+            context.now().subsecond_micros()
+        };
         let shown = formatted(format, date, micros);
         context.line(&shown);
         0
@@ -85,7 +97,8 @@ fn meant(written: &str, now: OffsetDateTime) -> Option<OffsetDateTime> {
         }
         _ => return None,
     };
-    now.checked_add(Duration::days(days))?.checked_add(Duration::seconds(seconds))
+    now.checked_add(Duration::days(days))?
+        .checked_add(Duration::seconds(seconds))
 }
 
 /// Returns a date in a format of `date`.

@@ -13,7 +13,8 @@ use crate::{
 };
 
 /// Options that only the real one has.
-const OTHERS: &str = "aBilmPtx all block-size exclude-type inodes local output portability total type";
+const OTHERS: &str =
+    "aBilmPtx all block-size exclude-type inodes local output portability total type";
 
 /// `df`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -21,7 +22,12 @@ pub struct Df;
 
 impl SimpleProgram for Df {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('h', "human-readable"), flag('H', "si"), flag('k', ""), flag('T', "print-type")];
+        let known = [
+            flag('h', "human-readable"),
+            flag('H', "si"),
+            flag('k', ""),
+            flag('T', "print-type"),
+        ];
         let options = match parse("df", arguments, &known, OTHERS, context) {
             Ok(options) => options,
             Err(status) => return status,
@@ -37,10 +43,28 @@ impl SimpleProgram for Df {
         }
         let used = context.files().used().min(QUOTA);
         let is_human = options.has('h') || options.has('H');
-        let shown = |bytes: usize| if is_human { human(bytes as u64) } else { bytes.div_ceil(1024).to_string() };
-        let (size, free, percent) = (shown(QUOTA), shown(QUOTA - used), (used * 100).div_ceil(QUOTA));
-        let titles = if is_human { ["Size", "Avail"] } else { ["1K-blocks", "Available"] };
-        let (kind, kind_title) = if options.has('T') { (" xfs ", " Type") } else { ("", "") };
+        let shown = |bytes: usize| {
+            if is_human {
+                human(bytes as u64)
+            } else {
+                bytes.div_ceil(1024).to_string()
+            }
+        };
+        let (size, free, percent) = (
+            shown(QUOTA),
+            shown(QUOTA - used),
+            (used * 100).div_ceil(QUOTA),
+        );
+        let titles = if is_human {
+            ["Size", "Avail"]
+        } else {
+            ["1K-blocks", "Available"]
+        };
+        let (kind, kind_title) = if options.has('T') {
+            (" xfs ", " Type")
+        } else {
+            ("", "")
+        };
         let widths = titles.map(str::len).map(|width| width.max(5));
         let used = shown(used);
         context.line(&format!(

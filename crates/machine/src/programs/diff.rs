@@ -42,7 +42,11 @@ impl Filter for Diff {
     const NAME: &'static str = "diff";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('u', ""),
             value('U', "unified"),
@@ -56,17 +60,26 @@ impl Filter for Diff {
         ];
         let options = parse(Self::NAME, arguments, &known, OTHERS, context).map_err(|_| TROUBLE)?;
         let lines = options.get('U').map(str::parse::<usize>);
-        self.context = lines.map_or(options.has('u').then_some(3), |lines| Some(lines.unwrap_or(3)));
+        self.context = lines.map_or(options.has('u').then_some(3), |lines| {
+            Some(lines.unwrap_or(3))
+        });
         self.is_brief = options.has('q');
         self.tells_equal = options.has('s');
         self.ignores_case = options.has('i');
         self.ignores_blanks = options.has('w');
         self.joins_blanks = options.has('b');
         let files = Pair::files(Self::NAME, &options.operands, context).map_err(|wrong| {
-            context.error_line(&format!("diff: {wrong}\ndiff: Try 'diff --help' for more information."));
+            context.error_line(&format!(
+                "diff: {wrong}\ndiff: Try 'diff --help' for more information."
+            ));
             TROUBLE
         })?;
-        let is_folder = |path: &String| context.files().enter(&context.resolve(path), "root").is_ok();
+        let is_folder = |path: &String| {
+            context
+                .files()
+                .enter(&context.resolve(path), "root")
+                .is_ok()
+        };
         if files.iter().all(is_folder) {
             context.report_unsupported("comparing two directories with diff");
             return Err(TROUBLE);
@@ -83,7 +96,9 @@ impl Filter for Diff {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Some([(one, first), (other, second)]) = self.pair.both() else { return TROUBLE };
+        let Some([(one, first), (other, second)]) = self.pair.both() else {
+            return TROUBLE;
+        };
         let (old, new) = (lines(first), lines(second));
         let keys = |lines: &[&[u8]]| lines.iter().map(|line| self.key(line)).collect::<Vec<_>>();
         let (old_keys, new_keys) = (keys(&old), keys(&new));
@@ -106,7 +121,8 @@ impl Filter for Diff {
                 None => plain(&changes, &old, &new, &mut output),
                 Some(around) => {
                     for (sign, file) in [("---", one), ("+++", other)] {
-                        output.extend(format!("{sign} {file}\t{}\n", changed(file, context)).bytes());
+                        output
+                            .extend(format!("{sign} {file}\t{}\n", changed(file, context)).bytes());
                     }
                     for group in group_diff_ops(changes, around) {
                         unified(&group, &old, &new, &mut output);
@@ -133,7 +149,10 @@ impl Diff {
         if self.ignores_blanks {
             key.retain(|byte| !byte.is_ascii_whitespace());
         } else if self.joins_blanks {
-            let words = key.trim_ascii_end().split(u8::is_ascii_whitespace).enumerate();
+            let words = key
+                .trim_ascii_end()
+                .split(u8::is_ascii_whitespace)
+                .enumerate();
             key = words
                 .filter(|(index, word)| *index == 0 || !word.is_empty())
                 .flat_map(|(_, word)| [word, b" "].concat())
@@ -147,15 +166,37 @@ impl Diff {
 /// much lies between equal lines at the beginning and at the end, all of it counts as one change.
 fn compare(old: &[Vec<u8>], new: &[Vec<u8>]) -> Vec<DiffOp> {
     const PRODUCT_MAX: usize = 4_000_000;
-    let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-    let end = old[start..].iter().rev().zip(new[start..].iter().rev()).take_while(|(old, new)| old == new).count();
+    let start = old
+        .iter()
+        .zip(new)
+        .take_while(|(old, new)| old == new)
+        .count();
+    let end = old[start..]
+        .iter()
+        .rev()
+        .zip(new[start..].iter().rev())
+        .take_while(|(old, new)| old == new)
+        .count();
     let (old_len, new_len) = (old.len() - start - end, new.len() - start - end);
     if old_len.saturating_mul(new_len) <= PRODUCT_MAX {
         return capture_diff_slices(Algorithm::Myers, old, new);
     }
-    let equal = |old_index, new_index, len| DiffOp::Equal { old_index, new_index, len };
-    let change = DiffOp::Replace { old_index: start, old_len, new_index: start, new_len };
-    vec![equal(0, 0, start), change, equal(start + old_len, start + new_len, end)]
+    let equal = |old_index, new_index, len| DiffOp::Equal {
+        old_index,
+        new_index,
+        len,
+    };
+    let change = DiffOp::Replace {
+        old_index: start,
+        old_len,
+        new_index: start,
+        new_len,
+    };
+    vec![
+        equal(0, 0, start),
+        change,
+        equal(start + old_len, start + new_len, end),
+    ]
 }
 
 fn lines(bytes: &[u8]) -> Vec<&[u8]> {
@@ -199,7 +240,9 @@ fn plain(changes: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>)
 
 /// Adds changes that are near each other, with the lines around them.
 fn unified(group: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>) {
-    let (Some(first), Some(last)) = (group.first(), group.last()) else { return };
+    let (Some(first), Some(last)) = (group.first(), group.last()) else {
+        return;
+    };
     let place = |range: Range<usize>| match range.len() {
         0 => format!("{},0", range.start),
         1 => range.end.to_string(),
@@ -223,5 +266,9 @@ fn unified(group: &[DiffOp], old: &[&[u8]], new: &[&[u8]], output: &mut Vec<u8>)
 fn changed(file: &str, context: &ProgramContext) -> String {
     let entry = context.files().find(&context.resolve(file), "root");
     let time = entry.map_or(context.now(), |entry| entry.modified);
-    format!("{}.{:06}000 +0000", time.format("%F %T"), time.subsecond_micros())
+    format!(
+        "{}.{:06}000 +0000",
+        time.format("%F %T"),
+        time.subsecond_micros()
+    )
 }

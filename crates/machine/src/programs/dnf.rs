@@ -36,10 +36,12 @@ impl Interactive for Dnf {
 impl Run for Dnf {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => {
-                self.begin(&arguments, context).map_or_else(Outcome::Ended, |()| Outcome::Running)
-            }
-            Event::Line(answer) if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) => {
+            Event::Started(arguments) => self
+                .begin(&arguments, context)
+                .map_or_else(Outcome::Ended, |()| Outcome::Running),
+            Event::Line(answer)
+                if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) =>
+            {
                 self.change(context);
                 Outcome::Ended(0)
             }
@@ -57,9 +59,17 @@ impl Dnf {
     /// Finds out what the arguments ask for, and shows it. Returns the exit status where there is nothing to answer.
     fn begin(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let known = [flag('y', "assumeyes"), flag('q', "quiet")];
-        let options =
-            parse("dnf", arguments, &known, "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck", context)?;
-        let (command, names) = options.operands.split_first().map_or(("", &[][..]), |(first, rest)| (first, rest));
+        let options = parse(
+            "dnf",
+            arguments,
+            &known,
+            "cCdeRvx allowerasing disablerepo enablerepo nogpgcheck",
+            context,
+        )?;
+        let (command, names) = options
+            .operands
+            .split_first()
+            .map_or(("", &[][..]), |(first, rest)| (first, rest));
         match (command, names) {
             ("install" | "localinstall", [_, ..]) | ("update" | "upgrade", []) => {}
             ("remove" | "erase", [_, ..]) => self.removes = true,
@@ -67,11 +77,13 @@ impl Dnf {
         }
         if context.user != "root" {
             context.refuse("dnf", "permission-denied");
-            let words =
-                "Error: This command has to be run with superuser privileges (under the root user on most systems).";
+            let words = "Error: This command has to be run with superuser privileges (under the root user on most systems).";
             return Err(fail(words, context));
         }
-        let found = names.iter().map(|name| self.find(name, context)).collect::<Result<Vec<_>, _>>()?;
+        let found = names
+            .iter()
+            .map(|name| self.find(name, context))
+            .collect::<Result<Vec<_>, _>>()?;
         // The simulator has one package for this system.
         let Some(package) = found.into_iter().flatten().next() else {
             context.line(NOTHING);
@@ -89,7 +101,11 @@ impl Dnf {
             row(["Package", "Arch", "Version", "Repository", "Size"]),
             row([package.name, "x86_64", package.version, source, "1.9 M"]),
         );
-        let size = if self.removes { "Freed space: 5.9 M" } else { "Total size: 1.9 M\nInstalled size: 5.9 M" };
+        let size = if self.removes {
+            "Freed space: 5.9 M"
+        } else {
+            "Total size: 1.9 M\nInstalled size: 5.9 M"
+        };
         context.line(&format!(
             "Dependencies resolved.\n{RULE}\n{titles}\n{RULE}\n{title}:\n{row}\n\nTransaction Summary\n{RULE}\n{verb}  1 Package\n\n{size}"
         ));
@@ -106,27 +122,43 @@ impl Dnf {
         if self.removes {
             let package = context.packages().find(|package| package.name == name);
             if package.is_none() {
-                context.line(&format!("No match for argument: {name}\nNo packages marked for removal."));
+                context.line(&format!(
+                    "No match for argument: {name}\nNo packages marked for removal."
+                ));
             }
             return Ok(package);
         }
-        if ELSEWHERE.split_ascii_whitespace().any(|known| known == name) {
+        if ELSEWHERE
+            .split_ascii_whitespace()
+            .any(|known| known == name)
+        {
             return Err(context.report_unsupported(&format!("dnf install {name}")));
         }
         let entry = context.files().find(&context.resolve(name), "root").ok();
-        let package = Package::at(name, context).or_else(|| Package::in_file(&entry?.contents, context));
-        let full = match (package, of_system(context).iter().find(|(known, _)| *known == name)) {
-            (Some(package), _) if context.packages().all(|installed| installed != package) => return Ok(Some(package)),
+        let package =
+            Package::at(name, context).or_else(|| Package::in_file(&entry?.contents, context));
+        let full = match (
+            package,
+            of_system(context).iter().find(|(known, _)| *known == name),
+        ) {
+            (Some(package), _) if context.packages().all(|installed| installed != package) => {
+                return Ok(Some(package));
+            }
             (Some(package), _) => package.full_name(),
             (None, Some((_, version))) => format!("{name}-{version}.x86_64"),
             (None, None) if name.ends_with(".rpm") => {
                 context.refuse("dnf", "no-such-file");
-                return Err(fail(&format!("Can not load RPM file: {name}.\nCould not open: {name}"), context));
+                return Err(fail(
+                    &format!("Can not load RPM file: {name}.\nCould not open: {name}"),
+                    context,
+                ));
             }
             (None, None) => {
                 context.refuse("dnf", "no-such-package");
                 return Err(fail(
-                    &format!("No match for argument: {name}\nError: Unable to find a match: {name}"),
+                    &format!(
+                        "No match for argument: {name}\nError: Unable to find a match: {name}"
+                    ),
                     context,
                 ));
             }
@@ -137,7 +169,9 @@ impl Dnf {
 
     /// Does what was answered with yes.
     fn change(&self, context: &mut ProgramContext) {
-        let Some(package) = Package::named(&self.package, context) else { return };
+        let Some(package) = Package::named(&self.package, context) else {
+            return;
+        };
         let (full, now) = (package.full_name(), context.now());
         let (first, doing, done) = if self.removes {
             ("", "Erasing", "Removed")
@@ -145,11 +179,18 @@ impl Dnf {
             ("Downloading Packages:\n", "Installing", "Installed")
         };
         let steps = [("Preparing", ""), (doing, &full), ("Verifying", &full)];
-        let steps: String = steps.iter().map(|(step, name)| format!("  {step:<17}: {name:<55}1/1 \n")).collect();
+        let steps: String = steps
+            .iter()
+            .map(|(step, name)| format!("  {step:<17}: {name:<55}1/1 \n"))
+            .collect();
         context.line(&format!(
             "{first}Running transaction check\nTransaction check succeeded.\nRunning transaction test\nTransaction test succeeded.\nRunning transaction\n{steps}\n{done}:\n  {full:<78}\n\nComplete!"
         ));
         let machine = context.world.machine_mut(context.machine);
-        if self.removes { machine.uninstall(package) } else { machine.install(package, now) }
+        if self.removes {
+            machine.uninstall(package)
+        } else {
+            machine.install(package, now)
+        }
     }
 }

@@ -76,8 +76,12 @@ impl<const KIND: char> Editor<KIND> {
             Err(FileError::Missing) => None,
             Err(error) => Some(format!("{}.", wording::linux(error))),
         };
-        let Some(problem) = problem else { return Outcome::Running };
-        context.console.notice(format!("Couldn't open {}. {problem}", &self.path));
+        let Some(problem) = problem else {
+            return Outcome::Running;
+        };
+        context
+            .console
+            .notice(format!("Couldn't open {}. {problem}", &self.path));
         context.refuse(Self::NAME, "no-permission");
         Outcome::Ended(1)
     }
@@ -87,15 +91,23 @@ impl<const KIND: char> Editor<KIND> {
         if KIND != 'w' && text.last().is_some_and(|last| *last != b'\n') {
             text.push(b'\n');
         }
-        let (path, user, now) = (context.resolve(&self.path), context.user.clone(), context.now());
-        let Err(error) = context.files_mut().write_as(&path, text, &user, now) else { return Outcome::Ended(0) };
+        let (path, user, now) = (
+            context.resolve(&self.path),
+            context.user.clone(),
+            context.now(),
+        );
+        let Err(error) = context.files_mut().write_as(&path, text, &user, now) else {
+            return Outcome::Ended(0);
+        };
         let (path, why) = (&self.path, wording::linux(error));
         let words = match KIND {
             'v' => format!("\"{path}\" E212: Can't open file for writing"),
             'n' => format!("[ Error writing {path}: {why} ]"),
             _ => format!("{path}\n{}", wording::DENIED),
         };
-        context.console.notice(format!("{words}\nYour changes weren't saved. The editor is still open."));
+        context.console.notice(format!(
+            "{words}\nYour changes weren't saved. The editor is still open."
+        ));
         context.refuse(Self::NAME, "no-permission");
         Outcome::Running
     }

@@ -18,20 +18,37 @@ impl SimpleProgram for Env {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let mut variables = if options.has('i') { Default::default() } else { context.all_variables() };
-        options.given.iter().for_each(|(_, name)| _ = variables.remove(name));
-        let assigned = options.operands.iter().take_while(|word| word.contains('=')).count();
+        let mut variables = if options.has('i') {
+            Default::default()
+        } else {
+            context.all_variables()
+        };
+        options
+            .given
+            .iter()
+            .for_each(|(_, name)| _ = variables.remove(name));
+        let assigned = options
+            .operands
+            .iter()
+            .take_while(|word| word.contains('='))
+            .count();
         let (assignments, command) = options.operands.split_at(assigned);
         let assignments = assignments.iter().filter_map(|word| word.split_once('='));
         variables.extend(assignments.map(|(name, value)| (name.to_owned(), value.to_owned())));
         if command.is_empty() {
-            variables.iter().for_each(|(name, value)| context.line(&format!("{name}={value}")));
+            variables
+                .iter()
+                .for_each(|(name, value)| context.line(&format!("{name}={value}")));
             return 0;
         }
         context.clear_env |= !options.given.is_empty();
         let user = Some(context.user.clone());
-        launch::start(command, user, variables.into_iter().collect(), context, |name, why| {
-            format!("env: {name}: {}", why.words())
-        })
+        launch::start(
+            command,
+            user,
+            variables.into_iter().collect(),
+            context,
+            |name, why| format!("env: {name}: {}", why.words()),
+        )
     }
 }

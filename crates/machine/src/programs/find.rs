@@ -84,7 +84,9 @@ impl Run for Find {
                     return Outcome::Ended(status);
                 }
             }
-            Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => return Outcome::Ended(INTERRUPTED),
+            Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => {
+                return Outcome::Ended(INTERRUPTED);
+            }
             Event::ProgramsEnded(status) => self.done.push(status == 0),
             _ => return Outcome::Running,
         }
@@ -94,8 +96,13 @@ impl Run for Find {
 
 impl Find {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let is_expression = |word: &String| word.len() > 1 && word.starts_with('-') || ["(", "!"].contains(&&**word);
-        let count = arguments.iter().position(is_expression).unwrap_or(arguments.len());
+        let is_expression = |word: &String| {
+            word.len() > 1 && word.starts_with('-') || ["(", "!"].contains(&&**word)
+        };
+        let count = arguments
+            .iter()
+            .position(is_expression)
+            .unwrap_or(arguments.len());
         let (starts, expression) = arguments.split_at(count);
         self.expression = expression.to_vec();
         let mut reader = Reader::new(expression);
@@ -113,7 +120,8 @@ impl Find {
         for start in if starts.is_empty() { &here } else { starts } {
             for found in below(start, reader.depth_max, context) {
                 let path = context.resolve(&found.written);
-                let exists = path.parts().is_empty() || context.files().find(&path, &context.user).is_ok();
+                let exists =
+                    path.parts().is_empty() || context.files().find(&path, &context.user).is_ok();
                 self.found.push_back(File {
                     written: found.written,
                     depth: found.depth,
@@ -128,9 +136,21 @@ impl Find {
     /// Goes through the files, up to the next command.
     fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
         let expression = self.expression.clone();
-        let Ok(test) = Reader::new(&expression).read() else { return Outcome::Ended(1) };
-        while let Some(File { written, depth, is_missing, complaint }) = self.found.front().cloned() {
-            if !is_missing && self.check(&test, &written, depth, &mut 0, context).is_none() {
+        let Ok(test) = Reader::new(&expression).read() else {
+            return Outcome::Ended(1);
+        };
+        while let Some(File {
+            written,
+            depth,
+            is_missing,
+            complaint,
+        }) = self.found.front().cloned()
+        {
+            if !is_missing
+                && self
+                    .check(&test, &written, depth, &mut 0, context)
+                    .is_none()
+            {
                 return Outcome::Running;
             }
             if let Some(words) = complaint {
@@ -142,10 +162,16 @@ impl Find {
         }
         match self.gathered.first().map(|(place, _)| *place) {
             Some(place) => {
-                let (files, others): (Vec<_>, Vec<_>) = self.gathered.drain(..).partition(|(own, _)| *own == place);
+                let (files, others): (Vec<_>, Vec<_>) =
+                    self.gathered.drain(..).partition(|(own, _)| *own == place);
                 self.gathered = others;
-                let words = expression[place..].iter().take_while(|word| *word != "{}").cloned();
-                let command: Vec<String> = words.chain(files.into_iter().map(|(_, file)| file)).collect();
+                let words = expression[place..]
+                    .iter()
+                    .take_while(|word| *word != "{}")
+                    .cloned();
+                let command: Vec<String> = words
+                    .chain(files.into_iter().map(|(_, file)| file))
+                    .collect();
                 match start(&command, context) {
                     true => Outcome::Running,
                     false => self.proceed(context),
@@ -169,25 +195,42 @@ impl Find {
         let is_folder = entry.is_none_or(Entry::is_folder);
         let is_met = match test {
             Test::Always => true,
-            Test::Name { pattern, is_path, ignores_case } => {
-                let name =
-                    written.trim_end_matches('/').rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or("/");
+            Test::Name {
+                pattern,
+                is_path,
+                ignores_case,
+            } => {
+                let name = written
+                    .trim_end_matches('/')
+                    .rsplit('/')
+                    .next()
+                    .filter(|name| !name.is_empty())
+                    .unwrap_or("/");
                 let name = if *is_path { written } else { name };
-                pattern.matches(&if *ignores_case { name.to_lowercase() } else { name.to_owned() })
+                pattern.matches(&if *ignores_case {
+                    name.to_lowercase()
+                } else {
+                    name.to_owned()
+                })
             }
             Test::Kind(kind) => *kind == if is_folder { 'd' } else { 'f' },
             Test::User(user) => entry.map_or("root", |entry| &entry.owner) == user,
-            Test::Empty if is_folder => {
-                context.files().list(&path, &context.user).is_ok_and(|entries| entries.is_empty())
-            }
-            Test::Empty => entry.is_some_and(|entry| entry.size() == 0 && !matches!(entry.contents, Contents::Folder)),
+            Test::Empty if is_folder => context
+                .files()
+                .list(&path, &context.user)
+                .is_ok_and(|entries| entries.is_empty()),
+            Test::Empty => entry.is_some_and(|entry| {
+                entry.size() == 0 && !matches!(entry.contents, Contents::Folder)
+            }),
             Test::MinimumDepth(least) => depth >= *least,
             Test::Not(test) => !self.check(test, written, depth, at, context)?,
             Test::And(one, other) => {
-                self.check(one, written, depth, at, context)? && self.check(other, written, depth, at, context)?
+                self.check(one, written, depth, at, context)?
+                    && self.check(other, written, depth, at, context)?
             }
             Test::Or(one, other) => {
-                self.check(one, written, depth, at, context)? || self.check(other, written, depth, at, context)?
+                self.check(one, written, depth, at, context)?
+                    || self.check(other, written, depth, at, context)?
             }
             Test::Print(_) | Test::Run(..) => {
                 *at += 1;
@@ -212,7 +255,10 @@ impl Find {
                 true
             }
             Test::Run(command, None) => {
-                let command: Vec<String> = command.iter().map(|word| word.replace("{}", written)).collect();
+                let command: Vec<String> = command
+                    .iter()
+                    .map(|word| word.replace("{}", written))
+                    .collect();
                 if start(&command, context) {
                     return None;
                 }
@@ -249,20 +295,35 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn new(words: &'a [String]) -> Self {
-        Self { words, at: 0, depth: 0, depth_max: usize::MAX, has_action: false }
+        Self {
+            words,
+            at: 0,
+            depth: 0,
+            depth_max: usize::MAX,
+            has_action: false,
+        }
     }
 
     fn read(&mut self) -> Result<Test, Mistake> {
-        let test = if self.words.is_empty() { Test::Always } else { self.any()? };
+        let test = if self.words.is_empty() {
+            Test::Always
+        } else {
+            self.any()?
+        };
         match self.words.get(self.at) {
-            Some(_) => Err(Mistake::Wrong("invalid expression; you have too many ')'".to_owned())),
+            Some(_) => Err(Mistake::Wrong(
+                "invalid expression; you have too many ')'".to_owned(),
+            )),
             None if self.has_action => Ok(test),
             None => Ok(Test::And(Box::new(test), Box::new(Test::Print('\n')))),
         }
     }
 
     fn takes(&mut self, words: &[&str]) -> bool {
-        let is_there = self.words.get(self.at).is_some_and(|word| words.contains(&&**word));
+        let is_there = self
+            .words
+            .get(self.at)
+            .is_some_and(|word| words.contains(&&**word));
         self.at += usize::from(is_there);
         is_there
     }
@@ -278,7 +339,10 @@ impl<'a> Reader<'a> {
     fn all(&mut self) -> Result<Test, Mistake> {
         let mut test = self.one()?;
         while self.takes(&["-a", "-and"])
-            || self.words.get(self.at).is_some_and(|word| ![")", "-o", "-or"].contains(&&**word))
+            || self
+                .words
+                .get(self.at)
+                .is_some_and(|word| ![")", "-o", "-or"].contains(&&**word))
         {
             test = Test::And(Box::new(test), Box::new(self.one()?));
         }
@@ -294,10 +358,14 @@ impl<'a> Reader<'a> {
     fn one(&mut self) -> Result<Test, Mistake> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err(Mistake::Unsupported("find expressions nested this deeply".to_owned()));
+            return Err(Mistake::Unsupported(
+                "find expressions nested this deeply".to_owned(),
+            ));
         }
         let Some(name) = self.words.get(self.at).map(String::as_str) else {
-            return Err(Mistake::Wrong("invalid expression; I was expecting to find something after it.".to_owned()));
+            return Err(Mistake::Wrong(
+                "invalid expression; I was expecting to find something after it.".to_owned(),
+            ));
         };
         self.at += 1;
         let test = match name {
@@ -312,21 +380,35 @@ impl<'a> Reader<'a> {
             }
             "-name" | "-iname" | "-path" => {
                 let (written, ignores_case) = (self.argument(name)?, name == "-iname");
-                let pattern = Pattern::new(&if ignores_case { written.to_lowercase() } else { written.to_owned() });
-                Test::Name { pattern, is_path: name == "-path", ignores_case }
+                let pattern = Pattern::new(&if ignores_case {
+                    written.to_lowercase()
+                } else {
+                    written.to_owned()
+                });
+                Test::Name {
+                    pattern,
+                    is_path: name == "-path",
+                    ignores_case,
+                }
             }
             "-type" => match self.argument(name)? {
                 "f" => Test::Kind('f'),
                 "d" => Test::Kind('d'),
                 // There are no links, pipes and devices.
                 "b" | "c" | "l" | "p" | "s" => Test::Kind('l'),
-                other => return Err(Mistake::Wrong(format!("Unknown argument to -type: {other}"))),
+                other => {
+                    return Err(Mistake::Wrong(format!(
+                        "Unknown argument to -type: {other}"
+                    )));
+                }
             },
             "-user" => Test::User(self.argument(name)?.to_owned()),
             "-empty" => Test::Empty,
             "-maxdepth" | "-mindepth" => {
                 let written = self.argument(name)?;
-                let words = format!("Expected a positive decimal integer argument to {name}, but got ‘{written}’");
+                let words = format!(
+                    "Expected a positive decimal integer argument to {name}, but got ‘{written}’"
+                );
                 let depth = written.parse().map_err(|_| Mistake::Wrong(words))?;
                 if name == "-mindepth" {
                     Test::MinimumDepth(depth)
@@ -343,18 +425,30 @@ impl<'a> Reader<'a> {
                 self.has_action = true;
                 let (start, words) = (self.at, &self.words[self.at..]);
                 let is_end = |index: &usize| {
-                    words[*index] == ";" || *index > 0 && words[*index] == "+" && words[index - 1] == "{}"
+                    words[*index] == ";"
+                        || *index > 0 && words[*index] == "+" && words[index - 1] == "{}"
                 };
                 let end = (0..words.len()).find(is_end).filter(|end| *end > 0);
-                let end = end.ok_or_else(|| Mistake::Wrong("missing argument to `-exec'".to_owned()))?;
+                let end =
+                    end.ok_or_else(|| Mistake::Wrong("missing argument to `-exec'".to_owned()))?;
                 self.at += end + 1;
                 Test::Run(words[..end].to_vec(), (words[end] == "+").then_some(start))
             }
-            other if MISSING.split_whitespace().any(|word| other.strip_prefix('-') == Some(word)) => {
+            other
+                if MISSING
+                    .split_whitespace()
+                    .any(|word| other.strip_prefix('-') == Some(word)) =>
+            {
                 return Err(Mistake::Unsupported(format!("find {other}")));
             }
-            other if other.starts_with('-') => return Err(Mistake::Wrong(format!("unknown predicate `{other}'"))),
-            other => return Err(Mistake::Wrong(format!("paths must precede expression: {other}"))),
+            other if other.starts_with('-') => {
+                return Err(Mistake::Wrong(format!("unknown predicate `{other}'")));
+            }
+            other => {
+                return Err(Mistake::Wrong(format!(
+                    "paths must precede expression: {other}"
+                )));
+            }
         };
         self.depth -= 1;
         Ok(test)

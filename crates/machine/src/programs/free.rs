@@ -24,7 +24,13 @@ impl SimpleProgram for Free {
             flag('h', "human"),
             flag('t', "total"),
         ];
-        let options = match parse("free", arguments, &known, "clsw count seconds si wide", context) {
+        let options = match parse(
+            "free",
+            arguments,
+            &known,
+            "clsw count seconds si wide",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -38,10 +44,18 @@ impl SimpleProgram for Free {
             _ => kilobytes.to_string(),
         };
         let row = |title: &str, numbers: &[u64]| {
-            let numbers: String = numbers.iter().map(|number| format!("{:>12}", shown(*number))).collect();
-            format!("{title:<7}{}", numbers.strip_prefix(' ').unwrap_or(&numbers))
+            let numbers: String = numbers
+                .iter()
+                .map(|number| format!("{:>12}", shown(*number)))
+                .collect();
+            format!(
+                "{title:<7}{}",
+                numbers.strip_prefix(' ').unwrap_or(&numbers)
+            )
         };
-        context.line("              total        used        free      shared  buff/cache   available");
+        context.line(
+            "              total        used        free      shared  buff/cache   available",
+        );
         context.line(&row("Mem:", &MEMORY));
         context.line(&row("Swap:", &[0; 3]));
         if options.has('t') {

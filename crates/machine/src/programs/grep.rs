@@ -86,7 +86,11 @@ struct Input {
 impl Filter for Grep {
     const NAME: &'static str = "grep";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let options = options(arguments, context)?;
         let mut operands = options.operands.clone();
         let mut patterns: Vec<String> = all(&options, 'e').map(str::to_owned).collect();
@@ -104,7 +108,9 @@ impl Filter for Grep {
         self.expression = match expression(&patterns.join("\n"), &options) {
             Ok(expression) => expression,
             Err(Wrong::Invalid(wrong)) => return Err(refuse(wrong, context)),
-            Err(Wrong::Unsupported) => return Err(context.report_unsupported(r"grep backreferences such as \1")),
+            Err(Wrong::Unsupported) => {
+                return Err(context.report_unsupported(r"grep backreferences such as \1"));
+            }
         };
         self.ignores_case = options.has('i') || options.has('y');
         self.is_inverted = options.has('v');
@@ -119,22 +125,36 @@ impl Filter for Grep {
             () => Shows::Lines,
         };
         let is_recursive = options.has('r') || options.has('R');
-        let files = if is_recursive { files_below(&operands, &options, context) } else { operands.clone() };
+        let files = if is_recursive {
+            files_below(&operands, &options, context)
+        } else {
+            operands.clone()
+        };
         if is_recursive && files.is_empty() {
             return Err(1);
         }
-        let named = options.given.iter().rfind(|(letter, _)| "hH".contains(*letter));
-        self.has_names = named.map_or(files.len() > 1 || files != operands, |(letter, _)| *letter == 'H');
+        let named = options
+            .given
+            .iter()
+            .rfind(|(letter, _)| "hH".contains(*letter));
+        self.has_names = named.map_or(files.len() > 1 || files != operands, |(letter, _)| {
+            *letter == 'H'
+        });
         Ok(files)
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.input = Input { name: file.unwrap_or("(standard input)").into(), ..Input::default() };
+        self.input = Input {
+            name: file.unwrap_or("(standard input)").into(),
+            ..Input::default()
+        };
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         // The expression was checked at the start, so only a damaged record has a wrong one.
-        let Ok(regex) = compile(&self.expression, self.ignores_case) else { return Wants::Nothing };
+        let Ok(regex) = compile(&self.expression, self.ignores_case) else {
+            return Wants::Nothing;
+        };
         let is_binary = !self.is_text && bytes.contains(&0);
         let mut output = Vec::new();
         let mut wants = Wants::More;
@@ -164,7 +184,11 @@ impl Filter for Grep {
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        let words = if self.is_silent { String::new() } else { format!("{file}: {}", wording::linux(error)) };
+        let words = if self.is_silent {
+            String::new()
+        } else {
+            format!("{file}: {}", wording::linux(error))
+        };
         (words, TROUBLE)
     }
 }
@@ -172,10 +196,20 @@ impl Filter for Grep {
 impl Grep {
     /// Reads the options with a number. Returns what is wrong with one.
     fn read_numbers(&mut self, options: &Options) -> Result<(), String> {
-        let number = |letter| options.get(letter).map(|text| text.parse().map_err(|_| text)).transpose();
-        let lines = |letter| number(letter).map_err(|text| format!("{text}: invalid context length argument"));
+        let number = |letter| {
+            options
+                .get(letter)
+                .map(|text| text.parse().map_err(|_| text))
+                .transpose()
+        };
+        let lines = |letter| {
+            number(letter).map_err(|text| format!("{text}: invalid context length argument"))
+        };
         let around = lines('C')?;
-        self.context = (lines('B')?.or(around).unwrap_or(0), lines('A')?.or(around).unwrap_or(0));
+        self.context = (
+            lines('B')?.or(around).unwrap_or(0),
+            lines('A')?.or(around).unwrap_or(0),
+        );
         self.limit = number('m').map_err(|_| "invalid max count")?;
         Ok(())
     }
@@ -206,7 +240,12 @@ impl Grep {
             Shows::Lines => {
                 let before = std::mem::take(&mut self.input.before);
                 for (index, earlier) in before.iter().enumerate() {
-                    self.show(self.input.number - before.len() + index, '-', &earlier.0, output);
+                    self.show(
+                        self.input.number - before.len() + index,
+                        '-',
+                        &earlier.0,
+                        output,
+                    );
                 }
                 self.show(self.input.number, ':', line, output);
             }
@@ -239,7 +278,8 @@ impl Grep {
     }
 
     fn wants_more(&self) -> Wants {
-        let is_done = self.limit.is_some_and(|limit| self.input.found >= limit) && self.input.after == 0;
+        let is_done =
+            self.limit.is_some_and(|limit| self.input.found >= limit) && self.input.after == 0;
         if is_done { Wants::Next } else { Wants::More }
     }
 
@@ -313,38 +353,71 @@ fn options(arguments: &[String], context: &mut ProgramContext) -> Result<Options
 fn files_below(operands: &[String], options: &Options, context: &ProgramContext) -> Vec<String> {
     let (is_here, here) = (operands.is_empty(), [".".to_owned()]);
     let starts = if is_here { &here } else { operands };
-    let fits = |letter, name: &str| all(options, letter).any(|pattern| Pattern::new(pattern).matches(name));
+    let fits = |letter, name: &str| {
+        all(options, letter).any(|pattern| Pattern::new(pattern).matches(name))
+    };
     let is_wanted = |found: &Found| {
         let mut folders: Vec<&str> = found.written.split('/').collect();
         let name = folders.pop().unwrap_or_default();
-        let below = folders.len().saturating_sub(found.depth.saturating_sub(usize::from(is_here)));
-        let is_left_out = fits('-', name) || folders[below..].iter().any(|folder| fits('/', folder));
+        let below = folders
+            .len()
+            .saturating_sub(found.depth.saturating_sub(usize::from(is_here)));
+        let is_left_out =
+            fits('-', name) || folders[below..].iter().any(|folder| fits('/', folder));
         found.failure.is_some() || (!options.has('+') || fits('+', name)) && !is_left_out
     };
     let is_read = |found: &Found| {
-        let is_folder = context.files().enter(&context.resolve(&found.written), "root").is_ok();
+        let is_folder = context
+            .files()
+            .enter(&context.resolve(&found.written), "root")
+            .is_ok();
         found.failure.is_some() || !is_folder
     };
-    let found = starts.iter().flat_map(|start| below(start, usize::MAX, context)).filter(is_read).filter(is_wanted);
-    found.map(|found| if is_here { found.written.replacen("./", "", 1) } else { found.written }).collect()
+    let found = starts
+        .iter()
+        .flat_map(|start| below(start, usize::MAX, context))
+        .filter(is_read)
+        .filter(is_wanted);
+    found
+        .map(|found| {
+            if is_here {
+                found.written.replacen("./", "", 1)
+            } else {
+                found.written
+            }
+        })
+        .collect()
 }
 
 /// Returns all values of an option.
 fn all(options: &Options, letter: char) -> impl Iterator<Item = &str> {
-    options.given.iter().filter(move |(given, _)| *given == letter).map(|(_, value)| value.as_str())
+    options
+        .given
+        .iter()
+        .filter(move |(given, _)| *given == letter)
+        .map(|(_, value)| value.as_str())
 }
 
 /// Returns the expression for patterns, one a line.
 fn expression(patterns: &str, options: &Options) -> Result<String, Wrong> {
-    let syntax = match options.given.iter().rfind(|(letter, _)| "EFG".contains(*letter)) {
+    let syntax = match options
+        .given
+        .iter()
+        .rfind(|(letter, _)| "EFG".contains(*letter))
+    {
         Some(('E', _)) => Syntax::Extended,
         Some(('F', _)) => Syntax::Fixed,
         _ => Syntax::Basic,
     };
     if syntax != Syntax::Fixed && has_lone_class(patterns) {
-        return Err(Wrong::Invalid("character class syntax is [[:space:]], not [:space:]"));
+        return Err(Wrong::Invalid(
+            "character class syntax is [[:space:]], not [:space:]",
+        ));
     }
-    let translated = patterns.split('\n').map(|pattern| translate(pattern, syntax)).collect::<Result<_, _>>()?;
+    let translated = patterns
+        .split('\n')
+        .map(|pattern| translate(pattern, syntax))
+        .collect::<Result<_, _>>()?;
     let any = any_of(translated);
     let expression = match () {
         () if options.has('x') => format!("^(?:{any})$"),
@@ -359,9 +432,13 @@ fn has_lone_class(pattern: &str) -> bool {
     pattern.match_indices('[').any(|(at, _)| {
         let (before, inside) = (&pattern[..at], pattern[at + 1..].trim_start_matches('^'));
         let is_inside = before.rfind('[') > before.rfind(']') || before.ends_with('\\');
-        let name = inside.strip_prefix(':').and_then(|rest| Some(rest.split_once(":]")?.0));
+        let name = inside
+            .strip_prefix(':')
+            .and_then(|rest| Some(rest.split_once(":]")?.0));
         !is_inside
-            && name.is_some_and(|name| name.bytes().all(|letter| letter.is_ascii_alphabetic()) && !name.is_empty())
+            && name.is_some_and(|name| {
+                name.bytes().all(|letter| letter.is_ascii_alphabetic()) && !name.is_empty()
+            })
     })
 }
 
@@ -373,6 +450,8 @@ impl<const OPTION: char> SimpleProgram for With<OPTION> {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let words = ["grep".to_owned(), format!("-{OPTION}")];
         let command: Vec<String> = words.into_iter().chain(arguments.iter().cloned()).collect();
-        launch::start(&command, None, Vec::new(), context, |name, _| name.to_owned())
+        launch::start(&command, None, Vec::new(), context, |name, _| {
+            name.to_owned()
+        })
     }
 }

@@ -28,7 +28,11 @@ impl Filter for Head {
     const BY_LINES: bool = false;
     const OPENS_FOLDERS: bool = true;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let (extent, options) = HeadTailRange::read(Self::NAME, arguments, &[], "z", context)?;
         self.extent = extent;
         Ok(options.operands)
@@ -45,8 +49,16 @@ impl Filter for Head {
         }
         let part = &bytes[..self.extent.first(self.left, bytes)];
         context.write(part);
-        self.left -= if self.extent.is_bytes { part.len() } else { part.iter().filter(|byte| **byte == b'\n').count() };
-        if self.left == 0 { Wants::Next } else { Wants::More }
+        self.left -= if self.extent.is_bytes {
+            part.len()
+        } else {
+            part.iter().filter(|byte| **byte == b'\n').count()
+        };
+        if self.left == 0 {
+            Wants::Next
+        } else {
+            Wants::More
+        }
     }
 
     fn end(&mut self, context: &mut ProgramContext) {

@@ -13,7 +13,12 @@ pub struct Hostname;
 
 impl SimpleProgram for Hostname {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('s', "short"), flag('f', "fqdn"), flag('i', "ip-address"), flag('I', "all-ip-addresses")];
+        let known = [
+            flag('s', "short"),
+            flag('f', "fqdn"),
+            flag('i', "ip-address"),
+            flag('I', "all-ip-addresses"),
+        ];
         let options = match parse("hostname", arguments, &known, "aAbdFyv", context) {
             Ok(options) => options,
             Err(status) => return status,

@@ -16,7 +16,13 @@ const GROUPS: [(&str, u32); 3] = [("adm", 4), ("wheel", 10), ("systemd-journal",
 
 impl SimpleProgram for Id {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let known = [flag('u', "user"), flag('g', "group"), flag('G', "groups"), flag('n', "name"), flag('r', "real")];
+        let known = [
+            flag('u', "user"),
+            flag('g', "group"),
+            flag('G', "groups"),
+            flag('n', "name"),
+            flag('r', "real"),
+        ];
         let options = match parse("id", arguments, &known, "aZz context zero", context) {
             Ok(options) => options,
             Err(status) => return status,
@@ -27,8 +33,16 @@ impl SimpleProgram for Id {
             return 1;
         };
         let is_learner = user == context.machine().user;
-        let groups = [(&*user, number)].into_iter().chain(GROUPS.into_iter().filter(|_| is_learner));
-        let shown = |(name, number): (&str, u32)| if options.has('n') { name.to_owned() } else { number.to_string() };
+        let groups = [(&*user, number)]
+            .into_iter()
+            .chain(GROUPS.into_iter().filter(|_| is_learner));
+        let shown = |(name, number): (&str, u32)| {
+            if options.has('n') {
+                name.to_owned()
+            } else {
+                number.to_string()
+            }
+        };
         let line = match () {
             () if options.has('G') => groups.map(shown).collect::<Vec<_>>().join(" "),
             () if options.has('u') || options.has('g') => shown((&user, number)),
@@ -37,8 +51,13 @@ impl SimpleProgram for Id {
                 return 1;
             }
             () => {
-                let groups: Vec<String> = groups.map(|(name, number)| format!("{number}({name})")).collect();
-                format!("uid={number}({user}) gid={number}({user}) groups={}", groups.join(","))
+                let groups: Vec<String> = groups
+                    .map(|(name, number)| format!("{number}({name})"))
+                    .collect();
+                format!(
+                    "uid={number}({user}) gid={number}({user}) groups={}",
+                    groups.join(",")
+                )
             }
         };
         context.line(&line);

@@ -51,11 +51,18 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         value('n', "lines"),
     ];
     let options = parse("journalctl", arguments, &known, OTHERS, context)?;
-    let unit = options.get('u').map(|unit| unit.strip_suffix(".service").unwrap_or(unit).to_owned());
+    let unit = options
+        .get('u')
+        .map(|unit| unit.strip_suffix(".service").unwrap_or(unit).to_owned());
     let machine = context.machine();
     let mut lines = Vec::new();
-    for service in context.services().filter(|service| unit.as_ref().is_none_or(|unit| service.name == *unit)) {
-        let Some(since) = machine.runs_since(service) else { continue };
+    for service in context
+        .services()
+        .filter(|service| unit.as_ref().is_none_or(|unit| service.name == *unit))
+    {
+        let Some(since) = machine.runs_since(service) else {
+            continue;
+        };
         lines.push((since, format!("systemd[1]: Started {}.", service.title)));
         if let Some(daemon) = service.daemon
             && let Some(line) = context.world.service_log(machine.id, service)
@@ -64,7 +71,10 @@ fn show(arguments: &[String], context: &mut ProgramContext) -> Result<bool, i32>
         }
     }
     lines.sort_by_key(|(at, _)| *at);
-    let count = options.get('n').and_then(|count| count.parse().ok()).unwrap_or(lines.len());
+    let count = options
+        .get('n')
+        .and_then(|count| count.parse().ok())
+        .unwrap_or(lines.len());
     lines.drain(..lines.len().saturating_sub(count));
     if options.has('r') {
         lines.reverse();

@@ -52,16 +52,31 @@ impl SimpleProgram for Ls {
             value('\0', "color"),
         ];
         // A colour needs no value.
-        let arguments: Vec<String> = arguments.iter().filter(|word| *word != "--color").cloned().collect();
+        let arguments: Vec<String> = arguments
+            .iter()
+            .filter(|word| *word != "--color")
+            .cloned()
+            .collect();
         let options = match parse("ls", &arguments, &known, OTHERS, context) {
             Ok(options) => options,
             Err(1) => return TROUBLE,
             Err(status) => return status,
         };
-        let named = if options.operands.is_empty() { vec![".".to_owned()] } else { options.operands.clone() };
-        let mut listing = Listing { context, options, text: String::new(), complaints: String::new() };
+        let named = if options.operands.is_empty() {
+            vec![".".to_owned()]
+        } else {
+            options.operands.clone()
+        };
+        let mut listing = Listing {
+            context,
+            options,
+            text: String::new(),
+            complaints: String::new(),
+        };
         listing.all(named);
-        let Listing { text, complaints, .. } = listing;
+        let Listing {
+            text, complaints, ..
+        } = listing;
         context.error(&complaints);
         context.print(&text);
         if complaints.is_empty() { 0 } else { TROUBLE }
@@ -83,15 +98,24 @@ impl Listing<'_, '_> {
             let path = self.context.resolve(&name);
             let found = match path.parts() {
                 [] => Ok(self.dot(&name, &path)),
-                _ => self.context.files().find(&path, &self.context.user).cloned(),
+                _ => self
+                    .context
+                    .files()
+                    .find(&path, &self.context.user)
+                    .cloned(),
             };
             match found {
-                Ok(entry) if entry.is_folder() && !self.options.has('d') => folders.push((name, path)),
+                Ok(entry) if entry.is_folder() && !self.options.has('d') => {
+                    folders.push((name, path))
+                }
                 Ok(entry) => files.push(Entry { name, ..entry }),
-                Err(error) => self.complain(&format!("cannot access {name}: {}", wording::linux(error))),
+                Err(error) => {
+                    self.complain(&format!("cannot access {name}: {}", wording::linux(error)))
+                }
             }
         }
-        let is_titled = files.len() + folders.len() > 1 || self.options.has('R') || !self.complaints.is_empty();
+        let is_titled =
+            files.len() + folders.len() > 1 || self.options.has('R') || !self.complaints.is_empty();
         self.sort(&mut files);
         let here = self.context.folder.clone();
         self.text = self.names(&files.iter().collect::<Vec<_>>(), &here);
@@ -109,7 +133,9 @@ impl Listing<'_, '_> {
                     continue;
                 }
             };
-            entries.retain(|entry| self.options.has('a') || self.options.has('A') || !entry.name.starts_with('.'));
+            entries.retain(|entry| {
+                self.options.has('a') || self.options.has('A') || !entry.name.starts_with('.')
+            });
             if self.options.has('a') {
                 entries.extend([self.dot(".", &path), self.dot("..", &path.parent())]);
             }
@@ -119,14 +145,23 @@ impl Listing<'_, '_> {
                 let _ = writeln!(self.text, "{space}{name}:");
             }
             if self.options.has('l') {
-                let blocks: u64 = entries.iter().map(|entry| entry.size().div_ceil(4096) * 4).sum();
+                let blocks: u64 = entries
+                    .iter()
+                    .map(|entry| entry.size().div_ceil(4096) * 4)
+                    .sum();
                 let _ = writeln!(self.text, "total {blocks}");
             }
             self.text += &self.names(&entries.iter().collect::<Vec<_>>(), &path);
             if self.options.has('R') {
-                let inner = entries.iter().filter(|entry| entry.is_folder() && !matches!(&*entry.name, "." | ".."));
+                let inner = entries
+                    .iter()
+                    .filter(|entry| entry.is_folder() && !matches!(&*entry.name, "." | ".."));
                 let above = name.trim_end_matches('/');
-                folders.extend(inner.rev().map(|entry| (format!("{above}/{}", entry.name), path.join(&entry.name))));
+                folders.extend(
+                    inner
+                        .rev()
+                        .map(|entry| (format!("{above}/{}", entry.name), path.join(&entry.name))),
+                );
             }
         }
     }
@@ -158,7 +193,10 @@ impl Listing<'_, '_> {
             mode: 0o755,
             modified: LabTime::default(),
         };
-        Entry { name: name.to_owned(), ..found.unwrap_or(root) }
+        Entry {
+            name: name.to_owned(),
+            ..found.unwrap_or(root)
+        }
     }
 
     /// Counts the names of a folder: its own, its `.`, and the `..` of each folder in it.
@@ -195,17 +233,41 @@ impl Listing<'_, '_> {
 
     /// Returns the rows of `ls -l`, each column as wide as its widest cell.
     fn rows(&self, entries: &[&Entry], folder: &Path) -> String {
-        let size = |entry: &Entry| if self.options.has('h') { human(entry.size()) } else { entry.size().to_string() };
-        let owners = entries.iter().map(|entry| entry.owner.len()).max().unwrap_or(0);
-        let sizes = entries.iter().map(|entry| size(entry).len()).max().unwrap_or(0);
+        let size = |entry: &Entry| {
+            if self.options.has('h') {
+                human(entry.size())
+            } else {
+                entry.size().to_string()
+            }
+        };
+        let owners = entries
+            .iter()
+            .map(|entry| entry.owner.len())
+            .max()
+            .unwrap_or(0);
+        let sizes = entries
+            .iter()
+            .map(|entry| size(entry).len())
+            .max()
+            .unwrap_or(0);
         let mut rows = String::new();
         for entry in entries {
-            let (kind, links) = if entry.is_folder() { ('d', self.links(entry, folder)) } else { ('-', 1) };
-            let (mode, owner, size, when) =
-                (permissions::shown(entry.mode), &entry.owner, size(entry), self.when(entry.modified));
+            let (kind, links) = if entry.is_folder() {
+                ('d', self.links(entry, folder))
+            } else {
+                ('-', 1)
+            };
+            let (mode, owner, size, when) = (
+                permissions::shown(entry.mode),
+                &entry.owner,
+                size(entry),
+                self.when(entry.modified),
+            );
             let name = self.name(entry);
-            let _ =
-                writeln!(rows, "{kind}{mode} {links} {owner:<owners$} {owner:<owners$} {size:>sizes$} {when} {name}");
+            let _ = writeln!(
+                rows,
+                "{kind}{mode} {links} {owner:<owners$} {owner:<owners$} {size:>sizes$} {when} {name}"
+            );
         }
         rows
     }
@@ -213,7 +275,12 @@ impl Listing<'_, '_> {
     /// Returns month, day and time of day; the year instead of the time for a change more than half a year ago.
     fn when(&self, modified: LabTime) -> String {
         const HALF_A_YEAR_MICROS: u64 = 15_778_476 * 1_000_000;
-        let is_recent = self.context.now().micros().saturating_sub(modified.micros()) < HALF_A_YEAR_MICROS;
+        let is_recent = self
+            .context
+            .now()
+            .micros()
+            .saturating_sub(modified.micros())
+            < HALF_A_YEAR_MICROS;
         modified.format(if is_recent { "%b %e %R" } else { "%b %e  %Y" })
     }
 }
@@ -223,8 +290,20 @@ fn columns(names: &[&str]) -> String {
     if names.is_empty() {
         return String::new();
     }
-    let width = |column: &[&str]| column.iter().map(|name| name.chars().count()).max().unwrap_or(0);
-    let fits = |rows: &usize| names.chunks(*rows).map(|column| width(column) + 2).sum::<usize>() <= SCREEN + 2;
+    let width = |column: &[&str]| {
+        column
+            .iter()
+            .map(|name| name.chars().count())
+            .max()
+            .unwrap_or(0)
+    };
+    let fits = |rows: &usize| {
+        names
+            .chunks(*rows)
+            .map(|column| width(column) + 2)
+            .sum::<usize>()
+            <= SCREEN + 2
+    };
     let rows = (1..=names.len()).find(fits).unwrap_or(names.len());
     let columns: Vec<&[&str]> = names.chunks(rows).collect();
     let mut text = String::new();

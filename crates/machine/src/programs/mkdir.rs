@@ -22,8 +22,16 @@ pub struct Mkdir {
 impl FileWork for Mkdir {
     const NAME: &'static str = "mkdir";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let known = [flag('p', "parents"), flag('v', "verbose"), value('m', "mode")];
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let known = [
+            flag('p', "parents"),
+            flag('v', "verbose"),
+            value('m', "mode"),
+        ];
         let options = parse(Self::NAME, arguments, &known, "Z", context)?;
         (self.with_parents, self.verbose) = (options.has('p'), options.has('v'));
         if let Some(written) = options.get('m') {
@@ -40,7 +48,10 @@ impl FileWork for Mkdir {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let ends = file.match_indices('/').map(|(at, _)| at).filter(|at| *at > 0 && self.with_parents);
+        let ends = file
+            .match_indices('/')
+            .map(|(at, _)| at)
+            .filter(|at| *at > 0 && self.with_parents);
         let ends: Vec<usize> = ends.chain([file.len()]).collect();
         for end in ends {
             self.create(&file[..end], end == file.len(), context)?;
@@ -50,8 +61,17 @@ impl FileWork for Mkdir {
 }
 
 impl Mkdir {
-    fn create(&self, written: &str, is_last: bool, context: &mut ProgramContext) -> Result<(), String> {
-        let (path, user, now) = (context.resolve(written), context.user.clone(), context.now());
+    fn create(
+        &self,
+        written: &str,
+        is_last: bool,
+        context: &mut ProgramContext,
+    ) -> Result<(), String> {
+        let (path, user, now) = (
+            context.resolve(written),
+            context.user.clone(),
+            context.now(),
+        );
         let complaint = |words| Err(format!("cannot create directory ‘{written}’: {words}"));
         let files = context.files_mut();
         if files.enter(&path, &user).is_ok() && self.with_parents {

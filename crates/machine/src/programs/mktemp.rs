@@ -29,7 +29,10 @@ impl SimpleProgram for Mktemp {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let template = options.operands.first().map_or("tmp.XXXXXXXXXX", String::as_str);
+        let template = options
+            .operands
+            .first()
+            .map_or("tmp.XXXXXXXXXX", String::as_str);
         let end = template.rfind('X').map_or(0, |last| last + 1);
         let start = template[..end].trim_end_matches('X').len();
         if end - start < 3 {
@@ -37,18 +40,35 @@ impl SimpleProgram for Mktemp {
             return 1;
         }
         let is_inside = options.operands.is_empty() || options.has('t') || options.has('p');
-        let folder = options.get('p').filter(|folder| !folder.is_empty()).map(str::to_owned);
-        let folder = folder.or_else(|| context.variable("TMPDIR")).unwrap_or_else(|| "/tmp".to_owned());
-        let folder = if is_inside { format!("{}/", folder.trim_end_matches('/')) } else { String::new() };
+        let folder = options
+            .get('p')
+            .filter(|folder| !folder.is_empty())
+            .map(str::to_owned);
+        let folder = folder
+            .or_else(|| context.variable("TMPDIR"))
+            .unwrap_or_else(|| "/tmp".to_owned());
+        let folder = if is_inside {
+            format!("{}/", folder.trim_end_matches('/'))
+        } else {
+            String::new()
+        };
         let suffix = options.get('S').unwrap_or_default();
         let (user, now) = (context.user.clone(), context.now());
         let mut seed = now.micros();
         let (written, path) = loop {
             // The numbers of a well-known generator.
-            seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            let letter = |place: usize| char::from_digit((seed >> (place * 5 % 60)) as u32 % 36, 36).unwrap_or('x');
+            seed = seed
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
+            let letter = |place: usize| {
+                char::from_digit((seed >> (place * 5 % 60)) as u32 % 36, 36).unwrap_or('x')
+            };
             let letters: String = (0..end - start).map(letter).collect();
-            let written = format!("{folder}{}{letters}{}{suffix}", &template[..start], &template[end..]);
+            let written = format!(
+                "{folder}{}{letters}{}{suffix}",
+                &template[..start],
+                &template[end..]
+            );
             let path = context.resolve(&written);
             if context.files().find(&path, "root").is_err() {
                 break (written, path);
@@ -61,10 +81,16 @@ impl SimpleProgram for Mktemp {
             () => files.write_as(&path, Vec::new(), &user, now),
         };
         if let Err(error) = made {
-            let kind = if options.has('d') { "directory" } else { "file" };
+            let kind = if options.has('d') {
+                "directory"
+            } else {
+                "file"
+            };
             let template = format!("{folder}{template}{suffix}");
             let why = wording::linux(error);
-            context.error_line(&format!("mktemp: failed to create {kind} via template ‘{template}’: {why}"));
+            context.error_line(&format!(
+                "mktemp: failed to create {kind} via template ‘{template}’: {why}"
+            ));
             return 1;
         }
         if let Some(entry) = files.entry_mut(&path).filter(|entry| !entry.is_folder()) {

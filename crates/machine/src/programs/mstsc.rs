@@ -21,7 +21,9 @@ pub struct Mstsc;
 impl Run for Mstsc {
     /// `mstsc /v:ADDRESS` opens the Windows instance, or a notice says what its window would say.
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        let Event::Started(arguments) = event else { return Outcome::Ended(INTERRUPTED) };
+        let Event::Started(arguments) = event else {
+            return Outcome::Ended(INTERRUPTED);
+        };
         let words = match arguments.first().and_then(|argument| target(argument)) {
             Some(WINDOWS_ADDRESS) => {
                 context.log_in(MachineId::Instance);
@@ -35,7 +37,9 @@ impl Run for Mstsc {
         };
         context.console.notice(words);
         // Events have one name for the way to the client instance.
-        context.console.report(ToolEvent::refused("ssh", "ssh", "no-such-host"));
+        context
+            .console
+            .report(ToolEvent::refused("ssh", "ssh", "no-such-host"));
         Outcome::Ended(1)
     }
 }

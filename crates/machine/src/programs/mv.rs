@@ -25,7 +25,11 @@ pub struct Mv {
 impl FileWork for Mv {
     const NAME: &'static str = "mv";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('f', "force"),
             flag('i', "interactive"),
@@ -44,16 +48,27 @@ impl FileWork for Mv {
         self.target.start(Self::NAME, options, context)
     }
 
-    fn question(&self, file: &str, is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
+    fn question(
+        &self,
+        file: &str,
+        is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
         if let Some(question) = self.target.question(Self::NAME, file, context) {
             return Some(question);
         }
         let to = self.target.of(file);
-        let entry = context.files().find(&context.resolve(&to), &context.user).ok()?;
+        let entry = context
+            .files()
+            .find(&context.resolve(&to), &context.user)
+            .ok()?;
         let is_protected = !entry.allows(&context.user, 2) && is_at_terminal && !self.force;
         let mode = entry.mode;
         is_protected.then(|| {
-            format!("mv: try to overwrite ‘{to}’, overriding mode {mode:04o} ({})? ", permissions::shown(mode))
+            format!(
+                "mv: try to overwrite ‘{to}’, overriding mode {mode:04o} ({})? ",
+                permissions::shown(mode)
+            )
         })
     }
 
@@ -67,26 +82,41 @@ impl FileWork for Mv {
             .map_err(|error| format!("cannot stat ‘{file}’: {}", wording::linux(error)))?;
         let (is_folder, is_to_folder) = (from.is_folder(), files.enter(&to_path, "root").is_ok());
         match files.find(&to_path, &user).is_ok() {
-            _ if from_path == to_path => return Err(format!("‘{file}’ and ‘{to}’ are the same file")),
+            _ if from_path == to_path => {
+                return Err(format!("‘{file}’ and ‘{to}’ are the same file"));
+            }
             true if self.target.keeps => return Ok(()),
             true if is_folder && !is_to_folder => {
-                return Err(format!("cannot overwrite non-directory ‘{to}’ with directory ‘{file}’"));
+                return Err(format!(
+                    "cannot overwrite non-directory ‘{to}’ with directory ‘{file}’"
+                ));
             }
             true if is_to_folder && !is_folder => {
-                return Err(format!("cannot overwrite directory ‘{to}’ with non-directory"));
+                return Err(format!(
+                    "cannot overwrite directory ‘{to}’ with non-directory"
+                ));
             }
             _ if to_path.parts().starts_with(from_path.parts()) => {
-                return Err(format!("cannot move ‘{file}’ to a subdirectory of itself, ‘{to}’"));
+                return Err(format!(
+                    "cannot move ‘{file}’ to a subdirectory of itself, ‘{to}’"
+                ));
             }
             false if to.ends_with('/') && !is_folder => {
                 return Err(format!("cannot move ‘{file}’ to ‘{to}’: Not a directory"));
             }
             _ => {}
         }
-        context.files_mut().rename(&from_path, &to_path, &user).map_err(|error| {
-            let words = if error == FileError::IsAFolder { "Directory not empty" } else { wording::linux(error) };
-            format!("cannot move ‘{file}’ to ‘{to}’: {words}")
-        })?;
+        context
+            .files_mut()
+            .rename(&from_path, &to_path, &user)
+            .map_err(|error| {
+                let words = if error == FileError::IsAFolder {
+                    "Directory not empty"
+                } else {
+                    wording::linux(error)
+                };
+                format!("cannot move ‘{file}’ to ‘{to}’: {words}")
+            })?;
         if self.verbose {
             context.line(&format!("‘{file}’ -> ‘{to}’"));
         }

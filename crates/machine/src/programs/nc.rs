@@ -41,7 +41,9 @@ impl Interactive for Nc {
 impl Run for Nc {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) => self.start(&arguments, context).unwrap_or_else(Outcome::Ended),
+            Event::Started(arguments) => self
+                .start(&arguments, context)
+                .unwrap_or_else(Outcome::Ended),
             Event::Interrupt => Outcome::Ended(INTERRUPTED),
             Event::Time if context.now() >= self.until => {
                 self.tell("Connection timed out.", context);
@@ -53,33 +55,59 @@ impl Run for Nc {
 }
 
 impl Nc {
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Outcome, i32> {
-        let known = [flag('z', ""), flag('v', "verbose"), flag('n', "nodns"), flag('4', ""), value('w', "wait")];
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Outcome, i32> {
+        let known = [
+            flag('z', ""),
+            flag('v', "verbose"),
+            flag('n', "nodns"),
+            flag('4', ""),
+            value('w', "wait"),
+        ];
         let options = parse("nc", arguments, &known, OTHERS, context)?;
         if !options.has('z') {
             return Err(context.report_unsupported("nc without -z"));
         }
         let [host, port] = &options.operands[..] else {
-            return Err(context.report_unsupported("nc -z with anything other than one host and one port"));
+            return Err(
+                context.report_unsupported("nc -z with anything other than one host and one port")
+            );
         };
         let Ok(port) = port.parse::<u16>() else {
             return Err(quit(&format!("Invalid port number \"{port}\"."), context));
         };
-        let patience = match options.get('w').map(|time| seconds(time).filter(|seconds| *seconds > 0)) {
+        let patience = match options
+            .get('w')
+            .map(|time| seconds(time).filter(|seconds| *seconds > 0))
+        {
             None => PATIENCE,
             Some(Some(seconds)) => in_micros(seconds),
-            Some(None) => return Err(quit("Invalid -w timeout (must be greater than 0).", context)),
+            Some(None) => {
+                return Err(quit(
+                    "Invalid -w timeout (must be greater than 0).",
+                    context,
+                ));
+            }
         };
         self.is_verbose = options.has('v');
         self.tell("Version 7.50 ( https://nmap.org/ncat )", context);
         if host.parse::<std::net::Ipv4Addr>().is_err() && host != "localhost" {
-            return Err(quit(&format!("Could not resolve hostname \"{host}\": Name or service not known."), context));
+            return Err(quit(
+                &format!("Could not resolve hostname \"{host}\": Name or service not known."),
+                context,
+            ));
         }
-        let is_own = ["localhost", "127.0.0.1", &context.machine().address].contains(&host.as_str());
+        let is_own =
+            ["localhost", "127.0.0.1", &context.machine().address].contains(&host.as_str());
         let found = match (is_own, port) {
             (true, 22) => Port::Open,
             (true, _) => Port::Closed,
-            (false, 22) if *host == context.world.machine(crate::MachineId::Instance).address => Port::Open,
+            (false, 22) if *host == context.world.machine(crate::MachineId::Instance).address => {
+                Port::Open
+            }
             (false, _) => context.world.port(context.machine, host, port),
         };
         match found {

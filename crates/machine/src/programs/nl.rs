@@ -29,7 +29,11 @@ pub struct Nl {
 impl Filter for Nl {
     const NAME: &'static str = "nl";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             value('b', "body-numbering"),
             value('i', "line-increment"),
@@ -45,29 +49,53 @@ impl Filter for Nl {
             "dfhlp footer-numbering header-numbering join-blank-lines no-renumber section-delimiter",
             context,
         )?;
-        let number = |letter, default| options.get(letter).map_or(Some(default), |number| number.parse::<i64>().ok());
-        let wrong = |what: &str, letter| format!("invalid {what}: ‘{}’", options.get(letter).unwrap_or_default());
+        let number = |letter, default| {
+            options
+                .get(letter)
+                .map_or(Some(default), |number| number.parse::<i64>().ok())
+        };
+        let wrong = |what: &str, letter| {
+            format!(
+                "invalid {what}: ‘{}’",
+                options.get(letter).unwrap_or_default()
+            )
+        };
         self.separator = options.get('s').unwrap_or("\t").to_owned();
         self.format = options.get('n').unwrap_or("rn").to_owned();
-        let result = match (options.get('b').unwrap_or("t"), number('i', 1), number('v', 1), number('w', 6)) {
+        let result = match (
+            options.get('b').unwrap_or("t"),
+            number('i', 1),
+            number('v', 1),
+            number('w', 6),
+        ) {
             (.., Some(width)) if width > WIDTH_MAX as i64 => {
-                return Err(context.report_unsupported(&format!("nl -w with a width over {WIDTH_MAX}")));
+                return Err(
+                    context.report_unsupported(&format!("nl -w with a width over {WIDTH_MAX}"))
+                );
             }
             (style @ ("a" | "t" | "n"), Some(step), Some(next), Some(width @ 1..)) => {
                 (self.step, self.next) = (step, next);
                 self.style = char::from(style.as_bytes()[0]);
                 self.width = width as usize;
                 let is_known = matches!(&*self.format, "ln" | "rn" | "rz");
-                if is_known { Ok(()) } else { Err(wrong("line numbering format", 'n')) }
+                if is_known {
+                    Ok(())
+                } else {
+                    Err(wrong("line numbering format", 'n'))
+                }
             }
-            (style, ..) if style.starts_with('p') => return Err(context.report_unsupported("nl -b p")),
+            (style, ..) if style.starts_with('p') => {
+                return Err(context.report_unsupported("nl -b p"));
+            }
             (_, None, ..) => Err(wrong("line number increment", 'i')),
             (_, _, None, _) => Err(wrong("starting line number", 'v')),
             (_, _, _, None | Some(..1)) => Err(wrong("line number field width", 'w')),
             _ => Err(wrong("body numbering style", 'b')),
         };
         result.map(|()| options.operands).map_err(|wrong| {
-            context.error_line(&format!("nl: {wrong}\nTry 'nl --help' for more information."));
+            context.error_line(&format!(
+                "nl: {wrong}\nTry 'nl --help' for more information."
+            ));
             1
         })
     }

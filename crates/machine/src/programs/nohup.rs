@@ -31,7 +31,9 @@ impl SimpleProgram for Nohup {
             }
         }
         match (ignores, to_file) {
-            (true, true) => context.error_line("nohup: ignoring input and appending output to ‘nohup.out’"),
+            (true, true) => {
+                context.error_line("nohup: ignoring input and appending output to ‘nohup.out’")
+            }
             (true, false) => context.error_line("nohup: ignoring input"),
             (false, true) => context.error_line("nohup: appending output to ‘nohup.out’"),
             (false, false) => {}

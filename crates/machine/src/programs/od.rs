@@ -43,7 +43,11 @@ impl Filter for Od {
     const BY_LINES: bool = false;
     const OPENS_FOLDERS: bool = true;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             value('A', "address-radix"),
             value('t', "format"),
@@ -56,8 +60,17 @@ impl Filter for Od {
             flag('o', ""),
             flag('x', ""),
         ];
-        let options = parse(Self::NAME, arguments, &known, "aDefFhHiIlLOsSwX strings traditional width", context)?;
-        self.radix = options.get('A').and_then(|radix| radix.chars().next()).unwrap_or('o');
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &known,
+            "aDefFhHiIlLOsSwX strings traditional width",
+            context,
+        )?;
+        self.radix = options
+            .get('A')
+            .and_then(|radix| radix.chars().next())
+            .unwrap_or('o');
         self.shows_all = options.has('v');
         let number = |letter| options.get(letter).and_then(|number| number.parse().ok());
         self.skipped = number('j').unwrap_or(0);
@@ -78,9 +91,17 @@ impl Filter for Od {
             self.forms.extend(forms);
         }
         if self.forms.is_empty() {
-            self.forms.push(Form { kind: 'o', size: 2, has_text: false });
+            self.forms.push(Form {
+                kind: 'o',
+                size: 2,
+                has_text: false,
+            });
         }
-        if self.forms.iter().any(|form| form.size != self.forms[0].size) {
+        if self
+            .forms
+            .iter()
+            .any(|form| form.size != self.forms[0].size)
+        {
             return Err(context.report_unsupported("od with output types of different sizes"));
         }
         Ok(options.operands)
@@ -91,7 +112,8 @@ impl Filter for Od {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add_up_to((self.skipped, self.length), bytes, Self::NAME, context)
+        self.kept
+            .add_up_to((self.skipped, self.length), bytes, Self::NAME, context)
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
@@ -104,7 +126,8 @@ impl Filter for Od {
         let width = self.forms.iter().map(Form::width).max().unwrap_or(0);
         let (mut output, mut before, mut is_repeated) = (String::new(), None, false);
         for (index, line) in bytes.chunks(COLUMNS).enumerate() {
-            let is_same = before.replace(line) == Some(line) && line.len() == COLUMNS && !self.shows_all;
+            let is_same =
+                before.replace(line) == Some(line) && line.len() == COLUMNS && !self.shows_all;
             if is_same {
                 output += if is_repeated { "" } else { "*\n" };
                 is_repeated = true;
@@ -113,7 +136,11 @@ impl Filter for Od {
             is_repeated = false;
             let place = self.place(self.skipped + index * COLUMNS);
             for (number, form) in self.forms.iter().enumerate() {
-                output += &if number == 0 { place.clone() } else { " ".repeat(place.len()) };
+                output += &if number == 0 {
+                    place.clone()
+                } else {
+                    " ".repeat(place.len())
+                };
                 output += &form.row(line, width);
                 output.push('\n');
             }
@@ -151,7 +178,11 @@ fn forms(written: &str) -> Option<Vec<Form>> {
         let has_text = after.starts_with('z');
         rest = after.strip_prefix('z').unwrap_or(after);
         "oxduc".contains(kind).then_some(())?;
-        forms.push(Form { kind, size, has_text });
+        forms.push(Form {
+            kind,
+            size,
+            has_text,
+        });
     }
     Some(forms)
 }
@@ -170,9 +201,18 @@ impl Form {
     }
 
     fn row(&self, line: &[u8], width: usize) -> String {
-        let mut row: String = line.chunks(self.size).map(|bytes| format!(" {:>width$}", self.value(bytes))).collect();
+        let mut row: String = line
+            .chunks(self.size)
+            .map(|bytes| format!(" {:>width$}", self.value(bytes)))
+            .collect();
         if self.has_text {
-            let text = line.iter().map(|byte| if matches!(byte, b' '..=b'~') { char::from(*byte) } else { '.' });
+            let text = line.iter().map(|byte| {
+                if matches!(byte, b' '..=b'~') {
+                    char::from(*byte)
+                } else {
+                    '.'
+                }
+            });
             let columns = COLUMNS / self.size * (width + 1);
             row = format!("{row:<columns$}  >{}<", text.collect::<String>());
         }
@@ -180,7 +220,10 @@ impl Form {
     }
 
     fn value(&self, bytes: &[u8]) -> String {
-        let number = bytes.iter().rev().fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
+        let number = bytes
+            .iter()
+            .rev()
+            .fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
         let width = self.width();
         match self.kind {
             'x' => format!("{number:0width$x}"),

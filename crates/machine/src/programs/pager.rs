@@ -84,14 +84,24 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
     const NAME: &'static str = if IS_MORE { "more" } else { "less" };
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         // Colours, long lines and the like are the same with and without these.
         let letters = if IS_MORE { "dflpcsu" } else { "eEiIMmnQqrRSX" };
         let mut known: Vec<_> = letters.chars().map(|letter| flag(letter, "")).collect();
         if !IS_MORE {
             known.extend([flag('N', "LINE-NUMBERS"), flag('F', "quit-if-one-screen")]);
         }
-        let options = parse(Self::NAME, arguments, &known, "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz", context)?;
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &known,
+            "abBcCdDfgGhjJkKLoOpPstTuUVwWxyz",
+            context,
+        )?;
         self.has_numbers = options.has('N');
         self.ends_early = IS_MORE || options.has('F');
         if options.operands.is_empty() && context.streams.input == Source::Terminal {
@@ -106,13 +116,20 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
         let mut files = options.operands;
         files.retain(|file| file == "-" || self.can_read(file, context));
         self.files.clone_from(&files);
-        if files.is_empty() && self.has_failed { Err(1) } else { Ok(files) }
+        if files.is_empty() && self.has_failed {
+            Err(1)
+        } else {
+            Ok(files)
+        }
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
         if let Some(file) = file.filter(|_| IS_MORE && self.files.len() > 1) {
             let line = ":".repeat(14);
-            self.kept.bytes.0.extend(format!("{line}\n{file}\n{line}\n").bytes());
+            self.kept
+                .bytes
+                .0
+                .extend(format!("{line}\n{file}\n{line}\n").bytes());
         }
     }
 
@@ -128,7 +145,9 @@ impl<const IS_MORE: bool> Filter for Pages<IS_MORE> {
 impl<const IS_MORE: bool> Pages<IS_MORE> {
     /// Returns true for a file that can be read, and says why another cannot.
     fn can_read(&mut self, file: &str, context: &mut ProgramContext) -> bool {
-        let Err(error) = context.read(file) else { return true };
+        let Err(error) = context.read(file) else {
+            return true;
+        };
         let words = match error {
             FileError::IsAFolder if IS_MORE => format!("\n*** {file}: directory ***\n"),
             FileError::IsAFolder => format!("{file} is a directory"),
@@ -153,7 +172,11 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
             }
             left = left.saturating_sub(needed);
             self.next += 1;
-            shown += &if self.has_numbers { format!("{:>7} {line}\n", self.next) } else { format!("{line}\n") };
+            shown += &if self.has_numbers {
+                format!("{:>7} {line}\n", self.next)
+            } else {
+                format!("{line}\n")
+            };
             lines.next();
         }
         let is_over = lines.peek().is_none();
@@ -168,8 +191,14 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
     fn next_prompt(&self, text: &str, is_first: bool, is_over: bool) -> String {
         let file = self.files.first().filter(|file| *file != "-");
         if IS_MORE {
-            let shown: usize = text.split_inclusive('\n').take(self.next).map(str::len).sum();
-            return file.map_or("--More--".to_owned(), |_| format!("--More--({}%)", shown * 100 / text.len().max(1)));
+            let shown: usize = text
+                .split_inclusive('\n')
+                .take(self.next)
+                .map(str::len)
+                .sum();
+            return file.map_or("--More--".to_owned(), |_| {
+                format!("--More--({}%)", shown * 100 / text.len().max(1))
+            });
         }
         match (file.filter(|_| is_first), is_over) {
             (Some(file), true) => format!("{file} (END)"),
@@ -191,7 +220,12 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
             "b" => self.next = back(2, self.next),
             "k" | "y" => self.next = back(1, self.next).saturating_sub(1),
             "g" | "<" if !IS_MORE => self.next = 0,
-            "G" | ">" if !IS_MORE => self.next = back(1, String::from_utf8_lossy(&self.kept.bytes.0).lines().count()),
+            "G" | ">" if !IS_MORE => {
+                self.next = back(
+                    1,
+                    String::from_utf8_lossy(&self.kept.bytes.0).lines().count(),
+                )
+            }
             "n" => return self.seek(context),
             _ => match keys.strip_prefix('/') {
                 Some(sought) => {
@@ -210,18 +244,31 @@ impl<const IS_MORE: bool> Pages<IS_MORE> {
 
     /// Shows the page that begins with the next line in which the expression is found.
     fn seek(&mut self, context: &mut ProgramContext) -> Outcome {
-        let regex = translate(&self.sought, Syntax::Extended).and_then(|expression| compile(&expression, false));
+        let regex = translate(&self.sought, Syntax::Extended)
+            .and_then(|expression| compile(&expression, false));
         let text = String::from_utf8_lossy(&self.kept.bytes.0).into_owned();
         // What is on the screen counts, but for its first line.
-        let start = if IS_MORE { self.next } else { (self.next + 2).saturating_sub(ROWS) };
-        let found = regex.ok().and_then(|regex| text.lines().skip(start).position(|line| regex.is_match(line)));
+        let start = if IS_MORE {
+            self.next
+        } else {
+            (self.next + 2).saturating_sub(ROWS)
+        };
+        let found = regex.ok().and_then(|regex| {
+            text.lines()
+                .skip(start)
+                .position(|line| regex.is_match(line))
+        });
         match found {
             Some(index) => {
                 self.next = start + index;
                 self.turn(ROWS - 1, context)
             }
             None => {
-                context.line(if IS_MORE { "\nPattern not found" } else { "Pattern not found  (press RETURN)" });
+                context.line(if IS_MORE {
+                    "\nPattern not found"
+                } else {
+                    "Pattern not found  (press RETURN)"
+                });
                 Outcome::Running
             }
         }

@@ -28,7 +28,11 @@ pub struct Paste {
 impl Filter for Paste {
     const NAME: &'static str = "paste";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [value('d', "delimiters"), flag('s', "serial")];
         let options = parse(Self::NAME, arguments, &known, "z zero-terminated", context)?;
         let dividers = unescape(options.get('d').unwrap_or("\t"), Reader::Code).0;
@@ -36,7 +40,9 @@ impl Filter for Paste {
         self.is_serial = options.has('s');
         let mut files: Vec<String> = Vec::new();
         for file in options.operands {
-            let earlier = files.iter().position(|earlier| file == "-" && *earlier == file);
+            let earlier = files
+                .iter()
+                .position(|earlier| file == "-" && *earlier == file);
             self.columns.push(earlier.unwrap_or(files.len()));
             if earlier.is_none() {
                 files.push(file);
@@ -57,12 +63,19 @@ impl Filter for Paste {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.inputs.last_mut().map_or(Wants::More, |input| input.add(bytes, Self::NAME, context))
+        self.inputs
+            .last_mut()
+            .map_or(Wants::More, |input| input.add(bytes, Self::NAME, context))
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let texts: Vec<_> = self.inputs.iter().map(|input| String::from_utf8_lossy(&input.bytes.0)).collect();
-        let mut inputs: Vec<VecDeque<&str>> = texts.iter().map(|text| text.lines().collect()).collect();
+        let texts: Vec<_> = self
+            .inputs
+            .iter()
+            .map(|input| String::from_utf8_lossy(&input.bytes.0))
+            .collect();
+        let mut inputs: Vec<VecDeque<&str>> =
+            texts.iter().map(|text| text.lines().collect()).collect();
         let joined = |lines: Vec<&str>| {
             let mut dividers = self.dividers.chars().cycle();
             let mut text = String::new();
@@ -80,8 +93,12 @@ impl Filter for Paste {
             output.extend(inputs.into_iter().map(|lines| joined(lines.into())));
         } else if self.columns.iter().all(|column| *column < inputs.len()) {
             while inputs.iter().any(|lines| !lines.is_empty()) {
-                output +=
-                    &joined(self.columns.iter().map(|column| inputs[*column].pop_front().unwrap_or("")).collect());
+                output += &joined(
+                    self.columns
+                        .iter()
+                        .map(|column| inputs[*column].pop_front().unwrap_or(""))
+                        .collect(),
+                );
             }
         }
         context.print(&output);

@@ -23,7 +23,10 @@ impl SimpleProgram for Printf {
             [dashes, format, rest @ ..] if dashes == "--" => (format, rest),
             [option, ..] if option == "-v" => return context.report_unsupported("printf -v"),
             [option, ..] if option.len() > 1 && option.starts_with('-') && option != "--" => {
-                context.complain(&format!("printf: {}: invalid option", option.chars().take(2).collect::<String>()));
+                context.complain(&format!(
+                    "printf: {}: invalid option",
+                    option.chars().take(2).collect::<String>()
+                ));
                 context.error_line(USAGE);
                 return 2;
             }
@@ -33,7 +36,11 @@ impl SimpleProgram for Printf {
                 return 2;
             }
         };
-        let mut printing = Printing { arguments, output: Vec::new(), complaints: Vec::new() };
+        let mut printing = Printing {
+            arguments,
+            output: Vec::new(),
+            complaints: Vec::new(),
+        };
         let end = loop {
             let before = printing.arguments.len();
             let end = printing.once(format);
@@ -42,11 +49,17 @@ impl SimpleProgram for Printf {
                 break end;
             }
         };
-        let Printing { output, complaints, .. } = printing;
-        complaints.iter().for_each(|words| context.complain(&format!("printf: {words}")));
+        let Printing {
+            output, complaints, ..
+        } = printing;
+        complaints
+            .iter()
+            .for_each(|words| context.complain(&format!("printf: {words}")));
         context.write(&output);
         match end {
-            Err(End::Unsupported(letter)) => context.report_unsupported(&format!("printf %{letter}")),
+            Err(End::Unsupported(letter)) => {
+                context.report_unsupported(&format!("printf %{letter}"))
+            }
             Err(End::TooWide) => context.report_unsupported(TOO_WIDE),
             Err(End::Wrong) => 1,
             _ => i32::from(complaints.iter().any(|words| !words.starts_with("warning"))),
@@ -98,25 +111,37 @@ impl Printing<'_> {
             rest = after;
             let shown = match conversion.letter {
                 's' => conversion.text(self.argument().unwrap_or_default()),
-                'c' => conversion.text(&self.argument().unwrap_or_default().chars().take(1).collect::<String>()),
+                'c' => conversion.text(
+                    &self
+                        .argument()
+                        .unwrap_or_default()
+                        .chars()
+                        .take(1)
+                        .collect::<String>(),
+                ),
                 'q' => conversion.text(&quoted(self.argument().unwrap_or_default())),
                 'd' | 'i' | 'u' | 'x' | 'X' | 'o' => conversion.integer(self.integer()),
                 'f' | 'F' => conversion.decimal(self.decimal()),
                 'b' => {
-                    let (text, goes_on) = unescape(self.argument().unwrap_or_default(), Reader::Argument);
+                    let (text, goes_on) =
+                        unescape(self.argument().unwrap_or_default(), Reader::Argument);
                     self.output.extend(text);
                     if goes_on {
                         continue;
                     }
                     return Err(End::Asked);
                 }
-                letter @ ('e' | 'E' | 'g' | 'G' | 'a' | 'A' | '(' | 'n') => return Err(End::Unsupported(letter)),
+                letter @ ('e' | 'E' | 'g' | 'G' | 'a' | 'A' | '(' | 'n') => {
+                    return Err(End::Unsupported(letter));
+                }
                 '\0' => {
-                    self.complaints.push(format!("`{written}': missing format character"));
+                    self.complaints
+                        .push(format!("`{written}': missing format character"));
                     return Err(End::Wrong);
                 }
                 letter => {
-                    self.complaints.push(format!("`{letter}': invalid format character"));
+                    self.complaints
+                        .push(format!("`{letter}': invalid format character"));
                     return Err(End::Wrong);
                 }
             };
@@ -128,29 +153,43 @@ impl Printing<'_> {
 
     /// Takes an argument as an integer: decimal, `0x1f`, `017`, or the code of a character as `'a`.
     fn integer(&mut self) -> i64 {
-        let Some(written) = self.argument().map(str::to_owned) else { return 0 };
+        let Some(written) = self.argument().map(str::to_owned) else {
+            return 0;
+        };
         if let Some(character) = written.strip_prefix(['\'', '"']) {
-            return character.chars().next().map_or(0, |character| i64::from(u32::from(character)));
+            return character
+                .chars()
+                .next()
+                .map_or(0, |character| i64::from(u32::from(character)));
         }
         let text = written.trim_start();
-        let (is_negative, text) = text.strip_prefix('-').map_or((false, text), |text| (true, text));
+        let (is_negative, text) = text
+            .strip_prefix('-')
+            .map_or((false, text), |text| (true, text));
         let text = text.strip_prefix('+').unwrap_or(text);
         let (radix, digits) = match text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")) {
             Some(digits) => (16, digits),
             None if text.starts_with('0') => (8, text),
             None => (10, text),
         };
-        let end = digits.find(|digit: char| !digit.is_digit(radix)).unwrap_or(digits.len());
+        let end = digits
+            .find(|digit: char| !digit.is_digit(radix))
+            .unwrap_or(digits.len());
         if end < digits.len() || text.is_empty() && !written.is_empty() {
             self.complaints.push(format!("{written}: invalid number"));
         }
         let number = digits[..end]
             .chars()
             .filter_map(|digit| digit.to_digit(radix))
-            .fold(0_i128, |number, digit| number.saturating_mul(i128::from(radix)).saturating_add(i128::from(digit)));
+            .fold(0_i128, |number, digit| {
+                number
+                    .saturating_mul(i128::from(radix))
+                    .saturating_add(i128::from(digit))
+            });
         let number = if is_negative { -number } else { number };
         i64::try_from(number).unwrap_or_else(|_| {
-            self.complaints.push(format!("warning: {written}: Numerical result out of range"));
+            self.complaints
+                .push(format!("warning: {written}: Numerical result out of range"));
             if is_negative { i64::MIN } else { i64::MAX }
         })
     }

@@ -27,7 +27,13 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
             flag('s', "no-symlinks"),
             flag('n', "no-newline"),
         ];
-        let options = match parse(name, arguments, &known, "LPvz relative-to relative-base verbose zero", context) {
+        let options = match parse(
+            name,
+            arguments,
+            &known,
+            "LPvz relative-to relative-base verbose zero",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -45,7 +51,11 @@ impl<const IS_REALPATH: bool> SimpleProgram for Readlink<IS_REALPATH> {
             };
             match found {
                 Ok(()) => {
-                    let end = if options.has('n') && !IS_REALPATH { "" } else { "\n" };
+                    let end = if options.has('n') && !IS_REALPATH {
+                        ""
+                    } else {
+                        "\n"
+                    };
                     context.print(&(context.files().style().display(&path) + end));
                 }
                 Err(error) => {

@@ -158,7 +158,10 @@ registry! {
 
 /// Returns a program that a shell starts by itself, and not because its name was typed.
 pub fn by_id(id: &str) -> &'static Installed {
-    INSTALLED.iter().find(|installed| installed.id == id).expect("a shell names only programs of the registry")
+    INSTALLED
+        .iter()
+        .find(|installed| installed.id == id)
+        .expect("a shell names only programs of the registry")
 }
 
 #[cfg(test)]
@@ -171,21 +174,35 @@ mod tests {
 
     #[test]
     fn names_are_found_on_the_machines_that_have_them() {
-        let found =
-            |name, flavour, machine, quoted| find(&crate::Extension::NONE, name, flavour, machine, quoted).is_some();
+        let found = |name, flavour, machine, quoted| {
+            find(&crate::Extension::NONE, name, flavour, machine, quoted).is_some()
+        };
         assert!(found("ls", Flavour::Linux, MachineId::Instance, true));
         assert!(!found("ls", Flavour::Windows, MachineId::Instance, false));
         assert!(found("ssh", Flavour::Linux, MachineId::Laptop, false));
         assert!(!found("ssh", Flavour::Linux, MachineId::Instance, false));
-        assert!(found("mstsc.exe", Flavour::Windows, MachineId::Laptop, true));
+        assert!(found(
+            "mstsc.exe",
+            Flavour::Windows,
+            MachineId::Laptop,
+            true
+        ));
         assert!(found("dir", Flavour::Windows, MachineId::Laptop, false));
-        assert!(!found("dir", Flavour::Windows, MachineId::Laptop, true), "a command of cmd itself");
+        assert!(
+            !found("dir", Flavour::Windows, MachineId::Laptop, true),
+            "a command of cmd itself"
+        );
     }
 
     #[test]
     fn a_program_has_the_name_that_finds_it() {
-        for (id, name) in [("ssh", "ssh"), ("mstsc", "mstsc"), ("cat", "cat"), ("cls", "cls"), ("windows-find", "find")]
-        {
+        for (id, name) in [
+            ("ssh", "ssh"),
+            ("mstsc", "mstsc"),
+            ("cat", "cat"),
+            ("cls", "cls"),
+            ("windows-find", "find"),
+        ] {
             assert_eq!(by_id(id).name(), name);
         }
     }
@@ -194,11 +211,27 @@ mod tests {
     fn lists_of_names_are_complete_and_sorted() {
         let linux = available_names(&crate::Extension::NONE, Flavour::Linux);
         assert!(linux.is_sorted_by(|one, next| one < next), "{linux:?}");
-        assert!(["cat", "cd", "ls", "ssh", "sudo"].iter().all(|name| linux.contains(name)), "{linux:?}");
+        assert!(
+            ["cat", "cd", "ls", "ssh", "sudo"]
+                .iter()
+                .all(|name| linux.contains(name)),
+            "{linux:?}"
+        );
         let windows = available_names(&crate::Extension::NONE, Flavour::Windows);
         assert!(windows.is_sorted_by(|one, next| one < next), "{windows:?}");
-        assert!(["cd", "dir", "findstr", "set"].iter().all(|name| windows.contains(name)), "{windows:?}");
-        assert_eq!(completions(&crate::Extension::NONE, Flavour::Linux, "cl"), ["clear"]);
-        assert_eq!(completions(&crate::Extension::NONE, Flavour::Windows, "ce"), ["certutil"]);
+        assert!(
+            ["cd", "dir", "findstr", "set"]
+                .iter()
+                .all(|name| windows.contains(name)),
+            "{windows:?}"
+        );
+        assert_eq!(
+            completions(&crate::Extension::NONE, Flavour::Linux, "cl"),
+            ["clear"]
+        );
+        assert_eq!(
+            completions(&crate::Extension::NONE, Flavour::Windows, "ce"),
+            ["certutil"]
+        );
     }
 }

@@ -19,7 +19,11 @@ pub struct Rev;
 impl Filter for Rev {
     const NAME: &'static str = "rev";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         Ok(parse(Self::NAME, arguments, &[], "hV", context)?.operands)
     }
 
@@ -29,7 +33,9 @@ impl Filter for Rev {
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         for line in String::from_utf8_lossy(bytes).split_inclusive('\n') {
-            let (text, end) = line.strip_suffix('\n').map_or((line, ""), |text| (text, "\n"));
+            let (text, end) = line
+                .strip_suffix('\n')
+                .map_or((line, ""), |text| (text, "\n"));
             context.print(&(text.chars().rev().collect::<String>() + end));
         }
         Wants::More

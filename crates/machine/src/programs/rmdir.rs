@@ -22,8 +22,18 @@ pub struct Rmdir {
 impl FileWork for Rmdir {
     const NAME: &'static str = "rmdir";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let options = parse(Self::NAME, arguments, &[flag('p', "parents"), flag('v', "verbose")], "", context)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &[flag('p', "parents"), flag('v', "verbose")],
+            "",
+            context,
+        )?;
         (self.with_parents, self.verbose) = (options.has('p'), options.has('v'));
         if options.operands.is_empty() {
             return Err(missing_operand(Self::NAME, "operand", context));
@@ -45,10 +55,17 @@ impl FileWork for Rmdir {
                 Err(error) => Err(error),
             };
             removed.map_err(|error| {
-                let words = if error == FileError::IsAFolder { "Directory not empty" } else { wording::linux(error) };
+                let words = if error == FileError::IsAFolder {
+                    "Directory not empty"
+                } else {
+                    wording::linux(error)
+                };
                 format!("failed to remove ‘{written}’: {words}")
             })?;
-            match written.rsplit_once('/').filter(|(above, _)| self.with_parents && !above.is_empty()) {
+            match written
+                .rsplit_once('/')
+                .filter(|(above, _)| self.with_parents && !above.is_empty())
+            {
                 Some((above, _)) => written = above,
                 None => return Ok(()),
             }

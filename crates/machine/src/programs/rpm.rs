@@ -23,15 +23,25 @@ impl SimpleProgram for Rpm {
             return context.report_unsupported("rpm without -q");
         }
         let packages: Vec<Package> = context.packages().collect();
-        let names = packages.iter().map(|package| (package.name, package.full_name()));
-        let of_system = of_system(context).iter().map(|(name, version)| (*name, format!("{name}-{version}.x86_64")));
+        let names = packages
+            .iter()
+            .map(|package| (package.name, package.full_name()));
+        let of_system = of_system(context)
+            .iter()
+            .map(|(name, version)| (*name, format!("{name}-{version}.x86_64")));
         let installed: Vec<(&str, String)> = names.chain(of_system).collect();
         if options.has('a') {
             let is_meant = |name: &str| {
-                let mut wanted = options.operands.iter().map(|pattern| pattern.trim_matches('*'));
+                let mut wanted = options
+                    .operands
+                    .iter()
+                    .map(|pattern| pattern.trim_matches('*'));
                 options.operands.is_empty() || wanted.any(|wanted| name.contains(wanted))
             };
-            installed.iter().filter(|(name, _)| is_meant(name)).for_each(|(_, full)| context.line(full));
+            installed
+                .iter()
+                .filter(|(name, _)| is_meant(name))
+                .for_each(|(_, full)| context.line(full));
             return 0;
         }
         if options.operands.is_empty() {
@@ -40,12 +50,19 @@ impl SimpleProgram for Rpm {
         }
         let mut missing = 0;
         for wanted in &options.operands {
-            let Some((name, full)) = installed.iter().find(|(name, full)| name == wanted || full == wanted) else {
+            let Some((name, full)) = installed
+                .iter()
+                .find(|(name, full)| name == wanted || full == wanted)
+            else {
                 context.line(&format!("package {wanted} is not installed"));
                 missing += 1;
                 continue;
             };
-            match packages.iter().find(|package| package.name == *name).filter(|_| options.has('l')) {
+            match packages
+                .iter()
+                .find(|package| package.name == *name)
+                .filter(|_| options.has('l'))
+            {
                 Some(package) => {
                     for path in package.paths() {
                         let path = context.files().style().display(&path);

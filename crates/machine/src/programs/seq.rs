@@ -56,18 +56,36 @@ impl Run for Seq {
 
 impl Seq {
     fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
-        let known = [value('f', "format"), value('s', "separator"), flag('w', "equal-width")];
+        let known = [
+            value('f', "format"),
+            value('s', "separator"),
+            flag('w', "equal-width"),
+        ];
         // A negative number is no option.
-        let is_number = |word: &String| word.strip_prefix('-').is_some_and(|word| decimal::parse(word).is_some());
-        let (before, numbers) = arguments.split_at(arguments.iter().position(is_number).unwrap_or(arguments.len()));
+        let is_number = |word: &String| {
+            word.strip_prefix('-')
+                .is_some_and(|word| decimal::parse(word).is_some())
+        };
+        let (before, numbers) = arguments.split_at(
+            arguments
+                .iter()
+                .position(is_number)
+                .unwrap_or(arguments.len()),
+        );
         let options = parse("seq", before, &known, "", context)?;
         let numbers: Vec<&String> = options.operands.iter().chain(numbers).collect();
         self.separator = options.get('s').unwrap_or("\n").to_owned();
-        let result = self.set(&numbers).map_err(|wrong| wrong + "\nTry 'seq --help' for more information.");
+        let result = self
+            .set(&numbers)
+            .map_err(|wrong| wrong + "\nTry 'seq --help' for more information.");
         let result = result.and_then(|width| match options.get('f') {
             Some(format) => self.set_format(format),
             None => {
-                let conversion = if options.has('w') { format!("0{width}f") } else { "f".to_owned() };
+                let conversion = if options.has('w') {
+                    format!("0{width}f")
+                } else {
+                    "f".to_owned()
+                };
                 self.format.1 = conversion;
                 Ok(())
             }
@@ -88,17 +106,30 @@ impl Seq {
             [first, step, last] => [*first, *step, *last],
             [_, _, _, other, ..] => return Err(format!("extra operand ‘{other}’")),
         };
-        let places = |number: &str| number.split_once('.').map_or(0, |(_, places)| places.len().min(9));
+        let places = |number: &str| {
+            number
+                .split_once('.')
+                .map_or(0, |(_, places)| places.len().min(9))
+        };
         self.places = places(first).max(places(step));
         let unit = decimal::ONE / Decimal::from(10_u64.pow(self.places as u32));
-        for (number, place) in [(first, &mut self.next), (step, &mut self.step), (last, &mut self.last)] {
-            let exact = decimal::parse(number).and_then(|exact| i64::try_from(exact.div_euclid(unit)).ok());
+        for (number, place) in [
+            (first, &mut self.next),
+            (step, &mut self.step),
+            (last, &mut self.last),
+        ] {
+            let exact =
+                decimal::parse(number).and_then(|exact| i64::try_from(exact.div_euclid(unit)).ok());
             *place = exact.ok_or_else(|| format!("invalid floating point argument: {number}"))?;
         }
         if self.step == 0 {
             return Err(format!("invalid Zero increment value: ‘{step}’"));
         }
-        Ok([self.next, self.last].map(|number| self.show(number, "f").len()).into_iter().max().unwrap_or(0))
+        Ok([self.next, self.last]
+            .map(|number| self.show(number, "f").len())
+            .into_iter()
+            .max()
+            .unwrap_or(0))
     }
 
     fn set_format(&mut self, format: &str) -> Result<(), String> {
@@ -130,7 +161,11 @@ impl Seq {
     fn count(&mut self, context: &mut ProgramContext) -> Outcome {
         let mut output = String::new();
         for _ in 0..TURN {
-            let is_over = if self.step > 0 { self.next > self.last } else { self.next < self.last };
+            let is_over = if self.step > 0 {
+                self.next > self.last
+            } else {
+                self.next < self.last
+            };
             if is_over {
                 if self.has_begun {
                     output.push('\n');

@@ -19,6 +19,8 @@ impl SimpleProgram for Service {
         let unit = format!("{name}.service");
         context.error_line(&format!("Redirecting to /bin/systemctl {command} {unit}"));
         let passed_on = ["systemctl".to_owned(), command.clone(), unit];
-        launch::start(&passed_on, None, Vec::new(), context, |name, why| format!("service: {name}: {}", why.words()))
+        launch::start(&passed_on, None, Vec::new(), context, |name, why| {
+            format!("service: {name}: {}", why.words())
+        })
     }
 }

@@ -51,14 +51,22 @@ impl Run for Sleep {
 /// Returns the sum of the times that were asked for.
 fn micros(arguments: &[String], context: &mut ProgramContext) -> Result<u64, i32> {
     let times = parse("sleep", arguments, &[], "", context)?.operands;
-    let wrong = match times.iter().find(|time| seconds(time).is_none_or(|seconds| seconds < 0)) {
+    let wrong = match times
+        .iter()
+        .find(|time| seconds(time).is_none_or(|seconds| seconds < 0))
+    {
         None if times.is_empty() => "missing operand".to_owned(),
         None => {
-            let sum = times.iter().filter_map(|time| seconds(time)).fold(0, Decimal::saturating_add);
+            let sum = times
+                .iter()
+                .filter_map(|time| seconds(time))
+                .fold(0, Decimal::saturating_add);
             return Ok(in_micros(sum));
         }
         Some(time) => format!("invalid time interval ‘{time}’"),
     };
-    context.error_line(&format!("sleep: {wrong}\nTry 'sleep --help' for more information."));
+    context.error_line(&format!(
+        "sleep: {wrong}\nTry 'sleep --help' for more information."
+    ));
     Err(1)
 }

@@ -85,8 +85,13 @@ enum Rank {
 impl Filter for Sort {
     const NAME: &'static str = "sort";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let options = parse(Self::NAME, arguments, OPTIONS, OTHERS, context).map_err(|_| TROUBLE)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let options =
+            parse(Self::NAME, arguments, OPTIONS, OTHERS, context).map_err(|_| TROUBLE)?;
         if let Err(wrong) = self.set(&options) {
             context.error_line(&format!("sort: {wrong}"));
             return Err(TROUBLE);
@@ -95,8 +100,15 @@ impl Filter for Sort {
         // The real one looks at all files before it begins.
         for file in options.operands.iter().filter(|file| *file != "-") {
             if let Err(error) = context.read(file) {
-                let problem = if error == FileError::IsAFolder { "read failed" } else { "cannot read" };
-                context.error_line(&format!("sort: {problem}: {file}: {}", wording::linux(error)));
+                let problem = if error == FileError::IsAFolder {
+                    "read failed"
+                } else {
+                    "cannot read"
+                };
+                context.error_line(&format!(
+                    "sort: {problem}: {file}: {}",
+                    wording::linux(error)
+                ));
                 return Err(TROUBLE);
             }
         }
@@ -123,8 +135,10 @@ impl Filter for Sort {
             return TROUBLE;
         }
         let bytes = std::mem::take(&mut self.lines.bytes.0);
-        let mut lines: Vec<(Vec<Rank>, &[u8])> =
-            bytes.split_inclusive(|byte| *byte == b'\n').map(|line| (self.ranks(line), line)).collect();
+        let mut lines: Vec<(Vec<Rank>, &[u8])> = bytes
+            .split_inclusive(|byte| *byte == b'\n')
+            .map(|line| (self.ranks(line), line))
+            .collect();
         if let Some(speaks) = self.checks {
             return self.check(&lines, speaks, context);
         }
@@ -132,13 +146,20 @@ impl Filter for Sort {
         if self.is_unique {
             lines.dedup_by(|one, other| self.compare(one, other) == Ordering::Equal);
         }
-        let sorted: Vec<u8> = lines.into_iter().flat_map(|(_, line)| line).copied().collect();
+        let sorted: Vec<u8> = lines
+            .into_iter()
+            .flat_map(|(_, line)| line)
+            .copied()
+            .collect();
         match &self.output {
             None => context.write(&sorted),
             Some(file) => match context.open(file, false) {
                 Ok(sink) => context.write_to(&sink, &sorted),
                 Err(error) => {
-                    context.error_line(&format!("sort: open failed: {file}: {}", wording::linux(error)));
+                    context.error_line(&format!(
+                        "sort: open failed: {file}: {}",
+                        wording::linux(error)
+                    ));
                     return TROUBLE;
                 }
             },
@@ -150,18 +171,31 @@ impl Filter for Sort {
 impl Sort {
     /// Takes the options.
     fn set(&mut self, options: &Options) -> Result<(), String> {
-        let order: String =
-            options.given.iter().map(|(letter, _)| *letter).filter(|letter| is_order(*letter)).collect();
+        let order: String = options
+            .given
+            .iter()
+            .map(|(letter, _)| *letter)
+            .filter(|letter| is_order(*letter))
+            .collect();
         self.is_reversed = options.has('r');
         self.is_stable = options.has('s');
         self.is_unique = options.has('u');
-        self.checks = if options.has('C') { Some(false) } else { options.has('c').then_some(true) };
+        self.checks = if options.has('C') {
+            Some(false)
+        } else {
+            options.has('c').then_some(true)
+        };
         self.output = options.get('o').map(str::to_owned);
         self.separator = match options.get('t').map(str::as_bytes) {
             None => None,
             Some([]) => return Err("empty tab".to_owned()),
             Some([separator]) => Some(*separator),
-            Some(_) => return Err(format!("multi-character tab ‘{}’", options.get('t').unwrap_or_default())),
+            Some(_) => {
+                return Err(format!(
+                    "multi-character tab ‘{}’",
+                    options.get('t').unwrap_or_default()
+                ));
+            }
         };
         for (_, written) in options.given.iter().filter(|(letter, _)| *letter == 'k') {
             let mut key = Key::read(written)?;
@@ -171,21 +205,35 @@ impl Sort {
             self.keys.push(key);
         }
         if self.keys.is_empty() {
-            self.keys.push(Key { from: (1, 1), to: None, order });
+            self.keys.push(Key {
+                from: (1, 1),
+                to: None,
+                order,
+            });
         }
         Ok(())
     }
 
     fn ranks(&self, line: &[u8]) -> Vec<Rank> {
         let line = line.strip_suffix(b"\n").unwrap_or(line);
-        let whole = Key { from: (1, 1), ..Key::default() };
+        let whole = Key {
+            from: (1, 1),
+            ..Key::default()
+        };
         let last = Some(&whole).filter(|_| !self.is_unique && !self.is_stable);
-        self.keys.iter().chain(last).map(|key| key.rank(key.part(line, self.separator), self.by_bytes)).collect()
+        self.keys
+            .iter()
+            .chain(last)
+            .map(|key| key.rank(key.part(line, self.separator), self.by_bytes))
+            .collect()
     }
 
     fn compare(&self, one: &(Vec<Rank>, &[u8]), other: &(Vec<Rank>, &[u8])) -> Ordering {
         for (index, (one, other)) in one.0.iter().zip(&other.0).enumerate() {
-            let is_reversed = self.keys.get(index).map_or(self.is_reversed, |key| key.order.contains('r'));
+            let is_reversed = self
+                .keys
+                .get(index)
+                .map_or(self.is_reversed, |key| key.order.contains('r'));
             match one.cmp(other) {
                 Ordering::Equal => {}
                 order if is_reversed => return order.reverse(),
@@ -195,16 +243,27 @@ impl Sort {
         Ordering::Equal
     }
 
-    fn check(&self, lines: &[(Vec<Rank>, &[u8])], speaks: bool, context: &mut ProgramContext) -> i32 {
+    fn check(
+        &self,
+        lines: &[(Vec<Rank>, &[u8])],
+        speaks: bool,
+        context: &mut ProgramContext,
+    ) -> i32 {
         let is_wrong = |pair: &[(Vec<Rank>, &[u8])]| match self.compare(&pair[0], &pair[1]) {
             Ordering::Less => false,
             Ordering::Equal => self.is_unique,
             Ordering::Greater => true,
         };
-        let Some(index) = lines.windows(2).position(is_wrong) else { return 0 };
+        let Some(index) = lines.windows(2).position(is_wrong) else {
+            return 0;
+        };
         if speaks {
             let line = String::from_utf8_lossy(lines[index + 1].1);
-            context.error(&format!("sort: {}:{}: disorder: {line}", self.file, index + 2));
+            context.error(&format!(
+                "sort: {}:{}: disorder: {line}",
+                self.file,
+                index + 2
+            ));
         }
         1
     }
@@ -222,14 +281,24 @@ impl Key {
             let digits = part.trim_end_matches(is_order);
             let (field, character) = digits.split_once('.').unwrap_or((digits, "0"));
             match (field.parse(), character.parse()) {
-                (Ok(0), _) => Err(format!("field number is zero: invalid field specification ‘{written}’")),
-                (Ok(field), Ok(character)) => Ok(((field, character), part[digits.len()..].to_owned())),
+                (Ok(0), _) => Err(format!(
+                    "field number is zero: invalid field specification ‘{written}’"
+                )),
+                (Ok(field), Ok(character)) => {
+                    Ok(((field, character), part[digits.len()..].to_owned()))
+                }
                 _ => Err(format!("{problem}: invalid count at start of ‘{part}’")),
             }
         };
-        let (from, to) = written.split_once(',').map_or((written, None), |(from, to)| (from, Some(to)));
+        let (from, to) = written
+            .split_once(',')
+            .map_or((written, None), |(from, to)| (from, Some(to)));
         let (from, order) = position(from, "invalid number at field start")?;
-        let mut key = Self { from, to: None, order };
+        let mut key = Self {
+            from,
+            to: None,
+            order,
+        };
         if let Some(to) = to {
             let (to, order) = position(to, "invalid number after ','")?;
             key.to = Some(to);
@@ -243,8 +312,15 @@ impl Key {
         let fields = fields(line, separator);
         let start = |field: usize| {
             let start = fields.get(field - 1).map_or(line.len(), |field| field.0);
-            let blanks = line[start..].iter().take_while(|byte| is_blank(**byte)).count();
-            if self.order.contains('b') { start + blanks } else { start }
+            let blanks = line[start..]
+                .iter()
+                .take_while(|byte| is_blank(**byte))
+                .count();
+            if self.order.contains('b') {
+                start + blanks
+            } else {
+                start
+            }
         };
         let from = start(self.from.0).saturating_add(self.from.1.saturating_sub(1));
         let to = match self.to {
@@ -260,9 +336,14 @@ impl Key {
         if has('n') || has('h') {
             let (number, rest) = decimal::read(part);
             let units = b"KMGTPEZY";
-            let unit =
-                rest.first().and_then(|letter| units.iter().position(|unit| *unit == letter.to_ascii_uppercase()));
-            let unit = unit.filter(|_| has('h') && number != 0).map_or(0, |unit| unit as i32 + 1);
+            let unit = rest.first().and_then(|letter| {
+                units
+                    .iter()
+                    .position(|unit| *unit == letter.to_ascii_uppercase())
+            });
+            let unit = unit
+                .filter(|_| has('h') && number != 0)
+                .map_or(0, |unit| unit as i32 + 1);
             return Rank::Number(if number < 0 { -unit } else { unit }, number);
         }
         if has('V') {
@@ -275,7 +356,11 @@ impl Key {
         if has('f') {
             part.make_ascii_uppercase();
         }
-        if by_bytes { Rank::Bytes(part) } else { Rank::Text(collation::place(&String::from_utf8_lossy(&part))) }
+        if by_bytes {
+            Rank::Bytes(part)
+        } else {
+            Rank::Text(collation::place(&String::from_utf8_lossy(&part)))
+        }
     }
 }
 
@@ -292,8 +377,14 @@ fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
         field
     };
     match separator {
-        Some(separator) => line.split(|byte| *byte == separator).map(|part| field(part, 1)).collect(),
-        None => line.chunk_by(|one, next| is_blank(*one) || !is_blank(*next)).map(|part| field(part, 0)).collect(),
+        Some(separator) => line
+            .split(|byte| *byte == separator)
+            .map(|part| field(part, 1))
+            .collect(),
+        None => line
+            .chunk_by(|one, next| is_blank(*one) || !is_blank(*next))
+            .map(|part| field(part, 0))
+            .collect(),
     }
 }
 
@@ -301,8 +392,17 @@ fn fields(line: &[u8], separator: Option<u8>) -> Vec<(usize, usize)> {
 fn version(text: &[u8]) -> Vec<(Vec<u8>, u128)> {
     let mut parts = Vec::new();
     for piece in text.chunk_by(|one, next| !one.is_ascii_digit() || next.is_ascii_digit()) {
-        let (words, digits) = piece.split_at(piece.iter().take_while(|byte| !byte.is_ascii_digit()).count());
-        let add = |number: u128, digit: &u8| number.saturating_mul(10).saturating_add(u128::from(digit - b'0'));
+        let (words, digits) = piece.split_at(
+            piece
+                .iter()
+                .take_while(|byte| !byte.is_ascii_digit())
+                .count(),
+        );
+        let add = |number: u128, digit: &u8| {
+            number
+                .saturating_mul(10)
+                .saturating_add(u128::from(digit - b'0'))
+        };
         parts.push((words.to_vec(), digits.iter().fold(0, add)));
     }
     parts

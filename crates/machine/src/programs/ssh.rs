@@ -35,7 +35,8 @@ const FAILED: i32 = 255;
 
 const KNOWN_HOSTS: &str = "/home/learner/.ssh/known_hosts";
 /// A host key made for this lab, and its fingerprint.
-const HOST_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGXij7NGQPnjCNUZKh0+Q+Q1392rPN6gjwYfnlUmaot8";
+const HOST_KEY: &str =
+    "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGXij7NGQPnjCNUZKh0+Q+Q1392rPN6gjwYfnlUmaot8";
 const FINGERPRINT: &str = "SHA256:TgzSvTwf0ly3JFTS599fQaWz8ivjE6RV2LFKs9XLC+k";
 const QUESTION: &str = "Are you sure you want to continue connecting (yes/no/[fingerprint])? ";
 /// What OpenSSH 8.9 prints for a command line it does not understand.
@@ -119,16 +120,22 @@ impl Run for Ssh {
                 distrust(context)
             }
             Event::Interrupt => Outcome::Ended(INTERRUPTED),
-            Event::Bytes(_) | Event::Time | Event::ProgramsEnded(_) | Event::File(_) | Event::Job(_) => {
-                Outcome::Running
-            }
+            Event::Bytes(_)
+            | Event::Time
+            | Event::ProgramsEnded(_)
+            | Event::File(_)
+            | Event::Job(_) => Outcome::Running,
         }
     }
 }
 
 impl Interactive for Ssh {
     fn waiting(&self, _view: View) -> Waiting {
-        let question = if self.asked_again { "Please type 'yes', 'no' or the fingerprint: " } else { QUESTION };
+        let question = if self.asked_again {
+            "Please type 'yes', 'no' or the fingerprint: "
+        } else {
+            QUESTION
+        };
         Waiting::Line(Prompt::answer(question))
     }
 
@@ -146,26 +153,39 @@ impl Ssh {
         if let Some(key) = options.key
             && context.read(key).is_err()
         {
-            context.error_line(&format!("Warning: Identity file {key} not accessible: No such file or directory."));
+            context.error_line(&format!(
+                "Warning: Identity file {key} not accessible: No such file or directory."
+            ));
         }
         let host = options.host;
         if host != LINUX_ADDRESS {
             return unreachable(host, context);
         }
-        self.unprotected = options.key.and_then(|key| Some((key.to_owned(), open_mode(key, context)?)));
+        self.unprotected = options
+            .key
+            .and_then(|key| Some((key.to_owned(), open_mode(key, context)?)));
         self.admitted = self.unprotected.is_none() && is_admitted(&options, context);
         let laptop = context.machine();
-        if laptop.files.read(&PathStyle::Linux.path(KNOWN_HOSTS), &laptop.user).is_ok() {
+        if laptop
+            .files
+            .read(&PathStyle::Linux.path(KNOWN_HOSTS), &laptop.user)
+            .is_ok()
+        {
             return self.connect(context);
         }
-        context.error_line(&format!("The authenticity of host '{host} ({host})' can't be established."));
+        context.error_line(&format!(
+            "The authenticity of host '{host} ({host})' can't be established."
+        ));
         context.error_line(&format!("ED25519 key fingerprint is {FINGERPRINT}."));
         context.error_line("This key is not known by any other names");
         Outcome::Running
     }
 
     fn answer(&mut self, answer: HostKeyAnswer, context: &mut ProgramContext) -> Outcome {
-        context.console.report(ToolEvent::PromptAnswered { prompt: InputKind::HostKey, answer: answer.word() });
+        context.console.report(ToolEvent::PromptAnswered {
+            prompt: InputKind::HostKey,
+            answer: answer.word(),
+        });
         match answer {
             HostKeyAnswer::Yes => self.trust(context),
             HostKeyAnswer::No => distrust(context),
@@ -178,11 +198,14 @@ impl Ssh {
 
     /// Adds the host to the known ones and connects.
     fn trust(&self, context: &mut ProgramContext) -> Outcome {
-        context
-            .error_line(&format!("Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."));
+        context.error_line(&format!(
+            "Warning: Permanently added '{LINUX_ADDRESS}' (ED25519) to the list of known hosts."
+        ));
         let line = format!("{LINUX_ADDRESS} {HOST_KEY}\n");
         let (now, user) = (context.now(), context.machine().user.clone());
-        context.files_mut().put(KNOWN_HOSTS, Contents::text(line), &user, 0o600, now);
+        context
+            .files_mut()
+            .put(KNOWN_HOSTS, Contents::text(line), &user, 0o600, now);
         self.connect(context)
     }
 
@@ -202,22 +225,40 @@ impl Ssh {
             ));
         }
         context.error_line("Permission denied (publickey,gssapi-keyex,gssapi-with-mic).");
-        refused(context, if self.unprotected.is_some() { "unprotected-key" } else { "permission-denied" })
+        refused(
+            context,
+            if self.unprotected.is_some() {
+                "unprotected-key"
+            } else {
+                "permission-denied"
+            },
+        )
     }
 }
 
 /// Returns the mode of a key file that belongs to this user, if it gives others any right.
 fn open_mode(key: &str, context: &ProgramContext) -> Option<u16> {
-    let entry = context.files().find(&context.resolve(key), &context.user).ok()?;
+    let entry = context
+        .files()
+        .find(&context.resolve(key), &context.user)
+        .ok()?;
     (entry.owner == context.user && entry.mode & 0o077 != 0).then_some(entry.mode & 0o777)
 }
 
 /// Returns true for the user of the instance with the key that it knows.
 fn is_admitted(options: &Options, context: &ProgramContext) -> bool {
     let laptop = context.machine();
-    let known = laptop.files.read(&laptop.home.join(context.world.extension().key_file), &laptop.user).ok();
+    let known = laptop
+        .files
+        .read(
+            &laptop.home.join(context.world.extension().key_file),
+            &laptop.user,
+        )
+        .ok();
     let given = options.key.and_then(|key| context.read(key).ok());
-    options.user == Some(&context.world.machine(MachineId::Instance).user) && given.is_some() && given == known
+    options.user == Some(&context.world.machine(MachineId::Instance).user)
+        && given.is_some()
+        && given == known
 }
 
 fn distrust(context: &mut ProgramContext) -> Outcome {
@@ -227,16 +268,22 @@ fn distrust(context: &mut ProgramContext) -> Outcome {
 
 fn unreachable(host: &str, context: &mut ProgramContext) -> Outcome {
     if host.parse::<std::net::Ipv4Addr>().is_ok() {
-        context.error_line(&format!("ssh: connect to host {host} port 22: Connection timed out"));
+        context.error_line(&format!(
+            "ssh: connect to host {host} port 22: Connection timed out"
+        ));
         refused(context, "timed-out")
     } else {
-        context.error_line(&format!("ssh: Could not resolve hostname {host}: Name or service not known"));
+        context.error_line(&format!(
+            "ssh: Could not resolve hostname {host}: Name or service not known"
+        ));
         refused(context, "no-such-host")
     }
 }
 
 /// Reports why no connection came about, and ends.
 fn refused(context: &mut ProgramContext, reason: &'static str) -> Outcome {
-    context.console.report(ToolEvent::refused("ssh", "ssh", reason));
+    context
+        .console
+        .report(ToolEvent::refused("ssh", "ssh", reason));
     Outcome::Ended(FAILED)
 }

@@ -20,7 +20,13 @@ pub struct Stat;
 impl SimpleProgram for Stat {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let known = [value('c', "format"), value('p', "printf").only_named()];
-        let options = match parse("stat", arguments, &known, "fLt dereference file-system terse", context) {
+        let options = match parse(
+            "stat",
+            arguments,
+            &known,
+            "fLt dereference file-system terse",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -39,10 +45,15 @@ impl SimpleProgram for Stat {
             match context.files().find(&context.resolve(file), &context.user) {
                 Ok(entry) => match shown(&format, file, entry, context) {
                     Ok(text) => context.print(&text),
-                    Err(letter) => return context.report_unsupported(&format!("the %{letter} format in stat")),
+                    Err(letter) => {
+                        return context.report_unsupported(&format!("the %{letter} format in stat"));
+                    }
                 },
                 Err(error) => {
-                    context.error_line(&format!("stat: cannot stat ‘{file}’: {}", wording::linux(error)));
+                    context.error_line(&format!(
+                        "stat: cannot stat ‘{file}’: {}",
+                        wording::linux(error)
+                    ));
                     status = 1;
                 }
             }
@@ -52,7 +63,12 @@ impl SimpleProgram for Stat {
 }
 
 /// Returns a file in a format; the letter that is not known here where there is one.
-fn shown(format: &str, file: &str, entry: &Entry, context: &ProgramContext) -> Result<String, char> {
+fn shown(
+    format: &str,
+    file: &str,
+    entry: &Entry,
+    context: &ProgramContext,
+) -> Result<String, char> {
     let (mut text, mut rest) = (String::new(), format.chars());
     while let Some(character) = rest.next() {
         if character != '%' {
@@ -62,7 +78,11 @@ fn shown(format: &str, file: &str, entry: &Entry, context: &ProgramContext) -> R
         text += &match rest.next().unwrap_or('%') {
             '%' => "%".to_owned(),
             'a' => format!("{:o}", entry.mode),
-            'A' => format!("{}{}", if entry.is_folder() { 'd' } else { '-' }, permissions::shown(entry.mode)),
+            'A' => format!(
+                "{}{}",
+                if entry.is_folder() { 'd' } else { '-' },
+                permissions::shown(entry.mode)
+            ),
             'F' => match entry.size() {
                 _ if entry.is_folder() => "directory",
                 0 => "regular empty file",
@@ -73,7 +93,10 @@ fn shown(format: &str, file: &str, entry: &Entry, context: &ProgramContext) -> R
             'N' => format!("‘{file}’"),
             's' => entry.size().to_string(),
             'U' | 'G' => entry.owner.clone(),
-            'u' | 'g' => context.user_number(&entry.owner).unwrap_or_default().to_string(),
+            'u' | 'g' => context
+                .user_number(&entry.owner)
+                .unwrap_or_default()
+                .to_string(),
             'Y' => entry.modified.format("%s"),
             'y' => entry.modified.format("%F %T.000000000 +0000"),
             other => return Err(other),

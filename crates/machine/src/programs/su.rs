@@ -42,12 +42,18 @@ impl Run for Su {
 }
 
 fn begin(arguments: &[String], context: &mut ProgramContext) -> Outcome {
-    let known = [flag('l', "login"), value('c', "command"), flag('m', "preserve-environment"), flag('p', "")];
+    let known = [
+        flag('l', "login"),
+        value('c', "command"),
+        flag('m', "preserve-environment"),
+        flag('p', ""),
+    ];
     let options = match parse("su", arguments, &known, "fgGs", context) {
         Ok(options) => options,
         Err(status) => return Outcome::Ended(status),
     };
-    let (dashes, names): (Vec<&String>, Vec<&String>) = options.operands.iter().partition(|word| *word == "-");
+    let (dashes, names): (Vec<&String>, Vec<&String>) =
+        options.operands.iter().partition(|word| *word == "-");
     let is_login = options.has('l') || !dashes.is_empty();
     let user = names.first().map_or("root", |name| name).to_owned();
     if context.user_number(&user).is_none() {

@@ -40,22 +40,42 @@ impl SimpleProgram for Sudo {
             flag('v', "validate"),
             value('u', "user"),
         ];
-        let mut options = match parse_before_command("sudo", arguments, &known, "AbCeghKlpPrtTUV group list", context) {
+        let mut options = match parse_before_command(
+            "sudo",
+            arguments,
+            &known,
+            "AbCeghKlpPrtTUV group list",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
-        let is_assignment = |word: &String| !word.starts_with(['=', '/', '.']) && word.contains('=');
-        let assigned = options.operands.iter().take_while(|word| is_assignment(word)).count();
+        let is_assignment =
+            |word: &String| !word.starts_with(['=', '/', '.']) && word.contains('=');
+        let assigned = options
+            .operands
+            .iter()
+            .take_while(|word| is_assignment(word))
+            .count();
         let words = options.operands.drain(..assigned);
-        let mut variables: Variables =
-            words.filter_map(|word| word.split_once('=').map(|(name, value)| (name.into(), value.into()))).collect();
+        let mut variables: Variables = words
+            .filter_map(|word| {
+                word.split_once('=')
+                    .map(|(name, value)| (name.into(), value.into()))
+            })
+            .collect();
         let user = options.get('u').unwrap_or("root").to_owned();
         if context.user_number(&user).is_none() {
-            context.error_line(&format!("sudo: unknown user: {user}\nsudo: unable to initialize policy plugin"));
+            context.error_line(&format!(
+                "sudo: unknown user: {user}\nsudo: unable to initialize policy plugin"
+            ));
             return 1;
         }
         if options.has('E') {
-            variables = std::mem::take(&mut context.variables).into_iter().chain(variables).collect();
+            variables = std::mem::take(&mut context.variables)
+                .into_iter()
+                .chain(variables)
+                .collect();
         }
         (context.variables, context.derived) = Default::default();
         context.clear_env &= options.has('E');
@@ -73,12 +93,24 @@ impl SimpleProgram for Sudo {
         }
         let complaint = |name: &str, _| format!("sudo: {name}: command not found");
         // Why a command was not started is not told apart here: the status is 1.
-        launch::start(&options.operands, Some(user), variables.into_iter().collect(), context, complaint).min(1)
+        launch::start(
+            &options.operands,
+            Some(user),
+            variables.into_iter().collect(),
+            context,
+            complaint,
+        )
+        .min(1)
     }
 }
 
 /// Starts a shell of the user, which carries out the command if there is one.
-fn start_shell(options: &Options, user: String, variables: Variables, context: &mut ProgramContext) {
+fn start_shell(
+    options: &Options,
+    user: String,
+    variables: Variables,
+    context: &mut ProgramContext,
+) {
     context.variables = variables;
     let is_login = options.has('i');
     if is_login {

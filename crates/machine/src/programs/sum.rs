@@ -32,7 +32,11 @@ impl<const BITS: usize> Filter for Sum<BITS> {
     const NAME: &'static str = if BITS == 128 { "md5sum" } else { "sha256sum" };
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('b', "binary"),
             flag('c', "check"),
@@ -61,7 +65,12 @@ impl<const BITS: usize> Filter for Sum<BITS> {
         if self.checks {
             self.check(&String::from_utf8_lossy(&kept), context);
         } else {
-            context.line(&format!("{} {}{}", digest(BITS, &kept), self.mark, self.file));
+            context.line(&format!(
+                "{} {}{}",
+                digest(BITS, &kept),
+                self.mark,
+                self.file
+            ));
         }
     }
 
@@ -71,18 +80,31 @@ impl<const BITS: usize> Filter for Sum<BITS> {
 }
 
 fn digest(bits: usize, bytes: &[u8]) -> String {
-    if bits == 128 { to_hex(&Md5::digest(bytes)) } else { to_hex(&Sha256::digest(bytes)) }
+    if bits == 128 {
+        to_hex(&Md5::digest(bytes))
+    } else {
+        to_hex(&Sha256::digest(bytes))
+    }
 }
 
 impl<const BITS: usize> Sum<BITS> {
     /// Compares the files of a list with the digests in it.
     fn check(&mut self, list: &str, context: &mut ProgramContext) {
         let name = Self::NAME;
-        let is_digest = |word: &str| word.len() == BITS / 4 && word.bytes().all(|digit| digit.is_ascii_hexdigit());
+        let is_digest = |word: &str| {
+            word.len() == BITS / 4 && word.bytes().all(|digit| digit.is_ascii_hexdigit())
+        };
         let (mut listed, mut different, mut unreadable) = (0, 0, 0);
         for line in list.lines() {
-            let Some((expected, file)) = line.trim_start_matches('\\').split_once(' ') else { continue };
-            let Some(file) = file.strip_prefix([' ', '*']).filter(|_| is_digest(expected)) else { continue };
+            let Some((expected, file)) = line.trim_start_matches('\\').split_once(' ') else {
+                continue;
+            };
+            let Some(file) = file
+                .strip_prefix([' ', '*'])
+                .filter(|_| is_digest(expected))
+            else {
+                continue;
+            };
             listed += 1;
             let verdict = match context.read(file) {
                 Ok(bytes) if digest(BITS, bytes).eq_ignore_ascii_case(expected) => "OK",
@@ -101,20 +123,27 @@ impl<const BITS: usize> Sum<BITS> {
                 context.line(&format!("{file}: {verdict}"));
             }
         }
-        let plural = |count, one: &'static str, many: &'static str| if count == 1 { one } else { many };
+        let plural =
+            |count, one: &'static str, many: &'static str| if count == 1 { one } else { many };
         self.has_failed |= listed == 0 || different + unreadable > 0;
         if listed == 0 {
             let (file, kind) = (&self.file, if BITS == 128 { "MD5" } else { "SHA256" });
             let file = if file == "-" { "standard input" } else { file };
-            context.error_line(&format!("{name}: {file}: no properly formatted {kind} checksum lines found"));
+            context.error_line(&format!(
+                "{name}: {file}: no properly formatted {kind} checksum lines found"
+            ));
         }
         if unreadable > 0 && !self.is_silent {
             let files = plural(unreadable, "listed file", "listed files");
-            context.error_line(&format!("{name}: WARNING: {unreadable} {files} could not be read"));
+            context.error_line(&format!(
+                "{name}: WARNING: {unreadable} {files} could not be read"
+            ));
         }
         if different > 0 && !self.is_silent {
             let sums = plural(different, "computed checksum", "computed checksums");
-            context.error_line(&format!("{name}: WARNING: {different} {sums} did NOT match"));
+            context.error_line(&format!(
+                "{name}: WARNING: {different} {sums} did NOT match"
+            ));
         }
     }
 }

@@ -28,7 +28,13 @@ impl SimpleProgram for Systemctl {
             value('t', "type"),
             flag('a', "all"),
         ];
-        let options = match parse("systemctl", arguments, &known, "HMnoprs state failed", context) {
+        let options = match parse(
+            "systemctl",
+            arguments,
+            &known,
+            "HMnoprs state failed",
+            context,
+        ) {
             Ok(options) => options,
             Err(status) => return status,
         };
@@ -37,8 +43,9 @@ impl SimpleProgram for Systemctl {
             Some((command, _)) if command == "daemon-reload" => 0,
             Some((command, _)) if command == "list-units" || command == "list-unit-files" => {
                 if options.get('t').is_some_and(|kind| kind != "service") {
-                    return context
-                        .report_unsupported(&format!("systemctl {command} for unit types other than service"));
+                    return context.report_unsupported(&format!(
+                        "systemctl {command} for unit types other than service"
+                    ));
                 }
                 list(command == "list-units", options.has('a'), context)
             }
@@ -60,7 +67,16 @@ impl SimpleProgram for Systemctl {
 }
 
 /// The commands that need a service.
-const COMMANDS: [&str; 8] = ["disable", "enable", "is-active", "is-enabled", "restart", "start", "status", "stop"];
+const COMMANDS: [&str; 8] = [
+    "disable",
+    "enable",
+    "is-active",
+    "is-enabled",
+    "restart",
+    "start",
+    "status",
+    "stop",
+];
 
 /// The commands that only a real `systemctl` has.
 const MISSING: [&str; 18] = [
@@ -96,16 +112,30 @@ fn list(is_loaded: bool, shows_all: bool, context: &mut ProgramContext) -> i32 {
     for service in services {
         let name = format!("{}.service", service.name);
         let runs = context.machine().runs_since(service).is_some();
-        let state = if is_enabled(service, context) { "enabled" } else { "disabled" };
+        let state = if is_enabled(service, context) {
+            "enabled"
+        } else {
+            "disabled"
+        };
         if !is_loaded {
             rows.push(format!("{name:<24} {state:<8}"));
         } else if runs || shows_all {
-            let (active, now) = if runs { ("active", "running") } else { ("inactive", "dead") };
-            rows.push(format!("{name:<24} loaded {active:<width$} {now:<7} {}", service.title));
+            let (active, now) = if runs {
+                ("active", "running")
+            } else {
+                ("inactive", "dead")
+            };
+            rows.push(format!(
+                "{name:<24} loaded {active:<width$} {now:<7} {}",
+                service.title
+            ));
         }
     }
     let title = match is_loaded {
-        true => format!("{:<24} LOAD   {:<width$} SUB     DESCRIPTION", "UNIT", "ACTIVE"),
+        true => format!(
+            "{:<24} LOAD   {:<width$} SUB     DESCRIPTION",
+            "UNIT", "ACTIVE"
+        ),
         false => format!("{:<24} STATE   ", "UNIT FILE"),
     };
     context.line(&format!("{title}\n{}\n", rows.join("\n")));
@@ -143,13 +173,17 @@ fn one(command: &str, name: &str, also_now: bool, context: &mut ProgramContext) 
             context.line(if is_enabled { "enabled" } else { "disabled" });
             return i32::from(!is_enabled);
         }
-        _ if MISSING.contains(&command) => return context.report_unsupported(&format!("systemctl {command}")),
+        _ if MISSING.contains(&command) => {
+            return context.report_unsupported(&format!("systemctl {command}"));
+        }
         _ => return unknown(command, context),
     }
     let Some(service) = service else {
         context.error_line(&match command {
             "stop" => format!("Failed to stop {name}.service: Unit {name}.service not loaded."),
-            "enable" | "disable" => "Failed to execute operation: No such file or directory".to_owned(),
+            "enable" | "disable" => {
+                "Failed to execute operation: No such file or directory".to_owned()
+            }
             _ => format!("Failed to {command} {name}.service: Unit not found."),
         });
         context.refuse("systemctl", "no-such-service");
@@ -178,11 +212,18 @@ fn one(command: &str, name: &str, also_now: bool, context: &mut ProgramContext) 
 
 /// Returns the path of the link that starts a service together with the machine.
 fn link(service: &Service) -> String {
-    format!("/etc/systemd/system/multi-user.target.wants/{}.service", service.name)
+    format!(
+        "/etc/systemd/system/multi-user.target.wants/{}.service",
+        service.name
+    )
 }
 
 fn is_enabled(service: &Service, context: &ProgramContext) -> bool {
-    service.is_of_system() || context.files().find(&PathStyle::Linux.path(&link(service)), "root").is_ok()
+    service.is_of_system()
+        || context
+            .files()
+            .find(&PathStyle::Linux.path(&link(service)), "root")
+            .is_ok()
 }
 
 fn enable(service: &Service, enables: bool, context: &mut ProgramContext) {
@@ -202,13 +243,26 @@ fn enable(service: &Service, enables: bool, context: &mut ProgramContext) {
     }
 }
 
-fn status(name: &str, service: Option<&Service>, since: Option<LabTime>, context: &mut ProgramContext) -> i32 {
+fn status(
+    name: &str,
+    service: Option<&Service>,
+    since: Option<LabTime>,
+    context: &mut ProgramContext,
+) -> i32 {
     let Some(service) = service else {
         context.error_line(&format!("Unit {name}.service could not be found."));
         return 4;
     };
-    let state = if is_enabled(service, context) { "enabled" } else { "disabled" };
-    let preset = if service.is_of_system() { "enabled" } else { "disabled" };
+    let state = if is_enabled(service, context) {
+        "enabled"
+    } else {
+        "disabled"
+    };
+    let preset = if service.is_of_system() {
+        "enabled"
+    } else {
+        "disabled"
+    };
     context.line(&format!("● {name}.service - {}", service.title));
     context
         .line(&format!("   Loaded: loaded (/usr/lib/systemd/system/{name}.service; {state}; vendor preset: {preset})"));
@@ -218,8 +272,16 @@ fn status(name: &str, service: Option<&Service>, since: Option<LabTime>, context
     };
     let time = since.format("%a %F %T");
     let ago = ago((context.now().micros() - since.micros()) / 1_000_000);
-    context.line(&format!("   Active: active (running) since {time} UTC; {ago} ago"));
-    if let Some(Daemon { program, command, pid, .. }) = service.daemon {
+    context.line(&format!(
+        "   Active: active (running) since {time} UTC; {ago} ago"
+    ));
+    if let Some(Daemon {
+        program,
+        command,
+        pid,
+        ..
+    }) = service.daemon
+    {
         context.line(&format!(
             " Main PID: {pid} ({program})\n   CGroup: /system.slice/{name}.service\n           └─{pid} {command}"
         ));

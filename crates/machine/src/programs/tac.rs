@@ -21,8 +21,19 @@ pub struct Tac {
 impl Filter for Tac {
     const NAME: &'static str = "tac";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        Ok(parse(Self::NAME, arguments, &[], "brs before regex separator", context)?.operands)
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        Ok(parse(
+            Self::NAME,
+            arguments,
+            &[],
+            "brs before regex separator",
+            context,
+        )?
+        .operands)
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
@@ -42,7 +53,10 @@ impl Filter for Tac {
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
         let words = match error {
             FileError::IsAFolder => format!("{file}: read error: Invalid argument"),
-            _ => format!("failed to open ‘{file}’ for reading: {}", wording::linux(error)),
+            _ => format!(
+                "failed to open ‘{file}’ for reading: {}",
+                wording::linux(error)
+            ),
         };
         (words, 1)
     }

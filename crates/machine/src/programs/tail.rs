@@ -41,7 +41,11 @@ struct End {
 
 impl Interactive for Tail {
     fn waiting(&self, view: View) -> Waiting {
-        if self.follows { Waiting::Keyboard(Prompt::answer("")) } else { self.reads.waiting(view) }
+        if self.follows {
+            Waiting::Keyboard(Prompt::answer(""))
+        } else {
+            self.reads.waiting(view)
+        }
     }
 }
 
@@ -69,8 +73,17 @@ impl Filter for End {
     const NAME: &'static str = "tail";
     const OPENS_FOLDERS: bool = true;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let own = [flag('f', "follow"), flag('F', ""), flag('r', "retry").only_named(), value('s', "sleep-interval")];
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let own = [
+            flag('f', "follow"),
+            flag('F', ""),
+            flag('r', "retry").only_named(),
+            value('s', "sleep-interval"),
+        ];
         let (extent, options) = HeadTailRange::read(Self::NAME, arguments, &own, "z", context)?;
         self.extent = extent;
         self.follows = (options.has('f') || options.has('F')) && !options.operands.is_empty();
@@ -90,7 +103,9 @@ impl Filter for End {
         let kept = std::mem::take(&mut self.kept).bytes.0;
         let start = match self.extent.sign {
             // The count is that of the first line or byte that is shown.
-            Some('+') => self.extent.first(self.extent.count.saturating_sub(1), &kept),
+            Some('+') => self
+                .extent
+                .first(self.extent.count.saturating_sub(1), &kept),
             _ => self.extent.last(&kept),
         };
         context.write(&kept[start..]);
@@ -112,7 +127,12 @@ impl End {
     /// Shows what was written to the files since.
     fn show_news(&mut self, context: &mut ProgramContext) {
         for (file, shown) in &mut self.files {
-            let news = context.read(file).unwrap_or_default().get(*shown..).unwrap_or_default().to_vec();
+            let news = context
+                .read(file)
+                .unwrap_or_default()
+                .get(*shown..)
+                .unwrap_or_default()
+                .to_vec();
             if !news.is_empty() {
                 self.extent.begin(Some(file), context);
                 context.write(&news);

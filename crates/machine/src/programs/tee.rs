@@ -23,7 +23,11 @@ impl Filter for Tee {
     const NAME: &'static str = "tee";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [flag('a', "append"), flag('i', "ignore-interrupts")];
         let options = parse(Self::NAME, arguments, &known, "p", context)?;
         for file in &options.operands {

@@ -51,15 +51,23 @@ impl SimpleProgram for Bracket {
 
 /// Returns the exit status of a condition.
 pub fn status(name: &str, words: &[String], context: &mut ProgramContext) -> i32 {
-    let tree = if words.len() > WORDS_MAX { None } else { parse(words).ok() };
-    let result = tree.ok_or_else(|| complaint(words)).and_then(|tree| holds(&tree, context));
+    let tree = if words.len() > WORDS_MAX {
+        None
+    } else {
+        parse(words).ok()
+    };
+    let result = tree
+        .ok_or_else(|| complaint(words))
+        .and_then(|tree| holds(&tree, context));
     match result {
         Ok(holds) => i32::from(!holds),
         Err(Problem::Wrong(words)) => {
             context.complain(&format!("{name}: {words}"));
             TROUBLE
         }
-        Err(Problem::Unsupported(operator)) => context.report_unsupported(&format!("{name} {operator}")),
+        Err(Problem::Unsupported(operator)) => {
+            context.report_unsupported(&format!("{name} {operator}"))
+        }
     }
 }
 
@@ -94,10 +102,16 @@ fn holds(tree: &TestExpr, context: &ProgramContext) -> Result<bool, Problem> {
     })
 }
 
-fn one(operator: &UnaryPredicate, operand: &str, context: &ProgramContext) -> Result<bool, Problem> {
+fn one(
+    operator: &UnaryPredicate,
+    operand: &str,
+    context: &ProgramContext,
+) -> Result<bool, Problem> {
     use UnaryPredicate as Is;
     let user = &context.user;
-    let file = |has: fn(&Entry, &str) -> bool| find(operand, context).is_some_and(|entry| has(entry, user));
+    let file = |has: fn(&Entry, &str) -> bool| {
+        find(operand, context).is_some_and(|entry| has(entry, user))
+    };
     Ok(match operator {
         Is::StringHasZeroLength => operand.is_empty(),
         Is::StringHasNonZeroLength => !operand.is_empty(),
@@ -133,7 +147,12 @@ fn one(operator: &UnaryPredicate, operand: &str, context: &ProgramContext) -> Re
     })
 }
 
-fn two(operator: &BinaryPredicate, left: &str, right: &str, context: &ProgramContext) -> Result<bool, Problem> {
+fn two(
+    operator: &BinaryPredicate,
+    left: &str,
+    right: &str,
+    context: &ProgramContext,
+) -> Result<bool, Problem> {
     use BinaryPredicate as Are;
     let numbers = || Ok(number(left)?.cmp(&number(right)?));
     let changed = |path| find(path, context).map(|entry| entry.modified);
@@ -158,16 +177,25 @@ fn two(operator: &BinaryPredicate, left: &str, right: &str, context: &ProgramCon
 }
 
 fn number(text: &str) -> Result<i64, Problem> {
-    text.trim().parse().map_err(|_| Problem::Wrong(format!("{text}: integer expression expected")))
+    text.trim()
+        .parse()
+        .map_err(|_| Problem::Wrong(format!("{text}: integer expression expected")))
 }
 
 fn find<'a>(path: &str, context: &'a ProgramContext) -> Option<&'a Entry> {
-    context.files().find(&context.resolve(path), &context.user).ok().filter(|_| !path.is_empty())
+    context
+        .files()
+        .find(&context.resolve(path), &context.user)
+        .ok()
+        .filter(|_| !path.is_empty())
 }
 
 /// Returns true for anything that is there, also for what has no entry.
 fn exists(path: &str, context: &ProgramContext) -> bool {
-    find(path, context).is_some() || path == "/dev/null" || context.is_random(path) || is_root(path, context)
+    find(path, context).is_some()
+        || path == "/dev/null"
+        || context.is_random(path)
+        || is_root(path, context)
 }
 
 fn is_root(path: &str, context: &ProgramContext) -> bool {

@@ -52,8 +52,13 @@ impl Timeout {
     /// Starts the program. Returns the exit status where there is none.
     fn begin(&mut self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         let known = [value('k', "kill-after"), value('s', "signal")];
-        let Ok(options) = parse_before_command("timeout", arguments, &known, " foreground preserve-status", context)
-        else {
+        let Ok(options) = parse_before_command(
+            "timeout",
+            arguments,
+            &known,
+            " foreground preserve-status",
+            context,
+        ) else {
             return WRONG;
         };
         let wrong = match &options.operands[..] {
@@ -64,7 +69,10 @@ impl Timeout {
             [time, command @ ..] => match duration::micros_of(time) {
                 Some(micros) => {
                     // No time at all means any time.
-                    self.until = context.now().plus_micros(if micros == 0 { u64::MAX } else { micros });
+                    self.until =
+                        context
+                            .now()
+                            .plus_micros(if micros == 0 { u64::MAX } else { micros });
                     return launch::start(command, None, Vec::new(), context, |name, why| {
                         format!("timeout: failed to run command ‘{name}’: {}", why.words())
                     });
@@ -72,7 +80,9 @@ impl Timeout {
                 None => format!("invalid time interval ‘{time}’"),
             },
         };
-        context.error_line(&format!("timeout: {wrong}\nTry 'timeout --help' for more information."));
+        context.error_line(&format!(
+            "timeout: {wrong}\nTry 'timeout --help' for more information."
+        ));
         WRONG
     }
 }

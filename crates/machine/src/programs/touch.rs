@@ -21,9 +21,19 @@ pub struct Touch {
 impl FileWork for Touch {
     const NAME: &'static str = "touch";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [flag('c', "no-create"), flag('a', ""), flag('m', "")];
-        let options = parse(Self::NAME, arguments, &known, "dhrt date no-dereference reference time", context)?;
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &known,
+            "dhrt date no-dereference reference time",
+            context,
+        )?;
         self.creates_none = options.has('c');
         if options.operands.is_empty() {
             return Err(missing_operand(Self::NAME, "file operand", context));

@@ -26,7 +26,11 @@ impl Filter for Tr {
     const NAME: &'static str = "tr";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('c', "complement"),
             flag('C', ""),
@@ -38,18 +42,25 @@ impl Filter for Tr {
         let has = |letter| options.has(letter);
         let result = match (&options.operands[..], has('d'), has('s')) {
             ([], ..) => Err(usage("missing operand")),
-            ([one], true, true) => {
-                Err(usage(&missing(one, "Two strings must be given when both deleting and squeezing repeats.")))
-            }
-            ([one], false, false) => Err(usage(&missing(one, "Two strings must be given when translating."))),
+            ([one], true, true) => Err(usage(&missing(
+                one,
+                "Two strings must be given when both deleting and squeezing repeats.",
+            ))),
+            ([one], false, false) => Err(usage(&missing(
+                one,
+                "Two strings must be given when translating.",
+            ))),
             ([_, other], true, false) => {
                 let why = "Only one string may be given when deleting without squeezing repeats.";
                 Err(usage(&format!("extra operand ‘{other}’\n{why}")))
             }
             ([_, _, other, ..], ..) => Err(usage(&format!("extra operand ‘{other}’"))),
-            ([first, rest @ ..], deletes, joins) => {
-                self.set(first, rest.first(), has('c') || has('C'), (deletes, joins, has('t')))
-            }
+            ([first, rest @ ..], deletes, joins) => self.set(
+                first,
+                rest.first(),
+                has('c') || has('C'),
+                (deletes, joins, has('t')),
+            ),
         };
         result.map(|()| Vec::new()).map_err(|wrong| {
             context.error_line(&format!("tr: {wrong}"));
@@ -60,7 +71,12 @@ impl Filter for Tr {
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let mut changed = Vec::with_capacity(bytes.len());
         for byte in bytes.iter().filter(|byte| !self.removed.0.contains(byte)) {
-            let byte = self.table.0.get(usize::from(*byte)).copied().unwrap_or(*byte);
+            let byte = self
+                .table
+                .0
+                .get(usize::from(*byte))
+                .copied()
+                .unwrap_or(*byte);
             if self.last.replace(byte) != Some(byte) || !self.joined.0.contains(&byte) {
                 changed.push(byte);
             }
@@ -99,7 +115,9 @@ impl Tr {
                 };
                 to.resize(from.len().max(to.len()), last);
                 let mut table: Vec<u8> = (0..=u8::MAX).collect();
-                from.iter().zip(&to).for_each(|(from, to)| table[usize::from(*from)] = *to);
+                from.iter()
+                    .zip(&to)
+                    .for_each(|(from, to)| table[usize::from(*from)] = *to);
                 self.table = Bytes(table);
                 self.joined = Bytes(if joins { to } else { Vec::new() });
             }
@@ -134,7 +152,9 @@ fn set(written: &str, length: usize) -> Result<Vec<u8>, String> {
         let (last, after) = character(end);
         if first > last {
             let (first, last) = (char::from(first), char::from(last));
-            return Err(format!("range-endpoints of ‘{first}-{last}’ are in reverse collating sequence order"));
+            return Err(format!(
+                "range-endpoints of ‘{first}-{last}’ are in reverse collating sequence order"
+            ));
         }
         set.extend(first..=last);
         rest = after;
@@ -147,11 +167,20 @@ type Part<'a> = (Vec<u8>, &'a [u8]);
 
 /// Reads `[:class:]`, `[=x=]` or `[x*3]`; `None` where the set has something else here.
 fn bracket(text: &[u8], missing: usize) -> Result<Option<Part<'_>>, String> {
-    let Some(inner) = text.strip_prefix(b"[") else { return Ok(None) };
+    let Some(inner) = text.strip_prefix(b"[") else {
+        return Ok(None);
+    };
     if let Some(name) = inner.strip_prefix(b":") {
-        let Some(end) = name.windows(2).position(|pair| pair == b":]") else { return Ok(None) };
+        let Some(end) = name.windows(2).position(|pair| pair == b":]") else {
+            return Ok(None);
+        };
         let (name, after) = (&name[..end], &name[end + 2..]);
-        let wrong = || format!("invalid character class ‘{}’", String::from_utf8_lossy(name));
+        let wrong = || {
+            format!(
+                "invalid character class ‘{}’",
+                String::from_utf8_lossy(name)
+            )
+        };
         let is_in = class(name).ok_or_else(wrong)?;
         return Ok(Some(((0..=u8::MAX).filter(is_in).collect(), after)));
     }
@@ -164,8 +193,19 @@ fn bracket(text: &[u8], missing: usize) -> Result<Option<Part<'_>>, String> {
     let repeated = after.strip_prefix(b"*").and_then(|count| {
         let end = count.iter().position(|byte| *byte == b']')?;
         let count_text = std::str::from_utf8(&count[..end]).ok()?;
-        let number = if count_text.is_empty() { 0 } else { count_text.parse::<usize>().ok()? };
-        Some((if number == 0 { missing } else { number.min(256) }, &count[end + 1..]))
+        let number = if count_text.is_empty() {
+            0
+        } else {
+            count_text.parse::<usize>().ok()?
+        };
+        Some((
+            if number == 0 {
+                missing
+            } else {
+                number.min(256)
+            },
+            &count[end + 1..],
+        ))
     });
     Ok(repeated.map(|(count, after)| (vec![byte; count], after)))
 }
@@ -190,7 +230,9 @@ fn class(name: &[u8]) -> Option<fn(&u8) -> bool> {
 
 /// Reads a byte, which may be written with a backslash. The text is not empty.
 fn character(text: &[u8]) -> (u8, &[u8]) {
-    let [b'\\', next, after @ ..] = text else { return (text[0], &text[1..]) };
+    let [b'\\', next, after @ ..] = text else {
+        return (text[0], &text[1..]);
+    };
     let byte = match next {
         b'a' => 7,
         b'b' => 8,
@@ -200,8 +242,14 @@ fn character(text: &[u8]) -> (u8, &[u8]) {
         b't' => b'\t',
         b'v' => 11,
         b'0'..=b'7' => {
-            let digits = text[1..].iter().take(3).take_while(|digit| matches!(digit, b'0'..=b'7')).count();
-            let code = text[1..=digits].iter().fold(0, |code: u16, digit| code * 8 + u16::from(digit - b'0'));
+            let digits = text[1..]
+                .iter()
+                .take(3)
+                .take_while(|digit| matches!(digit, b'0'..=b'7'))
+                .count();
+            let code = text[1..=digits]
+                .iter()
+                .fold(0, |code: u16, digit| code * 8 + u16::from(digit - b'0'));
             return (code as u8, &text[1 + digits..]);
         }
         other => *other,

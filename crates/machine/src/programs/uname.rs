@@ -31,10 +31,14 @@ impl SimpleProgram for Uname {
         };
         let name = context.machine().full_host_name();
         let (release, version) = match context.machine().era.versions().linux {
-            AmazonLinux::V2 => ("5.10.178-162.673.amzn2.x86_64", "#1 SMP Mon Apr 24 23:34:06 UTC 2023"),
-            AmazonLinux::V2023 => {
-                ("6.1.163-186.299.amzn2023.x86_64", "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026")
-            }
+            AmazonLinux::V2 => (
+                "5.10.178-162.673.amzn2.x86_64",
+                "#1 SMP Mon Apr 24 23:34:06 UTC 2023",
+            ),
+            AmazonLinux::V2023 => (
+                "6.1.163-186.299.amzn2023.x86_64",
+                "#1 SMP PREEMPT_DYNAMIC Tue Feb 24 16:35:42 UTC 2026",
+            ),
         };
         let all = [
             ('s', "Linux"),
@@ -46,8 +50,13 @@ impl SimpleProgram for Uname {
             ('i', "x86_64"),
             ('o', "GNU/Linux"),
         ];
-        let is_shown = |letter| options.has('a') || options.has(letter) || options.given.is_empty() && letter == 's';
-        let shown = all.iter().filter(|(letter, _)| is_shown(*letter)).map(|(_, word)| *word);
+        let is_shown = |letter| {
+            options.has('a') || options.has(letter) || options.given.is_empty() && letter == 's'
+        };
+        let shown = all
+            .iter()
+            .filter(|(letter, _)| is_shown(*letter))
+            .map(|(_, word)| *word);
         context.line(&shown.collect::<Vec<_>>().join(" "));
         0
     }

@@ -33,7 +33,11 @@ pub struct Uniq {
 impl Filter for Uniq {
     const NAME: &'static str = "uniq";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('c', "count"),
             flag('d', "repeated"),
@@ -43,7 +47,13 @@ impl Filter for Uniq {
             value('s', "skip-chars"),
             value('w', "check-chars"),
         ];
-        let options = parse(Self::NAME, arguments, &known, "Dz all-repeated zero-terminated", context)?;
+        let options = parse(
+            Self::NAME,
+            arguments,
+            &known,
+            "Dz all-repeated zero-terminated",
+            context,
+        )?;
         self.counts = options.has('c');
         self.only_repeated = options.has('d');
         self.only_single = options.has('u');
@@ -51,14 +61,22 @@ impl Filter for Uniq {
         let number = |letter, what: &str| match options.get(letter).map(str::parse::<usize>) {
             None => Ok(None),
             Some(Ok(number)) => Ok(Some(number)),
-            Some(Err(_)) => Err(format!("{}: invalid number of {what}", options.get(letter).unwrap_or_default())),
+            Some(Err(_)) => Err(format!(
+                "{}: invalid number of {what}",
+                options.get(letter).unwrap_or_default()
+            )),
         };
         let numbers = || {
-            let skipped = (number('f', "fields to skip")?, number('s', "bytes to skip")?);
+            let skipped = (
+                number('f', "fields to skip")?,
+                number('s', "bytes to skip")?,
+            );
             Ok((skipped, number('w', "bytes to compare")?))
         };
         let result = match &options.operands[..] {
-            [_, _, other, ..] => Err(format!("extra operand ‘{other}’\nTry 'uniq --help' for more information.")),
+            [_, _, other, ..] => Err(format!(
+                "extra operand ‘{other}’\nTry 'uniq --help' for more information."
+            )),
             _ => numbers(),
         };
         match result {
@@ -120,17 +138,25 @@ impl Uniq {
         let mut rest = line;
         for _ in 0..self.skipped.0 {
             rest = rest.trim_ascii_start();
-            let end = rest.iter().position(u8::is_ascii_whitespace).unwrap_or(rest.len());
+            let end = rest
+                .iter()
+                .position(u8::is_ascii_whitespace)
+                .unwrap_or(rest.len());
             rest = &rest[end..];
         }
         let rest = rest.get(self.skipped.1..).unwrap_or_default();
         let key = &rest[..self.compared.unwrap_or(rest.len()).min(rest.len())];
-        if self.ignores_case { key.to_ascii_lowercase() } else { key.to_vec() }
+        if self.ignores_case {
+            key.to_ascii_lowercase()
+        } else {
+            key.to_vec()
+        }
     }
 
     /// Adds the last line to the output, if it belongs there.
     fn print(&self, output: &mut Vec<u8>) {
-        let is_left_out = self.only_repeated && self.count == 1 || self.only_single && self.count > 1;
+        let is_left_out =
+            self.only_repeated && self.count == 1 || self.only_single && self.count > 1;
         if self.count == 0 || is_left_out {
             return;
         }

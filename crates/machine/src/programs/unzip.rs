@@ -23,25 +23,40 @@ impl SimpleProgram for Unzip {
             Err(status) => return status,
         };
         let [given] = &options.operands[..] else {
-            return context.report_unsupported("unzip with anything other than a single archive name");
+            return context
+                .report_unsupported("unzip with anything other than a single archive name");
         };
-        let Some(file) = [given.clone(), format!("{given}.zip")].into_iter().find(|file| context.read(file).is_ok())
+        let Some(file) = [given.clone(), format!("{given}.zip")]
+            .into_iter()
+            .find(|file| context.read(file).is_ok())
         else {
-            context.error_line(&format!("unzip:  cannot find or open {given}, {given}.zip or {given}.ZIP."));
+            context.error_line(&format!(
+                "unzip:  cannot find or open {given}, {given}.zip or {given}.ZIP."
+            ));
             context.refuse("unzip", "no-such-file");
             return 9;
         };
         let Some((name, text)) = archive::member(&file, context) else {
             return context.report_unsupported("unzip for archives that don't come with this lab");
         };
-        let path =
-            options.get('d').map_or_else(|| name.clone(), |folder| format!("{}/{name}", folder.trim_end_matches('/')));
+        let path = options.get('d').map_or_else(
+            || name.clone(),
+            |folder| format!("{}/{name}", folder.trim_end_matches('/')),
+        );
         if !options.has('o') && context.read(&path).is_ok() {
-            context.console.notice(format!("Overwrote {path}. On a real machine, unzip would ask you first."));
+            context.console.notice(format!(
+                "Overwrote {path}. On a real machine, unzip would ask you first."
+            ));
         }
         let (status, line) = match archive::unpack(&path, text, context) {
             Ok(()) => (0, format!("  inflating: {path}  ")),
-            Err(error) => (50, format!("error:  cannot create {path}\n        {}", wording::linux(error))),
+            Err(error) => (
+                50,
+                format!(
+                    "error:  cannot create {path}\n        {}",
+                    wording::linux(error)
+                ),
+            ),
         };
         if !options.has('q') {
             context.line(&format!("Archive:  {file}\n{line}"));

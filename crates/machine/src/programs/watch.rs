@@ -45,7 +45,9 @@ impl Run for Watch {
                 Err(status) => return Outcome::Ended(status),
             },
             Event::Time if context.now() >= self.next => self.show(context),
-            Event::ProgramsEnded(_) => self.next = context.now().plus_micros(self.interval.max(INTERVAL_MIN)),
+            Event::ProgramsEnded(_) => {
+                self.next = context.now().plus_micros(self.interval.max(INTERVAL_MIN))
+            }
             Event::Interrupt => return Outcome::Ended(0),
             _ => {}
         }
@@ -56,14 +58,22 @@ impl Run for Watch {
 impl Watch {
     fn read(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<(), i32> {
         let known = [value('n', "interval"), flag('d', "differences")];
-        let options =
-            parse_before_command("watch", arguments, &known, "bcegptx chgexit errexit exec no-title", context)?;
+        let options = parse_before_command(
+            "watch",
+            arguments,
+            &known,
+            "bcegptx chgexit errexit exec no-title",
+            context,
+        )?;
         let interval = options.get('n').unwrap_or("2");
         let complaint = match micros_of(interval) {
             None => format!("watch: failed to parse argument: '{interval}'"),
-            Some(_) if options.operands.is_empty() => "\nUsage:\n watch [options] command".to_owned(),
+            Some(_) if options.operands.is_empty() => {
+                "\nUsage:\n watch [options] command".to_owned()
+            }
             Some(micros) => {
-                (self.command, self.interval) = (options.operands.join(" "), micros.max(INTERVAL_MIN));
+                (self.command, self.interval) =
+                    (options.operands.join(" "), micros.max(INTERVAL_MIN));
                 return Ok(());
             }
         };
@@ -75,9 +85,18 @@ impl Watch {
         let tenths = self.interval / INTERVAL_MIN;
         let title = format!("Every {}.{}s: {}", tenths / 10, tenths % 10, self.command);
         context.console.ask(Effect::Clear);
-        context.line(&format!("{title:<54.54}  {}\n", context.now().format("%a %b %e %T %Y")));
+        context.line(&format!(
+            "{title:<54.54}  {}\n",
+            context.now().format("%a %b %e %T %Y")
+        ));
         // The real one reads the output from a pipe, so no program pages it.
-        let command = ["sh".to_owned(), "-c".to_owned(), format!("{{ {}\n}} </dev/null | cat", self.command)];
-        launch::start(&command, None, Vec::new(), context, |name, why| format!("watch: {name}: {}", why.words()));
+        let command = [
+            "sh".to_owned(),
+            "-c".to_owned(),
+            format!("{{ {}\n}} </dev/null | cat", self.command),
+        ];
+        launch::start(&command, None, Vec::new(), context, |name, why| {
+            format!("watch: {name}: {}", why.words())
+        });
     }
 }

@@ -30,7 +30,11 @@ impl Filter for Wc {
     const NAME: &'static str = "wc";
     const OPENS_FOLDERS: bool = true;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('l', "lines"),
             flag('w', "words"),
@@ -45,12 +49,18 @@ impl Filter for Wc {
         }
         self.inputs = options.operands.len();
         let is_single = self.inputs < 2 && self.shown.iter().filter(|shown| **shown).count() == 1;
-        self.width = if is_single { 1 } else { width(&options.operands, context) };
+        self.width = if is_single {
+            1
+        } else {
+            width(&options.operands, context)
+        };
         Ok(options.operands)
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.file = file.map(str::to_owned).or_else(|| (self.inputs > 0).then(|| "-".to_owned()));
+        self.file = file
+            .map(str::to_owned)
+            .or_else(|| (self.inputs > 0).then(|| "-".to_owned()));
         self.counts = [0; 5];
     }
 
@@ -62,7 +72,10 @@ impl Filter for Wc {
             text.chars().count(),
             bytes.len(),
         ];
-        self.counts.iter_mut().zip(found).for_each(|(count, found)| *count += found);
+        self.counts
+            .iter_mut()
+            .zip(found)
+            .for_each(|(count, found)| *count += found);
         self.counts[4] = text.lines().map(columns).fold(self.counts[4], usize::max);
         Wants::More
     }
@@ -72,7 +85,11 @@ impl Filter for Wc {
         self.print(self.counts, file.as_deref(), context);
         for (index, count) in self.counts.into_iter().enumerate() {
             let total = &mut self.total[index];
-            *total = if index == 4 { count.max(*total) } else { *total + count };
+            *total = if index == 4 {
+                count.max(*total)
+            } else {
+                *total + count
+            };
         }
     }
 
@@ -86,9 +103,17 @@ impl Filter for Wc {
 
 impl Wc {
     fn print(&self, counts: [usize; 5], name: Option<&str>, context: &mut ProgramContext) {
-        let shown = counts.iter().zip(self.shown).filter(|(_, is_shown)| *is_shown);
+        let shown = counts
+            .iter()
+            .zip(self.shown)
+            .filter(|(_, is_shown)| *is_shown);
         let numbers = shown.map(|(count, _)| format!("{count:>width$}", width = self.width));
-        context.line(&numbers.chain(name.map(str::to_owned)).collect::<Vec<_>>().join(" "));
+        context.line(
+            &numbers
+                .chain(name.map(str::to_owned))
+                .collect::<Vec<_>>()
+                .join(" "),
+        );
     }
 }
 
@@ -104,7 +129,9 @@ fn width(files: &[String], context: &ProgramContext) -> usize {
     };
     let size = match (files, context.streams.input) {
         // A pipe to which nobody writes is a file.
-        ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => Some(context.pipes.unread(pipe).len() as u64),
+        ([], Source::Pipe(pipe)) if context.input_is_closed(pipe) => {
+            Some(context.pipes.unread(pipe).len() as u64)
+        }
         ([], _) => None,
         _ => files.iter().map(size_of).sum(),
     };
@@ -113,5 +140,11 @@ fn width(files: &[String], context: &ProgramContext) -> usize {
 
 /// Returns how many columns of a terminal a line takes.
 fn columns(line: &str) -> usize {
-    line.chars().fold(0, |column, character| if character == '\t' { column / 8 * 8 + 8 } else { column + 1 })
+    line.chars().fold(0, |column, character| {
+        if character == '\t' {
+            column / 8 * 8 + 8
+        } else {
+            column + 1
+        }
+    })
 }

@@ -55,7 +55,10 @@ impl SimpleProgram for Wget {
             context,
         );
         let Found::Package(package) = found else {
-            say(&format!("403 Forbidden\n{time} ERROR 403: Forbidden.\n\n"), context);
+            say(
+                &format!("403 Forbidden\n{time} ERROR 403: Forbidden.\n\n"),
+                context,
+            );
             context.refuse("wget", "no-such-file");
             return 8;
         };
@@ -64,8 +67,13 @@ impl SimpleProgram for Wget {
             None => free_name(options.get('P'), address, context),
         };
         if let Err(why) = save(&name, package.file(), context) {
-            say(&format!("200 OK\nLength: {FILE_SIZE} (1.9M) [binary/octet-stream]\n"), context);
-            context.error_line(&format!("{name}: {why}\n\nCannot write to ‘{name}’ ({why})."));
+            say(
+                &format!("200 OK\nLength: {FILE_SIZE} (1.9M) [binary/octet-stream]\n"),
+                context,
+            );
+            context.error_line(&format!(
+                "{name}: {why}\n\nCannot write to ‘{name}’ ({why})."
+            ));
             return 3;
         }
         say(
@@ -81,8 +89,20 @@ impl SimpleProgram for Wget {
 /// Returns the name for a file of this address. One that is taken gets a number.
 fn free_name(folder: Option<&str>, address: &str, context: &ProgramContext) -> String {
     let name = address.rsplit('/').next().unwrap_or_default();
-    let name = folder.map_or_else(|| name.to_owned(), |folder| format!("{}/{name}", folder.trim_end_matches('/')));
-    let is_free = |name: &String| context.files().find(&context.resolve(name), "root").is_err();
+    let name = folder.map_or_else(
+        || name.to_owned(),
+        |folder| format!("{}/{name}", folder.trim_end_matches('/')),
+    );
+    let is_free = |name: &String| {
+        context
+            .files()
+            .find(&context.resolve(name), "root")
+            .is_err()
+    };
     let numbered = (1..).map(|number| format!("{name}.{number}"));
-    [name.clone()].into_iter().chain(numbered).find(is_free).unwrap_or(name)
+    [name.clone()]
+        .into_iter()
+        .chain(numbered)
+        .find(is_free)
+        .unwrap_or(name)
 }

@@ -15,7 +15,10 @@ impl SimpleProgram for Who {
     fn run(&self, _arguments: &[String], context: &mut ProgramContext) -> i32 {
         let machine = context.machine();
         let time = machine.last_login.unwrap_or_default().format("%F %R");
-        let line = format!("{:<8} pts/0        {time} ({LEARNER_ADDRESS})", machine.user);
+        let line = format!(
+            "{:<8} pts/0        {time} ({LEARNER_ADDRESS})",
+            machine.user
+        );
         context.line(&line);
         0
     }

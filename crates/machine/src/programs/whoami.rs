@@ -11,7 +11,9 @@ pub struct Whoami;
 impl SimpleProgram for Whoami {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
         if let Some(extra) = arguments.first() {
-            context.error_line(&format!("whoami: extra operand ‘{extra}’\nTry 'whoami --help' for more information."));
+            context.error_line(&format!(
+                "whoami: extra operand ‘{extra}’\nTry 'whoami --help' for more information."
+            ));
             return 1;
         }
         let user = context.user.clone();

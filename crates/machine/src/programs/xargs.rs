@@ -74,7 +74,11 @@ impl Run for Xargs {
             }
             Event::ProgramsEnded(INTERRUPTED) | Event::Interrupt => Outcome::Ended(INTERRUPTED),
             Event::ProgramsEnded(status) => {
-                self.status = if status == 0 { self.status } else { COMMAND_FAILED };
+                self.status = if status == 0 {
+                    self.status
+                } else {
+                    COMMAND_FAILED
+                };
                 self.proceed(context)
             }
             Event::Time | Event::File(_) | Event::Job(_) => Outcome::Running,
@@ -102,10 +106,16 @@ impl Xargs {
             context,
         )?;
         let Options { operands, .. } = &options;
-        let command = if operands.is_empty() { &["echo".to_owned()] } else { &operands[..] };
+        let command = if operands.is_empty() {
+            &["echo".to_owned()]
+        } else {
+            &operands[..]
+        };
         self.command = command.to_vec();
         self.replaced = match (options.get('I'), options.get('i')) {
-            (Some(written), _) | (None, Some(written)) if !written.is_empty() => Some(written.into()),
+            (Some(written), _) | (None, Some(written)) if !written.is_empty() => {
+                Some(written.into())
+            }
             (None, Some(_)) => Some("{}".into()),
             _ => None,
         };
@@ -114,7 +124,11 @@ impl Xargs {
             r"\t" => '\t',
             other => other.chars().next().unwrap_or(' '),
         });
-        self.divider = if options.has('0') { Some('\0') } else { divider };
+        self.divider = if options.has('0') {
+            Some('\0')
+        } else {
+            divider
+        };
         if options.has('L') && options.get('L') != Some("1") {
             return Err(context.report_unsupported("xargs -L with more than one line"));
         }
@@ -142,7 +156,11 @@ impl Xargs {
         let text = String::from_utf8_lossy(&bytes);
         let by_line = self.replaced.is_some() || self.count == Some(0);
         let pieces: Vec<&str> = match self.divider {
-            Some(divider) => text.strip_suffix(divider).unwrap_or(&text).split(divider).collect(),
+            Some(divider) => text
+                .strip_suffix(divider)
+                .unwrap_or(&text)
+                .split(divider)
+                .collect(),
             None if by_line => text.lines().collect(),
             None => vec![&text],
         };
@@ -179,7 +197,9 @@ impl Xargs {
 
     /// Starts the next command.
     fn proceed(&mut self, context: &mut ProgramContext) -> Outcome {
-        let Some(words) = self.lines.pop_front() else { return Outcome::Ended(self.status) };
+        let Some(words) = self.lines.pop_front() else {
+            return Outcome::Ended(self.status);
+        };
         let own = self.command.iter();
         let command: Vec<String> = match &self.replaced {
             Some(replaced) => {
@@ -196,7 +216,11 @@ impl Xargs {
             _ => format!("xargs: {name}: No such file or directory"),
         };
         let status = launch::start(&command, None, Vec::new(), context, complaint);
-        if context.launch.is_some() { Outcome::Running } else { Outcome::Ended(status) }
+        if context.launch.is_some() {
+            Outcome::Running
+        } else {
+            Outcome::Ended(status)
+        }
     }
 }
 
@@ -208,8 +232,11 @@ fn words(text: &str, is_one: bool) -> Result<Vec<String>, &'static str> {
         match character {
             '\'' | '"' => {
                 let inside = rest.as_str();
-                let (quoted, after) =
-                    inside.split_once(character).ok_or(if character == '"' { "double" } else { "single" })?;
+                let (quoted, after) = inside.split_once(character).ok_or(if character == '"' {
+                    "double"
+                } else {
+                    "single"
+                })?;
                 *word.get_or_insert_default() += quoted;
                 rest = after.chars();
             }

@@ -37,15 +37,25 @@ impl Filter for Xxd {
     const NAME: &'static str = "xxd";
     const BY_LINES: bool = false;
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let (mut files, mut rest) = (Vec::new(), arguments.iter());
         while let Some(argument) = rest.next() {
             let mut number = |letters: usize| {
-                let written =
-                    if argument.len() > letters { argument.get(letters..) } else { rest.next().map(String::as_str) };
+                let written = if argument.len() > letters {
+                    argument.get(letters..)
+                } else {
+                    rest.next().map(String::as_str)
+                };
                 let written = written.unwrap_or_default();
                 let hex = written.strip_prefix("0x");
-                hex.map_or_else(|| written.parse().ok(), |digits| usize::from_str_radix(digits, 16).ok())
+                hex.map_or_else(
+                    || written.parse().ok(),
+                    |digits| usize::from_str_radix(digits, 16).ok(),
+                )
             };
             match argument.as_str() {
                 "-" => files.push("-".to_owned()),
@@ -56,12 +66,19 @@ impl Filter for Xxd {
                 option if option.starts_with("-g") => self.group = number(2),
                 option if option.starts_with("-l") => self.length = number(2),
                 option if option.starts_with("-s") => self.start = number(2).unwrap_or(0),
-                option if option.starts_with('-') => return Err(context.report_unsupported(&format!("xxd {option}"))),
+                option if option.starts_with('-') => {
+                    return Err(context.report_unsupported(&format!("xxd {option}")));
+                }
                 file => files.push(file.to_owned()),
             }
         }
-        if !self.is_plain && !self.reverts && self.columns.is_some_and(|columns| columns > COLUMNS_MAX) {
-            context.error_line(&format!("xxd: invalid number of columns (max. {COLUMNS_MAX})."));
+        if !self.is_plain
+            && !self.reverts
+            && self.columns.is_some_and(|columns| columns > COLUMNS_MAX)
+        {
+            context.error_line(&format!(
+                "xxd: invalid number of columns (max. {COLUMNS_MAX})."
+            ));
             return Err(1);
         }
         self.output = files.get(1).cloned();
@@ -70,7 +87,12 @@ impl Filter for Xxd {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        self.kept.add_up_to((self.start, self.length.filter(|_| !self.reverts)), bytes, Self::NAME, context)
+        self.kept.add_up_to(
+            (self.start, self.length.filter(|_| !self.reverts)),
+            bytes,
+            Self::NAME,
+            context,
+        )
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
@@ -80,7 +102,9 @@ impl Filter for Xxd {
             (false, true) => self.digits(self.part(&kept)).into_bytes(),
             (false, false) => self.dump(self.part(&kept)).into_bytes(),
         };
-        let Some(file) = &self.output else { return context.write(&shown) };
+        let Some(file) = &self.output else {
+            return context.write(&shown);
+        };
         match context.open(file, false) {
             Ok(sink) => context.write_to(&sink, &shown),
             Err(error) => {
@@ -111,12 +135,19 @@ impl Xxd {
 
     fn hex(&self, bytes: &[u8]) -> String {
         let digits = to_hex(bytes);
-        if self.is_upper { digits.to_ascii_uppercase() } else { digits }
+        if self.is_upper {
+            digits.to_ascii_uppercase()
+        } else {
+            digits
+        }
     }
 
     fn digits(&self, bytes: &[u8]) -> String {
         let columns = self.columns.unwrap_or(30).max(1);
-        bytes.chunks(columns).map(|line| self.hex(line) + "\n").collect()
+        bytes
+            .chunks(columns)
+            .map(|line| self.hex(line) + "\n")
+            .collect()
     }
 
     fn dump(&self, bytes: &[u8]) -> String {
@@ -124,21 +155,32 @@ impl Xxd {
         let group = self.group.unwrap_or(2).clamp(1, columns);
         let width = columns * 2 + columns.div_ceil(group);
         let row = |(index, line): (usize, &[u8])| {
-            let digits: String = line.chunks(group).map(|group| self.hex(group) + " ").collect();
+            let digits: String = line
+                .chunks(group)
+                .map(|group| self.hex(group) + " ")
+                .collect();
             let text: String = line.iter().map(|byte| shown(*byte)).collect();
-            format!("{:08x}: {digits:<width$} {text}\n", self.start + index * columns)
+            format!(
+                "{:08x}: {digits:<width$} {text}\n",
+                self.start + index * columns
+            )
         };
         bytes.chunks(columns).enumerate().map(row).collect()
     }
 
     /// Returns the bytes that digits stand for. In a dump they are between the place and the text.
     fn revert(&self, text: &str) -> Vec<u8> {
-        let digits = |line: &str| line.chars().filter(char::is_ascii_hexdigit).collect::<String>();
+        let digits = |line: &str| {
+            line.chars()
+                .filter(char::is_ascii_hexdigit)
+                .collect::<String>()
+        };
         let written: String = match self.is_plain {
             true => digits(text),
             false => {
                 let rows = text.lines().filter_map(|line| line.split_once(": "));
-                rows.map(|(_, row)| digits(row.split("  ").next().unwrap_or_default())).collect()
+                rows.map(|(_, row)| digits(row.split("  ").next().unwrap_or_default()))
+                    .collect()
             }
         };
         from_hex(&written[..written.len() / 2 * 2]).unwrap_or_default()
@@ -146,5 +188,9 @@ impl Xxd {
 }
 
 fn shown(byte: u8) -> char {
-    if matches!(byte, b' '..=b'~') { char::from(byte) } else { '.' }
+    if matches!(byte, b' '..=b'~') {
+        char::from(byte)
+    } else {
+        '.'
+    }
 }

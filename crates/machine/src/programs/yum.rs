@@ -30,18 +30,25 @@ pub struct Yum {
 const PLUGINS: &str = "Loaded plugins: extras_suggestions, langpacks, priorities, update-motd";
 
 /// A line across the screen.
-pub(super) const RULE: &str = "================================================================================";
+pub(super) const RULE: &str =
+    "================================================================================";
 
 impl Interactive for Yum {
     fn waiting(&self, _view: View) -> Waiting {
-        Waiting::Line(Prompt::answer(if self.removes { "Is this ok [y/N]: " } else { "Is this ok [y/d/N]: " }))
+        Waiting::Line(Prompt::answer(if self.removes {
+            "Is this ok [y/N]: "
+        } else {
+            "Is this ok [y/d/N]: "
+        }))
     }
 }
 
 impl Run for Yum {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         match event {
-            Event::Started(arguments) if context.machine().era.versions().linux >= AmazonLinux::V2023 => {
+            Event::Started(arguments)
+                if context.machine().era.versions().linux >= AmazonLinux::V2023 =>
+            {
                 context.start_program(registry::by_id("dnf"), arguments, None);
                 Outcome::Running
             }
@@ -50,7 +57,9 @@ impl Run for Yum {
                 Ok(()) => Outcome::Running,
                 Err(status) => Outcome::Ended(status),
             },
-            Event::Line(answer) if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) => {
+            Event::Line(answer)
+                if ["y", "yes"].contains(&answer.trim().to_ascii_lowercase().as_str()) =>
+            {
                 self.change(context);
                 Outcome::Ended(0)
             }
@@ -88,12 +97,14 @@ impl Yum {
                 return Err(0);
             }
             "update" | "upgrade" => {}
-            "list" | "info" | "search" | "provides" | "repolist" | "clean" | "makecache" | "history"
-            | "check-update" => {
+            "list" | "info" | "search" | "provides" | "repolist" | "clean" | "makecache"
+            | "history" | "check-update" => {
                 return Err(context.report_unsupported(&format!("yum {command}")));
             }
             other => {
-                context.error_line(&format!("{PLUGINS}\nNo such command: {other}. Please use /usr/bin/yum --help"));
+                context.error_line(&format!(
+                    "{PLUGINS}\nNo such command: {other}. Please use /usr/bin/yum --help"
+                ));
                 return Err(1);
             }
         }
@@ -109,7 +120,11 @@ impl Yum {
         }
         let mut found: Vec<(Package, String)> = Vec::new();
         for name in names {
-            let package = if self.removes { installed(name, context) } else { to_install(name, context) };
+            let package = if self.removes {
+                installed(name, context)
+            } else {
+                to_install(name, context)
+            };
             found.extend(
                 package
                     .filter(|package| found.iter().all(|(other, _)| other != package))
@@ -123,12 +138,19 @@ impl Yum {
             }
             let is_there = |name: &String| OF_SYSTEM.iter().any(|(known, _)| known == name);
             let is_done = names.iter().all(is_there);
-            context.line(if is_done { "Nothing to do" } else { "Error: Nothing to do" });
+            context.line(if is_done {
+                "Nothing to do"
+            } else {
+                "Error: Nothing to do"
+            });
             return Err(i32::from(!is_done));
         }
         let text = self.plan(&found);
         context.print(&text);
-        self.packages = found.iter().map(|(package, _)| package.name.to_owned()).collect();
+        self.packages = found
+            .iter()
+            .map(|(package, _)| package.name.to_owned())
+            .collect();
         if options.has('y') {
             self.change(context);
             return Err(0);
@@ -138,21 +160,40 @@ impl Yum {
 
     /// Returns what will be done.
     fn plan(&self, found: &[(Package, String)]) -> String {
-        let (will, title) = if self.removes { ("erased", "Removing") } else { ("installed", "Installing") };
+        let (will, title) = if self.removes {
+            ("erased", "Removing")
+        } else {
+            ("installed", "Installing")
+        };
         let mut text = "Resolving Dependencies\n--> Running transaction check\n".to_owned();
         // Writing to a text does not fail.
         for (Package { name, version, .. }, _) in found {
-            let _ = writeln!(text, "---> Package {name}.x86_64 0:{version} will be {will}");
+            let _ = writeln!(
+                text,
+                "---> Package {name}.x86_64 0:{version} will be {will}"
+            );
         }
         let repository = |file: &str| match self.removes {
             true => "installed".to_owned(),
-            false => format!("/{}", file.rsplit('/').next().unwrap_or_default().trim_end_matches(".rpm")),
+            false => format!(
+                "/{}",
+                file.rsplit('/')
+                    .next()
+                    .unwrap_or_default()
+                    .trim_end_matches(".rpm")
+            ),
         };
-        let widest = |lengths: &mut dyn Iterator<Item = usize>, least| lengths.max().unwrap_or(0).max(least);
+        let widest =
+            |lengths: &mut dyn Iterator<Item = usize>, least| lengths.max().unwrap_or(0).max(least);
         let names = widest(&mut found.iter().map(|(package, _)| package.name.len()), 15);
-        let repositories = widest(&mut found.iter().map(|(_, file)| repository(file).len()), 34);
+        let repositories = widest(
+            &mut found.iter().map(|(_, file)| repository(file).len()),
+            34,
+        );
         let row = |name: &str, arch: &str, version: &str, repository: &str, size: &str| {
-            format!(" {name:<names$}  {arch:<6}  {version:<11}  {repository:<repositories$}  {size:>5}\n")
+            format!(
+                " {name:<names$}  {arch:<6}  {version:<11}  {repository:<repositories$}  {size:>5}\n"
+            )
         };
         let titles = row("Package", "Arch", "Version", "Repository", "Size");
         let _ = write!(
@@ -160,11 +201,23 @@ impl Yum {
             "--> Finished Dependency Resolution\n\nDependencies Resolved\n\n{RULE}\n{titles}{RULE}\n{title}:\n"
         );
         for (package, file) in found {
-            text += &row(package.name, "x86_64", package.version, &repository(file), "5.9 M");
+            text += &row(
+                package.name,
+                "x86_64",
+                package.version,
+                &repository(file),
+                "5.9 M",
+            );
         }
-        let (verb, count) = (if self.removes { "Remove " } else { "Install" }, found.len());
+        let (verb, count) = (
+            if self.removes { "Remove " } else { "Install" },
+            found.len(),
+        );
         let packages = if count == 1 { "Package" } else { "Packages" };
-        let _ = write!(text, "\nTransaction Summary\n{RULE}\n{verb}  {count} {packages}\n\n");
+        let _ = write!(
+            text,
+            "\nTransaction Summary\n{RULE}\n{verb}  {count} {packages}\n\n"
+        );
         // Every package has 5.9 M.
         let (whole, tenth) = (count * 59 / 10, count * 59 % 10);
         if !self.removes {
@@ -181,18 +234,36 @@ impl Yum {
         for name in &self.packages {
             packages.extend(Package::named(name, context));
         }
-        let (doing, done) = if self.removes { ("Erasing", "Removed") } else { ("Installing", "Installed") };
+        let (doing, done) = if self.removes {
+            ("Erasing", "Removed")
+        } else {
+            ("Installing", "Installed")
+        };
         let mut text = "Downloading packages:\nRunning transaction check\nRunning transaction test\nTransaction test succeeded\nRunning transaction\n".to_owned();
         for step in [doing, "Verifying"] {
             for (index, package) in packages.iter().enumerate() {
-                let _ = writeln!(text, "  {step:<10} : {:<61}{}/{} ", package.full_name(), index + 1, packages.len());
+                let _ = writeln!(
+                    text,
+                    "  {step:<10} : {:<61}{}/{} ",
+                    package.full_name(),
+                    index + 1,
+                    packages.len()
+                );
             }
         }
         let _ = write!(text, "\n{done}:\n");
         for package in &packages {
-            let _ = writeln!(text, "{:<80}", format!("  {}.x86_64 0:{}", package.name, package.version));
+            let _ = writeln!(
+                text,
+                "{:<80}",
+                format!("  {}.x86_64 0:{}", package.name, package.version)
+            );
             let machine = context.world.machine_mut(id);
-            if self.removes { machine.uninstall(*package) } else { machine.install(*package, now) }
+            if self.removes {
+                machine.uninstall(*package)
+            } else {
+                machine.install(*package, now)
+            }
         }
         context.print(&format!("{text}\nComplete!\n"));
     }
@@ -200,7 +271,9 @@ impl Yum {
 
 /// Returns an installed package that is to be removed.
 fn installed(name: &str, context: &mut ProgramContext) -> Option<Package> {
-    let package = context.packages().find(|package| package.name == name || package.full_name() == name);
+    let package = context
+        .packages()
+        .find(|package| package.name == name || package.full_name() == name);
     if package.is_none() {
         context.line(&format!("No Match for argument: {name}"));
     }
@@ -213,13 +286,18 @@ pub(super) const ELSEWHERE: &str = "docker gcc git htop httpd java-11-amazon-cor
 
 /// Returns the package in a file that is to be installed, and says what becomes of it.
 fn to_install(name: &str, context: &mut ProgramContext) -> Option<Package> {
-    if ELSEWHERE.split_ascii_whitespace().any(|known| known == name) {
+    if ELSEWHERE
+        .split_ascii_whitespace()
+        .any(|known| known == name)
+    {
         context.report_unsupported(&format!("yum install {name}"));
         return None;
     }
     if !name.ends_with(".rpm") {
         context.line(&match OF_SYSTEM.iter().find(|(known, _)| *known == name) {
-            Some((_, version)) => format!("Package {name}-{version}.x86_64 already installed and latest version"),
+            Some((_, version)) => {
+                format!("Package {name}-{version}.x86_64 already installed and latest version")
+            }
             None => format!("No package {name} available."),
         });
         return None;

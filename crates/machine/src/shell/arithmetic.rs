@@ -1,7 +1,8 @@
 //! Calculations of bash: `$((…))`, `((…))` and `let`.
 
 use brush_parser::ast::{
-    ArithmeticExpr as Tree, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator, UnaryOperator,
+    ArithmeticExpr as Tree, ArithmeticTarget, BinaryOperator, UnaryAssignmentOperator,
+    UnaryOperator,
 };
 
 use super::expansion::{Expansion, Halt};
@@ -22,12 +23,20 @@ pub fn calculate(text: &str, expansion: &mut Expansion) -> Result<i64, Halt> {
         return Ok(0);
     }
     if text.matches('(').count() > BRACKETS_MAX {
-        return Err(Halt::Unsupported(format!("arithmetic with more than {BRACKETS_MAX} pairs of parentheses")));
+        return Err(Halt::Unsupported(format!(
+            "arithmetic with more than {BRACKETS_MAX} pairs of parentheses"
+        )));
     }
     if text.bytes().filter(u8::is_ascii_punctuation).count() > SIGNS_MAX {
-        return Err(Halt::Unsupported("arithmetic with this many operators".to_owned()));
+        return Err(Halt::Unsupported(
+            "arithmetic with this many operators".to_owned(),
+        ));
     }
-    let wrong = || Halt::Refused(format!("{text}: syntax error: operand expected (error token is \"{text}\")"));
+    let wrong = || {
+        Halt::Refused(format!(
+            "{text}: syntax error: operand expected (error token is \"{text}\")"
+        ))
+    };
     let tree = brush_parser::arithmetic::parse(text).map_err(|_| wrong())?;
     result(&tree, text, expansion)
 }
@@ -46,8 +55,12 @@ fn result(tree: &Tree, text: &str, expansion: &mut Expansion) -> Result<i64, Hal
                 UnaryOperator::LogicalNot => i64::from(number == 0),
             }
         }
-        Tree::BinaryOp(BinaryOperator::LogicalAnd, left, right) => i64::from(of(left)? != 0 && of(right)? != 0),
-        Tree::BinaryOp(BinaryOperator::LogicalOr, left, right) => i64::from(of(left)? != 0 || of(right)? != 0),
+        Tree::BinaryOp(BinaryOperator::LogicalAnd, left, right) => {
+            i64::from(of(left)? != 0 && of(right)? != 0)
+        }
+        Tree::BinaryOp(BinaryOperator::LogicalOr, left, right) => {
+            i64::from(of(left)? != 0 || of(right)? != 0)
+        }
         Tree::BinaryOp(operator, left, right) => {
             let (left, right) = (of(left)?, of(right)?);
             apply(operator, left, right, text)?
@@ -83,11 +96,16 @@ fn result(tree: &Tree, text: &str, expansion: &mut Expansion) -> Result<i64, Hal
 }
 
 fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result<i64, Halt> {
-    let by_zero = || Halt::Refused(format!("{text}: division by 0 (error token is \"{right}\")"));
+    let by_zero = || {
+        Halt::Refused(format!(
+            "{text}: division by 0 (error token is \"{right}\")"
+        ))
+    };
     let shift = (right & 63) as u32;
     Ok(match operator {
         BinaryOperator::Power => {
-            let exponent = u32::try_from(right).map_err(|_| Halt::Refused(format!("{text}: exponent less than 0")))?;
+            let exponent = u32::try_from(right)
+                .map_err(|_| Halt::Refused(format!("{text}: exponent less than 0")))?;
             left.wrapping_pow(exponent)
         }
         BinaryOperator::Multiply => left.wrapping_mul(right),
@@ -116,12 +134,17 @@ fn apply(operator: &BinaryOperator, left: i64, right: i64, text: &str) -> Result
 /// Returns the number that a variable has; 0 where it has none.
 fn value(target: &ArithmeticTarget, expansion: &Expansion) -> Result<i64, Halt> {
     let name = name(target)?;
-    let text = expansion.shell.value(name, expansion.context).unwrap_or_default();
+    let text = expansion
+        .shell
+        .value(name, expansion.context)
+        .unwrap_or_default();
     Ok(text.trim().parse().unwrap_or(0))
 }
 
 fn assign(target: &ArithmeticTarget, number: i64, expansion: &mut Expansion) -> Result<i64, Halt> {
-    expansion.shell.set_for_now(name(target)?, &number.to_string(), expansion.context);
+    expansion
+        .shell
+        .set_for_now(name(target)?, &number.to_string(), expansion.context);
     Ok(number)
 }
 

@@ -138,7 +138,10 @@ impl Bash {
 
     /// Returns true if the shell takes lines at a prompt.
     pub fn is_interactive(&self) -> bool {
-        matches!(self.purpose, Purpose::Login | Purpose::Lines | Purpose::User)
+        matches!(
+            self.purpose,
+            Purpose::Login | Purpose::Lines | Purpose::User
+        )
     }
 
     /// Returns true if it waits for the rest of a command.
@@ -176,13 +179,23 @@ impl Bash {
 
     /// Takes variables of the program that has started it.
     pub fn inherit(&mut self, variables: impl IntoIterator<Item = (String, String)>) {
-        let exported = |(name, text)| (name, Value { text, exported: true });
+        let exported = |(name, text)| {
+            (
+                name,
+                Value {
+                    text,
+                    exported: true,
+                },
+            )
+        };
         self.variables.extend(variables.into_iter().map(exported));
     }
 
     pub fn exported(&self) -> Variables {
         let exported = self.variables.iter().filter(|(_, value)| value.exported);
-        exported.map(|(name, value)| (name.clone(), value.text.clone())).collect()
+        exported
+            .map(|(name, value)| (name.clone(), value.text.clone()))
+            .collect()
     }
 
     pub fn captures(&self, pipe: PipeId) -> bool {
@@ -190,7 +203,9 @@ impl Bash {
     }
 
     pub fn kept_streams(&self) -> impl Iterator<Item = &Streams> {
-        self.frames.iter().filter_map(|frame| frame.streams.as_ref())
+        self.frames
+            .iter()
+            .filter_map(|frame| frame.streams.as_ref())
     }
 
     pub fn waiting(&self, folder: &Path, user: &str, machine: &Machine) -> Waiting {
@@ -212,8 +227,13 @@ fn prompt(folder: &Path, user: &str, machine: &Machine) -> String {
         MachineId::Instance if *folder == home => format!("[{user}@{host} ~]{sign} "),
         MachineId::Instance => format!("[{user}@{host} {}]{sign} ", folder.name().unwrap_or("/")),
         MachineId::Laptop => {
-            let (full, home) = (machine.files.style().display(folder), machine.files.style().display(&home));
-            let shown = full.strip_prefix(&home).map_or_else(|| full.clone(), |rest| format!("~{rest}"));
+            let (full, home) = (
+                machine.files.style().display(folder),
+                machine.files.style().display(&home),
+            );
+            let shown = full
+                .strip_prefix(&home)
+                .map_or_else(|| full.clone(), |rest| format!("~{rest}"));
             format!("{user}@{host}:{shown}{sign} ")
         }
     }
@@ -255,14 +275,25 @@ impl Shell {
     /// Takes a line that was typed at the prompt.
     fn take_line(&mut self, line: &str, context: &mut ProgramContext) -> Outcome {
         // The rest of a command may be a text, in which `!` means nothing.
-        let line = if self.bash.has_unfinished() { Some(line.to_owned()) } else { self.recalled(line, context) };
-        let Some(line) = line else { return Outcome::Running };
+        let line = if self.bash.has_unfinished() {
+            Some(line.to_owned())
+        } else {
+            self.recalled(line, context)
+        };
+        let Some(line) = line else {
+            return Outcome::Running;
+        };
         let text = match self.bash.unfinished.take() {
             Some(before) => format!("{before}\n{line}"),
             None => line.clone(),
         };
         // Nothing in a here-document ends it but one line.
-        if let Some(end) = self.bash.document_end.as_ref().filter(|end| **end != *line.trim_start_matches('\t')) {
+        if let Some(end) = self
+            .bash
+            .document_end
+            .as_ref()
+            .filter(|end| **end != *line.trim_start_matches('\t'))
+        {
             report_missed_end(&text, end, context);
             self.bash.unfinished = Some(text);
             return Outcome::Running;
@@ -303,7 +334,10 @@ impl Shell {
     /// Reads the text of a script, and begins it. What comes before a mistake is carried out.
     pub(super) fn read_script(&mut self, text: &str, context: &mut ProgramContext) {
         if self.bash.frames.len() >= FRAMES_MAX {
-            self.complain(&format!("maximum source nesting level exceeded ({FRAMES_MAX})"), context);
+            self.complain(
+                &format!("maximum source nesting level exceeded ({FRAMES_MAX})"),
+                context,
+            );
             return self.stop(1, context);
         }
         let problem = match grammar::script(text) {
@@ -315,17 +349,27 @@ impl Shell {
                 &format!("warning: here-document at line {line} delimited by end-of-file (wanted `{end}')"),
                 context,
             );
-            if let Ok(script) = grammar::script(&format!("{}\n{end}\n", text.trim_end_matches('\n'))) {
+            if let Ok(script) =
+                grammar::script(&format!("{}\n{end}\n", text.trim_end_matches('\n')))
+            {
                 return self.bash.frames.push(Frame::new(script));
             }
         }
         let lines: Vec<&str> = text.split_inclusive('\n').collect();
-        let last = if let Problem::Unexpected { line, .. } = problem { line } else { lines.len() };
+        let last = if let Problem::Unexpected { line, .. } = problem {
+            line
+        } else {
+            lines.len()
+        };
         let tries = if text.len() > TRIED_MAX { 0 } else { TRIES };
-        let mut before = (last.saturating_sub(tries)..last).rev().filter(|count| *count > 0);
+        let mut before = (last.saturating_sub(tries)..last)
+            .rev()
+            .filter(|count| *count > 0);
         match before.find_map(|count| grammar::script(&lines[..count].concat()).ok()) {
             Some(script) => {
-                self.bash.frames.push(Frame::new([Step::Mistake(text.into())].into()));
+                self.bash
+                    .frames
+                    .push(Frame::new([Step::Mistake(text.into())].into()));
                 self.bash.frames.push(Frame::new(script));
             }
             None => self.report(&problem, text, context),
@@ -341,14 +385,20 @@ impl Shell {
                 self.complain_at(line, "syntax error: unexpected end of file", context);
             }
             Problem::Unexpected { token, line } => {
-                self.complain_at(*line, &format!("syntax error near unexpected token `{token}'"), context);
+                self.complain_at(
+                    *line,
+                    &format!("syntax error near unexpected token `{token}'"),
+                    context,
+                );
                 if !self.bash.is_interactive() {
                     let written = text.lines().nth(line - 1).unwrap_or_default();
                     self.complain_at(*line, &format!("`{written}'"), context);
                 }
             }
             Problem::Unsupported(what) => {
-                context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what} in Bash. Nothing was run."));
+                context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't simulate {what} in Bash. Nothing was run."
+                ));
                 return context.refuse("", "not-yet");
             }
         }
@@ -403,7 +453,11 @@ impl Shell {
                 Purpose::Login | Purpose::Lines => "bash".to_owned(),
             }
         }
-        name(&self.bash.purpose, self.machine == MachineId::Instance, line)
+        name(
+            &self.bash.purpose,
+            self.machine == MachineId::Instance,
+            line,
+        )
     }
 
     /// Returns the value of a variable; `None` where it is not set.
@@ -413,7 +467,10 @@ impl Shell {
         }
         match self.bash.variables.get(name) {
             Some(value) => Some(value.text.clone()),
-            None if name == "OLDPWD" => self.last_folder.as_ref().map(|folder| context.files().style().display(folder)),
+            None if name == "OLDPWD" => self
+                .last_folder
+                .as_ref()
+                .map(|folder| context.files().style().display(folder)),
             None if name == "PWD" => Some(context.files().style().display(&self.folder)),
             None if name == "BASH_VERSION" => Some("4.2.46(2)-release".to_owned()),
             None if name == "HOSTNAME" => Some(context.machine().host_name.clone()),
@@ -430,8 +487,14 @@ impl Shell {
         }
         // A variable that every program has stays one that programs see.
         let exported = context.system_variable(name).is_some();
-        let variable =
-            self.bash.variables.entry(name.to_owned()).or_insert_with(|| Value { exported, ..Value::default() });
+        let variable = self
+            .bash
+            .variables
+            .entry(name.to_owned())
+            .or_insert_with(|| Value {
+                exported,
+                ..Value::default()
+            });
         variable.text = value.into();
         if variable.exported {
             self.derive(name, value, context.world);
@@ -440,13 +503,23 @@ impl Shell {
 
     /// Sets a variable in a step that may have to begin again.
     pub(super) fn set_for_now(&mut self, name: &str, value: &str, context: &ProgramContext) {
-        self.bash.tentative.push((name.to_owned(), self.bash.variables.get(name).cloned()));
+        self.bash
+            .tentative
+            .push((name.to_owned(), self.bash.variables.get(name).cloned()));
         self.set(name, value, context);
     }
 
     /// Gives a variable an earlier value again.
-    pub(super) fn restore(&mut self, name: String, before: Option<Value>, context: &ProgramContext) {
-        let exported = before.iter().find(|value| value.exported).map(|value| value.text.clone());
+    pub(super) fn restore(
+        &mut self,
+        name: String,
+        before: Option<Value>,
+        context: &ProgramContext,
+    ) {
+        let exported = before
+            .iter()
+            .find(|value| value.exported)
+            .map(|value| value.text.clone());
         self.derive(&name, &exported.unwrap_or_default(), context.world);
         match before {
             Some(value) => _ = self.bash.variables.insert(name, value),
@@ -457,7 +530,13 @@ impl Shell {
     /// Sets a variable until the present function ends.
     pub(super) fn set_local(&mut self, name: &str, value: &str, context: &ProgramContext) {
         let before = self.bash.variables.get(name).cloned();
-        if let Some(function) = self.bash.frames.iter_mut().rev().find(|frame| frame.can_return()) {
+        if let Some(function) = self
+            .bash
+            .frames
+            .iter_mut()
+            .rev()
+            .find(|frame| frame.can_return())
+        {
             function.variables.push((name.to_owned(), before));
         }
         self.set(name, value, context);
@@ -466,7 +545,13 @@ impl Shell {
     /// Makes a variable one that programs see.
     pub(super) fn export(&mut self, name: &str, context: &ProgramContext) {
         let value = self.value(name, context).unwrap_or_default();
-        self.bash.variables.insert(name.to_owned(), Value { text: value.as_str().into(), exported: true });
+        self.bash.variables.insert(
+            name.to_owned(),
+            Value {
+                text: value.as_str().into(),
+                exported: true,
+            },
+        );
         self.derive(name, &value, context.world);
     }
 
@@ -482,7 +567,11 @@ impl Shell {
 
     /// Returns `$?` where this number of outputs of the present step have been used.
     pub(super) fn last_status(&self, outputs: usize) -> i32 {
-        let before = self.bash.outputs.get(outputs).and(self.bash.statuses.get(outputs));
+        let before = self
+            .bash
+            .outputs
+            .get(outputs)
+            .and(self.bash.statuses.get(outputs));
         before.copied().unwrap_or(self.status)
     }
 
@@ -521,16 +610,23 @@ impl Shell {
                 }
                 b'\\' => tail.chars().next().map_or(0, char::len_utf8),
                 // The rest is a comment.
-                b'#' if !is_quoted && (shown.is_empty() || shown.ends_with([' ', '\t', ';'])) => tail.len(),
+                b'#' if !is_quoted && (shown.is_empty() || shown.ends_with([' ', '\t', ';'])) => {
+                    tail.len()
+                }
                 b'#' => 0,
                 _ if is_quoted || shown.ends_with(['[', '$']) || shown.ends_with("${") => 0,
                 _ if tail.starts_with(['!', '$', '"']) => 1,
-                _ => tail.find(|c: char| c.is_whitespace() || "=();&|<>\"".contains(c)).unwrap_or(tail.len()),
+                _ => tail
+                    .find(|c: char| c.is_whitespace() || "=();&|<>\"".contains(c))
+                    .unwrap_or(tail.len()),
             };
             let (event, after) = tail.split_at(length);
             if rest.as_bytes()[at] != b'!' || event.is_empty() {
                 shown += &rest[at..at + 1 + length];
-            } else if let Some(found) = self.event(event).filter(|found| shown.len() + found.len() <= RECALLED_MAX) {
+            } else if let Some(found) = self
+                .event(event)
+                .filter(|found| shown.len() + found.len() <= RECALLED_MAX)
+            {
                 shown += found;
             } else {
                 self.complain(&format!("!{event}: event not found"), context);
@@ -552,10 +648,15 @@ impl Shell {
         let found = match event.parse::<i64>() {
             _ if event == "!" => return last,
             _ if event == "$" => return last?.split_whitespace().next_back(),
-            Ok(number @ 1..) => history.get(usize::try_from(number).ok()?.checked_sub(self.bash.dropped + 1)?),
-            Ok(number) => {
-                history.len().checked_sub(usize::try_from(number.unsigned_abs()).ok()?).and_then(|at| history.get(at))
-            }
+            Ok(number @ 1..) => history.get(
+                usize::try_from(number)
+                    .ok()?
+                    .checked_sub(self.bash.dropped + 1)?,
+            ),
+            Ok(number) => history
+                .len()
+                .checked_sub(usize::try_from(number.unsigned_abs()).ok()?)
+                .and_then(|at| history.get(at)),
             Err(_) => history.iter().rev().find(|line| line.starts_with(event)),
         };
         found.map(|line| &**line)
@@ -564,8 +665,16 @@ impl Shell {
 
 /// Reports where the last line of a text is meant as the end of its here-document, and is a part of it.
 fn report_missed_end(text: &str, end: &str, context: &mut ProgramContext) {
-    let word = text.rsplit('\n').next().unwrap_or_default().trim().trim_matches(['\'', '"']);
-    let is_like_end = !end.is_empty() && [end, "EOF"].iter().any(|end| end.eq_ignore_ascii_case(word));
+    let word = text
+        .rsplit('\n')
+        .next()
+        .unwrap_or_default()
+        .trim()
+        .trim_matches(['\'', '"']);
+    let is_like_end = !end.is_empty()
+        && [end, "EOF"]
+            .iter()
+            .any(|end| end.eq_ignore_ascii_case(word));
     // A document that is a script may have one of its own.
     if is_like_end && text.matches("<<").count() == 1 {
         context.console.report(ToolEvent::DocumentEndMissed);

@@ -60,7 +60,10 @@ impl Shell {
             }
             "set" => self.set_options(arguments, context),
             "shift" => {
-                let count = arguments.first().and_then(|count| count.parse().ok()).unwrap_or(1);
+                let count = arguments
+                    .first()
+                    .and_then(|count| count.parse().ok())
+                    .unwrap_or(1);
                 let is_possible = count <= self.bash.arguments.len();
                 if is_possible {
                     self.bash.arguments.drain(..count);
@@ -69,19 +72,32 @@ impl Shell {
             }
             "alias" => self.alias(arguments, context),
             "unalias" => {
-                arguments.iter().for_each(|name| _ = self.bash.aliases.remove(name));
+                arguments
+                    .iter()
+                    .for_each(|name| _ = self.bash.aliases.remove(name));
                 0
             }
             "history" => self.list_history(arguments, context),
             "read" => return Some(self.read(arguments, variables, context)),
             "break" | "continue" => {
-                let levels = arguments.first().and_then(|levels| levels.parse().ok()).unwrap_or(1);
+                let levels = arguments
+                    .first()
+                    .and_then(|levels| levels.parse().ok())
+                    .unwrap_or(1);
                 self.leave_loops(levels, name == "continue", context);
                 0
             }
             "return" => {
-                let status = arguments.first().and_then(|status| status.parse().ok()).unwrap_or(self.status);
-                while self.bash.frames.last().is_some_and(|frame| !frame.can_return()) {
+                let status = arguments
+                    .first()
+                    .and_then(|status| status.parse().ok())
+                    .unwrap_or(self.status);
+                while self
+                    .bash
+                    .frames
+                    .last()
+                    .is_some_and(|frame| !frame.can_return())
+                {
                     self.leave_frame(context);
                 }
                 self.leave_frame(context);
@@ -96,17 +112,24 @@ impl Shell {
             "command" => match arguments {
                 [] => 0,
                 [option, names @ ..] if option == "-v" => {
-                    let found = names.iter().map(|name| self.found(name, context)).collect::<Vec<_>>();
+                    let found = names
+                        .iter()
+                        .map(|name| self.found(name, context))
+                        .collect::<Vec<_>>();
                     found.iter().flatten().for_each(|found| context.line(found));
                     i32::from(found.iter().all(Option::is_none))
                 }
                 [name, arguments @ ..] => {
                     let built_in = self.built_in(name, arguments, variables, context);
-                    return Some(built_in.unwrap_or_else(|| self.start(name, arguments, variables.to_vec(), context)));
+                    return Some(built_in.unwrap_or_else(|| {
+                        self.start(name, arguments, variables.to_vec(), context)
+                    }));
                 }
             },
             "exec" => {
-                let Some((name, arguments)) = arguments.split_first() else { return Some(Started::Done) };
+                let Some((name, arguments)) = arguments.split_first() else {
+                    return Some(Started::Done);
+                };
                 let started = self.start(name, arguments, variables.to_vec(), context);
                 // The program takes the place of the shell. Somebody who sits at it keeps it after a mistake.
                 if !matches!(started, Started::Done) || !self.bash.is_interactive() {
@@ -142,8 +165,13 @@ impl Shell {
             }
             path => context.resolve(path),
         };
-        let Err(error) = self.enter(&folder, context) else { return 0 };
-        self.complain(&format!("cd: {written}: {}", wording::linux(error)), context);
+        let Err(error) = self.enter(&folder, context) else {
+            return 0;
+        };
+        self.complain(
+            &format!("cd: {written}: {}", wording::linux(error)),
+            context,
+        );
         context.refuse("cd", "no-such-file");
         1
     }
@@ -157,9 +185,14 @@ impl Shell {
         }
         let mut status = 0;
         for word in arguments {
-            let (name, value) = word.split_once('=').map_or((&**word, None), |(name, value)| (name, Some(value)));
+            let (name, value) = word
+                .split_once('=')
+                .map_or((&**word, None), |(name, value)| (name, Some(value)));
             if !is_name(name) {
-                self.complain(&format!("export: `{word}': not a valid identifier"), context);
+                self.complain(
+                    &format!("export: `{word}': not a valid identifier"),
+                    context,
+                );
                 context.refuse("export", "usage");
                 status = 1;
                 continue;
@@ -189,9 +222,9 @@ impl Shell {
                     self.bash.options.retain(|known| known != letter);
                     match letter {
                         'e' | 'u' | 'x' if is_on => self.bash.options.push(letter),
-                        'o' if is_on => {
-                            context.console.notice(format!("set -o {long} has no effect in the simulator."))
-                        }
+                        'o' if is_on => context
+                            .console
+                            .notice(format!("set -o {long} has no effect in the simulator.")),
                         _ => {}
                     }
                 }
@@ -219,7 +252,9 @@ impl Shell {
         let mut status = 0;
         for word in arguments {
             match (word.split_once('='), self.bash.aliases.get(word)) {
-                (Some((name, meaning)), _) => _ = self.bash.aliases.insert(name.to_owned(), meaning.into()),
+                (Some((name, meaning)), _) => {
+                    _ = self.bash.aliases.insert(name.to_owned(), meaning.into())
+                }
                 (None, Some(meaning)) => context.line(&format!("alias {word}='{}'", &**meaning)),
                 (None, None) => {
                     self.complain(&format!("alias: {word}: not found"), context);
@@ -240,7 +275,10 @@ impl Shell {
             Some(count) => match count.parse() {
                 Ok(count) => count,
                 Err(_) => {
-                    self.complain(&format!("history: {count}: numeric argument required"), context);
+                    self.complain(
+                        &format!("history: {count}: numeric argument required"),
+                        context,
+                    );
                     return 1;
                 }
             },
@@ -255,9 +293,22 @@ impl Shell {
     }
 
     /// Reads a line into variables: from a pipe at once if it is there, or else when it comes.
-    fn read(&mut self, arguments: &[String], variables: &[(String, String)], context: &mut ProgramContext) -> Started {
-        let separators = variables.iter().find(|(name, _)| name == "IFS").map(|(_, value)| value.as_str().into());
-        let mut reading = Reading { prompt: String::new(), hidden: false, names: Vec::new(), separators };
+    fn read(
+        &mut self,
+        arguments: &[String],
+        variables: &[(String, String)],
+        context: &mut ProgramContext,
+    ) -> Started {
+        let separators = variables
+            .iter()
+            .find(|(name, _)| name == "IFS")
+            .map(|(_, value)| value.as_str().into());
+        let mut reading = Reading {
+            prompt: String::new(),
+            hidden: false,
+            names: Vec::new(),
+            separators,
+        };
         let mut words = arguments.iter();
         while let Some(word) = words.next() {
             let Some(letters) = word.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
@@ -269,8 +320,12 @@ impl Shell {
                     's' => reading.hidden = true,
                     'r' | 'e' => {}
                     'p' => {
-                        let joined = Some(&letters[index + 1..]).filter(|joined| !joined.is_empty());
-                        reading.prompt = joined.or(words.next().map(String::as_str)).unwrap_or_default().into();
+                        let joined =
+                            Some(&letters[index + 1..]).filter(|joined| !joined.is_empty());
+                        reading.prompt = joined
+                            .or(words.next().map(String::as_str))
+                            .unwrap_or_default()
+                            .into();
                         break;
                     }
                     'a' | 'd' | 'i' | 'n' | 'N' | 't' | 'u' => {
@@ -315,18 +370,31 @@ impl Shell {
 
     /// Gives each variable a word of a line, and the last one the rest.
     fn assign(&mut self, reading: &Reading, line: &str, context: &mut ProgramContext) {
-        let separators = reading.separators.clone().or_else(|| self.value("IFS", context));
+        let separators = reading
+            .separators
+            .clone()
+            .or_else(|| self.value("IFS", context));
         let separators = separators.unwrap_or_else(|| " \t\n".to_owned());
         let is_blank = |c: char| c.is_whitespace() && separators.contains(c);
         let reply = ["REPLY".into()];
-        let names = if reading.names.is_empty() { &reply } else { &*reading.names };
+        let names = if reading.names.is_empty() {
+            &reply
+        } else {
+            &*reading.names
+        };
         let mut rest = line.trim_matches(is_blank);
         for (index, name) in names.iter().enumerate() {
-            let end = rest.find(|c| separators.contains(c)).filter(|_| index + 1 < names.len()).unwrap_or(rest.len());
+            let end = rest
+                .find(|c| separators.contains(c))
+                .filter(|_| index + 1 < names.len())
+                .unwrap_or(rest.len());
             let (word, after) = rest.split_at(end);
             self.set(name, word, context);
             let after = after.trim_start_matches(is_blank);
-            rest = after.strip_prefix(|c: char| separators.contains(c)).unwrap_or(after).trim_start_matches(is_blank);
+            rest = after
+                .strip_prefix(|c: char| separators.contains(c))
+                .unwrap_or(after)
+                .trim_start_matches(is_blank);
         }
     }
 
@@ -339,7 +407,9 @@ impl Shell {
             return Started::Done;
         }
         self.leave(context);
-        let Some((word, rest)) = arguments.split_first() else { return Started::Ends };
+        let Some((word, rest)) = arguments.split_first() else {
+            return Started::Ends;
+        };
         let Ok(status) = word.trim().parse::<i64>() else {
             self.complain(&format!("exit: {word}: numeric argument required"), context);
             self.status = 255;
@@ -388,7 +458,9 @@ impl Shell {
     fn found(&self, name: &str, context: &ProgramContext) -> Option<String> {
         match self.bash.aliases.get(name) {
             Some(meaning) => Some(format!("alias {name}='{}'", &**meaning)),
-            None if self.bash.functions.contains_key(name) || context.is_built_in(name) => Some(name.to_owned()),
+            None if self.bash.functions.contains_key(name) || context.is_built_in(name) => {
+                Some(name.to_owned())
+            }
             None => context.path_of(name),
         }
     }

@@ -7,8 +7,8 @@
 use brush_parser::{
     ParserOptions,
     word::{
-        self, Parameter, ParameterExpr, ParameterTestType, SpecialParameter, SubstringMatchKind, TildeExpr, WordPiece,
-        WordPieceWithSource,
+        self, Parameter, ParameterExpr, ParameterTestType, SpecialParameter, SubstringMatchKind,
+        TildeExpr, WordPiece, WordPieceWithSource,
     },
 };
 use dojo_base::event::ToolEvent;
@@ -91,15 +91,25 @@ impl Expansion<'_, '_> {
         for written in braces(written)? {
             let known = words.len();
             let parts = self.parts(&written)?;
-            let separators = self.shell.value("IFS", self.context).unwrap_or_else(|| " \t\n".to_owned());
+            let separators = self
+                .shell
+                .value("IFS", self.context)
+                .unwrap_or_else(|| " \t\n".to_owned());
             for field in fields(parts, &separators) {
                 let found = match field.has_pattern {
                     true => Pattern::new(&field.pattern).files(self.context),
                     false => Vec::new(),
                 };
-                if found.is_empty() { words.push(field.text) } else { words.extend(found) }
+                if found.is_empty() {
+                    words.push(field.text)
+                } else {
+                    words.extend(found)
+                }
             }
-            bytes += words[known..].iter().map(|word: &String| word.len() + 1).sum::<usize>();
+            bytes += words[known..]
+                .iter()
+                .map(|word: &String| word.len() + 1)
+                .sum::<usize>();
             if bytes > BYTES_MAX {
                 return Err(Halt::Refused("Argument list too long".to_owned()));
             }
@@ -114,7 +124,10 @@ impl Expansion<'_, '_> {
     pub fn text(&mut self, written: &str) -> Result<String, Halt> {
         let text = joined(self.parts(written)?, false);
         match text.len() > BYTES_MAX {
-            true => Err(Halt::Refused(format!("xrealloc: cannot allocate {} bytes", text.len()))),
+            true => Err(Halt::Refused(format!(
+                "xrealloc: cannot allocate {} bytes",
+                text.len()
+            ))),
             false => Ok(text),
         }
     }
@@ -145,7 +158,8 @@ impl Expansion<'_, '_> {
     /// [`Halt`].
     pub fn document(&mut self, written: &str) -> Result<String, Halt> {
         let written = &joined_lines(written);
-        let pieces = word::parse_heredoc(written, &ParserOptions::default()).map_err(|_| substitution(written))?;
+        let pieces = word::parse_heredoc(written, &ParserOptions::default())
+            .map_err(|_| substitution(written))?;
         let mut parts = Vec::new();
         self.add(pieces, true, &mut parts)?;
         Ok(joined(parts, false))
@@ -166,11 +180,24 @@ impl Expansion<'_, '_> {
         Ok(parts)
     }
 
-    fn add(&mut self, pieces: Vec<WordPieceWithSource>, quoted: bool, parts: &mut Vec<Part>) -> Result<(), Halt> {
-        let as_is = |text: String| Part::Text { text, quoted: true, divides: false };
+    fn add(
+        &mut self,
+        pieces: Vec<WordPieceWithSource>,
+        quoted: bool,
+        parts: &mut Vec<Part>,
+    ) -> Result<(), Halt> {
+        let as_is = |text: String| Part::Text {
+            text,
+            quoted: true,
+            divides: false,
+        };
         for piece in pieces {
             match piece.piece {
-                WordPiece::Text(text) => parts.push(Part::Text { text, quoted, divides: false }),
+                WordPiece::Text(text) => parts.push(Part::Text {
+                    text,
+                    quoted,
+                    divides: false,
+                }),
                 WordPiece::SingleQuotedText(text) => parts.push(as_is(text)),
                 WordPiece::AnsiCQuotedText(text) => {
                     let (text, _) = escapes::unescape(&text, escapes::Reader::Code);
@@ -184,19 +211,35 @@ impl Expansion<'_, '_> {
                     if self.shell.arguments().is_empty()
                         && matches!(&*inner, [one] if matches!(&one.piece, WordPiece::ParameterExpansion(all) if is_arguments(all))) =>
                     {}
-                WordPiece::DoubleQuotedSequence(inner) | WordPiece::GettextDoubleQuotedSequence(inner) => {
+                WordPiece::DoubleQuotedSequence(inner)
+                | WordPiece::GettextDoubleQuotedSequence(inner) => {
                     parts.push(as_is(String::new()));
                     self.add(inner, true, parts)?;
                 }
                 WordPiece::TildeExpansion(tilde) => parts.push(as_is(self.folder(&tilde))),
-                WordPiece::ParameterExpansion(parameter) => self.parameter(parameter, quoted, parts)?,
+                WordPiece::ParameterExpansion(parameter) => {
+                    self.parameter(parameter, quoted, parts)?
+                }
                 WordPiece::CommandSubstitution(command) => {
                     let text = self.output(command)?;
-                    parts.push(Part::Text { text, quoted, divides: !quoted });
+                    parts.push(Part::Text {
+                        text,
+                        quoted,
+                        divides: !quoted,
+                    });
                 }
                 WordPiece::BackquotedCommandSubstitution(command) => {
-                    let text = self.output(command.replace("\\`", "`").replace("\\$", "$").replace("\\\\", "\\"))?;
-                    parts.push(Part::Text { text, quoted, divides: !quoted });
+                    let text = self.output(
+                        command
+                            .replace("\\`", "`")
+                            .replace("\\$", "$")
+                            .replace("\\\\", "\\"),
+                    )?;
+                    parts.push(Part::Text {
+                        text,
+                        quoted,
+                        divides: !quoted,
+                    });
                 }
                 WordPiece::ArithmeticExpression(expression) => {
                     let number = self.number(&expression.value)?;
@@ -223,7 +266,8 @@ impl Expansion<'_, '_> {
             TildeExpr::UserHome(user) if user == "root" => "/root".to_owned(),
             TildeExpr::UserHome(user) if *user == self.context.machine().user => variable("HOME"),
             TildeExpr::UserHome(user) => format!("~{user}"),
-            TildeExpr::NthDirFromTopOfDirStack { n, .. } | TildeExpr::NthDirFromBottomOfDirStack { n } => {
+            TildeExpr::NthDirFromTopOfDirStack { n, .. }
+            | TildeExpr::NthDirFromBottomOfDirStack { n } => {
                 format!("~{n}")
             }
         }
@@ -234,23 +278,33 @@ impl Expansion<'_, '_> {
         Ok(match parameter {
             Parameter::Named(name) if name == "RANDOM" => {
                 let last = &mut self.shell.bash.random;
-                *last = last.wrapping_add(self.context.now().micros()).wrapping_mul(0x5851_f42d_4c95_7f2d) | 1;
+                *last = last
+                    .wrapping_add(self.context.now().micros())
+                    .wrapping_mul(0x5851_f42d_4c95_7f2d)
+                    | 1;
                 Some((*last >> 49).to_string())
             }
             Parameter::Named(name) => self.shell.value(name, self.context),
             Parameter::Positional(0) | Parameter::Special(SpecialParameter::ShellName) => {
                 Some(self.shell.script_name())
             }
-            Parameter::Positional(number) => self.shell.arguments().get(*number as usize - 1).cloned(),
+            Parameter::Positional(number) => {
+                self.shell.arguments().get(*number as usize - 1).cloned()
+            }
             Parameter::Special(special) => match special {
                 SpecialParameter::AllPositionalParameters { .. } => {
-                    let all: Vec<&str> = self.shell.arguments().iter().map(|word| &**word).collect();
+                    let all: Vec<&str> =
+                        self.shell.arguments().iter().map(|word| &**word).collect();
                     Some(all.join(" "))
                 }
-                SpecialParameter::PositionalParameterCount => Some(self.shell.arguments().len().to_string()),
+                SpecialParameter::PositionalParameterCount => {
+                    Some(self.shell.arguments().len().to_string())
+                }
                 SpecialParameter::LastExitStatus => {
                     let status = self.shell.last_status(self.outputs);
-                    self.context.console.report(ToolEvent::StatusRead { failed: status != 0 });
+                    self.context.console.report(ToolEvent::StatusRead {
+                        failed: status != 0,
+                    });
                     Some(status.to_string())
                 }
                 SpecialParameter::CurrentOptionFlags => Some("himBH".to_owned()),
@@ -264,14 +318,23 @@ impl Expansion<'_, '_> {
         })
     }
 
-    fn parameter(&mut self, expression: ParameterExpr, quoted: bool, parts: &mut Vec<Part>) -> Result<(), Halt> {
+    fn parameter(
+        &mut self,
+        expression: ParameterExpr,
+        quoted: bool,
+        parts: &mut Vec<Part>,
+    ) -> Result<(), Halt> {
         let divides = !quoted;
         if is_arguments(&expression) {
             for (index, word) in self.shell.arguments().iter().enumerate() {
                 if index > 0 {
                     parts.push(Part::Border);
                 }
-                parts.push(Part::Text { text: word.clone(), quoted, divides });
+                parts.push(Part::Text {
+                    text: word.clone(),
+                    quoted,
+                    divides,
+                });
             }
             return Ok(());
         }
@@ -281,26 +344,51 @@ impl Expansion<'_, '_> {
         };
         let is_absent = |pattern: &Option<String>| pattern.as_ref().is_none_or(String::is_empty);
         let text = match expression {
-            ParameterExpr::Parameter { parameter, indirect: false } => match self.value(&parameter)? {
+            ParameterExpr::Parameter {
+                parameter,
+                indirect: false,
+            } => match self.value(&parameter)? {
                 None if self.shell.bash.has_option('u') => {
-                    return Err(Halt::Fatal(format!("{}: unbound variable", name_of(&parameter))));
+                    return Err(Halt::Fatal(format!(
+                        "{}: unbound variable",
+                        name_of(&parameter)
+                    )));
                 }
                 value => value.unwrap_or_default(),
             },
-            ParameterExpr::UseDefaultValues { parameter, indirect: false, test_type, default_value } => {
+            ParameterExpr::UseDefaultValues {
+                parameter,
+                indirect: false,
+                test_type,
+                default_value,
+            } => {
                 let value = self.value(&parameter)?;
                 if !is_set(&value, test_type) {
                     return self.add(parse(&default_value.unwrap_or_default())?, quoted, parts);
                 }
                 value.unwrap_or_default()
             }
-            ParameterExpr::UseAlternativeValue { parameter, indirect: false, test_type, alternative_value } => {
+            ParameterExpr::UseAlternativeValue {
+                parameter,
+                indirect: false,
+                test_type,
+                alternative_value,
+            } => {
                 if is_set(&self.value(&parameter)?, test_type) {
-                    return self.add(parse(&alternative_value.unwrap_or_default())?, quoted, parts);
+                    return self.add(
+                        parse(&alternative_value.unwrap_or_default())?,
+                        quoted,
+                        parts,
+                    );
                 }
                 String::new()
             }
-            ParameterExpr::AssignDefaultValues { parameter, indirect: false, test_type, default_value } => {
+            ParameterExpr::AssignDefaultValues {
+                parameter,
+                indirect: false,
+                test_type,
+                default_value,
+            } => {
                 let value = self.value(&parameter)?;
                 match (is_set(&value, test_type), parameter) {
                     (true, _) => value.unwrap_or_default(),
@@ -309,56 +397,121 @@ impl Expansion<'_, '_> {
                         self.shell.set_for_now(&name, &value, self.context);
                         value
                     }
-                    (false, _) => return Err(Halt::Refused("$1: cannot assign in this way".to_owned())),
+                    (false, _) => {
+                        return Err(Halt::Refused("$1: cannot assign in this way".to_owned()));
+                    }
                 }
             }
-            ParameterExpr::IndicateErrorIfNullOrUnset { parameter, indirect: false, test_type, error_message } => {
+            ParameterExpr::IndicateErrorIfNullOrUnset {
+                parameter,
+                indirect: false,
+                test_type,
+                error_message,
+            } => {
                 let value = self.value(&parameter)?;
                 if !is_set(&value, test_type) {
                     let message = self.text(&error_message.unwrap_or_default())?;
-                    let message = if message.is_empty() { "parameter null or not set".to_owned() } else { message };
+                    let message = if message.is_empty() {
+                        "parameter null or not set".to_owned()
+                    } else {
+                        message
+                    };
                     return Err(Halt::Fatal(format!("{}: {message}", name_of(&parameter))));
                 }
                 value.unwrap_or_default()
             }
-            ParameterExpr::ParameterLength { parameter, indirect: false } => {
-                self.value(&parameter)?.unwrap_or_default().chars().count().to_string()
-            }
-            ParameterExpr::RemoveSmallestSuffixPattern { parameter, indirect: false, pattern } => {
-                self.without(&parameter, pattern, |pattern, text| pattern.without_end(text, false))?
-            }
-            ParameterExpr::RemoveLargestSuffixPattern { parameter, indirect: false, pattern } => {
-                self.without(&parameter, pattern, |pattern, text| pattern.without_end(text, true))?
-            }
-            ParameterExpr::RemoveSmallestPrefixPattern { parameter, indirect: false, pattern } => {
-                self.without(&parameter, pattern, |pattern, text| pattern.without_start(text, false))?
-            }
-            ParameterExpr::RemoveLargestPrefixPattern { parameter, indirect: false, pattern } => {
-                self.without(&parameter, pattern, |pattern, text| pattern.without_start(text, true))?
-            }
-            ParameterExpr::ReplaceSubstring { parameter, indirect: false, pattern, replacement, match_kind } => {
+            ParameterExpr::ParameterLength {
+                parameter,
+                indirect: false,
+            } => self
+                .value(&parameter)?
+                .unwrap_or_default()
+                .chars()
+                .count()
+                .to_string(),
+            ParameterExpr::RemoveSmallestSuffixPattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } => self.without(&parameter, pattern, |pattern, text| {
+                pattern.without_end(text, false)
+            })?,
+            ParameterExpr::RemoveLargestSuffixPattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } => self.without(&parameter, pattern, |pattern, text| {
+                pattern.without_end(text, true)
+            })?,
+            ParameterExpr::RemoveSmallestPrefixPattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } => self.without(&parameter, pattern, |pattern, text| {
+                pattern.without_start(text, false)
+            })?,
+            ParameterExpr::RemoveLargestPrefixPattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } => self.without(&parameter, pattern, |pattern, text| {
+                pattern.without_start(text, true)
+            })?,
+            ParameterExpr::ReplaceSubstring {
+                parameter,
+                indirect: false,
+                pattern,
+                replacement,
+                match_kind,
+            } => {
                 let by = self.text(&replacement.unwrap_or_default())?;
-                let length = self.value(&parameter)?.unwrap_or_default().len().saturating_mul(by.len());
+                let length = self
+                    .value(&parameter)?
+                    .unwrap_or_default()
+                    .len()
+                    .saturating_mul(by.len());
                 if length > BYTES_MAX * 16 {
-                    return Err(Halt::Refused(format!("xrealloc: cannot allocate {length} bytes")));
+                    return Err(Halt::Refused(format!(
+                        "xrealloc: cannot allocate {length} bytes"
+                    )));
                 }
                 let all = matches!(match_kind, SubstringMatchKind::Anywhere);
-                self.without(&parameter, Some(pattern), |pattern, text| pattern.replace(text, &by, all))?
+                self.without(&parameter, Some(pattern), |pattern, text| {
+                    pattern.replace(text, &by, all)
+                })?
             }
-            ParameterExpr::Substring { parameter, indirect: false, offset, length } => {
-                let (text, offset) = (self.value(&parameter)?.unwrap_or_default(), self.number(&offset.value)?);
-                let length = length.map(|length| self.number(&length.value)).transpose()?;
+            ParameterExpr::Substring {
+                parameter,
+                indirect: false,
+                offset,
+                length,
+            } => {
+                let (text, offset) = (
+                    self.value(&parameter)?.unwrap_or_default(),
+                    self.number(&offset.value)?,
+                );
+                let length = length
+                    .map(|length| self.number(&length.value))
+                    .transpose()?;
                 substring(&text, offset, length)
             }
-            ParameterExpr::UppercasePattern { parameter, indirect: false, pattern } if is_absent(&pattern) => {
-                self.value(&parameter)?.unwrap_or_default().to_uppercase()
-            }
-            ParameterExpr::LowercasePattern { parameter, indirect: false, pattern } if is_absent(&pattern) => {
-                self.value(&parameter)?.unwrap_or_default().to_lowercase()
-            }
+            ParameterExpr::UppercasePattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } if is_absent(&pattern) => self.value(&parameter)?.unwrap_or_default().to_uppercase(),
+            ParameterExpr::LowercasePattern {
+                parameter,
+                indirect: false,
+                pattern,
+            } if is_absent(&pattern) => self.value(&parameter)?.unwrap_or_default().to_lowercase(),
             _ => return Err(Halt::Unsupported("this form of ${…} expansion".to_owned())),
         };
-        parts.push(Part::Text { text, quoted, divides });
+        parts.push(Part::Text {
+            text,
+            quoted,
+            divides,
+        });
         Ok(())
     }
 
@@ -377,10 +530,14 @@ impl Expansion<'_, '_> {
 /// Returns a text in which a backslash at the end of a line joins it to the next one.
 fn joined_lines(text: &str) -> String {
     let is_open = |line: &str| (line.len() - line.trim_end_matches('\\').len()) % 2 == 1;
-    text.split_inclusive('\n').fold(String::with_capacity(text.len()), |joined, line| match line.strip_suffix('\n') {
-        Some(line) if is_open(line) => joined + &line[..line.len() - 1],
-        _ => joined + line,
-    })
+    text.split_inclusive('\n')
+        .fold(
+            String::with_capacity(text.len()),
+            |joined, line| match line.strip_suffix('\n') {
+                Some(line) if is_open(line) => joined + &line[..line.len() - 1],
+                _ => joined + line,
+            },
+        )
 }
 
 /// Returns true for `$@`.
@@ -388,7 +545,9 @@ fn is_arguments(expression: &ParameterExpr) -> bool {
     matches!(
         expression,
         ParameterExpr::Parameter {
-            parameter: Parameter::Special(SpecialParameter::AllPositionalParameters { concatenate: false }),
+            parameter: Parameter::Special(SpecialParameter::AllPositionalParameters {
+                concatenate: false
+            }),
             ..
         }
     )
@@ -427,12 +586,16 @@ fn braces(written: &str) -> Result<Vec<String>, Halt> {
         for member in expression {
             let more = match *member {
                 BraceExpressionMember::Child(ref inner) => all(inner)?,
-                BraceExpressionMember::NumberSequence { start, end, increment } => {
-                    sequence(start.min(end)..=start.max(end), start > end, increment)?
-                }
-                BraceExpressionMember::CharSequence { start, end, increment } => {
-                    sequence(start.min(end)..=start.max(end), start > end, increment)?
-                }
+                BraceExpressionMember::NumberSequence {
+                    start,
+                    end,
+                    increment,
+                } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
+                BraceExpressionMember::CharSequence {
+                    start,
+                    end,
+                    increment,
+                } => sequence(start.min(end)..=start.max(end), start > end, increment)?,
             };
             words = limited(words.into_iter().chain(more))?;
         }
@@ -444,22 +607,29 @@ fn braces(written: &str) -> Result<Vec<String>, Halt> {
                 BraceExpressionOrText::Text(text) => vec![text.clone()],
                 BraceExpressionOrText::Expr(expression) => members(expression)?,
             };
-            limited(before.iter().flat_map(|before| next.iter().map(move |next| format!("{before}{next}"))))
+            limited(
+                before
+                    .iter()
+                    .flat_map(|before| next.iter().map(move |next| format!("{before}{next}"))),
+            )
         })
     }
     if !written.contains('{') {
         return Ok(vec![written.to_owned()]);
     }
-    let parsed = word::parse_brace_expansions(written, &ParserOptions::default()).map_err(|_| substitution(written))?;
+    let parsed = word::parse_brace_expansions(written, &ParserOptions::default())
+        .map_err(|_| substitution(written))?;
     parsed.map_or_else(|| Ok(vec![written.to_owned()]), |parts| all(&parts))
 }
 
 fn parse(written: &str) -> Result<Vec<WordPieceWithSource>, Halt> {
-    let pieces = word::parse(written, &ParserOptions::default()).map_err(|_| substitution(written))?;
+    let pieces =
+        word::parse(written, &ParserOptions::default()).map_err(|_| substitution(written))?;
     // The parser takes `${a b}` for plain text.
-    let begins =
-        |piece: &WordPieceWithSource, text| matches!(&piece.piece, WordPiece::Text(own) if own.starts_with(text));
-    match pieces.windows(2).any(|two| begins(&two[0], "$") && begins(&two[1], "{"))
+    let begins = |piece: &WordPieceWithSource, text| matches!(&piece.piece, WordPiece::Text(own) if own.starts_with(text));
+    match pieces
+        .windows(2)
+        .any(|two| begins(&two[0], "$") && begins(&two[1], "{"))
         || pieces.iter().any(|piece| begins(piece, "${"))
     {
         true => Err(substitution(written)),
@@ -483,13 +653,23 @@ fn name_of(parameter: &Parameter) -> String {
 fn substring(text: &str, offset: i64, length: Option<i64>) -> String {
     let characters: Vec<char> = text.chars().collect();
     let count = i64::try_from(characters.len()).unwrap_or(i64::MAX);
-    let place = |at: i64, from: i64| if at < 0 { count.saturating_add(at) } else { from.saturating_add(at) };
+    let place = |at: i64, from: i64| {
+        if at < 0 {
+            count.saturating_add(at)
+        } else {
+            from.saturating_add(at)
+        }
+    };
     let start = place(offset, 0);
     if start < 0 {
         return String::new();
     }
-    let end = length.map_or(count, |length| place(length, start)).clamp(start.min(count), count);
-    characters[start.min(count) as usize..end as usize].iter().collect()
+    let end = length
+        .map_or(count, |length| place(length, start))
+        .clamp(start.min(count), count);
+    characters[start.min(count) as usize..end as usize]
+        .iter()
+        .collect()
 }
 
 /// Puts the parts of a word together. As a `pattern`, what was quoted stands for itself.
@@ -497,7 +677,9 @@ fn joined(parts: Vec<Part>, pattern: bool) -> String {
     let mut field = Field::default();
     for part in parts {
         match part {
-            Part::Text { text, quoted, .. } => text.chars().for_each(|character| field.push(character, quoted)),
+            Part::Text { text, quoted, .. } => text
+                .chars()
+                .for_each(|character| field.push(character, quoted)),
             Part::Border => field.push(' ', true),
         }
     }
@@ -510,7 +692,11 @@ fn fields(parts: Vec<Part>, separators: &str) -> Vec<Field> {
     for part in parts {
         match part {
             Part::Border => done.push(field.take().unwrap_or_default()),
-            Part::Text { text, quoted, divides: true } => {
+            Part::Text {
+                text,
+                quoted,
+                divides: true,
+            } => {
                 for character in text.chars() {
                     match separators.contains(character) {
                         // Blanks only divide; each other separator ends a word, even an empty one.
@@ -520,10 +706,15 @@ fn fields(parts: Vec<Part>, separators: &str) -> Vec<Field> {
                     }
                 }
             }
-            Part::Text { text, quoted, divides: false } => {
+            Part::Text {
+                text,
+                quoted,
+                divides: false,
+            } => {
                 if quoted || !text.is_empty() {
                     let field = field.get_or_insert_default();
-                    text.chars().for_each(|character| field.push(character, quoted));
+                    text.chars()
+                        .for_each(|character| field.push(character, quoted));
                 }
             }
         }

@@ -10,9 +10,9 @@ use brush_parser::{
     ParseError, ParserOptions, Token,
     ast::{
         AndOr, Assignment, AssignmentName, AssignmentValue, CaseItemPostAction, Command as Tree,
-        CommandPrefixOrSuffixItem as Item, CompoundCommand, CompoundList, ElseClause, ExtendedTestExpr,
-        IoFileRedirectKind, IoFileRedirectTarget, IoRedirect, Pipeline, SeparatorOperator, SimpleCommand,
-        WhileOrUntilClauseCommand, Word,
+        CommandPrefixOrSuffixItem as Item, CompoundCommand, CompoundList, ElseClause,
+        ExtendedTestExpr, IoFileRedirectKind, IoFileRedirectTarget, IoRedirect, Pipeline,
+        SeparatorOperator, SimpleCommand, WhileOrUntilClauseCommand, Word,
     },
     parse_tokens, tokenize_str,
 };
@@ -54,7 +54,11 @@ pub enum Step {
     /// Begins a loop, whose [`Step::EndLoop`] is at this place.
     Loop(usize),
     /// Begins a loop over words; over the arguments of the script where there are none.
-    For { variable: String, words: Option<Vec<String>>, end: usize },
+    For {
+        variable: String,
+        words: Option<Vec<String>>,
+        end: usize,
+    },
     /// Takes the next word of a loop, or leaves the loop.
     NextWord,
     /// Goes back to the beginning of the loop.
@@ -62,7 +66,11 @@ pub enum Step {
     /// Leaves a loop. Its status is that of the last command in it.
     EndLoop,
     /// Goes to the step of the first pattern that a word matches, or else to the last one.
-    Case { word: String, patterns: Vec<(String, usize)>, end: usize },
+    Case {
+        word: String,
+        patterns: Vec<(String, usize)>,
+        end: usize,
+    },
     /// Checks a condition of `[[ … ]]`: an operator and a word, or an operator between two.
     Test(Vec<String>),
     /// Calculates.
@@ -115,7 +123,11 @@ pub enum Redirection {
     /// `< file`
     Read(String),
     /// `> file`, or `>> file`, which appends. Both streams go there with `&>`.
-    Write { streams: Vec<u8>, file: String, appends: bool },
+    Write {
+        streams: Vec<u8>,
+        file: String,
+        appends: bool,
+    },
     /// `2>&1`
     Same { stream: u8, of: u8 },
     /// A here-document; its text is expanded unless its end was quoted.
@@ -149,7 +161,9 @@ pub fn script(text: &str) -> Result<Script, Problem> {
         return Err(TOO_DEEP);
     }
     if has_open_brace_beside_document(text) {
-        return Err(Problem::Unsupported("a multiline ${…} expansion on the same line as a here-document"));
+        return Err(Problem::Unsupported(
+            "a multiline ${…} expansion on the same line as a here-document",
+        ));
     }
     let text = &*for_parser(text)?;
     let tokens = tokenize_str(text).map_err(|error| unfinished(text, &error))?;
@@ -172,13 +186,27 @@ pub fn script(text: &str) -> Result<Script, Problem> {
             Ok(steps.list.into())
         }
         Err(ParseError::ParsingNear(position)) => {
-            let at = tokens.iter().find(|token| token.location().start.index >= position.index);
-            let token = at.map_or("newline", |token| if token.to_str() == "\n" { "newline" } else { token.to_str() });
-            Err(Problem::Unexpected { token: token.to_owned(), line: position.line })
+            let at = tokens
+                .iter()
+                .find(|token| token.location().start.index >= position.index);
+            let token = at.map_or("newline", |token| {
+                if token.to_str() == "\n" {
+                    "newline"
+                } else {
+                    token.to_str()
+                }
+            });
+            Err(Problem::Unexpected {
+                token: token.to_owned(),
+                line: position.line,
+            })
         }
         // No next line could name the file.
         Err(_) if tokens.last().is_some_and(|last| redirects(last.to_str())) => {
-            Err(Problem::Unexpected { token: "newline".to_owned(), line: text.lines().count() })
+            Err(Problem::Unexpected {
+                token: "newline".to_owned(),
+                line: text.lines().count(),
+            })
         }
         Err(_) => Err(Problem::Unfinished),
     }
@@ -186,7 +214,10 @@ pub fn script(text: &str) -> Result<Script, Problem> {
 
 /// Returns true for an operator after which a file or a word must come.
 fn redirects(operator: &str) -> bool {
-    matches!(operator, "<" | ">" | ">>" | "<<" | "<<-" | "<<<" | "<&" | ">&" | "&>" | "&>>" | "<>" | ">|")
+    matches!(
+        operator,
+        "<" | ">" | ">>" | "<<" | "<<-" | "<<<" | "<&" | ">&" | "&>" | "&>>" | "<>" | ">|"
+    )
 }
 
 /// Returns how many brackets are open at the deepest place of a text, quoted or not.
@@ -209,11 +240,17 @@ fn depth(text: &str) -> usize {
 /// # Errors
 /// [`Problem::Unsupported`] for other expansions there, and for a here-document within `${…}`.
 fn for_parser(text: &str) -> Result<Cow<'_, str>, Problem> {
-    const BESIDE: Problem = Problem::Unsupported("combining this kind of expansion with a here-document");
+    const BESIDE: Problem =
+        Problem::Unsupported("combining this kind of expansion with a here-document");
     if !text.contains("<<") {
         return Ok(text.into());
     }
-    if text.split("${").skip(1).any(|inner| inner.split('}').next().is_some_and(|inner| inner.contains("<<"))) {
+    if text.split("${").skip(1).any(|inner| {
+        inner
+            .split('}')
+            .next()
+            .is_some_and(|inner| inner.contains("<<"))
+    }) {
         return Err(BESIDE);
     }
     let has_commands = text.contains("$(") || text.contains('`');
@@ -226,7 +263,9 @@ fn for_parser(text: &str) -> Result<Cow<'_, str>, Problem> {
         let length = match after.as_bytes()[0] {
             b'\\' if quote != Some('\'') => 1 + after[1..].chars().next().map_or(0, char::len_utf8),
             b'<' if after.starts_with("<<<") => 3,
-            b'<' if after.starts_with("<<") && (quote.is_none() || quote == Some('"') && has_commands) => {
+            b'<' if after.starts_with("<<")
+                && (quote.is_none() || quote == Some('"') && has_commands) =>
+            {
                 (is_beside, has_document) = (true, true);
                 let length = if after.starts_with("<<-") { 3 } else { 2 };
                 whole += &after[..length];
@@ -256,7 +295,11 @@ fn for_parser(text: &str) -> Result<Cow<'_, str>, Problem> {
             }
             sign @ (b'\'' | b'"') => {
                 let sign = char::from(sign);
-                quote = if quote == Some(sign) { None } else { quote.or(Some(sign)) };
+                quote = if quote == Some(sign) {
+                    None
+                } else {
+                    quote.or(Some(sign))
+                };
                 1
             }
             _ => 1,
@@ -268,7 +311,8 @@ fn for_parser(text: &str) -> Result<Cow<'_, str>, Problem> {
 }
 
 fn has_many_brackets(text: &str) -> bool {
-    text.split(|c: char| c != '(' && c != ' ').any(|run| run.matches('(').count() > BRACKETS_MAX)
+    text.split(|c: char| c != '(' && c != ' ')
+        .any(|run| run.matches('(').count() > BRACKETS_MAX)
 }
 
 /// Returns true for a text that the tokenizer could not take: a line has both `<<` and a `${` without its end.
@@ -282,8 +326,14 @@ fn has_open_brace_beside_document(text: &str) -> bool {
 fn unfinished(text: &str, error: &brush_parser::TokenizerError) -> Problem {
     match error {
         brush_parser::TokenizerError::UnterminatedHereDocuments(end, _) => {
-            let line = text.lines().position(|line| line.contains("<<")).map_or(1, |index| index + 1);
-            Problem::UnfinishedDocument { end: end.trim().replace(['\'', '"', '\\'], ""), line }
+            let line = text
+                .lines()
+                .position(|line| line.contains("<<"))
+                .map_or(1, |index| index + 1);
+            Problem::UnfinishedDocument {
+                end: end.trim().replace(['\'', '"', '\\'], ""),
+                line,
+            }
         }
         _ => Problem::Unfinished,
     }
@@ -309,7 +359,10 @@ fn check_order(tokens: &[Token]) -> Result<(), Problem> {
             _ => true,
         };
         if !fits {
-            return Err(Problem::Unexpected { token: word.to_owned(), line: token.location().start.line });
+            return Err(Problem::Unexpected {
+                token: word.to_owned(),
+                line: token.location().start.line,
+            });
         }
         match word {
             _ if !is_first => {}
@@ -327,7 +380,9 @@ fn check_order(tokens: &[Token]) -> Result<(), Problem> {
             is_name = true;
             continue;
         }
-        let opens = ["if", "then", "elif", "else", "while", "until", "do", "{", "!", "time"];
+        let opens = [
+            "if", "then", "elif", "else", "while", "until", "do", "{", "!", "time",
+        ];
         is_first = match is_operator {
             true => !redirects(word),
             false => is_first && opens.contains(&word),
@@ -364,8 +419,14 @@ impl Steps {
     }
 
     /// Makes a script of its own.
-    fn apart(&self, make: impl FnOnce(&mut Self) -> Result<(), Problem>) -> Result<Script, Problem> {
-        let mut steps = Self { list: Vec::new(), depth: self.depth + 1 };
+    fn apart(
+        &self,
+        make: impl FnOnce(&mut Self) -> Result<(), Problem>,
+    ) -> Result<Script, Problem> {
+        let mut steps = Self {
+            list: Vec::new(),
+            depth: self.depth + 1,
+        };
         if steps.depth > DEPTH_MAX {
             return Err(Problem::Unsupported("command groups nested this deeply"));
         }
@@ -395,14 +456,19 @@ impl Steps {
     fn pipeline(&mut self, pipeline: &Pipeline) -> Result<(), Problem> {
         if pipeline.timed.is_some() {
             self.add(Step::Timer);
-            self.pipeline(&Pipeline { timed: None, ..pipeline.clone() })?;
+            self.pipeline(&Pipeline {
+                timed: None,
+                ..pipeline.clone()
+            })?;
             self.add(Step::Time);
             return Ok(());
         }
         match &*pipeline.seq {
             [only] => self.command(only)?,
             several => {
-                let stages = several.iter().map(|command| self.apart(|steps| steps.command(command)));
+                let stages = several
+                    .iter()
+                    .map(|command| self.apart(|steps| steps.command(command)));
                 let stages = stages.collect::<Result<_, _>>()?;
                 self.add(Step::Pipeline(stages));
             }
@@ -417,7 +483,10 @@ impl Steps {
         match command {
             Tree::Simple(simple) => self.simple(simple),
             Tree::Compound(compound, redirections) => {
-                let redirections = redirections.iter().flat_map(|list| &list.0).map(redirection);
+                let redirections = redirections
+                    .iter()
+                    .flat_map(|list| &list.0)
+                    .map(redirection);
                 let redirections = redirections.collect::<Result<Vec<_>, _>>()?;
                 match compound {
                     CompoundCommand::Subshell(subshell) => {
@@ -434,8 +503,12 @@ impl Steps {
                 }
             }
             Tree::Function(function) => {
-                let script = self
-                    .apart(|steps| steps.command(&Tree::Compound(function.body.0.clone(), function.body.1.clone())))?;
+                let script = self.apart(|steps| {
+                    steps.command(&Tree::Compound(
+                        function.body.0.clone(),
+                        function.body.1.clone(),
+                    ))
+                })?;
                 self.add(Step::Define(function.fname.value.clone(), script));
                 Ok(())
             }
@@ -464,7 +537,11 @@ impl Steps {
                 self.add(Step::Test(vec![operator.to_string(), written(word)]));
             }
             ExtendedTestExpr::BinaryTest(operator, left, right) => {
-                self.add(Step::Test(vec![written(left), operator.to_string(), written(right)]));
+                self.add(Step::Test(vec![
+                    written(left),
+                    operator.to_string(),
+                    written(right),
+                ]));
             }
         }
     }
@@ -473,14 +550,24 @@ impl Steps {
         match compound {
             CompoundCommand::BraceGroup(group) => self.list(&group.list),
             CompoundCommand::IfClause(clause) => {
-                let branches = [ElseClause { condition: Some(clause.condition.clone()), body: clause.then.clone() }];
+                let branches = [ElseClause {
+                    condition: Some(clause.condition.clone()),
+                    body: clause.then.clone(),
+                }];
                 self.branches(branches.iter().chain(clause.elses.iter().flatten()))
             }
             CompoundCommand::WhileClause(clause) => self.repeat(clause, true),
             CompoundCommand::UntilClause(clause) => self.repeat(clause, false),
             CompoundCommand::ForClause(clause) => {
-                let words = clause.values.as_ref().map(|words| words.iter().map(written).collect());
-                let begin = self.add(Step::For { variable: clause.variable_name.clone(), words, end: 0 });
+                let words = clause
+                    .values
+                    .as_ref()
+                    .map(|words| words.iter().map(written).collect());
+                let begin = self.add(Step::For {
+                    variable: clause.variable_name.clone(),
+                    words,
+                    end: 0,
+                });
                 self.add(Step::NextWord);
                 self.list(&clause.body.list)?;
                 self.add(Step::Repeat);
@@ -489,13 +576,21 @@ impl Steps {
                 Ok(())
             }
             CompoundCommand::CaseClause(clause) => {
-                let begin = self.add(Step::Case { word: written(&clause.value), patterns: Vec::new(), end: 0 });
+                let begin = self.add(Step::Case {
+                    word: written(&clause.value),
+                    patterns: Vec::new(),
+                    end: 0,
+                });
                 let (mut targets, mut leave) = (Vec::new(), Vec::new());
                 for case in &clause.cases {
                     if !matches!(case.post_action, CaseItemPostAction::ExitCase) {
                         return Err(Problem::Unsupported("the ;& and ;;& case terminators"));
                     }
-                    targets.extend(case.patterns.iter().map(|pattern| (written(pattern), self.list.len())));
+                    targets.extend(
+                        case.patterns
+                            .iter()
+                            .map(|pattern| (written(pattern), self.list.len())),
+                    );
                     self.add(Step::Status(0));
                     case.cmd.iter().try_for_each(|list| self.list(list))?;
                     leave.push(self.add(Step::Jump(0)));
@@ -523,7 +618,10 @@ impl Steps {
     }
 
     /// Adds the branches of an `if`, of which the first one whose condition succeeds is carried out.
-    fn branches<'a>(&mut self, branches: impl Iterator<Item = &'a ElseClause>) -> Result<(), Problem> {
+    fn branches<'a>(
+        &mut self,
+        branches: impl Iterator<Item = &'a ElseClause>,
+    ) -> Result<(), Problem> {
         let (mut leave, mut has_else) = (Vec::new(), false);
         for ElseClause { condition, body } in branches {
             let skip = match condition {
@@ -560,10 +658,15 @@ impl Steps {
     }
 
     fn simple(&mut self, simple: &SimpleCommand) -> Result<(), Problem> {
-        let mut command = CommandStep { line: 1, ..CommandStep::default() };
+        let mut command = CommandStep {
+            line: 1,
+            ..CommandStep::default()
+        };
         for item in simple.prefix.iter().flat_map(|prefix| &prefix.0) {
             match item {
-                Item::AssignmentWord(assignment, _) => command.variables.push(variable(assignment)?),
+                Item::AssignmentWord(assignment, _) => {
+                    command.variables.push(variable(assignment)?)
+                }
                 other => command.take(other)?,
             }
         }
@@ -571,7 +674,11 @@ impl Steps {
             command.line = word.loc.as_ref().map_or(1, |span| span.start.line);
             command.words.push(written(word));
         }
-        simple.suffix.iter().flat_map(|suffix| &suffix.0).try_for_each(|item| command.take(item))?;
+        simple
+            .suffix
+            .iter()
+            .flat_map(|suffix| &suffix.0)
+            .try_for_each(|item| command.take(item))?;
         self.add(Step::Command(command));
         Ok(())
     }
@@ -582,7 +689,9 @@ impl CommandStep {
         match item {
             Item::Word(word) | Item::AssignmentWord(_, word) => self.words.push(written(word)),
             Item::IoRedirect(redirect) => self.redirections.push(redirection(redirect)?),
-            Item::ProcessSubstitution(..) => return Err(Problem::Unsupported("process substitution")),
+            Item::ProcessSubstitution(..) => {
+                return Err(Problem::Unsupported("process substitution"));
+            }
         }
         Ok(())
     }
@@ -594,9 +703,11 @@ fn written(word: &Word) -> String {
 
 fn variable(assignment: &Assignment) -> Result<Variable, Problem> {
     match (&assignment.name, &assignment.value) {
-        (AssignmentName::VariableName(name), AssignmentValue::Scalar(value)) => {
-            Ok(Variable { name: name.clone(), value: written(value), appends: assignment.append })
-        }
+        (AssignmentName::VariableName(name), AssignmentValue::Scalar(value)) => Ok(Variable {
+            name: name.clone(),
+            value: written(value),
+            appends: assignment.append,
+        }),
         _ => Err(Problem::Unsupported("arrays")),
     }
 }
@@ -605,25 +716,37 @@ fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
     const OTHER: Problem = Problem::Unsupported("file descriptors other than 0, 1, and 2");
     let stream = |given: &Option<i32>, usual: u8| match given {
         None => Ok(usual),
-        Some(number) => u8::try_from(*number).ok().filter(|number| *number <= 2).ok_or(OTHER),
+        Some(number) => u8::try_from(*number)
+            .ok()
+            .filter(|number| *number <= 2)
+            .ok_or(OTHER),
     };
     Ok(match redirect {
-        IoRedirect::OutputAndError(file, appends) => {
-            Redirection::Write { streams: vec![1, 2], file: written(file), appends: *appends }
-        }
+        IoRedirect::OutputAndError(file, appends) => Redirection::Write {
+            streams: vec![1, 2],
+            file: written(file),
+            appends: *appends,
+        },
         IoRedirect::HereDocument(given, document) => {
             if stream(given, 0)? != 0 {
                 return Err(OTHER);
             }
-            Redirection::Document { text: written(&document.doc), expands: document.requires_expansion }
+            Redirection::Document {
+                text: written(&document.doc),
+                expands: document.requires_expansion,
+            }
         }
         IoRedirect::HereString(_, word) => Redirection::Word(written(word)),
         IoRedirect::File(given, kind, target) => match (kind, target) {
-            (IoFileRedirectKind::Read, IoFileRedirectTarget::Filename(file)) if stream(given, 0)? == 0 => {
+            (IoFileRedirectKind::Read, IoFileRedirectTarget::Filename(file))
+                if stream(given, 0)? == 0 =>
+            {
                 Redirection::Read(written(file))
             }
             (
-                IoFileRedirectKind::Write | IoFileRedirectKind::Clobber | IoFileRedirectKind::Append,
+                IoFileRedirectKind::Write
+                | IoFileRedirectKind::Clobber
+                | IoFileRedirectKind::Append,
                 IoFileRedirectTarget::Filename(file),
             ) => Redirection::Write {
                 streams: vec![stream(given, 1)?],
@@ -631,12 +754,20 @@ fn redirection(redirect: &IoRedirect) -> Result<Redirection, Problem> {
                 appends: matches!(kind, IoFileRedirectKind::Append),
             },
             (IoFileRedirectKind::DuplicateOutput, IoFileRedirectTarget::Fd(of)) => {
-                Redirection::Same { stream: stream(given, 1)?, of: stream(&Some(*of), 1)? }
+                Redirection::Same {
+                    stream: stream(given, 1)?,
+                    of: stream(&Some(*of), 1)?,
+                }
             }
-            (IoFileRedirectKind::DuplicateOutput, IoFileRedirectTarget::Duplicate(word)) => match &*word.value {
-                "1" | "2" => Redirection::Same { stream: stream(given, 1)?, of: if word.value == "1" { 1 } else { 2 } },
-                _ => return Err(OTHER),
-            },
+            (IoFileRedirectKind::DuplicateOutput, IoFileRedirectTarget::Duplicate(word)) => {
+                match &*word.value {
+                    "1" | "2" => Redirection::Same {
+                        stream: stream(given, 1)?,
+                        of: if word.value == "1" { 1 } else { 2 },
+                    },
+                    _ => return Err(OTHER),
+                }
+            }
             (_, IoFileRedirectTarget::ProcessSubstitution(..)) => {
                 return Err(Problem::Unsupported("process substitution"));
             }

@@ -53,7 +53,11 @@ pub struct Shell {
     #[serde(rename = "owes_line")]
     newline_pending: bool,
     /// What the simulator derives from the environment variables ([`World::variable_set`]).
-    #[serde(rename = "environment", default, skip_serializing_if = "Value::is_null")]
+    #[serde(
+        rename = "environment",
+        default,
+        skip_serializing_if = "Value::is_null"
+    )]
     derived: Value,
     /// What only bash has.
     #[serde(default, skip_serializing_if = "Bash::is_new")]
@@ -73,17 +77,28 @@ impl Interactive for Shell {
     fn waiting(&self, view: View) -> Waiting {
         let machine = view.world.machine(self.machine);
         match self.flavour {
-            Flavour::Windows => self.cmd.waiting(&machine.files.style().display(&self.folder)),
+            Flavour::Windows => self
+                .cmd
+                .waiting(&machine.files.style().display(&self.folder)),
             Flavour::Linux => self.bash.waiting(&self.folder, view.user, machine),
         }
     }
 
     fn input_kind(&self) -> Option<InputKind> {
-        Some(if self.bash.has_unfinished() { InputKind::Rest } else { InputKind::Command })
+        Some(if self.bash.has_unfinished() {
+            InputKind::Rest
+        } else {
+            InputKind::Command
+        })
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {
-        completion::complete(line, &self.folder, view.world.machine(self.machine), view.world.extension())
+        completion::complete(
+            line,
+            &self.folder,
+            view.world.machine(self.machine),
+            view.world.extension(),
+        )
     }
 }
 
@@ -107,7 +122,11 @@ impl Shell {
     /// Returns a shell that a running program starts in its own folder, with its variables.
     fn below(context: &ProgramContext) -> Self {
         let derived = context.derived.clone();
-        let mut shell = Self { folder: context.folder.clone(), derived, ..Self::new(context.machine()) };
+        let mut shell = Self {
+            folder: context.folder.clone(),
+            derived,
+            ..Self::new(context.machine())
+        };
         shell.bash.inherit(context.variables.clone());
         shell
     }
@@ -166,7 +185,11 @@ impl Shell {
 
     /// Returns the lines in the history of bash, oldest first. A subshell has only a copy, which does not count.
     pub fn history(&self) -> impl Iterator<Item = &str> {
-        self.bash.history.iter().filter(|_| self.bash.is_interactive()).flat_map(|command| command.lines())
+        self.bash
+            .history
+            .iter()
+            .filter(|_| self.bash.is_interactive())
+            .flat_map(|command| command.lines())
     }
 
     /// Returns the current folder.
@@ -206,7 +229,9 @@ impl Shell {
     pub fn reads(&self, pipe: PipeId) -> bool {
         self.bash.captures(pipe)
             || self.cmd.captures(pipe)
-            || self.kept_streams().any(|streams| streams.input == Source::Pipe(pipe))
+            || self
+                .kept_streams()
+                .any(|streams| streams.input == Source::Pipe(pipe))
     }
 
     /// Returns true if the shell will write to this pipe again.
@@ -226,7 +251,8 @@ impl Shell {
 
     /// Prints the empty line of cmd, if it was not printed yet. A screen that was just cleared needs none.
     pub fn print_pending_newline(&mut self, console: &mut Console) {
-        if self.cmd.is_idle() && std::mem::take(&mut self.newline_pending) && !console.is_cleared() {
+        if self.cmd.is_idle() && std::mem::take(&mut self.newline_pending) && !console.is_cleared()
+        {
             console.print("\n");
         }
     }
@@ -240,7 +266,13 @@ impl Shell {
     }
 
     /// Takes the status of a command that was refused, and reports it.
-    fn refuse(&mut self, command: &str, reason: &'static str, status: i32, context: &mut ProgramContext) {
+    fn refuse(
+        &mut self,
+        command: &str,
+        reason: &'static str,
+        status: i32,
+        context: &mut ProgramContext,
+    ) {
         self.status = status;
         context.refuse(command, reason);
     }

@@ -12,7 +12,9 @@ pub struct Pattern {
 impl Pattern {
     /// Returns a pattern.
     pub fn new(written: &str) -> Self {
-        Self { written: written.to_owned() }
+        Self {
+            written: written.to_owned(),
+        }
     }
 
     /// Returns the regular expression for the whole of a text; `None` where the pattern has no meaning.
@@ -28,19 +30,33 @@ impl Pattern {
 
     /// Returns a text without the shortest or longest end that matches.
     pub fn without_end(&self, text: &str, longest: bool) -> String {
-        let Some(regex) = Self::regex(&self.written) else { return text.to_owned() };
-        let mut starts: Vec<usize> = text.char_indices().map(|(index, _)| index).chain([text.len()]).collect();
+        let Some(regex) = Self::regex(&self.written) else {
+            return text.to_owned();
+        };
+        let mut starts: Vec<usize> = text
+            .char_indices()
+            .map(|(index, _)| index)
+            .chain([text.len()])
+            .collect();
         if !longest {
             starts.reverse();
         }
-        let start = starts.into_iter().find(|start| regex.is_match(&text[*start..]));
+        let start = starts
+            .into_iter()
+            .find(|start| regex.is_match(&text[*start..]));
         text[..start.unwrap_or(text.len())].to_owned()
     }
 
     /// Returns a text without the shortest or longest start that matches.
     pub fn without_start(&self, text: &str, longest: bool) -> String {
-        let Some(regex) = Self::regex(&self.written) else { return text.to_owned() };
-        let mut ends: Vec<usize> = text.char_indices().map(|(index, _)| index).chain([text.len()]).collect();
+        let Some(regex) = Self::regex(&self.written) else {
+            return text.to_owned();
+        };
+        let mut ends: Vec<usize> = text
+            .char_indices()
+            .map(|(index, _)| index)
+            .chain([text.len()])
+            .collect();
         if longest {
             ends.reverse();
         }
@@ -51,11 +67,18 @@ impl Pattern {
     /// Returns a text with the first match replaced, or all of them.
     pub fn replace(&self, text: &str, by: &str, all: bool) -> String {
         let expression = brush_parser::pattern::pattern_to_regex_str(&self.written, false);
-        let Some(regex) = expression.ok().and_then(|expression| Regex::new(&format!("(?s:{expression})")).ok()) else {
+        let Some(regex) = expression
+            .ok()
+            .and_then(|expression| Regex::new(&format!("(?s:{expression})")).ok())
+        else {
             return text.to_owned();
         };
         let by = regex_lite::NoExpand(by);
-        if all { regex.replace_all(text, by).into_owned() } else { regex.replace(text, by).into_owned() }
+        if all {
+            regex.replace_all(text, by).into_owned()
+        } else {
+            regex.replace(text, by).into_owned()
+        }
     }
 
     /// Returns the paths of the files that match, as they are typed, in the order of `ls`.
@@ -67,10 +90,18 @@ impl Pattern {
         let parts = written.split('/').filter(|part| !part.is_empty());
         let mut found = vec![root.to_owned()];
         for part in parts {
-            found = found.iter().flat_map(|above| inside(above, part, context)).collect();
+            found = found
+                .iter()
+                .flat_map(|above| inside(above, part, context))
+                .collect();
         }
         if written.ends_with('/') {
-            found.retain(|path| context.files().enter(&context.resolve(path), "root").is_ok());
+            found.retain(|path| {
+                context
+                    .files()
+                    .enter(&context.resolve(path), "root")
+                    .is_ok()
+            });
             found.iter_mut().for_each(|path| path.push('/'));
         }
         found.sort_by_cached_key(|path| place(path));
@@ -89,11 +120,23 @@ fn inside(above: &str, part: &str, context: &ProgramContext) -> Vec<String> {
     if !part.contains(['*', '?', '[']) || plain == "." || plain == ".." {
         let path = join(&plain);
         let exists = files.find(&context.resolve(&path), &context.user).is_ok();
-        return if exists || plain.starts_with('.') { vec![path] } else { Vec::new() };
+        return if exists || plain.starts_with('.') {
+            vec![path]
+        } else {
+            Vec::new()
+        };
     }
-    let Some(regex) = Pattern::regex(part) else { return Vec::new() };
-    let listed = files.list(&context.resolve(above), &context.user).unwrap_or_default();
+    let Some(regex) = Pattern::regex(part) else {
+        return Vec::new();
+    };
+    let listed = files
+        .list(&context.resolve(above), &context.user)
+        .unwrap_or_default();
     let names = listed.into_iter().map(|entry| &*entry.name);
     let is_shown = |name: &&str| !name.starts_with('.') || part.starts_with('.');
-    names.filter(is_shown).filter(|name| regex.is_match(name)).map(join).collect()
+    names
+        .filter(is_shown)
+        .filter(|name| regex.is_match(name))
+        .map(join)
+        .collect()
 }

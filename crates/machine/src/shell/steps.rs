@@ -69,7 +69,15 @@ struct Loop {
 
 impl Frame {
     pub fn new(script: Script) -> Self {
-        Self { script, next: 0, line: 1, loops: Vec::new(), streams: None, arguments: None, variables: Vec::new() }
+        Self {
+            script,
+            next: 0,
+            line: 1,
+            loops: Vec::new(),
+            streams: None,
+            arguments: None,
+            variables: Vec::new(),
+        }
     }
 
     /// Returns true for the frame of a function or a script, which `return` leaves.
@@ -96,7 +104,11 @@ impl Shell {
                 return Outcome::Running;
             }
             let Some(frame) = self.bash.frames.last_mut() else {
-                return if self.bash.is_interactive() { Outcome::Running } else { Outcome::Ended(self.status) };
+                return if self.bash.is_interactive() {
+                    Outcome::Running
+                } else {
+                    Outcome::Ended(self.status)
+                };
             };
             let Some(step) = frame.script.get(frame.next).cloned() else {
                 self.leave_frame(context);
@@ -109,7 +121,11 @@ impl Shell {
             self.frame().next += 1;
             self.bash.may_end = matches!(
                 step,
-                Step::Command(_) | Step::Pipeline(_) | Step::Subshell(..) | Step::Test(_) | Step::Arithmetic(_)
+                Step::Command(_)
+                    | Step::Pipeline(_)
+                    | Step::Subshell(..)
+                    | Step::Test(_)
+                    | Step::Arithmetic(_)
             );
             match self.carry_out(step, context) {
                 Ok(then) => {
@@ -139,7 +155,12 @@ impl Shell {
 
     /// Returns true if something asks whether the present command fails: `if`, `while`, `&&`, `||` or `!`.
     fn is_asked(&self) -> bool {
-        let is_asked = |frame: &Frame| matches!(frame.script.get(frame.next), Some(Step::Unless(..) | Step::Not));
+        let is_asked = |frame: &Frame| {
+            matches!(
+                frame.script.get(frame.next),
+                Some(Step::Unless(..) | Step::Not)
+            )
+        };
         self.bash.frames.iter().any(is_asked)
     }
 
@@ -160,7 +181,10 @@ impl Shell {
                     Ok(script) => {
                         let pipe = context.pipes.open(Vec::new());
                         self.bash.capture = Some(pipe);
-                        let streams = Streams { output: Sink::Pipe(pipe), ..context.streams.clone() };
+                        let streams = Streams {
+                            output: Sink::Pipe(pipe),
+                            ..context.streams.clone()
+                        };
                         context.launch = Some(Launch::Programs(vec![self.part(script, streams)]));
                     }
                     Err(_) => {
@@ -188,9 +212,9 @@ impl Shell {
                 self.stop(1, context);
             }
             Halt::Unsupported(what) => {
-                context
-                    .console
-                    .not_simulated(format!("{SIMULATOR} doesn't simulate {what} in Bash. The command wasn't run."));
+                context.console.not_simulated(format!(
+                    "{SIMULATOR} doesn't simulate {what} in Bash. The command wasn't run."
+                ));
                 context.refuse("", "not-yet");
                 self.stop(1, context);
             }
@@ -202,14 +226,21 @@ impl Shell {
         while !self.bash.frames.is_empty() {
             self.leave_frame(context);
         }
-        (self.status, self.bash.reading, self.bash.capture, self.bash.has_turn) = (status, None, None, false);
+        (
+            self.status,
+            self.bash.reading,
+            self.bash.capture,
+            self.bash.has_turn,
+        ) = (status, None, None, false);
         self.bash.outputs.clear();
         self.bash.timers.clear();
     }
 
     /// Leaves the innermost script.
     pub(super) fn leave_frame(&mut self, context: &mut ProgramContext) {
-        let Some(frame) = self.bash.frames.pop() else { return };
+        let Some(frame) = self.bash.frames.pop() else {
+            return;
+        };
         if let Some(streams) = frame.streams {
             context.streams = streams;
         }
@@ -228,7 +259,11 @@ impl Shell {
         if let Some(pipe) = self.bash.capture.take() {
             let output = context.pipes.take(pipe);
             context.report_invalid_utf_8("command substitution", &output);
-            self.bash.outputs.push(String::from_utf8_lossy(&output).trim_end_matches('\n').replace('\0', ""));
+            self.bash.outputs.push(
+                String::from_utf8_lossy(&output)
+                    .trim_end_matches('\n')
+                    .replace('\0', ""),
+            );
         }
         if status == INTERRUPTED {
             self.stop(status, context);
@@ -236,7 +271,10 @@ impl Shell {
     }
 
     fn frame(&mut self) -> &mut Frame {
-        self.bash.frames.last_mut().expect("a step belongs to a script")
+        self.bash
+            .frames
+            .last_mut()
+            .expect("a step belongs to a script")
     }
 
     fn carry_out(&mut self, step: Step, context: &mut ProgramContext) -> Result<Then, Halt> {
@@ -354,15 +392,28 @@ impl Shell {
 
     fn begin_loop(&mut self, end: usize, words: Option<(String, VecDeque<String>)>) {
         let frame = self.frame();
-        frame.loops.push(Loop { start: frame.next, end, words, status: 0 });
+        frame.loops.push(Loop {
+            start: frame.next,
+            end,
+            words,
+            status: 0,
+        });
     }
 
     /// Leaves loops, or begins the next round of the outermost of them.
-    pub(super) fn leave_loops(&mut self, levels: usize, goes_on: bool, context: &mut ProgramContext) {
+    pub(super) fn leave_loops(
+        &mut self,
+        levels: usize,
+        goes_on: bool,
+        context: &mut ProgramContext,
+    ) {
         self.status = 0;
         if self.bash.frames.iter().all(|frame| frame.loops.is_empty()) {
             let name = if goes_on { "continue" } else { "break" };
-            return self.complain(&format!("{name}: only meaningful in a `for', `while', or `until' loop"), context);
+            return self.complain(
+                &format!("{name}: only meaningful in a `for', `while', or `until' loop"),
+                context,
+            );
         }
         // A group in a loop is a script of its own.
         let mut levels = levels.max(1);
@@ -381,16 +432,39 @@ impl Shell {
 
     /// Returns true if there is a loop around the innermost script, in the same function.
     fn has_outer_loop(&self) -> bool {
-        let scripts = self.bash.frames.iter().rev().take_while(|frame| !frame.can_return()).count();
+        let scripts = self
+            .bash
+            .frames
+            .iter()
+            .rev()
+            .take_while(|frame| !frame.can_return())
+            .count();
         // The frame of a function itself may have the loop.
-        self.bash.frames.iter().rev().take(scripts + 1).skip(1).any(|frame| !frame.loops.is_empty())
+        self.bash
+            .frames
+            .iter()
+            .rev()
+            .take(scripts + 1)
+            .skip(1)
+            .any(|frame| !frame.loops.is_empty())
     }
 
-    pub(super) fn expansion<'a, 'b>(&'a mut self, context: &'a mut ProgramContext<'b>) -> Expansion<'a, 'b> {
-        Expansion { shell: self, context, outputs: 0 }
+    pub(super) fn expansion<'a, 'b>(
+        &'a mut self,
+        context: &'a mut ProgramContext<'b>,
+    ) -> Expansion<'a, 'b> {
+        Expansion {
+            shell: self,
+            context,
+            outputs: 0,
+        }
     }
 
-    fn expand(&mut self, words: &[String], context: &mut ProgramContext) -> Result<Vec<String>, Halt> {
+    fn expand(
+        &mut self,
+        words: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, Halt> {
         let mut expansion = self.expansion(context);
         let words: Result<Vec<_>, _> = words.iter().map(|word| expansion.words(word)).collect();
         Ok(words?.concat())
@@ -404,14 +478,23 @@ impl Shell {
             shell.bash.options.retain(|letter| letter != 'e');
         }
         shell.bash.become_part(script);
-        Stage { program: Program::Shell(shell), arguments: Vec::new(), user: None, streams, variables: Vec::new() }
+        Stage {
+            program: Program::Shell(shell),
+            arguments: Vec::new(),
+            user: None,
+            streams,
+            variables: Vec::new(),
+        }
     }
 
     fn pipeline(&self, scripts: Vec<Script>, context: &mut ProgramContext) -> Launch {
         let (mut input, count) = (context.streams.input, scripts.len());
         let mut stages = Vec::with_capacity(count);
         for (index, script) in scripts.into_iter().enumerate() {
-            let mut streams = Streams { input, ..context.streams.clone() };
+            let mut streams = Streams {
+                input,
+                ..context.streams.clone()
+            };
             if index + 1 < count {
                 let pipe = context.pipes.open(Vec::new());
                 streams.output = Sink::Pipe(pipe);
@@ -431,7 +514,10 @@ impl Shell {
         context: &mut ProgramContext,
     ) -> Result<Option<Streams>, Halt> {
         let mut streams = context.streams.clone();
-        let mut expansion = Expansion { outputs, ..self.expansion(context) };
+        let mut expansion = Expansion {
+            outputs,
+            ..self.expansion(context)
+        };
         let mut failure = None;
         for redirection in redirections {
             match redirection {
@@ -442,7 +528,11 @@ impl Shell {
                         Err(error) => failure = Some((file, error)),
                     }
                 }
-                Redirection::Write { streams: which, file, appends } => {
+                Redirection::Write {
+                    streams: which,
+                    file,
+                    appends,
+                } => {
                     let file = expansion.text(file)?;
                     match expansion.context.open(&file, *appends) {
                         Ok(sink) => {
@@ -458,7 +548,11 @@ impl Shell {
                     *output(&mut streams, *stream) = same;
                 }
                 Redirection::Document { text, expands } => {
-                    let text = if *expands { expansion.document(text)? } else { text.clone() };
+                    let text = if *expands {
+                        expansion.document(text)?
+                    } else {
+                        text.clone()
+                    };
                     expansion.context.console.report(ToolEvent::HereDocument);
                     streams.input = Source::Pipe(expansion.context.pipes.open(text.into_bytes()));
                 }
@@ -477,7 +571,11 @@ impl Shell {
     }
 
     /// Carries out a simple command.
-    fn command(&mut self, command: CommandStep, context: &mut ProgramContext) -> Result<Then, Halt> {
+    fn command(
+        &mut self,
+        command: CommandStep,
+        context: &mut ProgramContext,
+    ) -> Result<Then, Halt> {
         self.frame().line = command.line;
         let mut written = command.words;
         if let Some(alias) = written.first().and_then(|name| self.meaning(name)) {
@@ -485,18 +583,29 @@ impl Shell {
                 // What is more than words is read as if it had been typed. `command` keeps it from calling itself.
                 let is_own = alias.split_whitespace().next() == Some(&*written[0]);
                 let words = [if is_own { "command" } else { "" }, alias].into_iter();
-                let text = words.chain(written[1..].iter().map(|word| &**word)).collect::<Vec<_>>().join(" ");
+                let text = words
+                    .chain(written[1..].iter().map(|word| &**word))
+                    .collect::<Vec<_>>()
+                    .join(" ");
                 if let Some(streams) = self.redirected(&command.redirections, 0, context)? {
                     let before = std::mem::replace(&mut context.streams, streams);
-                    self.bash.frames.push(Frame { streams: Some(before), ..Frame::new([].into()) });
+                    self.bash.frames.push(Frame {
+                        streams: Some(before),
+                        ..Frame::new([].into())
+                    });
                     self.read_script(&text, context);
                 }
                 return Ok(Then::Next);
             }
-            let meant = alias.split_whitespace().map(String::from).collect::<Vec<_>>();
+            let meant = alias
+                .split_whitespace()
+                .map(String::from)
+                .collect::<Vec<_>>();
             written.splice(..1, meant);
         }
-        let is_assigning = written.first().is_some_and(|name| matches!(&**name, "export" | "local" | "alias"));
+        let is_assigning = written
+            .first()
+            .is_some_and(|name| matches!(&**name, "export" | "local" | "alias"));
         let mut expansion = self.expansion(context);
         let mut words = Vec::new();
         for word in &written {
@@ -507,11 +616,23 @@ impl Shell {
             }
         }
         let mut variables = Vec::new();
-        for Variable { name, value, appends } in &command.variables {
-            let before = expansion.shell.value(name, expansion.context).filter(|_| *appends).unwrap_or_default();
+        for Variable {
+            name,
+            value,
+            appends,
+        } in &command.variables
+        {
+            let before = expansion
+                .shell
+                .value(name, expansion.context)
+                .filter(|_| *appends)
+                .unwrap_or_default();
             let value = before + &expansion.text(value)?;
             if value.len() > BYTES_MAX {
-                return Err(Halt::Refused(format!("xrealloc: cannot allocate {} bytes", value.len())));
+                return Err(Halt::Refused(format!(
+                    "xrealloc: cannot allocate {} bytes",
+                    value.len()
+                )));
             }
             // The next value may need this one.
             if words.is_empty() {
@@ -521,8 +642,12 @@ impl Shell {
         }
         let outputs = expansion.outputs;
         if self.bash.has_option('x') {
-            let assigned = variables.iter().map(|(name, value)| format!("{name}={}", quoted(value)));
-            let all: Vec<String> = assigned.chain(words.iter().map(|word| quoted(word))).collect();
+            let assigned = variables
+                .iter()
+                .map(|(name, value)| format!("{name}={}", quoted(value)));
+            let all: Vec<String> = assigned
+                .chain(words.iter().map(|word| quoted(word)))
+                .collect();
             context.error_line(&format!("+ {}", all.join(" ")));
         }
         let Some(streams) = self.redirected(&command.redirections, outputs, context)? else {
@@ -534,12 +659,18 @@ impl Shell {
         };
         if let Some(function) = self.bash.functions.get(name).cloned() {
             if self.bash.frames.len() >= FRAMES_MAX {
-                return Err(Halt::Fatal(format!("{name}: maximum function nesting level exceeded ({FRAMES_MAX})")));
+                return Err(Halt::Fatal(format!(
+                    "{name}: maximum function nesting level exceeded ({FRAMES_MAX})"
+                )));
             }
             let arguments = arguments.to_vec();
             let before = std::mem::replace(&mut self.bash.arguments, arguments);
             let outer = std::mem::replace(&mut context.streams, streams);
-            self.bash.frames.push(Frame { streams: Some(outer), arguments: Some(before), ..Frame::new(function) });
+            self.bash.frames.push(Frame {
+                streams: Some(outer),
+                arguments: Some(before),
+                ..Frame::new(function)
+            });
             for (name, value) in &variables {
                 self.set_local(name, value, context);
                 self.export(name, context);
@@ -554,14 +685,20 @@ impl Shell {
             None => self.start(name, arguments, variables, context),
         };
         // A script that the command has begun keeps its streams.
-        let (has_begun, has_left) = (self.bash.frames.len() > frames, self.bash.frames.len() < frames);
+        let (has_begun, has_left) = (
+            self.bash.frames.len() > frames,
+            self.bash.frames.len() < frames,
+        );
         match self.bash.frames.last_mut() {
             Some(frame) if has_begun => frame.streams = Some(outer),
             _ if name == "exec" && arguments.is_empty() => {}
             // What has ended a script has given back the streams from before it.
             _ if has_left => {}
             _ if self.bash.reading.is_some() => {
-                let reading = Frame { streams: Some(outer), ..Frame::new(Script::default()) };
+                let reading = Frame {
+                    streams: Some(outer),
+                    ..Frame::new(Script::default())
+                };
                 self.bash.frames.push(reading);
             }
             _ => context.streams = outer,
@@ -590,7 +727,13 @@ impl Shell {
         match launch::find(name, &context.user, context) {
             Ok(program) => {
                 let (arguments, streams) = (arguments.to_vec(), context.streams.clone());
-                let stage = Stage { program, arguments, user: None, streams, variables };
+                let stage = Stage {
+                    program,
+                    arguments,
+                    user: None,
+                    streams,
+                    variables,
+                };
                 context.launch = Some(Launch::Programs(vec![stage]));
                 Started::Waits
             }
@@ -626,11 +769,22 @@ pub(super) enum Started {
 
 /// Returns a word as `set -x` shows it.
 fn quoted(word: &str) -> String {
-    let is_plain = !word.is_empty() && word.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(&b));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', "'\\''")) }
+    let is_plain = !word.is_empty()
+        && word
+            .bytes()
+            .all(|b| b.is_ascii_alphanumeric() || b"_-./:=@%+,".contains(&b));
+    if is_plain {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace('\'', "'\\''"))
+    }
 }
 
 /// Returns the stream with this number.
 pub(super) fn output(streams: &mut Streams, number: u8) -> &mut Sink {
-    if number == 2 { &mut streams.errors } else { &mut streams.output }
+    if number == 2 {
+        &mut streams.errors
+    } else {
+        &mut streams.output
+    }
 }

@@ -25,19 +25,29 @@ impl Conversion {
     /// Reads what follows a `%`, and returns the rest of the text. `star` gives the numbers that are written as `*`.
     /// The letter is `\0` where the text ends before it.
     pub fn read<'a>(text: &'a str, mut star: impl FnMut() -> i64) -> (Self, &'a str) {
-        let end = text.find(|character| !"-+ 0#'".contains(character)).unwrap_or(text.len());
+        let end = text
+            .find(|character| !"-+ 0#'".contains(character))
+            .unwrap_or(text.len());
         let (mut flags, mut rest) = (text[..end].to_owned(), &text[end..]);
         let mut number = |rest: &mut &'a str| {
             if let Some(after) = rest.strip_prefix('*') {
                 *rest = after;
                 return star();
             }
-            let end = rest.find(|digit: char| !digit.is_ascii_digit()).unwrap_or(rest.len());
+            let end = rest
+                .find(|digit: char| !digit.is_ascii_digit())
+                .unwrap_or(rest.len());
             let (digits, after) = rest.split_at(end);
             *rest = after;
-            digits.parse().unwrap_or(if digits.is_empty() { 0 } else { i64::MAX })
+            digits
+                .parse()
+                .unwrap_or(if digits.is_empty() { 0 } else { i64::MAX })
         };
-        let limited = |number: i64| usize::try_from(number.unsigned_abs()).unwrap_or(usize::MAX).min(WIDTH_MAX + 1);
+        let limited = |number: i64| {
+            usize::try_from(number.unsigned_abs())
+                .unwrap_or(usize::MAX)
+                .min(WIDTH_MAX + 1)
+        };
         let width = number(&mut rest);
         if width < 0 {
             flags.push('-');
@@ -49,7 +59,12 @@ impl Conversion {
         rest = rest.trim_start_matches(['h', 'l', 'j', 'z', 't', 'L']);
         let letter = rest.chars().next();
         let precision = precision.filter(|precision| *precision >= 0).map(limited);
-        let conversion = Self { flags, width: limited(width), precision, letter: letter.unwrap_or_default() };
+        let conversion = Self {
+            flags,
+            width: limited(width),
+            precision,
+            letter: letter.unwrap_or_default(),
+        };
         (conversion, &rest[letter.map_or(0, char::len_utf8)..])
     }
 
@@ -61,7 +76,10 @@ impl Conversion {
 
     /// Returns a text as `%s` has it.
     pub fn text(&self, text: &str) -> String {
-        let end = self.precision.and_then(|precision| text.char_indices().nth(precision)).map_or(text.len(), |at| at.0);
+        let end = self
+            .precision
+            .and_then(|precision| text.char_indices().nth(precision))
+            .map_or(text.len(), |at| at.0);
         self.filled("", &text[..end], false)
     }
 
@@ -72,8 +90,14 @@ impl Conversion {
         // The others take the bits of a negative number as they are.
         let bits = number as u64;
         let (mut sign, digits) = match self.letter {
-            'x' => (if has('#') && bits != 0 { "0x" } else { "" }, format!("{bits:x}")),
-            'X' => (if has('#') && bits != 0 { "0X" } else { "" }, format!("{bits:X}")),
+            'x' => (
+                if has('#') && bits != 0 { "0x" } else { "" },
+                format!("{bits:x}"),
+            ),
+            'X' => (
+                if has('#') && bits != 0 { "0X" } else { "" },
+                format!("{bits:X}"),
+            ),
             'o' => (if has('#') { "0" } else { "" }, format!("{bits:o}")),
             _ if is_signed => ("", number.unsigned_abs().to_string()),
             _ => ("", bits.to_string()),
@@ -102,10 +126,14 @@ impl Conversion {
 
     /// Returns a value behind its sign, filled up to the width.
     fn filled(&self, sign: &str, value: &str, takes_zeros: bool) -> String {
-        let missing = self.width.saturating_sub(sign.len() + value.chars().count());
+        let missing = self
+            .width
+            .saturating_sub(sign.len() + value.chars().count());
         match () {
             () if self.flags.contains('-') => format!("{sign}{value}{}", " ".repeat(missing)),
-            () if self.flags.contains('0') && takes_zeros => format!("{sign}{}{value}", "0".repeat(missing)),
+            () if self.flags.contains('0') && takes_zeros => {
+                format!("{sign}{}{value}", "0".repeat(missing))
+            }
             () => format!("{}{sign}{value}", " ".repeat(missing)),
         }
     }

@@ -12,12 +12,20 @@ pub const ONE: Decimal = 10_i128.pow(PLACES as u32);
 /// Returns the number at the beginning of a text, and what follows it. Without digits it is 0.
 pub fn read(text: &[u8]) -> (Decimal, &[u8]) {
     let text = text.trim_ascii_start();
-    let (is_negative, text) = text.strip_prefix(b"-").map_or((false, text), |text| (true, text));
+    let (is_negative, text) = text
+        .strip_prefix(b"-")
+        .map_or((false, text), |text| (true, text));
     let digits = |text: &[u8]| text.iter().take_while(|byte| byte.is_ascii_digit()).count();
     let (whole, rest) = text.split_at(digits(text));
-    let (part, rest) = rest.strip_prefix(b".").map_or((&[][..], rest), |after| after.split_at(digits(after)));
+    let (part, rest) = rest
+        .strip_prefix(b".")
+        .map_or((&[][..], rest), |after| after.split_at(digits(after)));
     let padded = part.iter().chain(std::iter::repeat(&b'0')).take(PLACES);
-    let add = |number: Decimal, digit: &u8| number.saturating_mul(10).saturating_add(Decimal::from(digit - b'0'));
+    let add = |number: Decimal, digit: &u8| {
+        number
+            .saturating_mul(10)
+            .saturating_add(Decimal::from(digit - b'0'))
+    };
     let number = whole.iter().chain(padded).fold(0, add);
     (if is_negative { -number } else { number }, rest)
 }
@@ -26,7 +34,8 @@ pub fn read(text: &[u8]) -> (Decimal, &[u8]) {
 pub fn parse(text: &str) -> Option<Decimal> {
     let text = text.strip_prefix('+').unwrap_or(text);
     let (number, rest) = read(text.as_bytes());
-    (rest.is_empty() && text.bytes().any(|byte| byte.is_ascii_digit()) && !text.starts_with(' ')).then_some(number)
+    (rest.is_empty() && text.bytes().any(|byte| byte.is_ascii_digit()) && !text.starts_with(' '))
+        .then_some(number)
 }
 
 /// Returns a number with so many digits behind the point, the last one rounded.
@@ -42,7 +51,11 @@ pub fn show(number: Decimal, places: usize) -> String {
     let digits = format!("{shown:0>width$}", width = kept + 1);
     let (whole, part) = digits.split_at(digits.len() - kept);
     let sign = if number < 0 { "-" } else { "" };
-    if places == 0 { format!("{sign}{whole}") } else { format!("{sign}{whole}.{part:0<places$}") }
+    if places == 0 {
+        format!("{sign}{whole}")
+    } else {
+        format!("{sign}{whole}.{part:0<places$}")
+    }
 }
 
 #[cfg(test)]
@@ -59,7 +72,12 @@ mod tests {
         let shown = |text, places| show(parse(text).unwrap(), places);
         assert_eq!(shown("3.14159", 2), "3.14");
         assert_eq!(
-            [shown("2.25", 1), shown("2.35", 1), shown("0.5", 0), shown("-0.04", 1)],
+            [
+                shown("2.25", 1),
+                shown("2.35", 1),
+                shown("0.5", 0),
+                shown("-0.04", 1)
+            ],
             ["2.2", "2.4", "0", "-0.0"]
         );
         assert_eq!(shown("7", 17), "7.00000000000000000");

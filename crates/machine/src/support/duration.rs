@@ -23,5 +23,7 @@ pub fn micros_of(time: &str) -> Option<u64> {
 /// Returns seconds in microseconds. Nobody waits for longer than a year.
 pub fn in_micros(seconds: Decimal) -> u64 {
     const MICRO: Decimal = decimal::ONE / 1_000_000;
-    u64::try_from(seconds / MICRO).unwrap_or(u64::MAX).min(365 * 86400 * 1_000_000)
+    u64::try_from(seconds / MICRO)
+        .unwrap_or(u64::MAX)
+        .min(365 * 86400 * 1_000_000)
 }

@@ -26,10 +26,19 @@ pub trait FileWork {
     ///
     /// # Errors
     /// The exit status, after the program has said what is wrong.
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32>;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32>;
 
     /// Returns what it asks before it works on a file. `is_at_terminal` is true where somebody can answer.
-    fn question(&self, _file: &str, _is_at_terminal: bool, _context: &ProgramContext) -> Option<String> {
+    fn question(
+        &self,
+        _file: &str,
+        _is_at_terminal: bool,
+        _context: &ProgramContext,
+    ) -> Option<String> {
         None
     }
 
@@ -94,7 +103,9 @@ impl<W: FileWork> Run for EachFile<W> {
 impl<W: FileWork> EachFile<W> {
     /// Works on the next file, if it may.
     fn answered(&mut self, may: bool, context: &mut ProgramContext) {
-        let Some(file) = self.files.pop_front().filter(|_| may) else { return };
+        let Some(file) = self.files.pop_front().filter(|_| may) else {
+            return;
+        };
         if let Err(complaint) = self.work.work(&file, context) {
             if !complaint.is_empty() {
                 context.error_line(&format!("{}: {complaint}", W::NAME));
@@ -107,7 +118,9 @@ impl<W: FileWork> EachFile<W> {
 
 /// Says that an operand is missing. Returns the exit status.
 pub fn missing_operand(program: &str, what: &str, context: &mut ProgramContext) -> i32 {
-    context.error_line(&format!("{program}: missing {what}\nTry '{program} --help' for more information."));
+    context.error_line(&format!(
+        "{program}: missing {what}\nTry '{program} --help' for more information."
+    ));
     1
 }
 
@@ -115,10 +128,17 @@ pub fn missing_operand(program: &str, what: &str, context: &mut ProgramContext) 
 pub fn with_contents(files: Vec<String>, context: &ProgramContext) -> Vec<String> {
     let mut all = Vec::new();
     for file in files {
-        let (path, above) = (context.resolve(&file), file.trim_end_matches('/').to_owned());
+        let (path, above) = (
+            context.resolve(&file),
+            file.trim_end_matches('/').to_owned(),
+        );
         let inside = context.files().below(&path);
         all.push(file);
-        all.extend(inside.iter().map(|inner| format!("{above}/{}", inner.parts()[path.parts().len()..].join("/"))));
+        all.extend(
+            inside
+                .iter()
+                .map(|inner| format!("{above}/{}", inner.parts()[path.parts().len()..].join("/"))),
+        );
     }
     all
 }

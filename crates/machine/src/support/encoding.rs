@@ -11,7 +11,10 @@ pub const UTF_8: &[u8] = &[0xef, 0xbb, 0xbf];
 pub fn decode(bytes: &[u8]) -> String {
     match bytes.strip_prefix(UTF_16) {
         Some(pairs) => {
-            let units: Vec<u16> = pairs.chunks_exact(2).map(|pair| u16::from_le_bytes([pair[0], pair[1]])).collect();
+            let units: Vec<u16> = pairs
+                .chunks_exact(2)
+                .map(|pair| u16::from_le_bytes([pair[0], pair[1]]))
+                .collect();
             String::from_utf16_lossy(&units)
         }
         None => String::from_utf8_lossy(bytes.strip_prefix(UTF_8).unwrap_or(bytes)).into_owned(),
@@ -21,7 +24,10 @@ pub fn decode(bytes: &[u8]) -> String {
 /// Returns a text in UTF-16, with its mark where it `begins` a file.
 pub fn utf_16(text: &str, begins: bool) -> Vec<u8> {
     let mark = if begins { UTF_16 } else { &[] };
-    mark.iter().copied().chain(text.encode_utf16().flat_map(u16::to_le_bytes)).collect()
+    mark.iter()
+        .copied()
+        .chain(text.encode_utf16().flat_map(u16::to_le_bytes))
+        .collect()
 }
 
 #[cfg(test)]

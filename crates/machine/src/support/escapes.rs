@@ -64,8 +64,15 @@ pub fn unescape(text: &str, reader: Reader) -> (Vec<u8>, bool) {
 
 /// Reads a code of up to so many digits, and returns what follows it.
 fn code(text: &str, radix: u32, digits: usize) -> Option<(u32, &str)> {
-    let length = text.chars().take(digits).take_while(|digit| digit.is_digit(radix)).count();
-    Some((u32::from_str_radix(&text[..length], radix).ok()?, &text[length..]))
+    let length = text
+        .chars()
+        .take(digits)
+        .take_while(|digit| digit.is_digit(radix))
+        .count();
+    Some((
+        u32::from_str_radix(&text[..length], radix).ok()?,
+        &text[length..],
+    ))
 }
 
 #[cfg(test)]
@@ -84,7 +91,11 @@ mod tests {
             (Reader::Argument, r"\0101\101", "AA"),
             (Reader::Code, r#"\0101\101\"\c"#, "\u{8}1A\"\\c"),
         ] {
-            assert_eq!(unescape(written, reader), (shown.as_bytes().to_vec(), true), "{written}");
+            assert_eq!(
+                unescape(written, reader),
+                (shown.as_bytes().to_vec(), true),
+                "{written}"
+            );
         }
         assert_eq!(unescape(r"a\cb", Reader::Echo), (b"a".to_vec(), false));
         assert_eq!(unescape(r"\xff", Reader::Echo), (vec![0xff], true));

@@ -56,7 +56,10 @@ pub fn translate(written: &str, syntax: Syntax) -> Result<String, Wrong> {
 /// Returns an expression that matches what any of these matches. The crate takes the first one that matches, and POSIX
 /// the longest one, so the longer ones come first where no group would get another number by that.
 pub fn any_of(mut alternatives: Vec<String>) -> String {
-    if !alternatives.iter().any(|alternative| alternative.contains('(')) {
+    if !alternatives
+        .iter()
+        .any(|alternative| alternative.contains('('))
+    {
         alternatives.sort_by_key(|alternative| Reverse(alternative.len()));
     }
     alternatives.join("|")
@@ -68,7 +71,10 @@ pub fn any_of(mut alternatives: Vec<String>) -> String {
 /// [`Wrong::Invalid`] for one that is too large.
 pub fn compile(expression: &str, ignores_case: bool) -> Result<Regex, Wrong> {
     let mut builder = RegexBuilder::new(expression);
-    let built = builder.case_insensitive(ignores_case).size_limit(SIZE_MAX).build();
+    let built = builder
+        .case_insensitive(ignores_case)
+        .size_limit(SIZE_MAX)
+        .build();
     built.map_err(|_| Wrong::Invalid("Regular expression too big"))
 }
 
@@ -82,21 +88,32 @@ struct Translation<'a> {
 impl Translation<'_> {
     /// Returns the alternative that is translated now.
     fn text(&mut self) -> &mut String {
-        self.groups.last_mut().and_then(|group| group.last_mut()).expect("every group has an alternative")
+        self.groups
+            .last_mut()
+            .and_then(|group| group.last_mut())
+            .expect("every group has an alternative")
     }
 
     fn begin_alternative(&mut self) {
-        self.groups.last_mut().expect("there is always a group").push(String::new());
+        self.groups
+            .last_mut()
+            .expect("there is always a group")
+            .push(String::new());
     }
 
     fn take(&mut self, character: char) -> Result<(), Wrong> {
         let is_escaped = character == '\\';
         let character = match is_escaped {
-            true => self.rest.next().ok_or(Wrong::Invalid("Trailing backslash"))?,
+            true => self
+                .rest
+                .next()
+                .ok_or(Wrong::Invalid("Trailing backslash"))?,
             false => character,
         };
         match character {
-            '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => self.operator(character),
+            '(' | ')' | '{' | '|' | '+' | '?' if is_escaped != self.extended => {
+                self.operator(character)
+            }
             _ if is_escaped => self.escaped(character),
             '*' => self.operator(character),
             '[' => self.bracket(),
@@ -164,7 +181,11 @@ impl Translation<'_> {
         let end = if self.extended { "}" } else { r"\}" };
         let rest: String = self.rest.clone().collect();
         let Some((numbers, _)) = rest.split_once(end) else {
-            return if self.extended { self.literal('{') } else { Err(Wrong::Invalid(r"Unmatched \{")) };
+            return if self.extended {
+                self.literal('{')
+            } else {
+                Err(Wrong::Invalid(r"Unmatched \{"))
+            };
         };
         let (least, most) = numbers.split_once(',').unwrap_or((numbers, numbers));
         let is_number = |digits: &str| digits.bytes().all(|digit| digit.is_ascii_digit());
@@ -174,8 +195,13 @@ impl Translation<'_> {
                 false => Err(Wrong::Invalid(r"Invalid content of \{\}")),
             };
         }
-        let number =
-            |digits: &str, default| if digits.is_empty() { default } else { digits.parse().unwrap_or(u32::MAX) };
+        let number = |digits: &str, default| {
+            if digits.is_empty() {
+                default
+            } else {
+                digits.parse().unwrap_or(u32::MAX)
+            }
+        };
         let (first, last) = (number(least, 0), number(most, REPEAT_MAX));
         if first > last {
             return Err(Wrong::Invalid(r"Invalid content of \{\}"));
@@ -183,7 +209,11 @@ impl Translation<'_> {
         if last > REPEAT_MAX {
             return Err(Wrong::Invalid("Regular expression too big"));
         }
-        let most = if most.is_empty() { String::new() } else { last.to_string() };
+        let most = if most.is_empty() {
+            String::new()
+        } else {
+            last.to_string()
+        };
         *self.text() += &format!("{{{first},{most}}}");
         self.rest.nth(numbers.len() + end.len() - 1);
         Ok(())
@@ -203,7 +233,9 @@ impl Translation<'_> {
                 break;
             }
             if first == '[' && self.rest.next_if_eq(&':').is_some() {
-                set += &self.class().ok_or(Wrong::Invalid("Invalid character class name"))?;
+                set += &self
+                    .class()
+                    .ok_or(Wrong::Invalid("Invalid character class name"))?;
                 continue;
             }
             set += &escape(first.encode_utf8(&mut [0; 4]));
@@ -226,10 +258,13 @@ impl Translation<'_> {
     /// Reads the name of a class such as `[:digit:]`, after the colon.
     fn class(&mut self) -> Option<String> {
         const CLASSES: [&str; 12] = [
-            "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space", "upper", "xdigit",
+            "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
+            "space", "upper", "xdigit",
         ];
         let rest: String = self.rest.clone().collect();
-        let (name, _) = rest.split_once(":]").filter(|(name, _)| CLASSES.contains(name))?;
+        let (name, _) = rest
+            .split_once(":]")
+            .filter(|(name, _)| CLASSES.contains(name))?;
         self.rest.nth(name.len() + 1);
         Some(format!("[:{name}:]"))
     }
@@ -257,7 +292,11 @@ mod tests {
             (Fixed, "a.*", "a.*", Some("a.*")),
         ] {
             let regex = compile(&translate(written, syntax).unwrap(), false).unwrap();
-            assert_eq!(regex.find(text).map(|found| found.as_str()), found, "{written}");
+            assert_eq!(
+                regex.find(text).map(|found| found.as_str()),
+                found,
+                "{written}"
+            );
         }
     }
 
@@ -274,12 +313,23 @@ mod tests {
             (Basic, "[[:word:]]", "Invalid character class name"),
             (Basic, r"a\", "Trailing backslash"),
         ] {
-            assert_eq!(translate(written, syntax), Err(Wrong::Invalid(wrong)), "{written}");
+            assert_eq!(
+                translate(written, syntax),
+                Err(Wrong::Invalid(wrong)),
+                "{written}"
+            );
         }
         assert_eq!(translate(r"\(a\)\1", Basic), Err(Wrong::Unsupported));
         let deep = translate(&"(".repeat(1000), Extended);
         assert_eq!(deep, Err(Wrong::Invalid(r"Unmatched ( or \(")));
-        let deep = translate(&format!("{}{}", "(".repeat(1000), ")".repeat(1000)), Extended).unwrap();
-        assert_eq!(compile(&deep, false).err(), Some(Wrong::Invalid("Regular expression too big")));
+        let deep = translate(
+            &format!("{}{}", "(".repeat(1000), ")".repeat(1000)),
+            Extended,
+        )
+        .unwrap();
+        assert_eq!(
+            compile(&deep, false).err(),
+            Some(Wrong::Invalid("Regular expression too big"))
+        );
     }
 }

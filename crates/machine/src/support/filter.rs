@@ -47,7 +47,10 @@ impl BufferedInput {
     pub fn add(&mut self, bytes: &[u8], program: &str, context: &mut ProgramContext) -> Wants {
         if self.bytes.0.len() + bytes.len() > KEPT_MAX {
             context.error_line(&format!("{program}: memory exhausted"));
-            *self = Self { has_failed: true, ..Self::default() };
+            *self = Self {
+                has_failed: true,
+                ..Self::default()
+            };
             return Wants::Nothing;
         }
         self.bytes.0.extend_from_slice(bytes);
@@ -63,7 +66,10 @@ impl BufferedInput {
         context: &mut ProgramContext,
     ) -> Wants {
         match self.add(bytes, program, context) {
-            Wants::More if length.is_some_and(|length| self.bytes.0.len() >= skipped.saturating_add(length)) => {
+            Wants::More
+                if length
+                    .is_some_and(|length| self.bytes.0.len() >= skipped.saturating_add(length)) =>
+            {
                 Wants::Next
             }
             wants => wants,
@@ -87,7 +93,11 @@ pub trait Filter {
     ///
     /// # Errors
     /// The exit status, after the program has said what is wrong.
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32>;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32>;
 
     /// Returns true if the program decodes its input as UTF-8, so that other bytes don't survive in its output.
     fn decodes_input(&self) -> bool {
@@ -151,7 +161,10 @@ impl<F: Filter> Run for FilterProgram<F> {
                     return Outcome::Ended(1);
                 }
                 let rest = &mut self.rest.bytes.0;
-                let end = rest.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+                let end = rest
+                    .iter()
+                    .rposition(|byte| *byte == b'\n')
+                    .map_or(0, |end| end + 1);
                 let after = rest.split_off(if F::BY_LINES { end } else { rest.len() });
                 let whole = std::mem::replace(rest, after);
                 if whole.is_empty() {
@@ -172,7 +185,11 @@ impl<F: Filter> Run for FilterProgram<F> {
                 self.filter.end(context);
             }
             Event::Interrupt => return Outcome::Ended(INTERRUPTED),
-            Event::Line(_) | Event::Time | Event::ProgramsEnded(_) | Event::File(_) | Event::Job(_) => {
+            Event::Line(_)
+            | Event::Time
+            | Event::ProgramsEnded(_)
+            | Event::File(_)
+            | Event::Job(_) => {
                 return Outcome::Running;
             }
         }
@@ -232,6 +249,10 @@ impl<F: Filter> FilterProgram<F> {
 
     fn finish(&mut self, context: &mut ProgramContext) -> Outcome {
         let status = self.filter.finish(context);
-        Outcome::Ended(if self.failure == 0 { status } else { self.failure })
+        Outcome::Ended(if self.failure == 0 {
+            status
+        } else {
+            self.failure
+        })
     }
 }

@@ -31,14 +31,29 @@ impl HeadTailRange {
         others: &str,
         context: &mut ProgramContext,
     ) -> Result<(Self, Options), i32> {
-        let shared = [value('n', "lines"), value('c', "bytes"), flag('q', "quiet"), flag('v', "verbose")];
+        let shared = [
+            value('n', "lines"),
+            value('c', "bytes"),
+            flag('q', "quiet"),
+            flag('v', "verbose"),
+        ];
         let known = [&shared, own].concat();
         // The old form of the first argument: `-20`.
-        let old = arguments.first().and_then(|first| first.strip_prefix('-')).filter(|digits| is_number(digits));
-        let (old, rest) = old.map_or((None, arguments), |digits| (Some(digits.to_owned()), &arguments[1..]));
+        let old = arguments
+            .first()
+            .and_then(|first| first.strip_prefix('-'))
+            .filter(|digits| is_number(digits));
+        let (old, rest) = old.map_or((None, arguments), |digits| {
+            (Some(digits.to_owned()), &arguments[1..])
+        });
         let options = parse(program, rest, &known, others, context)?;
-        let given = options.given.iter().rfind(|(letter, _)| matches!(letter, 'n' | 'c'));
-        let (letter, written) = given.cloned().unwrap_or(('n', old.unwrap_or_else(|| "10".to_owned())));
+        let given = options
+            .given
+            .iter()
+            .rfind(|(letter, _)| matches!(letter, 'n' | 'c'));
+        let (letter, written) = given
+            .cloned()
+            .unwrap_or(('n', old.unwrap_or_else(|| "10".to_owned())));
         let (sign, digits) = match written.chars().next() {
             Some(sign @ ('-' | '+')) => (Some(sign), &written[1..]),
             _ => (None, &*written),
@@ -48,16 +63,35 @@ impl HeadTailRange {
             context.error_line(&format!("{program}: {digits}: invalid number of {unit}"));
             return Err(1);
         };
-        let titled = options.given.iter().rfind(|(letter, _)| matches!(letter, 'q' | 'v'));
+        let titled = options
+            .given
+            .iter()
+            .rfind(|(letter, _)| matches!(letter, 'q' | 'v'));
         let has_titles = titled.map_or(options.operands.len() > 1, |(letter, _)| *letter == 'v');
-        Ok((Self { is_bytes: letter == 'c', count, sign, has_titles, has_title_before: false }, options))
+        Ok((
+            Self {
+                is_bytes: letter == 'c',
+                count,
+                sign,
+                has_titles,
+                has_title_before: false,
+            },
+            options,
+        ))
     }
 
     /// Prints the title of an input, where there are titles.
     pub fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {
         if self.has_titles {
-            let space = if std::mem::replace(&mut self.has_title_before, true) { "\n" } else { "" };
-            context.line(&format!("{space}==> {} <==", file.unwrap_or("standard input")));
+            let space = if std::mem::replace(&mut self.has_title_before, true) {
+                "\n"
+            } else {
+                ""
+            };
+            context.line(&format!(
+                "{space}==> {} <==",
+                file.unwrap_or("standard input")
+            ));
         }
     }
 
@@ -67,7 +101,10 @@ impl HeadTailRange {
             return bytes.len().saturating_sub(self.count);
         }
         let lines = bytes.split_inclusive(|byte| *byte == b'\n');
-        lines.rev().take(self.count).fold(bytes.len(), |start, line| start - line.len())
+        lines
+            .rev()
+            .take(self.count)
+            .fold(bytes.len(), |start, line| start - line.len())
     }
 
     /// Returns where the first `count` lines or bytes end.
@@ -75,7 +112,11 @@ impl HeadTailRange {
         if self.is_bytes {
             return bytes.len().min(count);
         }
-        bytes.split_inclusive(|byte| *byte == b'\n').take(count).map(<[u8]>::len).sum()
+        bytes
+            .split_inclusive(|byte| *byte == b'\n')
+            .take(count)
+            .map(<[u8]>::len)
+            .sum()
     }
 }
 
@@ -98,5 +139,10 @@ fn count(written: &str) -> Option<usize> {
         _ => return None,
     };
     // A number that is too large is as good as any that is larger than the input.
-    is_number(digits).then(|| digits.parse::<usize>().unwrap_or(usize::MAX).saturating_mul(unit))
+    is_number(digits).then(|| {
+        digits
+            .parse::<usize>()
+            .unwrap_or(usize::MAX)
+            .saturating_mul(unit)
+    })
 }

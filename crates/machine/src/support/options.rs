@@ -19,7 +19,12 @@ pub struct Opt {
 
 impl Opt {
     const fn new(letter: char, name: &'static str, takes: Takes) -> Self {
-        Self { letter, name, takes, is_only_named: false }
+        Self {
+            letter,
+            name,
+            takes,
+            is_only_named: false,
+        }
     }
 
     /// Returns the option without its letter, which then only stands for it in the result.
@@ -72,7 +77,10 @@ impl Options {
 
     /// Returns the last value of an option.
     pub fn get(&self, letter: char) -> Option<&str> {
-        self.given.iter().rfind(|(given, _)| *given == letter).map(|(_, value)| value.as_str())
+        self.given
+            .iter()
+            .rfind(|(given, _)| *given == letter)
+            .map(|(_, value)| value.as_str())
     }
 }
 
@@ -127,7 +135,9 @@ fn read(
                 options.take_letters(&argument[1..], known, others, &mut rest)
             }
             None if is_before_command => {
-                options.operands.extend([argument].into_iter().chain(rest).cloned());
+                options
+                    .operands
+                    .extend([argument].into_iter().chain(rest).cloned());
                 break;
             }
             None => {
@@ -137,10 +147,14 @@ fn read(
         };
         match taken {
             Ok(()) => {}
-            Err(Wrong::Missing(option)) => return Err(context.report_unsupported(&format!("{program} {option}"))),
+            Err(Wrong::Missing(option)) => {
+                return Err(context.report_unsupported(&format!("{program} {option}")));
+            }
             Err(Wrong::Usage(wrong)) => {
                 let usage = usage(program);
-                context.error_line(&format!("{program}: {wrong}\n{usage}Try '{program} --help' for more information."));
+                context.error_line(&format!(
+                    "{program}: {wrong}\n{usage}Try '{program} --help' for more information."
+                ));
                 context.refuse(program, "usage");
                 return Err(1);
             }
@@ -168,18 +182,27 @@ impl Options {
     ) -> Result<(), Wrong> {
         let mut letters = letters.chars();
         while let Some(letter) = letters.next() {
-            let option = known.iter().find(|option| option.letter == letter && !option.is_only_named);
+            let option = known
+                .iter()
+                .find(|option| option.letter == letter && !option.is_only_named);
             let value = match option.map(|option| option.takes) {
-                None if others.split(' ').next().is_some_and(|others| others.contains(letter)) => {
+                None if others
+                    .split(' ')
+                    .next()
+                    .is_some_and(|others| others.contains(letter)) =>
+                {
                     return Err(Wrong::Missing(format!("-{letter}")));
                 }
                 None => return Err(Wrong::Usage(format!("invalid option -- '{letter}'"))),
                 Some(Takes::Nothing) => String::new(),
                 Some(Takes::Value) if letters.as_str().is_empty() => {
-                    let missing = || Wrong::Usage(format!("option requires an argument -- '{letter}'"));
+                    let missing =
+                        || Wrong::Usage(format!("option requires an argument -- '{letter}'"));
                     rest.next().ok_or_else(missing)?.clone()
                 }
-                Some(_) => std::mem::replace(&mut letters, "".chars()).as_str().to_owned(),
+                Some(_) => std::mem::replace(&mut letters, "".chars())
+                    .as_str()
+                    .to_owned(),
             };
             self.given.push((letter, value));
         }
@@ -187,24 +210,53 @@ impl Options {
     }
 
     /// Takes an option such as `--lines=3`, whose name may be cut off where that is clear.
-    fn take_named(&mut self, written: &str, known: &[Opt], others: &str, rest: &mut Iter<String>) -> Result<(), Wrong> {
-        let (name, value) = written.split_once('=').map_or((written, None), |(name, value)| (name, Some(value)));
-        let others = others.split(' ').skip(1).chain(["help", "version"]).map(|name| (name, None));
-        let all = known.iter().map(|option| (option.name, Some(option))).chain(others);
-        let mut fitting: Vec<(&str, Option<&Opt>)> = all.filter(|(own, _)| own.starts_with(name)).collect();
+    fn take_named(
+        &mut self,
+        written: &str,
+        known: &[Opt],
+        others: &str,
+        rest: &mut Iter<String>,
+    ) -> Result<(), Wrong> {
+        let (name, value) = written
+            .split_once('=')
+            .map_or((written, None), |(name, value)| (name, Some(value)));
+        let others = others
+            .split(' ')
+            .skip(1)
+            .chain(["help", "version"])
+            .map(|name| (name, None));
+        let all = known
+            .iter()
+            .map(|option| (option.name, Some(option)))
+            .chain(others);
+        let mut fitting: Vec<(&str, Option<&Opt>)> =
+            all.filter(|(own, _)| own.starts_with(name)).collect();
         fitting.sort_by_key(|(own, _)| *own != name);
         let Some((full, found)) = fitting.first().copied() else {
             return Err(Wrong::Usage(format!("unrecognized option '--{name}'")));
         };
         let letter = |option: Option<&Opt>| option.map(|option| option.letter);
-        if full != name && fitting.iter().any(|(_, other)| letter(*other) != letter(found)) {
-            let names: String = fitting.iter().map(|(own, _)| format!(" '--{own}'")).collect();
-            return Err(Wrong::Usage(format!("option '--{name}' is ambiguous; possibilities:{names}")));
+        if full != name
+            && fitting
+                .iter()
+                .any(|(_, other)| letter(*other) != letter(found))
+        {
+            let names: String = fitting
+                .iter()
+                .map(|(own, _)| format!(" '--{own}'"))
+                .collect();
+            return Err(Wrong::Usage(format!(
+                "option '--{name}' is ambiguous; possibilities:{names}"
+            )));
         }
-        let Some(option) = found else { return Err(Wrong::Missing(format!("--{full}"))) };
+        let Some(option) = found else {
+            return Err(Wrong::Missing(format!("--{full}")));
+        };
         let value = match (option.takes, value) {
             (Takes::Nothing, Some(_)) => {
-                return Err(Wrong::Usage(format!("option '--{full}' doesn't allow an argument")));
+                return Err(Wrong::Usage(format!(
+                    "option '--{full}' doesn't allow an argument"
+                )));
             }
             (Takes::Value, None) => {
                 let missing = || Wrong::Usage(format!("option '--{full}' requires an argument"));

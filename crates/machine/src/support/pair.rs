@@ -17,14 +17,26 @@ impl Pair {
     ///
     /// # Errors
     /// What is wrong with the arguments, in the words of both programs.
-    pub fn files(program: &str, operands: &[String], context: &ProgramContext) -> Result<Vec<String>, String> {
+    pub fn files(
+        program: &str,
+        operands: &[String],
+        context: &ProgramContext,
+    ) -> Result<Vec<String>, String> {
         let [one, other] = operands else {
             return Err(match operands {
                 [_, _, extra, ..] => format!("extra operand ‘{extra}’"),
-                _ => format!("missing operand after ‘{}’", operands.last().map_or(program, String::as_str)),
+                _ => format!(
+                    "missing operand after ‘{}’",
+                    operands.last().map_or(program, String::as_str)
+                ),
             });
         };
-        let is_folder = |path: &str| context.files().enter(&context.resolve(path), "root").is_ok();
+        let is_folder = |path: &str| {
+            context
+                .files()
+                .enter(&context.resolve(path), "root")
+                .is_ok()
+        };
         let inside = |folder: &str, file: &str| {
             let name = file.rsplit('/').next().unwrap_or_default();
             format!("{}/{name}", folder.trim_end_matches('/'))
@@ -38,7 +50,8 @@ impl Pair {
 
     /// Begins the next input.
     pub fn begin(&mut self, file: Option<&str>) {
-        self.inputs.push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
+        self.inputs
+            .push((file.unwrap_or("-").to_owned(), BufferedInput::default()));
     }
 
     /// Takes more of the present input.
@@ -51,10 +64,9 @@ impl Pair {
 
     /// Tells a lesson that both are equal, if they are two files with a public key.
     pub fn report_equal(&self, context: &mut ProgramContext) {
-        if self
-            .both()
-            .is_some_and(|[(one, bytes), (other, _)]| one != other && bytes.starts_with(b"-----BEGIN PUBLIC KEY"))
-        {
+        if self.both().is_some_and(|[(one, bytes), (other, _)]| {
+            one != other && bytes.starts_with(b"-----BEGIN PUBLIC KEY")
+        }) {
             context.console.report(ToolEvent::PublicKeysEqual);
         }
     }

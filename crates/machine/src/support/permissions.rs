@@ -6,10 +6,17 @@ const UMASK: u16 = 0o022;
 /// Returns the permission bits as `ls -l` shows them.
 pub fn shown(bits: u16) -> String {
     let flag = |bit: u16, letter| if bits & (1 << bit) != 0 { letter } else { '-' };
-    let mut shown: Vec<char> = (0..9).rev().map(|bit| flag(bit, ['x', 'w', 'r'][usize::from(bit % 3)])).collect();
+    let mut shown: Vec<char> = (0..9)
+        .rev()
+        .map(|bit| flag(bit, ['x', 'w', 'r'][usize::from(bit % 3)]))
+        .collect();
     for (bit, at, letter) in [(0o4000, 2, 's'), (0o2000, 5, 's'), (0o1000, 8, 't')] {
         if bits & bit != 0 {
-            shown[at] = if shown[at] == 'x' { letter } else { letter.to_ascii_uppercase() };
+            shown[at] = if shown[at] == 'x' {
+                letter
+            } else {
+                letter.to_ascii_uppercase()
+            };
         }
     }
     shown.into_iter().collect()
@@ -18,9 +25,13 @@ pub fn shown(bits: u16) -> String {
 /// Returns the bits of a file after a change such as `600` or `u+x,go-w`; `None` where that is none.
 pub fn changed(written: &str, before: u16, is_folder: bool) -> Option<u16> {
     if written.starts_with(|c: char| c.is_ascii_digit()) {
-        return u16::from_str_radix(written, 8).ok().filter(|mode| *mode <= 0o7777);
+        return u16::from_str_radix(written, 8)
+            .ok()
+            .filter(|mode| *mode <= 0o7777);
     }
-    written.split(',').try_fold(before, |mode, change| changed_by_letters(change, mode, is_folder))
+    written.split(',').try_fold(before, |mode, change| {
+        changed_by_letters(change, mode, is_folder)
+    })
 }
 
 /// Returns the bits after one change such as `go-w` or `u=rw`.
@@ -38,10 +49,16 @@ fn changed_by_letters(written: &str, before: u16, is_folder: bool) -> Option<u16
         };
     }
     // Without anybody named, everybody is meant, but for what new files do not allow.
-    let whose = if who.is_empty() { 0o7777 & !UMASK } else { whose };
+    let whose = if who.is_empty() {
+        0o7777 & !UMASK
+    } else {
+        whose
+    };
     let mut mode = before;
     while let Some(sign) = changes.chars().next() {
-        let end = changes[1..].find(['+', '-', '=']).map_or(changes.len(), |at| at + 1);
+        let end = changes[1..]
+            .find(['+', '-', '='])
+            .map_or(changes.len(), |at| at + 1);
         let mut bits = 0;
         for letter in changes[1..end].chars() {
             bits |= match letter {

@@ -6,7 +6,11 @@ pub fn human(size: u64) -> String {
     if size < 1024 {
         return size.to_string();
     }
-    let (unit, letter) = if size.div_ceil(1024) < 1024 { (1024, 'K') } else { (1_048_576, 'M') };
+    let (unit, letter) = if size.div_ceil(1024) < 1024 {
+        (1024, 'K')
+    } else {
+        (1_048_576, 'M')
+    };
     match size.saturating_mul(10).div_ceil(unit) {
         tenths @ ..100 => format!("{}.{}{letter}", tenths / 10, tenths % 10),
         _ => format!("{}{letter}", size.div_ceil(unit)),

@@ -26,7 +26,11 @@ impl Target {
         mut options: Options,
         context: &mut ProgramContext,
     ) -> Result<Vec<String>, i32> {
-        let last = options.given.iter().rfind(|(letter, _)| "fin".contains(*letter)).map(|(letter, _)| *letter);
+        let last = options
+            .given
+            .iter()
+            .rfind(|(letter, _)| "fin".contains(*letter))
+            .map(|(letter, _)| *letter);
         (self.asks, self.keeps) = (last == Some('i'), last == Some('n'));
         let named = options.get('t').map(str::to_owned);
         let is_named = named.is_some();
@@ -42,7 +46,10 @@ impl Target {
             };
             return Err(missing_operand(program, &what, context));
         }
-        self.is_folder = context.files().enter(&context.resolve(&written), "root").is_ok();
+        self.is_folder = context
+            .files()
+            .enter(&context.resolve(&written), "root")
+            .is_ok();
         if !self.is_folder && (files.len() > 1 || is_named) {
             context.error_line(&format!("{program}: target ‘{written}’ is not a directory"));
             return Err(1);
@@ -53,7 +60,11 @@ impl Target {
 
     /// Returns where a file goes, as messages write it.
     pub fn of(&self, file: &str) -> String {
-        let name = file.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+        let name = file
+            .trim_end_matches('/')
+            .rsplit('/')
+            .next()
+            .unwrap_or_default();
         match self.is_folder {
             true if name.is_empty() || name == "." => self.written.clone(),
             true if self.written.ends_with('/') => format!("{}{name}", self.written),
@@ -65,7 +76,10 @@ impl Target {
     /// Returns what a program asks before it replaces a file.
     pub fn question(&self, program: &str, file: &str, context: &ProgramContext) -> Option<String> {
         let to = self.of(file);
-        let entry = context.files().find(&context.resolve(&to), &context.user).ok()?;
+        let entry = context
+            .files()
+            .find(&context.resolve(&to), &context.user)
+            .ok()?;
         (self.asks && !entry.is_folder()).then(|| format!("{program}: overwrite ‘{to}’? "))
     }
 }

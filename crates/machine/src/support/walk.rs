@@ -20,17 +20,33 @@ pub fn below(written: &str, depth_max: usize, context: &ProgramContext) -> Vec<F
     let mut open = vec![(written.to_owned(), context.resolve(written), 0)];
     while let Some((written, path, depth)) = open.pop() {
         let is_deep_enough = depth > 0 && depth >= depth_max;
-        let listed = if is_deep_enough { Ok(Vec::new()) } else { files.list(&path, user) };
+        let listed = if is_deep_enough {
+            Ok(Vec::new())
+        } else {
+            files.list(&path, user)
+        };
         let failure = match &listed {
             Err(FileError::NotAFolder) => files.find(&path, user).err(),
             listed => listed.as_ref().err().copied(),
         };
         let divider = if written.ends_with('/') { "" } else { "/" };
-        let inside = listed.unwrap_or_default().into_iter().rev().filter(|_| depth < depth_max);
+        let inside = listed
+            .unwrap_or_default()
+            .into_iter()
+            .rev()
+            .filter(|_| depth < depth_max);
         for entry in inside {
-            open.push((format!("{written}{divider}{}", entry.name), path.join(&entry.name), depth + 1));
+            open.push((
+                format!("{written}{divider}{}", entry.name),
+                path.join(&entry.name),
+                depth + 1,
+            ));
         }
-        found.push(Found { written, depth, failure });
+        found.push(Found {
+            written,
+            depth,
+            failure,
+        });
     }
     found
 }

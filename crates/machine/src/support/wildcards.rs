@@ -6,10 +6,15 @@ impl ProgramContext<'_> {
     /// Returns the files whose paths match, in order of their names: each with the folder as it was typed. Folders do
     /// not match a pattern. A name without `*` and `?` matches itself, if there is such a file.
     pub fn matching(&self, written: &str) -> Vec<String> {
-        let (above, name) = written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
+        let (above, name) =
+            written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
         if !name.contains(['*', '?']) {
             let found = self.files().find(&self.resolve(written), &self.user);
-            return if found.is_ok_and(|entry| !entry.is_folder()) { vec![written.to_owned()] } else { Vec::new() };
+            return if found.is_ok_and(|entry| !entry.is_folder()) {
+                vec![written.to_owned()]
+            } else {
+                Vec::new()
+            };
         }
         self.entries_matching(written)
             .iter()
@@ -20,9 +25,16 @@ impl ProgramContext<'_> {
 
     /// Returns the entries of a folder that match the last part of a path.
     pub fn entries_matching(&self, written: &str) -> Vec<&Entry> {
-        let (above, pattern) = written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
-        let listed = self.files().list(&self.resolve(above), &self.user).unwrap_or_default();
-        listed.into_iter().filter(|entry| matches(pattern, &entry.name)).collect()
+        let (above, pattern) =
+            written.split_at(written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1));
+        let listed = self
+            .files()
+            .list(&self.resolve(above), &self.user)
+            .unwrap_or_default();
+        listed
+            .into_iter()
+            .filter(|entry| matches(pattern, &entry.name))
+            .collect()
     }
 }
 
@@ -30,8 +42,10 @@ impl ProgramContext<'_> {
 pub fn matches(pattern: &str, name: &str) -> bool {
     // `*.*` also matches names without a dot.
     let pattern = if pattern == "*.*" { "*" } else { pattern };
-    let (pattern, name): (Vec<char>, Vec<char>) =
-        (pattern.to_lowercase().chars().collect(), name.to_lowercase().chars().collect());
+    let (pattern, name): (Vec<char>, Vec<char>) = (
+        pattern.to_lowercase().chars().collect(),
+        name.to_lowercase().chars().collect(),
+    );
     let (mut at, mut in_name, mut last_star) = (0, 0, None);
     while in_name < name.len() {
         match pattern.get(at) {

@@ -58,5 +58,9 @@ pub fn windows_date(at: LabTime) -> String {
 
 /// Returns a time of day as cmd shows it, with hundredths of a second: `14:02:11.50`, ` 9:02:11.50`.
 pub fn windows_time(at: LabTime) -> String {
-    format!("{}.{:02}", at.format("%k:%M:%S"), at.subsecond_micros() / 10_000)
+    format!(
+        "{}.{:02}",
+        at.format("%k:%M:%S"),
+        at.subsecond_micros() / 10_000
+    )
 }

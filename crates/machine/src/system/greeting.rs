@@ -13,7 +13,8 @@ pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
     match machine.flavour {
         Flavour::Linux if machine.era.versions().linux >= AmazonLinux::V2023 => {
             console.print(AMAZON_LINUX_2023);
-            last.into_iter().for_each(|last| console.line(&last_login(last)));
+            last.into_iter()
+                .for_each(|last| console.line(&last_login(last)));
         }
         Flavour::Linux => {
             if let Some(last) = last {
@@ -26,7 +27,10 @@ pub fn greet(machine: &mut Machine, now: LabTime, console: &mut Console) {
 }
 
 fn last_login(last: LabTime) -> String {
-    format!("Last login: {} from {LEARNER_ADDRESS}", last.format("%a %b %e %T %Y"))
+    format!(
+        "Last login: {} from {LEARNER_ADDRESS}",
+        last.format("%a %b %e %T %Y")
+    )
 }
 
 /// Prints what is left on the learner's own screen when the connection closes.
@@ -56,5 +60,4 @@ const AMAZON_LINUX_2023: &str = r"   ,     #_
        _/m/'
 ";
 
-const WINDOWS_SERVER_2019: &str =
-    "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n\n";
+const WINDOWS_SERVER_2019: &str = "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n\n";

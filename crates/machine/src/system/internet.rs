@@ -26,21 +26,33 @@ pub fn find(address: &str, context: &ProgramContext) -> Found {
 
 /// Says what of the Internet is here. Returns the exit status.
 pub fn say_not_here(address: &str, context: &mut ProgramContext) -> i32 {
-    let sources: Vec<_> = context.offered_packages().map(|package| package.source).collect();
-    let offer =
-        if sources.is_empty() { String::new() } else { format!(" You can only download {}", sources.join(" and ")) };
-    context
-        .console
-        .not_simulated(format!("{SIMULATOR} isn't connected to the internet, so it can't download {address}.{offer}"));
+    let sources: Vec<_> = context
+        .offered_packages()
+        .map(|package| package.source)
+        .collect();
+    let offer = if sources.is_empty() {
+        String::new()
+    } else {
+        format!(" You can only download {}", sources.join(" and "))
+    };
+    context.console.not_simulated(format!(
+        "{SIMULATOR} isn't connected to the internet, so it can't download {address}.{offer}"
+    ));
     context.refuse("wget", "not-yet");
     4
 }
 
 /// Puts a downloaded file into the folder.
-pub fn save(name: &str, contents: Contents, context: &mut ProgramContext) -> Result<(), &'static str> {
+pub fn save(
+    name: &str,
+    contents: Contents,
+    context: &mut ProgramContext,
+) -> Result<(), &'static str> {
     let (path, user, now) = (context.resolve(name), context.user.clone(), context.now());
     let files = context.files_mut();
-    files.write_as(&path, Vec::new(), &user, now).map_err(wording::linux)?;
+    files
+        .write_as(&path, Vec::new(), &user, now)
+        .map_err(wording::linux)?;
     if let Some(entry) = files.entry_mut(&path) {
         entry.contents = contents;
     }

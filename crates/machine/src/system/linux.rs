@@ -44,9 +44,18 @@ HOME_URL="https://amazonlinux.com/"
 /// Returns the learner's own computer.
 pub fn laptop() -> Machine {
     let (user, home) = ("learner", "/home/learner");
-    let mut machine = Machine::bare(MachineId::Laptop, Flavour::Linux, LEARNER_ADDRESS, "laptop", user, home);
+    let mut machine = Machine::bare(
+        MachineId::Laptop,
+        Flavour::Linux,
+        LEARNER_ADDRESS,
+        "laptop",
+        user,
+        home,
+    );
     put_system_folders(&mut machine.files);
-    machine.files.put(home, Contents::Folder, user, 0o755, LabTime::default());
+    machine
+        .files
+        .put(home, Contents::Folder, user, 0o755, LabTime::default());
     machine
 }
 
@@ -54,7 +63,14 @@ pub fn laptop() -> Machine {
 pub fn instance() -> Machine {
     let flavour = Flavour::Linux;
     let home = "/home/ec2-user";
-    let mut machine = Machine::bare(MachineId::Instance, flavour, LINUX_ADDRESS, "ip-10-0-0-10", "ec2-user", home);
+    let mut machine = Machine::bare(
+        MachineId::Instance,
+        flavour,
+        LINUX_ADDRESS,
+        "ip-10-0-0-10",
+        "ec2-user",
+        home,
+    );
     let files = &mut machine.files;
     let start = LabTime::default();
     put_system_folders(files);
@@ -70,7 +86,13 @@ pub fn instance() -> Machine {
 pub fn upgrade(files: &mut Files) {
     let release = "NAME=\"Amazon Linux\"\nVERSION=\"2023\"\nID=\"amzn\"\nID_LIKE=\"fedora\"\nVERSION_ID=\"2023\"\nPLATFORM_ID=\"platform:al2023\"\nPRETTY_NAME=\"Amazon Linux 2023\"\n";
     let start = LabTime::default();
-    files.put("/etc/os-release", Contents::text(release), "root", 0o644, start);
+    files.put(
+        "/etc/os-release",
+        Contents::text(release),
+        "root",
+        0o644,
+        start,
+    );
     files.put(
         "/etc/system-release",
         Contents::text("Amazon Linux release 2023 (Amazon Linux)\n"),
@@ -78,7 +100,16 @@ pub fn upgrade(files: &mut Files) {
         0o644,
         start,
     );
-    files.put("/usr/bin/dnf", Contents::Program { name: "dnf".to_owned(), size: 2_094 }, "root", 0o755, start);
+    files.put(
+        "/usr/bin/dnf",
+        Contents::Program {
+            name: "dnf".to_owned(),
+            size: 2_094,
+        },
+        "root",
+        0o755,
+        start,
+    );
 }
 
 /// Puts the folders on a machine that every Linux has, and that a learner uses.

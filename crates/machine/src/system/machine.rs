@@ -137,7 +137,9 @@ impl Machine {
 
     /// Returns the bytes of a file, regardless of its rights.
     pub fn bytes(&self, path: &str) -> Option<&[u8]> {
-        self.files.read(&self.flavour.style().path(path), "root").ok()
+        self.files
+            .read(&self.flavour.style().path(path), "root")
+            .ok()
     }
 
     /// Serves what a program asks of the files.
@@ -150,13 +152,15 @@ impl Machine {
     ) -> Result<Vec<u8>, FileFailure> {
         let files = &mut self.files;
         let served = match request {
-            FileRequest::Read { path } => files.read(&files.style().resolve(folder, &path), user).map(<[u8]>::to_vec),
-            FileRequest::Digest { path, hash } => {
-                files.read(&files.style().resolve(folder, &path), user).map(|bytes| hash.digest(bytes))
-            }
-            FileRequest::Write { path, bytes } => {
-                files.write_as(&files.style().resolve(folder, &path), bytes, user, now).map(|()| Vec::new())
-            }
+            FileRequest::Read { path } => files
+                .read(&files.style().resolve(folder, &path), user)
+                .map(<[u8]>::to_vec),
+            FileRequest::Digest { path, hash } => files
+                .read(&files.style().resolve(folder, &path), user)
+                .map(|bytes| hash.digest(bytes)),
+            FileRequest::Write { path, bytes } => files
+                .write_as(&files.style().resolve(folder, &path), bytes, user, now)
+                .map(|()| Vec::new()),
         };
         served.map_err(|_| FileFailure)
     }

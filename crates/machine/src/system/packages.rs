@@ -47,22 +47,31 @@ impl PartialEq for Package {
 impl Package {
     /// Finds the package that lies at an address of the Internet.
     pub(crate) fn at(address: &str, context: &ProgramContext) -> Option<Self> {
-        context.offered_packages().find(|package| package.source == address)
+        context
+            .offered_packages()
+            .find(|package| package.source == address)
     }
 
     /// Finds a package by its name.
     pub(crate) fn named(name: &str, context: &ProgramContext) -> Option<Self> {
-        context.offered_packages().find(|package| package.name == name)
+        context
+            .offered_packages()
+            .find(|package| package.name == name)
     }
 
     /// Returns the file of the package. Its bytes are not here, only its size.
     pub(crate) fn file(self) -> Contents {
-        Contents::Program { name: format!("{FILE}{}", self.name), size: FILE_SIZE }
+        Contents::Program {
+            name: format!("{FILE}{}", self.name),
+            size: FILE_SIZE,
+        }
     }
 
     /// Finds the package that a file holds.
     pub(crate) fn in_file(contents: &Contents, context: &ProgramContext) -> Option<Self> {
-        let Contents::Program { name, .. } = contents else { return None };
+        let Contents::Program { name, .. } = contents else {
+            return None;
+        };
         Self::named(name.strip_prefix(FILE)?, context)
     }
 
@@ -73,7 +82,9 @@ impl Package {
 
     /// Returns the paths of its programs.
     pub(crate) fn paths(self) -> impl Iterator<Item = Path> {
-        self.programs.iter().map(move |(name, _)| PathStyle::Linux.path(self.folder).join(name))
+        self.programs
+            .iter()
+            .map(move |(name, _)| PathStyle::Linux.path(self.folder).join(name))
     }
 }
 
@@ -81,14 +92,24 @@ impl ProgramContext<'_> {
     /// Returns the packages of the simulator for the system of this machine.
     pub(crate) fn offered_packages(&self) -> impl Iterator<Item = Package> {
         let system = (self.flavour(), self.machine().era);
-        self.world.extension().packages.iter().copied().filter(move |package| package.system == system)
+        self.world
+            .extension()
+            .packages
+            .iter()
+            .copied()
+            .filter(move |package| package.system == system)
     }
 
     /// Returns the packages of the simulator that are installed.
     pub(crate) fn packages(&self) -> impl Iterator<Item = Package> {
-        let has =
-            |package: &Package| package.paths().next().is_some_and(|path| self.files().find(&path, "root").is_ok());
-        self.offered_packages().filter(move |package| has(package) && !package.part_of.is_some_and(has))
+        let has = |package: &Package| {
+            package
+                .paths()
+                .next()
+                .is_some_and(|path| self.files().find(&path, "root").is_ok())
+        };
+        self.offered_packages()
+            .filter(move |package| has(package) && !package.part_of.is_some_and(has))
     }
 }
 
@@ -96,8 +117,17 @@ impl Machine {
     /// Installs a package.
     pub fn install(&mut self, package: Package, at: LabTime) {
         for (name, size) in package.programs {
-            let program = Contents::Program { name: (*name).to_owned(), size: *size };
-            self.files.put(&format!("{}/{name}", package.folder), program, "root", 0o755, at);
+            let program = Contents::Program {
+                name: (*name).to_owned(),
+                size: *size,
+            };
+            self.files.put(
+                &format!("{}/{name}", package.folder),
+                program,
+                "root",
+                0o755,
+                at,
+            );
         }
         (package.set_up)(self, at);
     }

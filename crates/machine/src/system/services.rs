@@ -33,7 +33,11 @@ pub struct Daemon {
 }
 
 const fn system(name: &'static str, title: &'static str) -> Service {
-    Service { name, title, daemon: None }
+    Service {
+        name,
+        title,
+        daemon: None,
+    }
 }
 
 const LINUX: &[Service] = &[
@@ -81,19 +85,35 @@ impl Machine {
     /// Returns since when a service runs; `None` if it does not.
     pub fn runs_since(&self, service: &Service) -> Option<LabTime> {
         let from_start = service.is_of_system().then_some(self.began);
-        self.services.changed.get(service.name).copied().unwrap_or(from_start)
+        self.services
+            .changed
+            .get(service.name)
+            .copied()
+            .unwrap_or(from_start)
     }
 }
 
 impl ProgramContext<'_> {
     /// Returns the services that the machine has, in the order of their names.
     pub(crate) fn services(&self) -> impl Iterator<Item = &'static Service> + use<> {
-        let mut all: Vec<_> = if self.flavour() == Flavour::Linux { LINUX } else { WINDOWS }.iter().collect();
+        let mut all: Vec<_> = if self.flavour() == Flavour::Linux {
+            LINUX
+        } else {
+            WINDOWS
+        }
+        .iter()
+        .collect();
         for (flavour, added) in self.world.extension().services {
-            if *flavour == self.flavour() && added.daemon.is_none_or(|daemon| self.files().has_program(daemon.program))
+            if *flavour == self.flavour()
+                && added
+                    .daemon
+                    .is_none_or(|daemon| self.files().has_program(daemon.program))
             {
                 let name = added.name.to_ascii_lowercase();
-                all.insert(all.partition_point(|service| service.name.to_ascii_lowercase() < name), added);
+                all.insert(
+                    all.partition_point(|service| service.name.to_ascii_lowercase() < name),
+                    added,
+                );
             }
         }
         all.into_iter()
@@ -103,19 +123,26 @@ impl ProgramContext<'_> {
     pub(crate) fn service(&self, name: &str) -> Option<&'static Service> {
         self.services().find(|service| match self.flavour() {
             Flavour::Linux => service.name == name,
-            Flavour::Windows => [service.name, service.title].iter().any(|known| known.eq_ignore_ascii_case(name)),
+            Flavour::Windows => [service.name, service.title]
+                .iter()
+                .any(|known| known.eq_ignore_ascii_case(name)),
         })
     }
 
     /// Returns the daemons that run.
     pub(crate) fn daemons(&self) -> impl Iterator<Item = Daemon> {
-        self.services().filter_map(|service| self.machine().runs_since(service).and(service.daemon))
+        self.services()
+            .filter_map(|service| self.machine().runs_since(service).and(service.daemon))
     }
 
     /// Starts a service, or stops it.
     pub(crate) fn set_service(&mut self, service: &Service, runs: bool) {
         let since = runs.then(|| self.now());
-        self.world.machine_mut(self.machine).services.changed.insert(service.name.to_owned(), since);
+        self.world
+            .machine_mut(self.machine)
+            .services
+            .changed
+            .insert(service.name.to_owned(), since);
         if runs && !service.is_of_system() {
             self.world.service_started(self.machine, service);
         }

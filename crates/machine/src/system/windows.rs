@@ -12,8 +12,17 @@ use crate::files::Contents;
 /// Returns the learner's own computer.
 pub fn laptop() -> Machine {
     let (user, home) = ("learner", r"C:\Users\learner");
-    let mut machine = Machine::bare(MachineId::Laptop, Flavour::Windows, LEARNER_ADDRESS, "LAPTOP", user, home);
-    machine.files.put(home, Contents::Folder, user, 0o755, LabTime::default());
+    let mut machine = Machine::bare(
+        MachineId::Laptop,
+        Flavour::Windows,
+        LEARNER_ADDRESS,
+        "LAPTOP",
+        user,
+        home,
+    );
+    machine
+        .files
+        .put(home, Contents::Folder, user, 0o755, LabTime::default());
     machine
 }
 
@@ -21,9 +30,22 @@ pub fn laptop() -> Machine {
 pub fn instance() -> Machine {
     let flavour = Flavour::Windows;
     let (user, home) = ("Administrator", r"C:\Users\Administrator");
-    let mut machine = Machine::bare(MachineId::Instance, flavour, WINDOWS_ADDRESS, "EC2AMAZ-7K2M9QD", user, home);
+    let mut machine = Machine::bare(
+        MachineId::Instance,
+        flavour,
+        WINDOWS_ADDRESS,
+        "EC2AMAZ-7K2M9QD",
+        user,
+        home,
+    );
     let files = &mut machine.files;
     let start = LabTime::default();
-    files.put(&format!(r"{home}\Downloads"), Contents::Folder, user, 0o755, start);
+    files.put(
+        &format!(r"{home}\Downloads"),
+        Contents::Folder,
+        user,
+        0o755,
+        start,
+    );
     machine
 }

@@ -60,31 +60,52 @@ impl Default for ChunkCache {
     fn default() -> Self {
         let chunks: Rc<RefCell<BTreeMap<ChunkKey, Chunk>>> = Rc::default();
         let texts = Rc::clone(&chunks);
-        let reader = ChunkReader::new(move |key| texts.borrow().get(key).map(|chunk| chunk.text.clone()));
-        Self { chunks, spans: BTreeSet::new(), reader: Rc::new(RefCell::new(reader)) }
+        let reader =
+            ChunkReader::new(move |key| texts.borrow().get(key).map(|chunk| chunk.text.clone()));
+        Self {
+            chunks,
+            spans: BTreeSet::new(),
+            reader: Rc::new(RefCell::new(reader)),
+        }
     }
 }
 
 impl fmt::Debug for ChunkCache {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ChunkCache").field("spans", &self.spans).finish_non_exhaustive()
+        f.debug_struct("ChunkCache")
+            .field("spans", &self.spans)
+            .finish_non_exhaustive()
     }
 }
 
 impl ChunkCache {
     pub fn insert(&mut self, key: &ChunkKey, span: Span, text: &str) {
         self.spans.insert(span);
-        self.chunks.borrow_mut().insert(key.clone(), Chunk { span, text: text.to_owned() });
+        self.chunks.borrow_mut().insert(
+            key.clone(),
+            Chunk {
+                span,
+                text: text.to_owned(),
+            },
+        );
     }
 
     /// Reads the chunks at these positions, all of which lie before `end`. Returns the ones that weren't cached yet.
-    pub fn read_spans(&mut self, file: &File, spans: &[Span], end: u64) -> Result<Vec<ChunkKey>, Error> {
+    pub fn read_spans(
+        &mut self,
+        file: &File,
+        spans: &[Span],
+        end: u64,
+    ) -> Result<Vec<ChunkKey>, Error> {
         check_spans(spans, end)?;
         let mut keys = Vec::new();
         for span in spans {
             if !self.spans.contains(span) {
                 let line = read_span(file, *span)?;
-                let (key, text) = str::from_utf8(&line).ok().and_then(split_chunk_line).ok_or(Error::Damaged)?;
+                let (key, text) = str::from_utf8(&line)
+                    .ok()
+                    .and_then(split_chunk_line)
+                    .ok_or(Error::Damaged)?;
                 let key = ChunkKey::from(key);
                 self.insert(&key, *span, text);
                 keys.push(key);
@@ -95,13 +116,18 @@ impl ChunkCache {
 
     /// Returns the chunks that a cached chunk refers to directly.
     pub fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, Error> {
-        Ok(references(key, &self.chunks.borrow().get(key).ok_or(Error::Damaged)?.text)?)
+        Ok(references(
+            key,
+            &self.chunks.borrow().get(key).ok_or(Error::Damaged)?.text,
+        )?)
     }
 
     /// Returns the positions of these chunks, in file order.
     pub fn spans<'a>(&self, keys: impl Iterator<Item = &'a ChunkKey>) -> Result<Vec<Span>, Error> {
         let chunks = self.chunks.borrow();
-        let spans: Option<BTreeSet<Span>> = keys.map(|key| chunks.get(key).map(|chunk| chunk.span)).collect();
+        let spans: Option<BTreeSet<Span>> = keys
+            .map(|key| chunks.get(key).map(|chunk| chunk.span))
+            .collect();
         Ok(spans.ok_or(Error::Damaged)?.into_iter().collect())
     }
 
@@ -127,11 +153,17 @@ impl LazyParser {
     ) -> Lazy<T> {
         let Self { reader, damage } = self.clone();
         let own_key = key.clone();
-        Lazy::unparsed(key.as_str(), move || damage.unwrap_or(parse(&mut reader.borrow_mut(), &own_key), empty))
+        Lazy::unparsed(key.as_str(), move || {
+            damage.unwrap_or(parse(&mut reader.borrow_mut(), &own_key), empty)
+        })
     }
 
     fn backup(&self, key: &ChunkKey) -> Lazy<Cluster> {
-        self.unparsed(key, |reader, key| Ok(reader.backup(key)?.get().clone()), Cluster::none)
+        self.unparsed(
+            key,
+            |reader, key| Ok(reader.backup(key)?.get().clone()),
+            Cluster::none,
+        )
     }
 }
 
@@ -144,12 +176,22 @@ pub(super) struct LazySource<'a> {
 
 impl<'a> LazySource<'a> {
     pub fn new(cache: &ChunkCache, logs: &'a mut ChunkWriter, damage: &Damage) -> Self {
-        Self { parser: LazyParser { reader: Rc::clone(&cache.reader), damage: damage.clone() }, logs }
+        Self {
+            parser: LazyParser {
+                reader: Rc::clone(&cache.reader),
+                damage: damage.clone(),
+            },
+            logs,
+        }
     }
 }
 
 impl ChunkSource for LazySource<'_> {
-    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+    fn log(
+        &mut self,
+        last: Option<&ChunkKey>,
+        count: usize,
+    ) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
         Ok(self.logs.log(last, count))
     }
 
@@ -161,14 +203,24 @@ impl ChunkSource for LazySource<'_> {
         let parse = move |reader: &mut ChunkReader<'_>, index: &ChunkKey| {
             Ok(reader.key_list(index, counts)?.as_slice().to_vec())
         };
-        Ok(KeyList::stored(self.parser.unparsed(index, parse, Vec::new), counts))
+        Ok(KeyList::stored(
+            self.parser.unparsed(index, parse, Vec::new),
+            counts,
+        ))
     }
 
-    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError> {
+    fn backup_list(
+        &mut self,
+        key: &ChunkKey,
+        summary: BackupSummary,
+    ) -> Result<BackupList, LoadError> {
         let parser = self.parser.clone();
         let parse = move |reader: &mut ChunkReader<'static>, list: &ChunkKey| {
             reader.backups(list, summary, |_, key| Ok(parser.backup(key)))
         };
-        Ok(BackupList::stored(self.parser.unparsed(key, parse, Vec::new), summary))
+        Ok(BackupList::stored(
+            self.parser.unparsed(key, parse, Vec::new),
+            summary,
+        ))
     }
 }

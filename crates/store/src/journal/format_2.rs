@@ -42,8 +42,12 @@ pub struct Saved {
 impl Saved {
     pub fn read(bytes: &[u8]) -> Result<Self, Error> {
         let lines: Vec<_> = bytes.split_inclusive(|byte| *byte == b'\n').collect();
-        let last = lines.iter().rposition(|line| line.starts_with(FOOTER_START) && line.ends_with(b"\n"));
-        let [earlier @ .., state, end] = &lines[..=last.ok_or(Error::Damaged)?] else { return Err(Error::Damaged) };
+        let last = lines
+            .iter()
+            .rposition(|line| line.starts_with(FOOTER_START) && line.ends_with(b"\n"));
+        let [earlier @ .., state, end] = &lines[..=last.ok_or(Error::Damaged)?] else {
+            return Err(Error::Damaged);
+        };
         let mut logs = BTreeMap::<_, Vec<_>>::new();
         for line in earlier.iter().filter(|line| line.starts_with(b"{\"log\":")) {
             let Chunk { log, chunk, events } = parse_line(line)?;
@@ -55,8 +59,14 @@ impl Saved {
             known.resize(chunk, AuditChunk::absent());
             known.push(AuditChunk::new(events).ok_or(Error::Damaged)?);
         }
-        let text = String::from_utf8(state.to_vec()).ok().filter(|text| saved::parse_any_size(text).is_ok());
-        Ok(Self { text: text.ok_or(Error::Damaged)?, end: parse_line(end)?, logs })
+        let text = String::from_utf8(state.to_vec())
+            .ok()
+            .filter(|text| saved::parse_any_size(text).is_ok());
+        Ok(Self {
+            text: text.ok_or(Error::Damaged)?,
+            end: parse_line(end)?,
+            logs,
+        })
     }
 
     /// Puts the chunks in front of the logs of the world.

@@ -58,22 +58,39 @@ pub struct Saved {
 impl Saved {
     pub fn read(file: &File) -> Result<Self, Error> {
         let (footer, (footer_start, _)) = last_line::<Footer>(file, FOOTER_START)?;
-        let start = footer_start.checked_sub(footer.world_bytes).ok_or(Error::Damaged)?;
-        let text = String::from_utf8(read_span(file, (start, footer.world_bytes))?).map_err(|_| Error::Damaged)?;
+        let start = footer_start
+            .checked_sub(footer.world_bytes)
+            .ok_or(Error::Damaged)?;
+        let text = String::from_utf8(read_span(file, (start, footer.world_bytes))?)
+            .map_err(|_| Error::Damaged)?;
         let mut logs = ChunkWriter::default();
         for line in chunk_lines(&read_span(file, (0, start))?, 0) {
             logs.learn(&line.key, line.text)?;
         }
         let user_pages = read_pages(file, &footer.user_pages, start)?;
         let key_pages = read_pages(file, &footer.key_pages, start)?;
-        Ok(Self { text, footer, logs, user_pages, key_pages })
+        Ok(Self {
+            text,
+            footer,
+            logs,
+            user_pages,
+            key_pages,
+        })
     }
 
     /// Puts the audit logs, users and keys back into the world that was parsed from `text`.
     pub fn attach(&mut self, world: &mut World) -> Result<(), Error> {
-        let Footer { sealed, users, keys, .. } = &self.footer;
+        let Footer {
+            sealed,
+            users,
+            keys,
+            ..
+        } = &self.footer;
         let devices: Vec<_> = world.devices_mut().collect();
-        if devices.len() != sealed.len() || devices.len() != users.len() || ![0, devices.len()].contains(&keys.len()) {
+        if devices.len() != sealed.len()
+            || devices.len() != users.len()
+            || ![0, devices.len()].contains(&keys.len())
+        {
             return Err(Error::Damaged);
         }
         for (index, hsm) in devices.into_iter().enumerate() {
@@ -94,15 +111,25 @@ impl Saved {
 }
 
 /// Parses the pages at these positions, all of which lie before `end`.
-fn read_pages<T: DeserializeOwned>(file: &File, spans: &[Span], end: u64) -> Result<Vec<Vec<Rc<T>>>, Error> {
+fn read_pages<T: DeserializeOwned>(
+    file: &File,
+    spans: &[Span],
+    end: u64,
+) -> Result<Vec<Vec<Rc<T>>>, Error> {
     check_spans(spans, end)?;
-    spans.iter().map(|span| parse_line(&read_span(file, *span)?)).collect()
+    spans
+        .iter()
+        .map(|span| parse_line(&read_span(file, *span)?))
+        .collect()
 }
 
 fn join<T>(pages: &[Vec<Rc<T>>], indexes: &[usize]) -> Result<Vec<Rc<T>>, Error> {
     if indexes.len() > pages.len() {
         return Err(Error::Damaged);
     }
-    let selected: Option<Vec<&[Rc<T>]>> = indexes.iter().map(|index| pages.get(*index).map(Vec::as_slice)).collect();
+    let selected: Option<Vec<&[Rc<T>]>> = indexes
+        .iter()
+        .map(|index| pages.get(*index).map(Vec::as_slice))
+        .collect();
     Ok(selected.ok_or(Error::Damaged)?.concat())
 }

@@ -41,14 +41,20 @@ pub(super) fn chunk_lines(bytes: &[u8], offset: u64) -> impl Iterator<Item = Chu
             let span = (start, line.len() as u64);
             start += line.len() as u64;
             let (key, text) = split_chunk_line(line)?;
-            Some(ChunkLine { key: key.into(), text, span })
+            Some(ChunkLine {
+                key: key.into(),
+                text,
+                span,
+            })
         })
     })
 }
 
 /// Returns the name and the text of the chunk on a line.
 pub(super) fn split_chunk_line(line: &str) -> Option<(&str, &str)> {
-    line.strip_prefix("{\"key\":\"")?.strip_suffix("}\n")?.split_once("\",\"chunk\":")
+    line.strip_prefix("{\"key\":\"")?
+        .strip_suffix("}\n")?
+        .split_once("\",\"chunk\":")
 }
 
 pub(super) fn parse_line<T: DeserializeOwned>(line: &[u8]) -> Result<T, Error> {
@@ -66,15 +72,24 @@ pub(super) fn read_span(file: &File, (offset, length): Span) -> Result<Vec<u8>, 
 
 /// Checks that spans could all lie before `end`. Overlapping spans could otherwise fill the memory from a small file.
 pub(super) fn check_spans(spans: &[Span], end: u64) -> Result<(), Error> {
-    let total = spans.iter().fold(0, |sum: u64, (_, length)| sum.saturating_add(*length));
-    if total <= end { Ok(()) } else { Err(Error::Damaged) }
+    let total = spans
+        .iter()
+        .fold(0, |sum: u64, (_, length)| sum.saturating_add(*length));
+    if total <= end {
+        Ok(())
+    } else {
+        Err(Error::Damaged)
+    }
 }
 
 /// Parses the last complete line that begins with `start`.
 ///
 /// An interrupted save can only leave a line without its line break. So a complete line that doesn't parse is damage,
 /// and falling back to an earlier one would silently undo a change.
-pub(super) fn last_line<T: DeserializeOwned>(file: &File, start: &[u8]) -> Result<(T, Span), Error> {
+pub(super) fn last_line<T: DeserializeOwned>(
+    file: &File,
+    start: &[u8],
+) -> Result<(T, Span), Error> {
     let size = file.metadata()?.len();
     for length in [TAIL_BYTES.min(size), size] {
         let tail = read_span(file, (size - length, length))?;

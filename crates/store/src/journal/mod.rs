@@ -58,7 +58,8 @@ use dojo_lab::{
     lab::{
         LoadError,
         chunks::{
-            AccountChunks, ChunkKey, ChunkSource, ChunkWriter, DeviceChunks, is_log_chunk, reachable, references,
+            AccountChunks, ChunkKey, ChunkSource, ChunkWriter, DeviceChunks, is_log_chunk,
+            reachable, references,
         },
     },
 };
@@ -109,8 +110,15 @@ struct Split {
 }
 
 /// Returns the user pages and key indexes of all HSMs, including pending ones.
-fn users_and_keys<'a>(devices: &'a [DeviceChunks], account: &'a AccountChunks) -> BTreeSet<&'a ChunkKey> {
-    devices.iter().chain(&account.pending).flat_map(DeviceChunks::users_and_keys).collect()
+fn users_and_keys<'a>(
+    devices: &'a [DeviceChunks],
+    account: &'a AccountChunks,
+) -> BTreeSet<&'a ChunkKey> {
+    devices
+        .iter()
+        .chain(&account.pending)
+        .flat_map(DeviceChunks::users_and_keys)
+        .collect()
 }
 
 /// What this process knows about a file, so that it never reads or writes a chunk twice.
@@ -136,7 +144,8 @@ impl LastSave {
     /// Returns `true` if the save is still in the file, which may have grown since.
     fn is_in(&self, file: &File) -> bool {
         let length = self.lines.len() as u64;
-        file.metadata().is_ok_and(|metadata| metadata.ino() == self.inode)
+        file.metadata()
+            .is_ok_and(|metadata| metadata.ino() == self.inode)
             && read_span(file, (self.end - length, length)).is_ok_and(|lines| lines == self.lines)
     }
 }
@@ -158,7 +167,11 @@ pub(super) enum Error {
 
 impl From<io::Error> for Error {
     fn from(error: io::Error) -> Self {
-        if error.kind() == ErrorKind::UnexpectedEof { Self::Damaged } else { Self::System(error) }
+        if error.kind() == ErrorKind::UnexpectedEof {
+            Self::Damaged
+        } else {
+            Self::System(error)
+        }
     }
 }
 
@@ -171,8 +184,13 @@ impl From<LoadError> for Error {
 impl Journal {
     /// Returns `true` if nobody has saved since this process last read or wrote the file.
     pub fn is_current(&self, file: &File) -> bool {
-        let is_at_end = |last: &LastSave| file.metadata().is_ok_and(|metadata| metadata.len() == last.end);
-        self.last.as_ref().is_some_and(|last| is_at_end(last) && last.is_in(file))
+        let is_at_end = |last: &LastSave| {
+            file.metadata()
+                .is_ok_and(|metadata| metadata.len() == last.end)
+        };
+        self.last
+            .as_ref()
+            .is_some_and(|last| is_at_end(last) && last.is_in(file))
     }
 
     /// Reads the latest save and returns its world line. [`Journal::attach`] completes the world parsed from it.
@@ -181,21 +199,38 @@ impl Journal {
             *self = Self::default();
         }
         let (footer, (footer_start, footer_bytes)) = last_line::<Footer>(file, FOOTER_START)?;
-        let start = footer_start.checked_sub(footer.world_bytes).ok_or(Error::Damaged)?;
+        let start = footer_start
+            .checked_sub(footer.world_bytes)
+            .ok_or(Error::Damaged)?;
         let lines = read_span(file, (start, footer.world_bytes + footer_bytes))?;
         if scope.old_records || scope.backup_contents {
             let scanned = self.last.as_ref().map_or(0, |last| last.end);
-            self.scan(&read_span(file, (scanned, start.saturating_sub(scanned)))?, scanned, scope)?;
+            self.scan(
+                &read_span(file, (scanned, start.saturating_sub(scanned)))?,
+                scanned,
+                scope,
+            )?;
         }
         for key in self.cache.read_spans(file, &footer.spans, start)? {
             self.writer.mark_stored(key);
         }
-        for key in footer.devices.iter().filter_map(|device| device.log.as_ref()) {
+        for key in footer
+            .devices
+            .iter()
+            .filter_map(|device| device.log.as_ref())
+        {
             self.writer.mark_stored(key.clone());
         }
-        let world_line = str::from_utf8(&lines[..footer.world_bytes as usize]).map_err(|_| Error::Damaged)?.to_owned();
+        let world_line = str::from_utf8(&lines[..footer.world_bytes as usize])
+            .map_err(|_| Error::Damaged)?
+            .to_owned();
         let inode = file.metadata()?.ino();
-        self.last = Some(LastSave { inode, end: footer_start + footer_bytes, lines, footer });
+        self.last = Some(LastSave {
+            inode,
+            end: footer_start + footer_bytes,
+            lines,
+            footer,
+        });
         Ok(world_line)
     }
 
@@ -203,8 +238,19 @@ impl Journal {
     fn scan(&mut self, bytes: &[u8], offset: u64, scope: Scope) -> Result<(), Error> {
         for line in chunk_lines(bytes, offset) {
             match (is_log_chunk(line.text), scope) {
-                (true, Scope { old_records: true, .. }) => self.writer.learn(&line.key, line.text)?,
-                (false, Scope { backup_contents: true, .. }) => self.cache.insert(&line.key, line.span, line.text),
+                (
+                    true,
+                    Scope {
+                        old_records: true, ..
+                    },
+                ) => self.writer.learn(&line.key, line.text)?,
+                (
+                    false,
+                    Scope {
+                        backup_contents: true,
+                        ..
+                    },
+                ) => self.cache.insert(&line.key, line.span, line.text),
                 _ => continue,
             }
             self.writer.mark_stored(line.key);
@@ -215,8 +261,14 @@ impl Journal {
     /// Puts the chunks of the save that was just read back into its world. Keys and backups are parsed on first use,
     /// and any that turn out to be damaged then are reported to `damage`.
     pub fn attach(&mut self, world: &mut World, damage: &Damage) -> Result<(), Error> {
-        let Footer { devices, account, .. } = &self.last.as_ref().ok_or(Error::Damaged)?.footer;
-        if devices.iter().chain(&account.pending).any(|device| device.log_chunks > LOG_CHUNKS_MAX) {
+        let Footer {
+            devices, account, ..
+        } = &self.last.as_ref().ok_or(Error::Damaged)?.footer;
+        if devices
+            .iter()
+            .chain(&account.pending)
+            .any(|device| device.log_chunks > LOG_CHUNKS_MAX)
+        {
             return Err(Error::Damaged);
         }
         let mut source = LazySource::new(&self.cache, &mut self.writer, damage);
@@ -237,22 +289,32 @@ impl Journal {
         bytes_max: u64,
         text: impl FnOnce(&World) -> String,
     ) -> Result<Option<Save>, Error> {
-        let Some(split) = self.split(world.clone(), text)? else { return Ok(None) };
+        let Some(split) = self.split(world.clone(), text)? else {
+            return Ok(None);
+        };
         let mut old_bytes = Vec::new();
         if let Some((old, last)) = old.zip(self.last.take()) {
             let mut bytes = Vec::new();
-            let chunks = self.chunks_to_write(&split, |key| self.writer.is_stored(key), &BTreeMap::new())?;
+            let chunks =
+                self.chunks_to_write(&split, |key| self.writer.is_stored(key), &BTreeMap::new())?;
             let next = self.lay_out(&split, &chunks, Some(&last), &mut bytes)?;
             let compacted = last.footer.compacted_bytes;
-            if next.end <= compacted.saturating_add(compacted.max(GROWTH_BYTES_MIN)).min(bytes_max) {
+            if next.end
+                <= compacted
+                    .saturating_add(compacted.max(GROWTH_BYTES_MIN))
+                    .min(bytes_max)
+            {
                 self.last = Some(next);
                 return Ok(Some(Save::Append(last.end, bytes)));
             }
             old_bytes = read_span(old, (0, last.end))?;
         }
-        let old_chunks = chunk_lines(&old_bytes, 0).map(|line| (line.key, line.text)).collect();
+        let old_chunks = chunk_lines(&old_bytes, 0)
+            .map(|line| (line.key, line.text))
+            .collect();
         let chunks = self.chunks_to_write(&split, |_| false, &old_chunks)?;
-        self.writer.retain(&chunks.keys().cloned().collect::<Vec<_>>());
+        self.writer
+            .retain(&chunks.keys().cloned().collect::<Vec<_>>());
         self.cache = ChunkCache::default();
         let mut bytes = HEADER.as_bytes().to_vec();
         self.last = Some(self.lay_out(&split, &chunks, None, &mut bytes)?);
@@ -266,24 +328,47 @@ impl Journal {
         }
     }
 
-    fn split(&mut self, mut world: World, text: impl FnOnce(&World) -> String) -> Result<Option<Split>, Error> {
-        let is_large = world.account().is_some_and(|account| account.has_bulky_backups())
-            || world.devices_mut().any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
+    fn split(
+        &mut self,
+        mut world: World,
+        text: impl FnOnce(&World) -> String,
+    ) -> Result<Option<Split>, Error> {
+        let is_large = world
+            .account()
+            .is_some_and(|account| account.has_bulky_backups())
+            || world
+                .devices_mut()
+                .any(|hsm| hsm.exceeds_one_page() || !hsm.audit_log().sealed().is_empty());
         if !is_large {
             return Ok(None);
         }
         self.cache.share_pages(&mut self.writer);
         // A changed backup list is written again, but the backups in the old one aren't, and may not have been read.
-        let list = world.account().and_then(|account| account.backups.contents().digest());
-        let old_list = self.last.as_ref().and_then(|last| last.footer.account.backup_list());
+        let list = world
+            .account()
+            .and_then(|account| account.backups.contents().digest());
+        let old_list = self
+            .last
+            .as_ref()
+            .and_then(|last| last.footer.account.backup_list());
         if let Some(old_list) = old_list.filter(|old_list| Some(old_list.as_str()) != list) {
             for key in self.cache.references(old_list)? {
                 self.writer.mark_stored(key);
             }
         }
-        let devices = world.devices_mut().map(|hsm| self.writer.detach_device(hsm)).collect();
-        let account = world.cluster.account_mut().map(|account| self.writer.detach_account(account));
-        Ok(Some(Split { devices, account: account.unwrap_or_default(), world_line: text(&world) + "\n" }))
+        let devices = world
+            .devices_mut()
+            .map(|hsm| self.writer.detach_device(hsm))
+            .collect();
+        let account = world
+            .cluster
+            .account_mut()
+            .map(|account| self.writer.detach_account(account));
+        Ok(Some(Split {
+            devices,
+            account: account.unwrap_or_default(),
+            world_line: text(&world) + "\n",
+        }))
     }
 
     /// Returns the chunks that a save needs, except for those that are `skipped` and everything they refer to. A chunk
@@ -295,20 +380,29 @@ impl Journal {
         old_chunks: &BTreeMap<ChunkKey, &'a str>,
     ) -> Result<BTreeMap<ChunkKey, Cow<'a, str>>, Error> {
         let text_of = |key: &ChunkKey| {
-            old_chunks.get(key).map(|text| Cow::from(*text)).or_else(|| self.writer.text(key).map(Cow::from))
+            old_chunks
+                .get(key)
+                .map(|text| Cow::from(*text))
+                .or_else(|| self.writer.text(key).map(Cow::from))
         };
         let mut chunks = BTreeMap::new();
         // A log may end early, because earlier compactions have dropped its oldest chunks.
         for device in &split.devices {
             let mut next = device.log.clone();
             for _ in 0..LOG_CHUNKS_KEPT {
-                let Some(key) = next.filter(|key| !skipped(key)) else { break };
+                let Some(key) = next.filter(|key| !skipped(key)) else {
+                    break;
+                };
                 let Some(text) = text_of(&key) else { break };
                 next = references(&key, &text)?.pop();
                 chunks.insert(key, text);
             }
         }
-        let roots = split.devices.iter().flat_map(DeviceChunks::users_and_keys).chain(split.account.roots());
+        let roots = split
+            .devices
+            .iter()
+            .flat_map(DeviceChunks::users_and_keys)
+            .chain(split.account.roots());
         reachable::<Error>(roots, |key| {
             if skipped(key) {
                 return Ok(Vec::new());
@@ -347,7 +441,8 @@ impl Journal {
         for (key, text) in chunks {
             let line = chunk_line(key, text);
             if !is_log_chunk(text) {
-                self.cache.insert(key, (offset + bytes.len() as u64, line.len() as u64), text);
+                self.cache
+                    .insert(key, (offset + bytes.len() as u64, line.len() as u64), text);
             }
             self.writer.mark_stored(key.clone());
             bytes.extend(line.as_bytes());
@@ -364,6 +459,11 @@ impl Journal {
             world_bytes: split.world_line.len() as u64,
         };
         bytes.extend((saved::write(&footer) + "\n").as_bytes());
-        Ok(LastSave { inode: 0, end: offset + bytes.len() as u64, lines: bytes[start..].to_vec(), footer })
+        Ok(LastSave {
+            inode: 0,
+            end: offset + bytes.len() as u64,
+            lines: bytes[start..].to_vec(),
+            footer,
+        })
     }
 }

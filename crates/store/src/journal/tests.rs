@@ -22,7 +22,10 @@ struct Folder {
 impl Folder {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        Self { path: folder.path().join("world"), _folder: folder }
+        Self {
+            path: folder.path().join("world"),
+            _folder: folder,
+        }
     }
 
     fn file(&self) -> StateFile {
@@ -71,22 +74,44 @@ fn record(world: &mut World, ip: &str, records: usize) {
 }
 
 fn lengths(world: &World) -> Vec<usize> {
-    world.cluster.nodes().iter().map(|node| node.hsm().audit_log().len()).collect()
+    world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.hsm().audit_log().len())
+        .collect()
 }
 
 #[test]
 fn a_world_with_a_short_log_is_one_text_and_a_long_one_is_read_back_unchanged() {
     let (folder, mut world) = (Folder::new(), world());
     let file = folder.file();
-    for (records, is_journal) in [(0, false), (20, false), (80, true), (2, true), (500, true), (64, true)] {
+    for (records, is_journal) in [
+        (0, false),
+        (20, false),
+        (80, true),
+        (2, true),
+        (500, true),
+        (64, true),
+    ] {
         for ip in IPS {
             record(&mut world, ip, records);
         }
         save(&file, &world);
-        assert_eq!((folder.is_journal(), read(&file) == world, folder.read() == world), (is_journal, true, true));
+        assert_eq!(
+            (
+                folder.is_journal(),
+                read(&file) == world,
+                folder.read() == world
+            ),
+            (is_journal, true, true)
+        );
     }
     save(&file, &self::world());
-    assert_eq!((folder.is_journal(), folder.read() == self::world()), (false, true));
+    assert_eq!(
+        (folder.is_journal(), folder.read() == self::world()),
+        (false, true)
+    );
 }
 
 #[test]
@@ -104,11 +129,25 @@ fn the_bytes_of_a_save_do_not_grow_with_the_log() {
         }
     }
     let (first, last) = (&appended[..50], &appended[appended.len() - 50..]);
-    assert!(last.iter().max() <= first.iter().max().map(|most| most * 11 / 10).as_ref(), "{first:?} {last:?}");
-    assert!((1..=40).contains(&rewritten), "the file is written anew now and then: {rewritten}");
+    assert!(
+        last.iter().max() <= first.iter().max().map(|most| most * 11 / 10).as_ref(),
+        "{first:?} {last:?}"
+    );
+    assert!(
+        (1..=40).contains(&rewritten),
+        "the file is written anew now and then: {rewritten}"
+    );
     let whole = fs::read_to_string(&folder.path).unwrap();
-    let log = whole.lines().filter(|line| line.starts_with("{\"key\":")).map(str::len).sum::<usize>() as u64;
-    assert!(folder.size() < 2 * log.max(GROWTH_BYTES_MIN) + (1 << 16), "{} for {log}", folder.size());
+    let log = whole
+        .lines()
+        .filter(|line| line.starts_with("{\"key\":"))
+        .map(str::len)
+        .sum::<usize>() as u64;
+    assert!(
+        folder.size() < 2 * log.max(GROWTH_BYTES_MIN) + (1 << 16),
+        "{} for {log}",
+        folder.size()
+    );
     assert_eq!(folder.read(), world);
 }
 
@@ -128,14 +167,21 @@ fn a_save_that_is_cut_off_at_any_byte_leaves_the_one_before() {
     assert!(world == after);
     let whole = fs::read(&folder.path).unwrap();
     assert!(whole.len() as u64 > size, "it was appended");
-    for end in (size..whole.len() as u64).step_by(997).chain([size, whole.len() as u64 - 1]) {
+    for end in (size..whole.len() as u64)
+        .step_by(997)
+        .chain([size, whole.len() as u64 - 1])
+    {
         fs::write(&folder.path, &whole[..usize::try_from(end).unwrap()]).unwrap();
         let file = folder.file();
         let mut world = read(&file);
         assert_eq!(world, before, "cut off at {end}");
         record(&mut world, IPS[0], 64);
         save(&file, &world);
-        assert_eq!(folder.read(), after, "and the next save removes what is left");
+        assert_eq!(
+            folder.read(),
+            after,
+            "and the next save removes what is left"
+        );
     }
 }
 
@@ -143,9 +189,17 @@ fn a_save_that_is_cut_off_at_any_byte_leaves_the_one_before() {
 fn processes_that_take_turns_lose_no_record() {
     let (folder, mut expected) = (Folder::new(), world());
     save(&folder.file(), &expected);
-    let processes = [folder.file(), folder.file().recent_records_only(), folder.file().recent_records_only()];
+    let processes = [
+        folder.file(),
+        folder.file().recent_records_only(),
+        folder.file().recent_records_only(),
+    ];
     for round in 0..120 {
-        let file = if round % 7 == 0 { &folder.file().recent_records_only() } else { &processes[round % 3] };
+        let file = if round % 7 == 0 {
+            &folder.file().recent_records_only()
+        } else {
+            &processes[round % 3]
+        };
         let mut world = read(file);
         assert_eq!(lengths(&world), lengths(&expected), "{round}");
         for world in [&mut world, &mut expected] {
@@ -157,7 +211,10 @@ fn processes_that_take_turns_lose_no_record() {
     assert_eq!(read(&processes[0]), expected);
     let recent = read(&folder.file().recent_records_only());
     let log = recent.cluster.at(IPS[0]).unwrap().audit_log();
-    assert!(log.get(0).is_none() && log.len() > 600, "old records are not in memory");
+    assert!(
+        log.get(0).is_none() && log.len() > 600,
+        "old records are not in memory"
+    );
 }
 
 #[test]
@@ -172,13 +229,21 @@ fn a_log_that_goes_back_is_saved_as_it_is() {
     }
     for index in [5, 2, 4, 1, 5, 0, 3] {
         save(&file, &states[index]);
-        assert_eq!((read(&file), folder.read()), (states[index].clone(), states[index].clone()), "{index}");
+        assert_eq!(
+            (read(&file), folder.read()),
+            (states[index].clone(), states[index].clone()),
+            "{index}"
+        );
         // Another way from there.
         let mut other = states[index].clone();
         record(&mut other, IPS[1], 150);
         record(&mut other, IPS[2], 80);
         save(&file, &other);
-        assert_eq!((read(&file), folder.read()), (other.clone(), other), "{index}");
+        assert_eq!(
+            (read(&file), folder.read()),
+            (other.clone(), other),
+            "{index}"
+        );
     }
 }
 
@@ -242,18 +307,28 @@ fn the_newest_records_of_a_very_long_log_are_kept() {
             let mut recent = read(&other);
             for world in [&mut recent, &mut world] {
                 record(world, IPS[0], 2);
-                world.put_file(MachineId::Instance, "large", Some("x".repeat(60_000))).unwrap();
+                world
+                    .put_file(MachineId::Instance, "large", Some("x".repeat(60_000)))
+                    .unwrap();
             }
             save(&other, &recent);
         }
     }
-    assert!(most > LOG_CHUNKS_KEPT && chunks() <= LOG_CHUNKS_KEPT + 1, "{most} {}", chunks());
+    assert!(
+        most > LOG_CHUNKS_KEPT && chunks() <= LOG_CHUNKS_KEPT + 1,
+        "{most} {}",
+        chunks()
+    );
     let read = folder.read();
     let log = read.cluster.at(IPS[0]).unwrap().audit_log();
     assert_eq!(lengths(&read), lengths(&world));
     assert!(log.iter().count() >= bound && log.iter().count() < bound + 128);
-    assert_eq!(log.last(), world.cluster.at(IPS[0]).unwrap().audit_log().last());
-    let (rows, _) = dojo_lab::view::audit(&read, &dojo_lab::view::AuditFilter::default(), usize::MAX);
+    assert_eq!(
+        log.last(),
+        world.cluster.at(IPS[0]).unwrap().audit_log().last()
+    );
+    let (rows, _) =
+        dojo_lab::view::audit(&read, &dojo_lab::view::AuditFilter::default(), usize::MAX);
     assert!(rows.len() >= bound, "the rest can be shown");
 }
 
@@ -263,14 +338,33 @@ fn a_change_of_one_user_among_many_appends_one_page() {
     let file = folder.file();
     save(&file, &world);
     let whole = saved::write(&world).len() as u64;
-    assert!(folder.size() < whole / 15, "equal pages are written once: {} of {whole}", folder.size());
-    let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect();
-    let pages = || fs::read_to_string(&folder.path).unwrap().matches(r#""chunk":{"users":"#).count();
+    assert!(
+        folder.size() < whole / 15,
+        "equal pages are written once: {} of {whole}",
+        folder.size()
+    );
+    let addresses: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.clone())
+        .collect();
+    let pages = || {
+        fs::read_to_string(&folder.path)
+            .unwrap()
+            .matches(r#""chunk":{"users":"#)
+            .count()
+    };
     let other = folder.file();
     for (round, on) in [&addresses[..], &addresses[3..5]].into_iter().enumerate() {
-        let (before, password) = (pages(), Secret::new(&world.salt, &format!("password{round}")));
+        let (before, password) = (
+            pages(),
+            Secret::new(&world.salt, &format!("password{round}")),
+        );
         for ip in on {
-            world.cluster.change_device(ip, |hsm| hsm.set_user_password(UserType::Cu, "user_700", password.clone()));
+            world.cluster.change_device(ip, |hsm| {
+                hsm.set_user_password(UserType::Cu, "user_700", password.clone())
+            });
         }
         save(&file, &world);
         assert_eq!(pages(), before + 1);
@@ -283,7 +377,13 @@ fn assert_refused(folder: &Folder, texts: &[String]) {
     for text in texts {
         fs::write(&folder.path, text).unwrap();
         let refused = folder.file().read();
-        let is_damaged = matches!(&refused, Err(FileError { error: StateError::Damaged(_), .. }));
+        let is_damaged = matches!(
+            &refused,
+            Err(FileError {
+                error: StateError::Damaged(_),
+                ..
+            })
+        );
         assert!(is_damaged, "{}", &text[text.len().saturating_sub(300)..]);
         assert!(fs::read_to_string(&folder.path).unwrap() == *text);
     }
@@ -293,7 +393,10 @@ fn assert_refused(folder: &Folder, texts: &[String]) {
 fn without_lines(text: &str) -> [String; 2] {
     let lines: Vec<&str> = text.lines().collect();
     let (first, last) = (&lines[..lines.len() - 2], &lines[lines.len() - 1..]);
-    [first.join("\n") + "\n", [first, last].concat().join("\n") + "\n"]
+    [
+        first.join("\n") + "\n",
+        [first, last].concat().join("\n") + "\n",
+    ]
 }
 
 #[test]
@@ -301,7 +404,9 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
     let (folder, mut world) = (Folder::new(), world());
     record(&mut world, IPS[0], 200);
     let password = Secret::new(&world.salt, "password1");
-    world.cluster.change_device(IPS[1], |hsm| *hsm = hsm.clone().with_crypto_users(100, &password));
+    world.cluster.change_device(IPS[1], |hsm| {
+        *hsm = hsm.clone().with_crypto_users(100, &password)
+    });
     save(&folder.file(), &world);
     let text = fs::read_to_string(&folder.path).unwrap();
     let changes = [
@@ -310,7 +415,10 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
         ("\"spans\":[[", "\"spans\":[[1"),
         ("\"spans\":[[", "\"spans\":[[0,99999999999],["),
         ("{\"users\":[\"", "{\"users\":[\"0"),
-        ("\"account\":{}", "\"account\":{\"backups\":[\"00\",{\"count\":1}]}"),
+        (
+            "\"account\":{}",
+            "\"account\":{\"backups\":[\"00\",{\"count\":1}]}",
+        ),
         ("\"compacted_bytes\":", "\"compacted_bytes\":-"),
         ("\"world_bytes\":", "\"world_bytes\":9"),
         ("\"name\":\"user_70\"", "\"name\":\"user_07\""),
@@ -319,9 +427,22 @@ fn a_damaged_file_is_refused_and_left_as_it_is() {
     assert_refused(&folder, &changes.map(|(from, to)| text.replace(from, to)));
     assert_refused(&folder, &[HEADER.to_owned()]);
     assert_refused(&folder, &without_lines(&text));
-    fs::write(&folder.path, text.replacen("\"format\":4", "\"format\":5", 1)).unwrap();
+    fs::write(
+        &folder.path,
+        text.replacen("\"format\":4", "\"format\":5", 1),
+    )
+    .unwrap();
     let refused = StateFile::open(&folder.path);
-    assert!(matches!(refused, Err(FileError { error: StateError::Newer(5), .. })), "{refused:?}");
+    assert!(
+        matches!(
+            refused,
+            Err(FileError {
+                error: StateError::Newer(5),
+                ..
+            })
+        ),
+        "{refused:?}"
+    );
 }
 
 #[test]
@@ -355,7 +476,10 @@ fn a_damaged_file_of_format_3_is_refused_and_left_as_it_is() {
 
 #[test]
 fn a_damaged_file_of_format_2_is_refused_and_left_as_it_is() {
-    let (folder, text) = (Folder::new(), include_str!("../../../../tests/samples/long_log.txt"));
+    let (folder, text) = (
+        Folder::new(),
+        include_str!("../../../../tests/samples/long_log.txt"),
+    );
     let changes = [
         ("\"sealed\":[[0,1]", "\"sealed\":[[0,99999999999]"),
         ("\"sealed\":[[0,1]", "\"sealed\":["),

@@ -53,8 +53,12 @@ pub enum Entry {
 /// Returns the files, in the order of their names.
 pub fn files() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/suite/shell/real_shell");
-    let files = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let mut files: Vec<PathBuf> = files.filter(|file| file.extension().is_some_and(|end| end == "txt")).collect();
+    let files = fs::read_dir(folder)
+        .unwrap()
+        .map(|entry| entry.unwrap().path());
+    let mut files: Vec<PathBuf> = files
+        .filter(|file| file.extension().is_some_and(|end| end == "txt"))
+        .collect();
     files.sort();
     files
 }
@@ -67,10 +71,16 @@ pub fn read(text: &str) -> Vec<Entry> {
             _ if line.is_empty() || mark == "#" => entries.push(Entry::Heading(line.to_owned())),
             ("@", _) => {
                 let (name, version) = rest.split_once(": ").unwrap_or((rest, ""));
-                entries.push(Entry::Program(Program { name: name.to_owned(), version: version.to_owned() }));
+                entries.push(Entry::Program(Program {
+                    name: name.to_owned(),
+                    version: version.to_owned(),
+                }));
             }
             ("=" | "?", Some(Entry::Case(case))) => {
-                let none = || Answer { output: String::new(), status: "0".to_owned() };
+                let none = || Answer {
+                    output: String::new(),
+                    status: "0".to_owned(),
+                };
                 let answer = case.answer.get_or_insert_with(none);
                 match (mark, rest.strip_suffix(NO_LINE_BREAK)) {
                     ("?", _) => answer.status = rest.to_owned(),
@@ -80,9 +90,15 @@ pub fn read(text: &str) -> Vec<Entry> {
             }
             ("=" | "?", _) => panic!("there is no case above: {line}"),
             _ => {
-                let (line, reason) = line.split_once(" #! ").map_or((line, None), |(line, why)| (line, Some(why)));
+                let (line, reason) = line
+                    .split_once(" #! ")
+                    .map_or((line, None), |(line, why)| (line, Some(why)));
                 let (line, reason) = (line.replace('⏎', "\n"), reason.map(str::to_owned));
-                entries.push(Entry::Case(Case { line, reason, answer: None }));
+                entries.push(Entry::Case(Case {
+                    line,
+                    reason,
+                    answer: None,
+                }));
             }
         }
     }
@@ -93,11 +109,19 @@ pub fn write(entries: &[Entry]) -> String {
     let mut text = String::new();
     for entry in entries {
         text += &match entry {
-            Entry::Program(Program { name, version }) if version.is_empty() => format!("@ {name}\n"),
+            Entry::Program(Program { name, version }) if version.is_empty() => {
+                format!("@ {name}\n")
+            }
             Entry::Program(Program { name, version }) => format!("@ {name}: {version}\n"),
             Entry::Heading(line) => format!("{line}\n"),
-            Entry::Case(Case { line, reason, answer }) => {
-                let reason = reason.as_ref().map_or_else(String::new, |reason| format!(" #! {reason}"));
+            Entry::Case(Case {
+                line,
+                reason,
+                answer,
+            }) => {
+                let reason = reason
+                    .as_ref()
+                    .map_or_else(String::new, |reason| format!(" #! {reason}"));
                 let answer = answer.as_ref().map_or_else(String::new, written);
                 format!("{}{reason}\n{answer}", line.replace('\n', "⏎"))
             }
@@ -108,9 +132,21 @@ pub fn write(entries: &[Entry]) -> String {
 
 /// Returns an answer as lines of a file.
 fn written(Answer { output, status }: &Answer) -> String {
-    let output = output.strip_suffix('\n').map_or_else(|| format!("{output}{NO_LINE_BREAK}"), str::to_owned);
-    let line = |line: &str| if line.is_empty() { "=\n".to_owned() } else { format!("= {}\n", visible(line)) };
-    let status = if status == "0" { String::new() } else { format!("? {status}\n") };
+    let output = output
+        .strip_suffix('\n')
+        .map_or_else(|| format!("{output}{NO_LINE_BREAK}"), str::to_owned);
+    let line = |line: &str| {
+        if line.is_empty() {
+            "=\n".to_owned()
+        } else {
+            format!("= {}\n", visible(line))
+        }
+    };
+    let status = if status == "0" {
+        String::new()
+    } else {
+        format!("? {status}\n")
+    };
     output.split('\n').map(line).collect::<String>() + &status
 }
 
@@ -123,13 +159,23 @@ fn picture(c: char) -> char {
 
 /// Returns a line of output with pictures for what nobody sees, or what an editor would remove.
 fn visible(line: &str) -> String {
-    let line: String = line.chars().map(|c| if c < ' ' { picture(c) } else { c }).collect();
-    line.strip_suffix(' ').map(|rest| format!("{rest}{}", picture(' '))).unwrap_or(line)
+    let line: String = line
+        .chars()
+        .map(|c| if c < ' ' { picture(c) } else { c })
+        .collect();
+    line.strip_suffix(' ')
+        .map(|rest| format!("{rest}{}", picture(' ')))
+        .unwrap_or(line)
 }
 
 /// The reverse of `visible`.
 fn hidden(line: &str) -> String {
-    let meant = |c: char| u32::from(c).checked_sub(PICTURES).and_then(char::from_u32).filter(|meant| *meant <= ' ');
+    let meant = |c: char| {
+        u32::from(c)
+            .checked_sub(PICTURES)
+            .and_then(char::from_u32)
+            .filter(|meant| *meant <= ' ')
+    };
     line.chars().map(|c| meant(c).unwrap_or(c)).collect()
 }
 
@@ -139,11 +185,21 @@ pub fn plain(answer: &Answer) -> Answer {
     let line = |line: &str| {
         let line = &*line.replace("bash: eval: line", "bash: line");
         let said = line.strip_prefix("-bash: ").or_else(|| {
-            line.strip_prefix("bash: line ").map(|rest| rest.split_once(": ").map_or(rest, |(_, rest)| rest))
+            line.strip_prefix("bash: line ")
+                .map(|rest| rest.split_once(": ").map_or(rest, |(_, rest)| rest))
         });
         let line = said.map_or_else(|| line.to_owned(), |said| format!("bash: {said}"));
-        let is_message = line.split_once(": ").is_some_and(|(name, _)| !name.contains(' '));
-        if is_message { line.replace(['‘', '’', '`'], "'") } else { line }
+        let is_message = line
+            .split_once(": ")
+            .is_some_and(|(name, _)| !name.contains(' '));
+        if is_message {
+            line.replace(['‘', '’', '`'], "'")
+        } else {
+            line
+        }
     };
-    Answer { output: answer.output.split_inclusive('\n').map(line).collect(), status: answer.status.clone() }
+    Answer {
+        output: answer.output.split_inclusive('\n').map(line).collect(),
+        status: answer.status.clone(),
+    }
 }

@@ -38,21 +38,34 @@ fn generate(native: &Native, algorithm: &str) {
 
 /// Runs CloudHSM CLI directly, so that the test controls its standard input.
 fn cli_command(native: &Native, arguments: &str) -> Command {
-    let mut command = native.command(native.path("bin/cloudhsm-cli"), &arguments.split(' ').collect::<Vec<_>>());
-    command.env("CLOUDHSM_ROLE", "crypto-user").env("CLOUDHSM_PIN", "alice:password1");
+    let mut command = native.command(
+        native.path("bin/cloudhsm-cli"),
+        &arguments.split(' ').collect::<Vec<_>>(),
+    );
+    command
+        .env("CLOUDHSM_ROLE", "crypto-user")
+        .env("CLOUDHSM_PIN", "alice:password1");
     command
 }
 
 #[test]
 fn a_signature_covers_the_whole_file() {
     let native = cluster();
-    generate(&native, "rsa --modulus-size-bits 2048 --public-exponent 65537");
+    generate(
+        &native,
+        "rsa --modulus-size-bits 2048 --public-exponent 65537",
+    );
     let pss = "-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:32";
     for (mechanism, openssl) in [
         ("rsa-pkcs --hash-function sha256", "-sha256".to_owned()),
-        ("rsa-pkcs-pss --hash-function sha384 --mgf mgf1-sha384 --salt-length 32", format!("-sha384 {pss}")),
+        (
+            "rsa-pkcs-pss --hash-function sha384 --mgf mgf1-sha384 --salt-length 32",
+            format!("-sha384 {pss}"),
+        ),
     ] {
-        let verify = format!("crypto verify {mechanism} --key-filter attr.label=public --signature-path signature");
+        let verify = format!(
+            "crypto verify {mechanism} --key-filter attr.label=public --signature-path signature"
+        );
         native.ok(&format!(
             "{LOGIN}
             cat large | cloudhsm-cli crypto sign {mechanism} --key-filter attr.label=private --data-path /dev/stdin |
@@ -63,7 +76,11 @@ fn a_signature_covers_the_whole_file() {
         ));
         let changed = cli(&native, &format!("{verify} --data-path large"));
         assert_eq!(changed.status, Some(1));
-        assert!(changed.out.contains("Signature verification failed"), "{}", changed.out);
+        assert!(
+            changed.out.contains("Signature verification failed"),
+            "{}",
+            changed.out
+        );
     }
 }
 
@@ -72,7 +89,11 @@ fn a_signal_stops_the_signing_of_an_endless_stream() {
     let native = cluster();
     generate(&native, "ec --curve secp256r1");
     let sign = "crypto sign ecdsa --hash-function sha256 --key-filter attr.label=private --data-path /dev/stdin";
-    let mut child = cli_command(&native, sign).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut child = cli_command(&native, sign)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
     let mut input = child.stdin.take().unwrap();
     // This is more than a pipe holds, so the tool is hashing by the time the write returns.
     let data = vec![0; 2 * MIB];
@@ -94,18 +115,34 @@ fn a_file_over_the_limit_is_rejected_by_name() {
     let login = "login --username alice --role crypto-user --password password1";
     let import = "key import pem --label x --key-type-class rsa-public --path";
     for (line, path, status) in [
-        (format!("cloudhsm-cli {sign} --data-path large").as_str(), "large", 1),
+        (
+            format!("cloudhsm-cli {sign} --data-path large").as_str(),
+            "large",
+            1,
+        ),
         (&format!("cloudhsm-cli {import} /dev/zero"), "/dev/zero", 1),
-        (&format!("cloudhsm-cli interactive <<<'{login}\n{import} large'"), "large", 1),
+        (
+            &format!("cloudhsm-cli interactive <<<'{login}\n{import} large'"),
+            "large",
+            1,
+        ),
         ("cloudhsm-cli user list --config large", "large", 1),
         ("hsm-dojo cmu large", "large", 1),
-        ("hsm-dojo aws --state w.json cloudhsmv2 describe-clusters --filters file://large", "large", 1),
+        (
+            "hsm-dojo aws --state w.json cloudhsmv2 describe-clusters --filters file://large",
+            "large",
+            1,
+        ),
         ("hsm-dojo init other.json --trust-anchor large", "large", 2),
     ] {
         let rejected = native.bash(&format!("{LOGIN}; {line}"));
         assert_eq!(rejected.status, Some(status), "{line}: {}", rejected.words);
         assert!(rejected.words.contains(path), "{line}: {}", rejected.words);
-        assert!(rejected.words.contains("limit of 1 MiB"), "{line}: {}", rejected.words);
+        assert!(
+            rejected.words.contains("limit of 1 MiB"),
+            "{line}: {}",
+            rejected.words
+        );
     }
 }
 
@@ -114,7 +151,11 @@ fn an_oversized_configuration_is_not_overwritten() {
     let native = cluster();
     let rejected = native.bash("cp large etc/cloudhsm-cli.cfg; configure-cli -a 10.0.1.10");
     assert_eq!(rejected.status, Some(1));
-    assert!(rejected.words.contains("cloudhsm-cli.cfg: this file is larger than the limit of 64 KiB"));
+    assert!(
+        rejected
+            .words
+            .contains("cloudhsm-cli.cfg: this file is larger than the limit of 64 KiB")
+    );
     native.ok("cmp large etc/cloudhsm-cli.cfg");
 }
 
@@ -124,32 +165,65 @@ fn a_script_stops_at_a_line_that_cannot_be_passed_on_whole() {
     let login = "login --username alice --role crypto-user --password password1\n";
     let generate = "key generate-symmetric aes --key-length-bytes 32 --label a";
     for (rest, cause) in [
-        (format!("{} --attributes extractable=false", " ".repeat(4_095)).into_bytes(), "limit of 4095 characters"),
-        (b"\0 --attributes extractable=false".to_vec(), "NUL character"),
+        (
+            format!("{} --attributes extractable=false", " ".repeat(4_095)).into_bytes(),
+            "limit of 4095 characters",
+        ),
+        (
+            b"\0 --attributes extractable=false".to_vec(),
+            "NUL character",
+        ),
         (b"\xe9".to_vec(), "isn't valid UTF-8"),
     ] {
-        let script = [login.as_bytes(), generate.as_bytes(), &rest, b"\n", generate.as_bytes(), b"\n"].concat();
+        let script = [
+            login.as_bytes(),
+            generate.as_bytes(),
+            &rest,
+            b"\n",
+            generate.as_bytes(),
+            b"\n",
+        ]
+        .concat();
         let stopped = run(cli_command(&native, "interactive"), script);
         assert_eq!(stopped.status, Some(1), "{cause}");
         assert!(stopped.words.contains(cause), "{}", stopped.words);
     }
     let endless = native.bash("hsm-dojo </dev/zero");
     assert_eq!(endless.status, Some(1));
-    assert!(endless.words.contains("limit of 4095 characters"), "{}", endless.words);
+    assert!(
+        endless.words.contains("limit of 4095 characters"),
+        "{}",
+        endless.words
+    );
     let argument = cli(&native, &format!("{generate}$'\\xe9'"));
     assert_eq!(argument.status, Some(2));
-    assert!(argument.words.contains("isn't valid UTF-8"), "{}", argument.words);
-    assert!(cli(&native, "key list").out.contains("\"total_key_count\": 0"));
+    assert!(
+        argument.words.contains("isn't valid UTF-8"),
+        "{}",
+        argument.words
+    );
+    assert!(
+        cli(&native, "key list")
+            .out
+            .contains("\"total_key_count\": 0")
+    );
 }
 
 #[test]
 fn ed25519_names_its_limit() {
     let mut shell = Shell::non_fips();
-    shell.data(&format!("key generate-asymmetric-pair ec --curve ed25519 --public-label p --private-label s {USES}"));
+    shell.data(&format!(
+        "key generate-asymmetric-pair ec --curve ed25519 --public-label p --private-label s {USES}"
+    ));
     shell.put_text("message", &"x".repeat(16_001));
     shell.error("crypto sign ed25519 --key-filter attr.label=s --data-path message");
     let notice = shell.0.notices.last().unwrap();
-    assert!(notice.starts_with("message is 16001 bytes, but the ed25519 mechanism accepts at most 16000 "), "{notice}");
+    assert!(
+        notice.starts_with(
+            "message is 16001 bytes, but the ed25519 mechanism accepts at most 16000 "
+        ),
+        "{notice}"
+    );
 }
 
 #[test]
@@ -181,7 +255,11 @@ fn a_full_pipe_is_reported() {
     let (_, status) = shell.answer("x=$(for i in {1..20}; do cat f; done)");
     assert_ne!(status, 0);
     assert!(
-        shell.0.notices.iter().any(|notice| notice.contains("more than 8 MiB of its output")),
+        shell
+            .0
+            .notices
+            .iter()
+            .any(|notice| notice.contains("more than 8 MiB of its output")),
         "{:?}",
         shell.0.notices
     );

@@ -21,7 +21,10 @@ fn with_mark(text: &[u8]) -> Vec<u8> {
 
 /// Encodes bytes the way Windows PowerShell's `>` does.
 fn utf_16(text: &[u8]) -> Vec<u8> {
-    [0xff, 0xfe].into_iter().chain(text.iter().flat_map(|byte| [*byte, 0])).collect()
+    [0xff, 0xfe]
+        .into_iter()
+        .chain(text.iter().flat_map(|byte| [*byte, 0]))
+        .collect()
 }
 
 fn der(text: &[u8]) -> Vec<u8> {
@@ -44,7 +47,10 @@ fn write(shell: &mut Shell, name: &str, bytes: &[u8]) {
 fn assert_notice(shell: &mut Shell, start: &str) {
     let notices = std::mem::take(&mut shell.0.notices);
     assert_eq!(notices.len(), 1, "expected {start:?}, got {notices:?}");
-    assert!(notices[0].starts_with(start), "expected {start:?}, got {notices:?}");
+    assert!(
+        notices[0].starts_with(start),
+        "expected {start:?}, got {notices:?}"
+    );
 }
 
 fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
@@ -52,8 +58,14 @@ fn bad_public_keys() -> [(Vec<u8>, &'static str); 4] {
     [
         (utf_16(&key), "key is in UTF-16."),
         (der(&key), "key is in DER format"),
-        (relabeled(&key, "CERTIFICATE"), "key is a certificate (BEGIN CERTIFICATE)."),
-        (key[..200].to_vec(), "key doesn't contain a complete public key"),
+        (
+            relabeled(&key, "CERTIFICATE"),
+            "key is a certificate (BEGIN CERTIFICATE).",
+        ),
+        (
+            key[..200].to_vec(),
+            "key doesn't contain a complete public key",
+        ),
     ]
 }
 
@@ -67,10 +79,16 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
         let error = shell.error(&format!("{import} rsa-public"));
         assert_notice(&mut shell, notice);
         assert!(error.contains("public key"), "{error}");
-        shell.error(&format!("{REGISTER} --public-key key --signed-token signed"));
+        shell.error(&format!(
+            "{REGISTER} --public-key key --signed-token signed"
+        ));
         assert_notice(&mut shell, notice);
     }
-    write(&mut shell, "key", &relabeled(&public_key(1), "RSA PUBLIC KEY"));
+    write(
+        &mut shell,
+        "key",
+        &relabeled(&public_key(1), "RSA PUBLIC KEY"),
+    );
     shell.error(&format!("{import} rsa-public"));
     assert_notice(&mut shell, "key is a public key in PKCS #1 format");
 
@@ -80,10 +98,17 @@ fn cloudhsm_cli_explains_rejected_public_keys() {
     shell.data(&format!("{import} rsa-public"));
     assert_eq!(shell.0.notices, [""; 0]);
 
-    shell.data("key generate-asymmetric-pair ec --curve secp256r1 --public-label p --private-label s");
+    shell.data(
+        "key generate-asymmetric-pair ec --curve secp256r1 --public-label p --private-label s",
+    );
     shell.data("key generate-file --encoding pem --path key --filter attr.label=p");
-    shell.error(&format!("{REGISTER} --public-key key --signed-token signed"));
-    assert_notice(&mut shell, "key is an EC key. The HSM only accepts 2048-bit RSA keys");
+    shell.error(&format!(
+        "{REGISTER} --public-key key --signed-token signed"
+    ));
+    assert_notice(
+        &mut shell,
+        "key is an EC key. The HSM only accepts 2048-bit RSA keys",
+    );
 }
 
 #[test]
@@ -91,18 +116,33 @@ fn cloudhsm_cli_explains_rejected_token_files() {
     let mut shell = Shell::cli(Preset::Keys, "alice");
     shell.register("alice");
     let signed = shell.file("signed");
-    let with_comma = String::from_utf8(signed.clone()).unwrap().replace("\"2.0\",", "\"2.0\",,");
-    let sign = "crypto sign ecdsa --hash-function sha256 --data YWJj --key-filter attr.label=payments";
+    let with_comma = String::from_utf8(signed.clone())
+        .unwrap()
+        .replace("\"2.0\",", "\"2.0\",,");
+    let sign =
+        "crypto sign ecdsa --hash-function sha256 --data YWJj --key-filter attr.label=payments";
     for (bytes, notice) in [
         (with_mark(&signed), "token begins with a byte-order mark."),
         (utf_16(&signed), "token is in UTF-16."),
-        (with_comma.into_bytes(), "token isn't valid JSON: key must be a string at line 2 column 20."),
-        (b"{}".to_vec(), "token is valid JSON, but it isn't the kind of token file this command expects"),
+        (
+            with_comma.into_bytes(),
+            "token isn't valid JSON: key must be a string at line 2 column 20.",
+        ),
+        (
+            b"{}".to_vec(),
+            "token is valid JSON, but it isn't the kind of token file this command expects",
+        ),
         (Vec::new(), "token is empty."),
     ] {
         write(&mut shell, "token", &bytes);
-        for command in [format!("{REGISTER} --public-key alice.pub --signed-token"), format!("{sign} --approval")] {
-            assert_eq!(shell.error(&format!("{command} token")), hsm_dojo::inferred::CLI_BAD_TOKEN_FILE);
+        for command in [
+            format!("{REGISTER} --public-key alice.pub --signed-token"),
+            format!("{sign} --approval"),
+        ] {
+            assert_eq!(
+                shell.error(&format!("{command} token")),
+                hsm_dojo::inferred::CLI_BAD_TOKEN_FILE
+            );
             assert_notice(&mut shell, notice);
         }
     }
@@ -118,10 +158,18 @@ fn every_tool_explains_a_rejected_trust_anchor() {
         (with_mark(&certificate), "begins with a byte-order mark."),
         (utf_16(&certificate), "is in UTF-16."),
         (der(&certificate), "is in DER format"),
-        (relabeled(&certificate, "CERTIFICATE REQUEST"), "is a certificate signing request"),
+        (
+            relabeled(&certificate, "CERTIFICATE REQUEST"),
+            "is a certificate signing request",
+        ),
     ] {
         let configure = "sudo /opt/cloudhsm/bin/configure --cmu 10.0.1.10";
-        for line in [&format!("{CLI} user list"), START_COMMANDS[0], KMU, configure] {
+        for line in [
+            &format!("{CLI} user list"),
+            START_COMMANDS[0],
+            KMU,
+            configure,
+        ] {
             let mut shell = clean.clone();
             write(&mut shell, "anchor", &bytes);
             shell.ok(&format!("sudo cp anchor {TRUST_ANCHOR}"));
@@ -157,10 +205,14 @@ fn cmu_explains_rejected_keys_and_signatures() {
     register(&mut shell);
     assert_notice(&mut shell, "token.sig was saved as text");
 
-    let approval = b"Multi Token File Path = officer1.token;\nToken File Path = ;\nNumber of Approvals = 1;\n\
+    let approval =
+        b"Multi Token File Path = officer1.token;\nToken File Path = ;\nNumber of Approvals = 1;\n\
                      Approver Type = 2;\nApprover Name = officer1;\nApproval File = token.sig;\n";
     for (bytes, notice) in [
-        (with_mark(approval), "approval begins with a byte-order mark."),
+        (
+            with_mark(approval),
+            "approval begins with a byte-order mark.",
+        ),
         (utf_16(approval), "approval is in UTF-16."),
         (approval.to_vec(), "token.sig was saved as text"),
     ] {
@@ -184,7 +236,10 @@ fn cmu_explains_a_rejected_two_factor_file() {
 #[test]
 fn kmu_explains_a_modulus_file_that_cannot_match() {
     let mut shell = Shell::kmu("alice");
-    for (bytes, notice) in [(utf_16(b"c0ffee"), "modulus is in UTF-16."), (public_key(1), "modulus is a key or")] {
+    for (bytes, notice) in [
+        (utf_16(b"c0ffee"), "modulus is in UTF-16."),
+        (public_key(1), "modulus is a key or"),
+    ] {
         write(&mut shell, "modulus", &bytes);
         shell.run("findKey -m modulus");
         assert_notice(&mut shell, notice);

@@ -14,20 +14,36 @@ use crate::{
 pub(super) fn subcommand(command: Subcommand) -> Page {
     // Most commands accept the options for a new environment, but they only matter to these two.
     let creates = matches!(command, Subcommand::Init | Subcommand::Install);
-    let is_shown =
-        |flag: &Flag| flag.is_for(Some(command)) && (creates || !flag.is_for_tools() || flag.name == "state");
-    command_page(command.form(), description(command), option_table(is_shown), example(command))
+    let is_shown = |flag: &Flag| {
+        flag.is_for(Some(command)) && (creates || !flag.is_for_tools() || flag.name == "state")
+    };
+    command_page(
+        command.form(),
+        description(command),
+        option_table(is_shown),
+        example(command),
+    )
 }
 
 pub(super) fn tool(tool: Tool) -> Page {
     let (word, _) = names(tool);
-    command_page(&tool_form(word), tool_description(tool), option_table(Flag::is_for_tools), tool_example(tool))
+    command_page(
+        &tool_form(word),
+        tool_description(tool),
+        option_table(Flag::is_for_tools),
+        tool_example(tool),
+    )
 }
 
 fn command_page(form: &str, description: Page, options: Block, example: &str) -> Page {
     let mut page = vec![Block::Heading("Usage"), Block::code([form])];
     page.extend(description);
-    page.extend([Block::Heading("Options"), options, Block::Heading("Example"), Block::code([example])]);
+    page.extend([
+        Block::Heading("Options"),
+        options,
+        Block::Heading("Example"),
+        Block::code([example]),
+    ]);
     page
 }
 
@@ -125,7 +141,9 @@ pub(super) fn example(command: Subcommand) -> &'static str {
         Subcommand::Init => "hsm-dojo init state.json --preset new-client --trust-anchor ourCA.crt",
         Subcommand::Install => "hsm-dojo install bin --state state.json --strict",
         Subcommand::Certificate => "hsm-dojo certificate state.json > etc/customerCA.crt",
-        Subcommand::Check => "hsm-dojo check state.json all-simulated 'state ACTIVE' 'user admin on all'",
+        Subcommand::Check => {
+            "hsm-dojo check state.json all-simulated 'state ACTIVE' 'user admin on all'"
+        }
         Subcommand::Audit => "hsm-dojo audit state.json --json",
         Subcommand::Users => "hsm-dojo users state.json 10.0.1.12",
         Subcommand::Fault => "hsm-dojo fault state.json 10.0.1.12 unreachable",
@@ -161,10 +179,14 @@ pub(super) fn tool_description(tool: Tool) -> Page {
         ],
         Tool::Configure => &["This tool generates the simulated CMU configuration file, \
             /opt/cloudhsm/etc/cloudhsm_mgmt_util.cfg."],
-        Tool::ConfigureCli => &["This tool generates the simulated CloudHSM CLI configuration file, \
-            /opt/cloudhsm/etc/cloudhsm-cli.cfg."],
-        Tool::Kmu => &["KMU is the key management tool that preceded CloudHSM CLI. To start with sample keys, use \
-             the 'keys' preset."],
+        Tool::ConfigureCli => &[
+            "This tool generates the simulated CloudHSM CLI configuration file, \
+            /opt/cloudhsm/etc/cloudhsm-cli.cfg.",
+        ],
+        Tool::Kmu => &[
+            "KMU is the key management tool that preceded CloudHSM CLI. To start with sample keys, use \
+             the 'keys' preset.",
+        ],
         Tool::Aws => &[
             "HSM Dojo simulates the cloudhsmv2 commands, plus the ec2, kms, and sts commands used in the AWS guides. \
              To start without a cluster, use the 'empty-account' preset. If you check the status of an operation \
@@ -174,7 +196,12 @@ pub(super) fn tool_description(tool: Tool) -> Page {
              your access keys or the files in ~/.aws.",
         ],
     };
-    [introduction.as_str()].iter().chain(details).copied().map(Block::text).collect()
+    [introduction.as_str()]
+        .iter()
+        .chain(details)
+        .copied()
+        .map(Block::text)
+        .collect()
 }
 
 const CONFIG_LOOKUP: &str = "HSM Dojo looks for the configuration file first in the 'etc' directory created by \
@@ -196,6 +223,9 @@ pub(super) fn tool_example(tool: Tool) -> &'static str {
 
 /// Returns a tool's subcommand and the name of the real program.
 fn names(tool: Tool) -> (&'static str, &'static str) {
-    let (_, word, program) = TOOLS.into_iter().find(|(other, ..)| *other == tool).expect("every tool is in the table");
+    let (_, word, program) = TOOLS
+        .into_iter()
+        .find(|(other, ..)| *other == tool)
+        .expect("every tool is in the table");
     (word, program)
 }

@@ -10,7 +10,9 @@ use super::options::{FLAGS, Flag, Subcommand, TOOLS, TOPICS, Topic, Value, tool_
 const SUMMARY: &str = "a training simulator for AWS CloudHSM";
 
 /// The options that the overview has room for, in the order it lists them.
-const COMMON_OPTIONS: [&str; 7] = ["list", "lesson", "drill", "preset", "state", "help", "version"];
+const COMMON_OPTIONS: [&str; 7] = [
+    "list", "lesson", "drill", "preset", "state", "help", "version",
+];
 
 /// Formats a help page for the terminal.
 pub(crate) fn help(topic: Topic) -> String {
@@ -24,8 +26,14 @@ pub(crate) fn help(topic: Topic) -> String {
         Topic::ExitStatus => topics::exit_status(),
         Topic::Files => topics::files(),
         Topic::All => {
-            let section = |(title, page): (String, Page)| format!("{}\n\n{}", title.to_uppercase(), page::text(&page));
-            return manual().into_iter().map(section).collect::<Vec<_>>().join("\n");
+            let section = |(title, page): (String, Page)| {
+                format!("{}\n\n{}", title.to_uppercase(), page::text(&page))
+            };
+            return manual()
+                .into_iter()
+                .map(section)
+                .collect::<Vec<_>>()
+                .join("\n");
         }
     };
     page::text(&page)
@@ -34,23 +42,38 @@ pub(crate) fn help(topic: Topic) -> String {
 /// Formats the whole manual as roff.
 pub(crate) fn man_page() -> String {
     let version = page::escape(env!("CARGO_PKG_VERSION"));
-    let head = format!(".TH HSM\\-DOJO 1 \"\" \"HSM Dojo {version}\" \"\"\n.SH NAME\nhsm\\-dojo \\- {SUMMARY}\n");
-    let section =
-        |(title, page): (String, Page)| format!(".SH {}\n{}", page::escape(&title.to_uppercase()), page::roff(&page));
+    let head = format!(
+        ".TH HSM\\-DOJO 1 \"\" \"HSM Dojo {version}\" \"\"\n.SH NAME\nhsm\\-dojo \\- {SUMMARY}\n"
+    );
+    let section = |(title, page): (String, Page)| {
+        format!(
+            ".SH {}\n{}",
+            page::escape(&title.to_uppercase()),
+            page::roff(&page)
+        )
+    };
     head + &manual().into_iter().map(section).collect::<String>()
 }
 
 fn overview() -> Page {
     let tools = TOOLS.map(|(tool, word, _)| (word, tool_summary(tool)));
     let commands = Subcommand::ALL.map(|command| (command.name(), command.what()));
-    let options = COMMON_OPTIONS.iter().filter_map(|name| FLAGS.iter().find(|flag| flag.name == *name));
+    let options = COMMON_OPTIONS
+        .iter()
+        .filter_map(|name| FLAGS.iter().find(|flag| flag.name == *name));
     let topics = TOPICS.map(|(name, _)| name).join(", ");
     vec![
         Block::text(format!("HSM Dojo is {SUMMARY}.")),
         Block::Heading("Usage"),
         Block::table([
-            ("hsm-dojo [OPTIONS]", "Open a shell on the simulated client instance"),
-            ("hsm-dojo COMMAND [ARGUMENTS]", "Run one of the tools or commands below"),
+            (
+                "hsm-dojo [OPTIONS]",
+                "Open a shell on the simulated client instance",
+            ),
+            (
+                "hsm-dojo COMMAND [ARGUMENTS]",
+                "Run one of the tools or commands below",
+            ),
         ]),
         Block::Heading("Simulated tools"),
         Block::table(tools),
@@ -70,34 +93,56 @@ fn manual() -> Vec<(String, Page)> {
     let forms = topics::SHELL_FORMS.map(str::to_owned).into_iter();
     let forms = forms.chain(TOOLS.map(|(_, word, _)| commands::tool_form(word)));
     let forms = forms.chain(Subcommand::ALL.map(|command| command.form().to_owned()));
-    let synopsis = vec![Block::code(forms.chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]))];
+    let synopsis = vec![Block::code(
+        forms.chain(["hsm-dojo help [COMMAND | TOPIC]".to_owned()]),
+    )];
     let mut sections = vec![
         ("Synopsis".to_owned(), synopsis),
         ("Description".to_owned(), topics::shell_description()),
         ("Options".to_owned(), topics::options()),
     ];
-    sections.extend(TOOLS.map(|(tool, word, _)| (format!("hsm-dojo {word}"), commands::tool_description(tool))));
     sections.extend(
-        Subcommand::ALL.map(|command| (format!("hsm-dojo {}", command.name()), commands::description(command))),
+        TOOLS.map(|(tool, word, _)| (format!("hsm-dojo {word}"), commands::tool_description(tool))),
     );
-    let examples = topics::SHELL_EXAMPLES.into_iter().chain(TOOLS.map(|(tool, ..)| commands::tool_example(tool)));
+    sections.extend(Subcommand::ALL.map(|command| {
+        (
+            format!("hsm-dojo {}", command.name()),
+            commands::description(command),
+        )
+    }));
+    let examples = topics::SHELL_EXAMPLES
+        .into_iter()
+        .chain(TOOLS.map(|(tool, ..)| commands::tool_example(tool)));
     sections.extend([
         ("Environment".to_owned(), topics::environment()),
         ("Exit status".to_owned(), topics::exit_status()),
         ("Files".to_owned(), topics::files()),
-        ("Examples".to_owned(), vec![Block::code(examples.chain(Subcommand::ALL.map(commands::example)))]),
+        (
+            "Examples".to_owned(),
+            vec![Block::code(
+                examples.chain(Subcommand::ALL.map(commands::example)),
+            )],
+        ),
     ]);
     sections
 }
 
 /// Lists the options that match `filter`, with their full descriptions.
 fn option_table(filter: impl Fn(&Flag) -> bool) -> Block {
-    Block::table(FLAGS.iter().filter(|flag| filter(flag)).map(|flag| (flag_form(flag), flag.what)))
+    Block::table(
+        FLAGS
+            .iter()
+            .filter(|flag| filter(flag))
+            .map(|flag| (flag_form(flag), flag.what)),
+    )
 }
 
 /// Formats an option with its short form and its value, such as `--state FILE`.
 fn flag_form(flag: &Flag) -> String {
-    let letter = flag.letter().map(|letter| format!("-{letter}, ")).unwrap_or_default();
+    let letter = flag
+        .letter()
+        .map(|letter| format!("-{letter}, "))
+        .unwrap_or_default();
     let value = match flag.value {
         Value::None => String::new(),
         Value::Number => " NUMBER".to_owned(),
@@ -119,7 +164,11 @@ mod tests {
     #[test]
     fn the_overview_lists_every_command_and_common_option() {
         let overview = help(Topic::Overview);
-        for word in TOOLS.map(|(_, word, _)| word).into_iter().chain(Subcommand::ALL.map(Subcommand::name)) {
+        for word in TOOLS
+            .map(|(_, word, _)| word)
+            .into_iter()
+            .chain(Subcommand::ALL.map(Subcommand::name))
+        {
             assert!(overview.contains(&format!("\n  {word} ")), "{word}");
         }
         for name in COMMON_OPTIONS {
@@ -130,7 +179,12 @@ mod tests {
     #[test]
     fn every_table_entry_is_on_its_help_page_and_in_the_man_page() {
         let man_page = man_page();
-        let terms = |table: &[(&str, &str)]| table.iter().map(|(term, _)| (*term).to_owned()).collect::<Vec<_>>();
+        let terms = |table: &[(&str, &str)]| {
+            table
+                .iter()
+                .map(|(term, _)| (*term).to_owned())
+                .collect::<Vec<_>>()
+        };
         for (topic, terms) in [
             (Topic::Options, FLAGS.iter().map(flag_form).collect()),
             (Topic::Shell, terms(shell::COMMANDS)),
@@ -141,7 +195,10 @@ mod tests {
             let text = help(topic);
             for term in terms {
                 assert!(text.contains(&format!("\n  {term}  ")), "{topic:?}: {term}");
-                assert!(man_page.contains(&format!(".TP\n\\fB{}\\fR\n", page::escape(&term))), "{term}");
+                assert!(
+                    man_page.contains(&format!(".TP\n\\fB{}\\fR\n", page::escape(&term))),
+                    "{term}"
+                );
             }
         }
     }

@@ -23,7 +23,11 @@ impl Block {
     }
 
     pub fn table(rows: impl IntoIterator<Item = (impl Into<String>, impl Into<String>)>) -> Self {
-        Self::Table(rows.into_iter().map(|(term, description)| (term.into(), description.into())).collect())
+        Self::Table(
+            rows.into_iter()
+                .map(|(term, description)| (term.into(), description.into()))
+                .collect(),
+        )
     }
 
     pub fn code(lines: impl IntoIterator<Item = impl Into<String>>) -> Self {
@@ -42,9 +46,17 @@ pub(super) fn text(page: &[Block]) -> String {
             }
             Block::Text(text) => lines.extend(prose::wrapped(text, "", WIDTH)),
             Block::Table(rows) => {
-                let width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or_default();
+                let width = rows
+                    .iter()
+                    .map(|(term, _)| term.len())
+                    .max()
+                    .unwrap_or_default();
                 for (term, description) in rows {
-                    lines.extend(prose::wrapped(description, &format!("  {term:width$}  "), WIDTH));
+                    lines.extend(prose::wrapped(
+                        description,
+                        &format!("  {term:width$}  "),
+                        WIDTH,
+                    ));
                 }
             }
             Block::Code(code) => lines.extend(code.iter().map(|line| format!("  {line}"))),
@@ -56,8 +68,9 @@ pub(super) fn text(page: &[Block]) -> String {
 
 /// Formats a page as the body of a man page section.
 pub(super) fn roff(page: &[Block]) -> String {
-    let row =
-        |(term, description): &(String, String)| format!(".TP\n\\fB{}\\fR\n{}\n", escape(term), escape(description));
+    let row = |(term, description): &(String, String)| {
+        format!(".TP\n\\fB{}\\fR\n{}\n", escape(term), escape(description))
+    };
     let block = |block: &Block| match block {
         Block::Heading(heading) => format!(".SS {}\n", escape(heading)),
         Block::Text(text) => format!(".PP\n{}\n", escape(text)),
@@ -69,5 +82,7 @@ pub(super) fn roff(page: &[Block]) -> String {
 
 /// Escapes the characters that roff would interpret or turn into typographic ones.
 pub(super) fn escape(text: &str) -> String {
-    text.replace('\\', "\\e").replace('-', "\\-").replace('\'', "\\(aq")
+    text.replace('\\', "\\e")
+        .replace('-', "\\-")
+        .replace('\'', "\\(aq")
 }

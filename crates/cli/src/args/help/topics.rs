@@ -17,8 +17,11 @@ pub(super) const SHELL_FORMS: [&str; 4] = [
     "hsm-dojo --list [--json]",
 ];
 
-pub(super) const SHELL_EXAMPLES: [&str; 3] =
-    ["hsm-dojo --lesson activate-linux", "hsm-dojo --drill=medium", "hsm-dojo --preset three-hsms"];
+pub(super) const SHELL_EXAMPLES: [&str; 3] = [
+    "hsm-dojo --lesson activate-linux",
+    "hsm-dojo --drill=medium",
+    "hsm-dojo --preset three-hsms",
+];
 
 pub(super) fn shell() -> Page {
     let mut page = vec![Block::Heading("Usage"), Block::code(SHELL_FORMS)];
@@ -48,7 +51,9 @@ pub(super) fn options() -> Page {
     let mut page = vec![
         Block::Heading("General options"),
         option_table(is_general),
-        Block::text("--json works with --list and with the 'audit', 'fault', 'users', and 'verify' commands."),
+        Block::text(
+            "--json works with --list and with the 'audit', 'fault', 'users', and 'verify' commands.",
+        ),
         Block::Heading("Simulation options"),
         option_table(Flag::is_for_tools),
         Block::text(
@@ -62,7 +67,10 @@ pub(super) fn options() -> Page {
         ("Options for install", Subcommand::Install),
         ("Options for verify", Subcommand::Verify),
     ] {
-        page.extend([Block::Heading(heading), option_table(|flag| flag.is_for(Some(command)) && !flag.is_for(None))]);
+        page.extend([
+            Block::Heading(heading),
+            option_table(|flag| flag.is_for(Some(command)) && !flag.is_for(None)),
+        ]);
     }
     page
 }
@@ -76,21 +84,39 @@ pub(super) fn environment() -> Page {
         Block::Heading("Simulator variables"),
         Block::table([
             ("HSM_DOJO_STATE", "Path to the state file"),
-            ("HSM_DOJO_PRESET", "Preset scenario for a new environment (default: activation)"),
+            (
+                "HSM_DOJO_PRESET",
+                "Preset scenario for a new environment (default: activation)",
+            ),
             ("HSM_DOJO_SEED", "Same as --seed"),
-            ("HSM_DOJO_STRICT", "Any value other than 0 has the same effect as --strict"),
+            (
+                "HSM_DOJO_STRICT",
+                "Any value other than 0 has the same effect as --strict",
+            ),
             (
                 "HSM_DOJO_SPEED",
                 "Wait for simulated delays instead of skipping them. The value sets the speed: 1 is the same as \
                  --real-time, and 10 is ten times as fast",
             ),
-            ("VISUAL, EDITOR", "The text editor that opens when you edit a file in the simulated shell (default: vi)"),
+            (
+                "VISUAL, EDITOR",
+                "The text editor that opens when you edit a file in the simulated shell (default: vi)",
+            ),
         ]),
         Block::Heading("Tool variables"),
         Block::table([
-            ("CLOUDHSM_ROLE, CLOUDHSM_PIN", "Login credentials for running CloudHSM CLI commands non-interactively"),
-            ("AWS_REGION, AWS_DEFAULT_REGION", "Region for the simulated AWS CLI"),
-            ("AWS_DEFAULT_OUTPUT", "Output format for the simulated AWS CLI"),
+            (
+                "CLOUDHSM_ROLE, CLOUDHSM_PIN",
+                "Login credentials for running CloudHSM CLI commands non-interactively",
+            ),
+            (
+                "AWS_REGION, AWS_DEFAULT_REGION",
+                "Region for the simulated AWS CLI",
+            ),
+            (
+                "AWS_DEFAULT_OUTPUT",
+                "Output format for the simulated AWS CLI",
+            ),
             (
                 "AWS_PROFILE",
                 "Profile for the simulated AWS CLI. This variable is ignored unless the profile \
@@ -124,7 +150,10 @@ pub(super) fn exit_status() -> Page {
                 "You used --strict and ran a command that HSM Dojo doesn't simulate, or you ran hsm-dojo through a \
                  link named after a tool that it doesn't simulate",
             ),
-            ("128+N", "The process was terminated by signal N. Status 141 means that the output pipe was closed"),
+            (
+                "128+N",
+                "The process was terminated by signal N. Status 141 means that the output pipe was closed",
+            ),
         ]),
         Block::text(
             "The tools write their output to standard output and their errors to standard error. HSM Dojo's own \
@@ -141,11 +170,23 @@ pub(super) fn files() -> Page {
         ),
         Block::table([
             ("FILE", "The saved environment"),
-            ("FILE.lock", "The lock that a process acquires before changing the state file"),
+            (
+                "FILE.lock",
+                "The lock that a process acquires before changing the state file",
+            ),
             ("DIR/hsm-dojo.json", "Settings for the installed tools"),
-            ("etc/cloudhsm-cli.cfg", "The CloudHSM CLI configuration file, written by the 'configure-cli' tool"),
-            ("etc/cloudhsm_mgmt_util.cfg", "The CMU configuration file, written by the 'configure' tool"),
-            ("etc/customerCA.crt", "The CA certificate that the tools use to verify the cluster"),
+            (
+                "etc/cloudhsm-cli.cfg",
+                "The CloudHSM CLI configuration file, written by the 'configure-cli' tool",
+            ),
+            (
+                "etc/cloudhsm_mgmt_util.cfg",
+                "The CMU configuration file, written by the 'configure' tool",
+            ),
+            (
+                "etc/customerCA.crt",
+                "The CA certificate that the tools use to verify the cluster",
+            ),
         ]),
     ]
 }

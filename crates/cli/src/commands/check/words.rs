@@ -16,7 +16,10 @@ impl Word {
 
 /// Splits a fact, treating quotes as ordinary characters.
 pub(super) fn literal(fact: &str) -> Vec<Word> {
-    let word = |text: &str| Word { items: text.split(',').map(str::to_owned).collect(), is_quoted: false };
+    let word = |text: &str| Word {
+        items: text.split(',').map(str::to_owned).collect(),
+        is_quoted: false,
+    };
     fact.split_whitespace().map(word).collect()
 }
 
@@ -29,7 +32,11 @@ pub(super) fn unquoted(fact: &str) -> Result<Vec<Word>, String> {
     let mut rest = fact.trim_start();
     while !rest.is_empty() || !word.items.is_empty() {
         let (plain, after_plain) = rest.split_at(rest.find(is_separator).unwrap_or(rest.len()));
-        let value_start = if plain.starts_with(QUOTES) { 0 } else { plain.find('=').map_or(0, |at| at + 1) };
+        let value_start = if plain.starts_with(QUOTES) {
+            0
+        } else {
+            plain.find('=').map_or(0, |at| at + 1)
+        };
         let (name, value) = rest.split_at(value_start);
         if value.starts_with(QUOTES) {
             let (value, after_value) = quoted(value)?;
@@ -82,12 +89,26 @@ mod tests {
     fn quotes_keep_a_value_together() {
         let words = unquoted(r#" key label="a, \"b\" \\ \c",id='\"'  'x=y z' "#).unwrap();
         let items: Vec<_> = words.iter().map(|word| word.items.clone()).collect();
-        assert_eq!(items, [vec!["key"], vec![r#"label=a, "b" \ \c"#, r#"id=\""#], vec!["x=y z"]]);
+        assert_eq!(
+            items,
+            [
+                vec!["key"],
+                vec![r#"label=a, "b" \ \c"#, r#"id=\""#],
+                vec!["x=y z"]
+            ]
+        );
     }
 
     #[test]
     fn a_fact_without_quoted_values_reads_the_same_both_ways() {
-        for fact in ["", " user  bob ", "key label=bob's,sign=true", "key label=a=\"b", "a, b,,c,", "key label="] {
+        for fact in [
+            "",
+            " user  bob ",
+            "key label=bob's,sign=true",
+            "key label=a=\"b",
+            "a, b,,c,",
+            "key label=",
+        ] {
             assert_eq!(unquoted(fact), Ok(literal(fact)), "{fact}");
         }
     }

@@ -31,7 +31,9 @@ pub(super) struct Evaluator {
 impl Evaluator {
     /// Evaluates a whole expression.
     pub fn search(root: &Node, response: &Value) -> Result<Value, Error> {
-        let budget = cost(response, 0)?.saturating_mul(RESPONSE_COPIES).saturating_add(BASE_BUDGET);
+        let budget = cost(response, 0)?
+            .saturating_mul(RESPONSE_COPIES)
+            .saturating_add(BASE_BUDGET);
         Self { budget, depth: 0 }.owned(root, response)
     }
 
@@ -51,12 +53,22 @@ impl Evaluator {
         let built = match (node, input) {
             (Node::Current, _) => return Ok(Cow::Borrowed(input)),
             (Node::Literal(value), _) => return Ok(Cow::Borrowed(value)),
-            (Node::Field(name), _) => return self.pay_for_text(name.len()).map(|()| Cow::Borrowed(&input[name])),
-            (Node::Index(index), Value::Array(items)) => return Ok(Cow::Borrowed(item_at(items, *index))),
+            (Node::Field(name), _) => {
+                return self
+                    .pay_for_text(name.len())
+                    .map(|()| Cow::Borrowed(&input[name]));
+            }
+            (Node::Index(index), Value::Array(items)) => {
+                return Ok(Cow::Borrowed(item_at(items, *index)));
+            }
             (Node::Chain(steps), _) => return self.chain(steps, input),
             (Node::Or(operands), _) => return self.first_where(operands, input, is_truthy),
-            (Node::And(operands), _) => return self.first_where(operands, input, |value| !is_truthy(value)),
-            (Node::Not(operand), _) => self.evaluate(operand, input).map(|value| Value::Bool(!is_truthy(&value))),
+            (Node::And(operands), _) => {
+                return self.first_where(operands, input, |value| !is_truthy(value));
+            }
+            (Node::Not(operand), _) => self
+                .evaluate(operand, input)
+                .map(|value| Value::Bool(!is_truthy(&value))),
             (Node::Compare(first, rest), _) => return self.comparisons(first, rest, input),
             (Node::Call(name, arguments), _) => functions::call(self, name, arguments, input),
             (Node::Reference(_), _) => Err(functions::misplaced_reference()),
@@ -66,10 +78,17 @@ impl Evaluator {
             (Node::Slice(bounds), Value::Array(items)) => self.slice(items, *bounds),
             (Node::Flatten, Value::Array(items)) => self.flatten(items),
             (Node::Values, Value::Object(members)) => self.copy_all(members.values()),
-            (Node::Project { condition, each }, Value::Array(items)) => self.project(items, condition.as_deref(), each),
-            (Node::Index(_) | Node::Slice(_) | Node::Flatten | Node::Values | Node::Project { .. }, _) => {
-                Ok(Value::Null)
+            (Node::Project { condition, each }, Value::Array(items)) => {
+                self.project(items, condition.as_deref(), each)
             }
+            (
+                Node::Index(_)
+                | Node::Slice(_)
+                | Node::Flatten
+                | Node::Values
+                | Node::Project { .. },
+                _,
+            ) => Ok(Value::Null),
         };
         built.map(Cow::Owned)
     }
@@ -92,7 +111,10 @@ impl Evaluator {
     }
 
     fn spend(&mut self, units: usize) -> Result<(), Error> {
-        self.budget = self.budget.checked_sub(units).ok_or_else(Error::too_much_data)?;
+        self.budget = self
+            .budget
+            .checked_sub(units)
+            .ok_or_else(Error::too_much_data)?;
         Ok(())
     }
 
@@ -149,7 +171,12 @@ impl Evaluator {
         Ok(Value::Object(object))
     }
 
-    fn project(&mut self, items: &[Value], condition: Option<&Node>, each: &Node) -> Result<Value, Error> {
+    fn project(
+        &mut self,
+        items: &[Value],
+        condition: Option<&Node>,
+        each: &Node,
+    ) -> Result<Value, Error> {
         let mut results = Vec::new();
         for item in items {
             if let Some(condition) = condition
@@ -167,10 +194,17 @@ impl Evaluator {
 
     fn flatten(&mut self, items: &[Value]) -> Result<Value, Error> {
         self.spend(items.len())?;
-        self.copy_all(items.iter().flat_map(|item| item.as_array().map_or(std::slice::from_ref(item), Vec::as_slice)))
+        self.copy_all(items.iter().flat_map(|item| {
+            item.as_array()
+                .map_or(std::slice::from_ref(item), Vec::as_slice)
+        }))
     }
 
-    fn slice(&mut self, items: &[Value], [start, stop, step]: [Option<i64>; 3]) -> Result<Value, Error> {
+    fn slice(
+        &mut self,
+        items: &[Value],
+        [start, stop, step]: [Option<i64>; 3],
+    ) -> Result<Value, Error> {
         let step = step.unwrap_or(1);
         if step == 0 {
             return Err(Error::Raised("slice step cannot be zero".to_owned()));
@@ -183,8 +217,14 @@ impl Evaluator {
             let index = if bound < 0 { bound + length } else { bound };
             index.saturating_add(shift).clamp(0, length) as usize
         };
-        let (low, high) = if step < 0 { (stop, start) } else { (start, stop) };
-        let range = items.get(low.map_or(0, position)..high.map_or(items.len(), position)).unwrap_or_default();
+        let (low, high) = if step < 0 {
+            (stop, start)
+        } else {
+            (start, stop)
+        };
+        let range = items
+            .get(low.map_or(0, position)..high.map_or(items.len(), position))
+            .unwrap_or_default();
         if step < 0 {
             self.copy_all(range.iter().rev().step_by(stride))
         } else {
@@ -193,7 +233,9 @@ impl Evaluator {
     }
 
     fn copy_all<'a>(&mut self, values: impl Iterator<Item = &'a Value>) -> Result<Value, Error> {
-        values.map(|value| self.pay_for(value).map(|()| value.clone())).collect()
+        values
+            .map(|value| self.pay_for(value).map(|()| value.clone()))
+            .collect()
     }
 }
 
@@ -215,8 +257,15 @@ fn compare(left: &Value, comparison: Comparison, right: &Value) -> Result<Value,
 
 /// Returns the item at an index, counting from the end if it's negative, or null if there's none.
 fn item_at(items: &[Value], index: i64) -> &Value {
-    let index = if index < 0 { index + items.len() as i64 } else { index };
-    usize::try_from(index).ok().and_then(|index| items.get(index)).unwrap_or(&Value::Null)
+    let index = if index < 0 {
+        index + items.len() as i64
+    } else {
+        index
+    };
+    usize::try_from(index)
+        .ok()
+        .and_then(|index| items.get(index))
+        .unwrap_or(&Value::Null)
 }
 
 /// Returns whether a value counts as true. Unlike in Python, zero does.
@@ -238,7 +287,10 @@ fn cost(value: &Value, depth: usize) -> Result<usize, Error> {
     }
     let contents = match value {
         Value::String(text) => text.len() / BYTES_PER_UNIT,
-        Value::Array(items) => items.iter().map(|item| cost(item, depth + 1)).sum::<Result<_, _>>()?,
+        Value::Array(items) => items
+            .iter()
+            .map(|item| cost(item, depth + 1))
+            .sum::<Result<_, _>>()?,
         Value::Object(members) => members
             .iter()
             .map(|(name, member)| Ok(1 + name.len() / BYTES_PER_UNIT + cost(member, depth + 1)?))

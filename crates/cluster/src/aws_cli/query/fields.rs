@@ -28,12 +28,25 @@ struct Analysis<'a> {
 }
 
 /// Returns the name of the first of `fields` that the expression reads. Each field is a path of member names.
-pub(super) fn first_read<'a>(root: &'a Node, fields: &'a [Vec<&'a str>]) -> Result<Option<&'a str>, Error> {
+pub(super) fn first_read<'a>(
+    root: &'a Node,
+    fields: &'a [Vec<&'a str>],
+) -> Result<Option<&'a str>, Error> {
     if fields.is_empty() {
         return Ok(None);
     }
-    let mut analysis = Analysis { fields, found: None, budget: BUDGET };
-    analysis.visit(root, &Origins::from([Origin { path: &[], keys: Vec::new() }]))?;
+    let mut analysis = Analysis {
+        fields,
+        found: None,
+        budget: BUDGET,
+    };
+    analysis.visit(
+        root,
+        &Origins::from([Origin {
+            path: &[],
+            keys: Vec::new(),
+        }]),
+    )?;
     Ok(analysis.found)
 }
 
@@ -41,7 +54,10 @@ impl<'a> Analysis<'a> {
     /// Returns the origins of a node's result, given the origins of its input.
     fn visit(&mut self, node: &'a Node, input: &Origins<'a>) -> Result<Origins<'a>, Error> {
         let cost = input.iter().map(|origin| 1 + origin.keys.len()).sum();
-        self.budget = self.budget.checked_sub(cost).ok_or_else(Error::too_much_data)?;
+        self.budget = self
+            .budget
+            .checked_sub(cost)
+            .ok_or_else(Error::too_much_data)?;
         match node {
             Node::Current | Node::Index(_) | Node::Slice(_) | Node::Flatten => Ok(input.clone()),
             Node::Literal(_) => Ok(Origins::new()),
@@ -51,7 +67,9 @@ impl<'a> Analysis<'a> {
                 self.visit_all(condition.as_deref(), input)?;
                 self.visit(each, input)
             }
-            Node::Chain(steps) => steps.iter().try_fold(input.clone(), |current, step| self.visit(step, &current)),
+            Node::Chain(steps) => steps
+                .iter()
+                .try_fold(input.clone(), |current, step| self.visit(step, &current)),
             Node::List(nodes) | Node::Or(nodes) | Node::And(nodes) => self.visit_all(nodes, input),
             Node::Object(members) => {
                 let mut result = Origins::new();
@@ -63,10 +81,13 @@ impl<'a> Analysis<'a> {
                 }
                 Ok(result)
             }
-            Node::Not(operand) | Node::Reference(operand) => self.visit(operand, input).map(|_| Origins::new()),
+            Node::Not(operand) | Node::Reference(operand) => {
+                self.visit(operand, input).map(|_| Origins::new())
+            }
             Node::Compare(first, rest) => {
                 self.visit(first, input)?;
-                self.visit_all(rest.iter().map(|(_, operand)| operand), input).map(|_| Origins::new())
+                self.visit_all(rest.iter().map(|(_, operand)| operand), input)
+                    .map(|_| Origins::new())
             }
             Node::Call(name, arguments) => self.call(name, arguments, input),
         }
@@ -84,8 +105,18 @@ impl<'a> Analysis<'a> {
         Ok(result)
     }
 
-    fn call(&mut self, name: &str, arguments: &'a [Node], input: &Origins<'a>) -> Result<Origins<'a>, Error> {
-        let values = self.visit_all(arguments.iter().filter(|node| !matches!(node, Node::Reference(_))), input)?;
+    fn call(
+        &mut self,
+        name: &str,
+        arguments: &'a [Node],
+        input: &Origins<'a>,
+    ) -> Result<Origins<'a>, Error> {
+        let values = self.visit_all(
+            arguments
+                .iter()
+                .filter(|node| !matches!(node, Node::Reference(_))),
+            input,
+        )?;
         let references = arguments.iter().filter_map(|node| match node {
             Node::Reference(expression) => Some(&**expression),
             _ => None,
@@ -104,14 +135,20 @@ impl<'a> Analysis<'a> {
         let mut result = Origins::new();
         for Origin { path, keys } in input {
             if let Some((outermost, inner)) = keys.split_last() {
-                result.extend(is_selected(outermost).then(|| Origin { path, keys: inner.to_vec() }));
+                result.extend(is_selected(outermost).then(|| Origin {
+                    path,
+                    keys: inner.to_vec(),
+                }));
                 continue;
             }
             for field in self.fields {
                 match field.strip_prefix(*path) {
                     Some([last]) if name == Some(*last) => self.found = self.found.or(Some(*last)),
                     Some([next, _, ..]) if is_selected(next) => {
-                        result.insert(Origin { path: &field[..=path.len()], keys: Vec::new() });
+                        result.insert(Origin {
+                            path: &field[..=path.len()],
+                            keys: Vec::new(),
+                        });
                     }
                     _ => {}
                 }

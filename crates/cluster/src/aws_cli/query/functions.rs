@@ -86,40 +86,85 @@ struct Function {
 type Run = fn(&mut Call) -> Result<Value, Error>;
 
 const fn function(name: &'static str, parameters: &'static [Parameter], run: Run) -> Function {
-    Function { name, parameters, is_variadic: false, run }
+    Function {
+        name,
+        parameters,
+        is_variadic: false,
+        run,
+    }
 }
 
 const fn variadic(name: &'static str, parameters: &'static [Parameter], run: Run) -> Function {
-    Function { name, parameters, is_variadic: true, run }
+    Function {
+        name,
+        parameters,
+        is_variadic: true,
+        run,
+    }
 }
 
 static FUNCTIONS: &[Function] = &[
-    function("abs", &[NUMBER], |call| Number::of(&call.values[0]).abs().into_value()),
+    function("abs", &[NUMBER], |call| {
+        Number::of(&call.values[0]).abs().into_value()
+    }),
     function("avg", &[NUMBERS], average),
-    function("ceil", &[NUMBER], |call| Number::of(&call.values[0]).round(f64::ceil).into_value()),
+    function("ceil", &[NUMBER], |call| {
+        Number::of(&call.values[0]).round(f64::ceil).into_value()
+    }),
     function("contains", &[SEQUENCE, ANY], contains),
-    function("ends_with", &[STRING, STRING], |call| Ok(call.text(0).ends_with(call.text(1)).into())),
-    function("floor", &[NUMBER], |call| Number::of(&call.values[0]).round(f64::floor).into_value()),
+    function("ends_with", &[STRING, STRING], |call| {
+        Ok(call.text(0).ends_with(call.text(1)).into())
+    }),
+    function("floor", &[NUMBER], |call| {
+        Number::of(&call.values[0]).round(f64::floor).into_value()
+    }),
     function("join", &[STRING, &[Type::Strings]], join),
-    function("keys", &[OBJECT], |call| Ok(call.members().map(|(name, _)| name.as_str()).collect())),
-    function("length", &[&[Type::String, Type::Array, Type::Object]], length),
-    function("map", &[REFERENCE, ARRAY], |call| call.items(1).iter().map(|item| call.apply(item)).collect()),
+    function("keys", &[OBJECT], |call| {
+        Ok(call.members().map(|(name, _)| name.as_str()).collect())
+    }),
+    function(
+        "length",
+        &[&[Type::String, Type::Array, Type::Object]],
+        length,
+    ),
+    function("map", &[REFERENCE, ARRAY], |call| {
+        call.items(1).iter().map(|item| call.apply(item)).collect()
+    }),
     function("max", &[ORDERED], |call| extreme(call, Comparison::Greater)),
-    function("max_by", &[ARRAY, REFERENCE], |call| extreme(call, Comparison::Greater)),
+    function("max_by", &[ARRAY, REFERENCE], |call| {
+        extreme(call, Comparison::Greater)
+    }),
     variadic("merge", &[OBJECT], merge),
     function("min", &[ORDERED], |call| extreme(call, Comparison::Less)),
-    function("min_by", &[ARRAY, REFERENCE], |call| extreme(call, Comparison::Less)),
-    variadic("not_null", &[ANY], |call| Ok(call.values.iter().find(|v| !v.is_null()).cloned().unwrap_or_default())),
+    function("min_by", &[ARRAY, REFERENCE], |call| {
+        extreme(call, Comparison::Less)
+    }),
+    variadic("not_null", &[ANY], |call| {
+        Ok(call
+            .values
+            .iter()
+            .find(|v| !v.is_null())
+            .cloned()
+            .unwrap_or_default())
+    }),
     function("reverse", &[SEQUENCE], reverse),
     function("sort", &[&[Type::Strings, Type::Numbers]], sort),
     function("sort_by", &[ARRAY, REFERENCE], sort),
-    function("starts_with", &[STRING, STRING], |call| Ok(call.text(0).starts_with(call.text(1)).into())),
-    function("sum", &[NUMBERS], |call| Number::sum(call.items(0)).into_value()),
+    function("starts_with", &[STRING, STRING], |call| {
+        Ok(call.text(0).starts_with(call.text(1)).into())
+    }),
+    function("sum", &[NUMBERS], |call| {
+        Number::sum(call.items(0)).into_value()
+    }),
     function("to_array", &[ANY], to_array),
     function("to_number", &[ANY], to_number),
     function("to_string", &[ANY], to_string),
-    function("type", &[ANY], |call| Ok(Type::of(&call.values[0]).name().into())),
-    function("values", &[OBJECT], |call| Ok(call.members().map(|(_, value)| value.clone()).collect())),
+    function("type", &[ANY], |call| {
+        Ok(Type::of(&call.values[0]).name().into())
+    }),
+    function("values", &[OBJECT], |call| {
+        Ok(call.members().map(|(_, value)| value.clone()).collect())
+    }),
 ];
 
 /// A call whose arguments have passed the checks.
@@ -147,23 +192,37 @@ impl<'a> Call<'a> {
 
     /// Applies the expression reference to an item. Without a reference, returns the item itself.
     fn apply(&mut self, item: &Value) -> Result<Value, Error> {
-        self.evaluator.owned(self.reference.unwrap_or(&Node::Current), item)
+        self.evaluator
+            .owned(self.reference.unwrap_or(&Node::Current), item)
     }
 
     /// Returns the key that an item is ordered by.
     fn key(&mut self, item: &Value, allowed: &[Type]) -> Result<Value, Error> {
         let key = self.apply(item)?;
         let found = Type::of(&key);
-        if allowed.contains(&found) { Ok(key) } else { Err(type_error(self.name, &key, found.name(), allowed)) }
+        if allowed.contains(&found) {
+            Ok(key)
+        } else {
+            Err(type_error(self.name, &key, found.name(), allowed))
+        }
     }
 }
 
 /// Evaluates the arguments, checks them and calls the function.
-pub(super) fn call(evaluator: &mut Evaluator, name: &str, arguments: &[Node], input: &Value) -> Result<Value, Error> {
+pub(super) fn call(
+    evaluator: &mut Evaluator,
+    name: &str,
+    arguments: &[Node],
+    input: &Value,
+) -> Result<Value, Error> {
     let mut values = Vec::new();
     for argument in arguments {
         let is_reference = matches!(argument, Node::Reference(_));
-        values.push(if is_reference { Value::Null } else { evaluator.owned(argument, input)? });
+        values.push(if is_reference {
+            Value::Null
+        } else {
+            evaluator.owned(argument, input)?
+        });
     }
     let function = FUNCTIONS.iter().find(|function| function.name == name);
     let function = function.ok_or_else(|| Error::Raised(format!("Unknown function: {name}()")))?;
@@ -177,7 +236,12 @@ pub(super) fn call(evaluator: &mut Evaluator, name: &str, arguments: &[Node], in
             _ => check_type(name, parameter, &values[index])?,
         }
     }
-    (function.run)(&mut Call { evaluator, name, values: &values, reference })
+    (function.run)(&mut Call {
+        evaluator,
+        name,
+        values: &values,
+        reference,
+    })
 }
 
 /// Returns the error for `&expression` where a value belongs. Python would expose an object and its memory address.
@@ -192,21 +256,38 @@ fn check_count(function: &Function, given: usize) -> Result<(), Error> {
     if given == expected || (function.is_variadic && given > expected) {
         return Ok(());
     }
-    let at_least = if function.is_variadic { "at least " } else { "" };
-    let noun = if expected == 1 { "argument" } else { "arguments" };
+    let at_least = if function.is_variadic {
+        "at least "
+    } else {
+        ""
+    };
+    let noun = if expected == 1 {
+        "argument"
+    } else {
+        "arguments"
+    };
     let name = function.name;
-    Err(Error::Raised(format!("Expected {at_least}{expected} {noun} for function {name}(), received {given}")))
+    Err(Error::Raised(format!(
+        "Expected {at_least}{expected} {noun} for function {name}(), received {given}"
+    )))
 }
 
 fn check_type(name: &str, parameter: Parameter, value: &Value) -> Result<(), Error> {
     if parameter.is_empty() || parameter.contains(&Type::of(value)) {
         return Ok(());
     }
-    let item_types: Vec<_> = parameter.iter().filter_map(|accepted| accepted.item()).collect();
+    let item_types: Vec<_> = parameter
+        .iter()
+        .filter_map(|accepted| accepted.item())
+        .collect();
     let (Value::Array(items), Some(&default)) = (value, item_types.first()) else {
         return Err(type_error(name, value, Type::of(value).name(), parameter));
     };
-    let item_type = items.first().map(Type::of).filter(|first| item_types.contains(first)).unwrap_or(default);
+    let item_type = items
+        .first()
+        .map(Type::of)
+        .filter(|first| item_types.contains(first))
+        .unwrap_or(default);
     match items.iter().find(|item| Type::of(item) != item_type) {
         // For an item, the library names the Python type instead of the JMESPath type.
         Some(item) => Err(type_error(name, item, python::type_name(item), parameter)),
@@ -232,7 +313,9 @@ fn average(call: &mut Call) -> Result<Value, Error> {
 
 fn contains(call: &mut Call) -> Result<Value, Error> {
     match (&call.values[0], &call.values[1]) {
-        (Value::Array(items), wanted) => Ok(items.iter().any(|item| python::equal(wanted, item)).into()),
+        (Value::Array(items), wanted) => {
+            Ok(items.iter().any(|item| python::equal(wanted, item)).into())
+        }
         (_, Value::String(part)) => Ok(call.text(0).contains(part).into()),
         (_, other) => Err(Error::Raised(format!(
             "'in <string>' requires string as left operand, not {}",
@@ -244,7 +327,8 @@ fn contains(call: &mut Call) -> Result<Value, Error> {
 fn join(call: &mut Call) -> Result<Value, Error> {
     let separator = call.text(0);
     let parts: Vec<_> = call.items(1).iter().filter_map(Value::as_str).collect();
-    call.evaluator.pay_for_text(separator.len().saturating_mul(parts.len()))?;
+    call.evaluator
+        .pay_for_text(separator.len().saturating_mul(parts.len()))?;
     Ok(parts.join(separator).into())
 }
 
@@ -258,7 +342,11 @@ fn length(call: &mut Call) -> Result<Value, Error> {
 
 /// Returns the first item with the smallest or largest key, or null for an empty list.
 fn extreme(call: &mut Call, comparison: Comparison) -> Result<Value, Error> {
-    let better = if comparison == Comparison::Less { Ordering::Less } else { Ordering::Greater };
+    let better = if comparison == Comparison::Less {
+        Ordering::Less
+    } else {
+        Ordering::Greater
+    };
     let mut best: Option<(Value, &Value)> = None;
     for item in call.items(0) {
         let key = call.key(item, &[Type::Number, Type::String])?;
@@ -277,9 +365,16 @@ fn merge(call: &mut Call) -> Result<Value, Error> {
             Value::Object(members) => merged.extend(members.clone()),
             // Python reads these as sequences of pairs, whose keys need not be strings.
             Value::Array(_) | Value::String(_) => {
-                return Err(Error::Unsupported("merging a list or a string in a --query".to_owned()));
+                return Err(Error::Unsupported(
+                    "merging a list or a string in a --query".to_owned(),
+                ));
             }
-            _ => return Err(Error::Raised(format!("'{}' object is not iterable", python::type_name(value)))),
+            _ => {
+                return Err(Error::Raised(format!(
+                    "'{}' object is not iterable",
+                    python::type_name(value)
+                )));
+            }
         }
     }
     Ok(Value::Object(merged))
@@ -295,7 +390,9 @@ fn reverse(call: &mut Call) -> Result<Value, Error> {
 /// Sorts a list, keeping the order of items with equal keys. All keys must have the type of the first.
 fn sort(call: &mut Call) -> Result<Value, Error> {
     let items = call.items(0);
-    let Some(first) = items.first() else { return Ok(Value::Array(Vec::new())) };
+    let Some(first) = items.first() else {
+        return Ok(Value::Array(Vec::new()));
+    };
     let key_type = Type::of(&call.apply(first)?);
     let sortable = [Type::String, Type::Number];
     if !sortable.contains(&key_type) {
@@ -305,13 +402,19 @@ fn sort(call: &mut Call) -> Result<Value, Error> {
     for item in items {
         keyed.push((call.key(item, &[key_type])?, item));
     }
-    keyed.sort_by(|(left, _), (right, _)| python::order(left, Comparison::Less, right).unwrap_or(Ordering::Equal));
+    keyed.sort_by(|(left, _), (right, _)| {
+        python::order(left, Comparison::Less, right).unwrap_or(Ordering::Equal)
+    });
     Ok(keyed.into_iter().map(|(_, item)| item.clone()).collect())
 }
 
 fn to_array(call: &mut Call) -> Result<Value, Error> {
     let value = call.values[0].clone();
-    Ok(if value.is_array() { value } else { Value::Array(vec![value]) })
+    Ok(if value.is_array() {
+        value
+    } else {
+        Value::Array(vec![value])
+    })
 }
 
 fn to_number(call: &mut Call) -> Result<Value, Error> {
@@ -324,5 +427,9 @@ fn to_number(call: &mut Call) -> Result<Value, Error> {
 
 fn to_string(call: &mut Call) -> Result<Value, Error> {
     let value = &call.values[0];
-    Ok(if value.is_string() { value.clone() } else { python::json(value).into() })
+    Ok(if value.is_string() {
+        value.clone()
+    } else {
+        python::json(value).into()
+    })
 }

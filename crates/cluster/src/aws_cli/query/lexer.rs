@@ -81,13 +81,19 @@ impl Kind {
             Self::QuotedIdentifier => "quoted_identifier",
             Self::Literal => "literal",
             Self::Number => "number",
-            _ => SYMBOLS.iter().find(|(_, kind, _)| *kind == self).map_or("eof", |(.., name)| name),
+            _ => SYMBOLS
+                .iter()
+                .find(|(_, kind, _)| *kind == self)
+                .map_or("eof", |(.., name)| name),
         }
     }
 
     /// Returns the characters of an operator or a bracket, or an empty string for any other token.
     pub fn symbol(self) -> &'static str {
-        SYMBOLS.iter().find(|(_, kind, _)| *kind == self).map_or("", |(symbol, ..)| symbol)
+        SYMBOLS
+            .iter()
+            .find(|(_, kind, _)| *kind == self)
+            .map_or("", |(symbol, ..)| symbol)
     }
 }
 
@@ -108,18 +114,26 @@ pub(super) fn tokenize(text: &str) -> Result<Vec<Token>, Error> {
     loop {
         let rest = text[start..].trim_start_matches([' ', '\t', '\n', '\r']);
         start = text.len() - rest.len();
-        let Some(first) = rest.chars().next() else { break };
+        let Some(first) = rest.chars().next() else {
+            break;
+        };
         let (kind, value, length) = read_token(first, rest).map_err(|error| match error {
             Error::Raised(reason) => {
                 let indent = " ".repeat(text[..start].chars().count());
-                Error::Raised(format!("Bad jmespath expression: {reason}:\n{text}\n{indent}^"))
+                Error::Raised(format!(
+                    "Bad jmespath expression: {reason}:\n{text}\n{indent}^"
+                ))
             }
             unsupported => unsupported,
         })?;
         tokens.push(Token { kind, value, start });
         start += length;
     }
-    tokens.push(Token { kind: Kind::End, value: "".into(), start });
+    tokens.push(Token {
+        kind: Kind::End,
+        value: "".into(),
+        start,
+    });
     Ok(tokens)
 }
 
@@ -128,7 +142,8 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
     if let Some((symbol, kind, _)) = SYMBOLS.iter().find(|(symbol, ..)| rest.starts_with(symbol)) {
         return Ok((*kind, (*symbol).into(), symbol.len()));
     }
-    let length_while = |is_part: fn(&u8) -> bool| 1 + rest.bytes().skip(1).take_while(is_part).count();
+    let length_while =
+        |is_part: fn(&u8) -> bool| 1 + rest.bytes().skip(1).take_while(is_part).count();
     match first {
         'a'..='z' | 'A'..='Z' | '_' => {
             let length = length_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_');
@@ -139,20 +154,33 @@ fn read_token(first: char, rest: &str) -> Result<(Kind, Value, usize), Error> {
             digits => {
                 // Numbers are only indexes and slice bounds, so one that overflows is past the end of any list.
                 let limit = if first == '-' { -i64::MAX } else { i64::MAX };
-                Ok((Kind::Number, digits.parse().unwrap_or(limit).into(), digits.len()))
+                Ok((
+                    Kind::Number,
+                    digits.parse().unwrap_or(limit).into(),
+                    digits.len(),
+                ))
             }
         },
         '\'' => {
             let body = delimited(first, rest)?;
-            Ok((Kind::Literal, body.replace("\\'", "'").into(), body.len() + 2))
+            Ok((
+                Kind::Literal,
+                body.replace("\\'", "'").into(),
+                body.len() + 2,
+            ))
         }
         '`' => {
             let body = delimited(first, rest)?;
-            Ok((Kind::Literal, literal(&body.replace("\\`", "`"))?, body.len() + 2))
+            Ok((
+                Kind::Literal,
+                literal(&body.replace("\\`", "`"))?,
+                body.len() + 2,
+            ))
         }
         '"' => {
             let body = delimited(first, rest)?;
-            let name = json(&format!("\"{body}\""))?.ok_or_else(|| Error::Raised(string_error(body).to_owned()))?;
+            let name = json(&format!("\"{body}\""))?
+                .ok_or_else(|| Error::Raised(string_error(body).to_owned()))?;
             Ok((Kind::QuotedIdentifier, name, body.len() + 2))
         }
         '=' => Err(Error::Raised("Unknown token '='".to_owned())),
@@ -179,7 +207,8 @@ fn literal(body: &str) -> Result<Value, Error> {
     if let Some(value) = json(body)? {
         return Ok(value);
     }
-    json(&format!("\"{}\"", body.trim_start()))?.ok_or_else(|| Error::Raised(format!("Bad token {body}")))
+    json(&format!("\"{}\"", body.trim_start()))?
+        .ok_or_else(|| Error::Raised(format!("Bad token {body}")))
 }
 
 /// Parses JSON. Returns `None` if Python would reject it too, and an error if only Python can represent the value.
@@ -192,7 +221,9 @@ fn json(text: &str) -> Result<Option<Value>, Error> {
             // serde_json silently rounds an oversized integer, and then prints it with different digits.
             let printed = value.to_string();
             let mut numbers = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
-            let is_long = |number: &str| number.len() >= LONG_INTEGER && number.bytes().all(|b| b.is_ascii_digit());
+            let is_long = |number: &str| {
+                number.len() >= LONG_INTEGER && number.bytes().all(|b| b.is_ascii_digit())
+            };
             if numbers.any(|number| is_long(number) && !printed.contains(number)) {
                 return Err(Error::number_out_of_range());
             }
@@ -200,12 +231,18 @@ fn json(text: &str) -> Result<Option<Value>, Error> {
         }
         Err(_) => {
             // Skipping a value checks its syntax, but not its depth, its range or its surrogate pairs.
-            let finite = text.replace("NaN", "null").replace("-Infinity", "null").replace("Infinity", "null");
-            let has_new_escape = text.contains("\\NaN") || text.contains("\\Infinity") || text.contains("\\-Infinity");
+            let finite = text
+                .replace("NaN", "null")
+                .replace("-Infinity", "null")
+                .replace("Infinity", "null");
+            let has_new_escape = text.contains("\\NaN")
+                || text.contains("\\Infinity")
+                || text.contains("\\-Infinity");
             if has_new_escape || serde_json::from_str::<IgnoredAny>(&finite).is_err() {
                 return Ok(None);
             }
-            let what = "--query literals with NaN, infinity, an unpaired surrogate or very deep nesting";
+            let what =
+                "--query literals with NaN, infinity, an unpaired surrogate or very deep nesting";
             Err(Error::Unsupported(what.to_owned()))
         }
     }
@@ -223,7 +260,13 @@ fn string_error(body: &str) -> &'static str {
         }
         match characters.next() {
             Some('"' | '\\' | '/' | 'b' | 'f' | 'n' | 'r' | 't') => {}
-            Some('u') if characters.by_ref().take(4).filter(char::is_ascii_hexdigit).count() == 4 => {}
+            Some('u')
+                if characters
+                    .by_ref()
+                    .take(4)
+                    .filter(char::is_ascii_hexdigit)
+                    .count()
+                    == 4 => {}
             Some('u') => return r"Invalid \uXXXX escape",
             _ => return r"Invalid \escape",
         }

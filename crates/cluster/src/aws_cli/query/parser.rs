@@ -79,14 +79,24 @@ fn precedence(kind: Kind) -> u8 {
 /// Parses a whole expression.
 pub(super) fn parse(text: &str) -> Result<Node, Error> {
     if text.is_empty() {
-        return Err(Error::Raised("Invalid JMESPath expression: cannot be empty.".to_owned()));
+        return Err(Error::Raised(
+            "Invalid JMESPath expression: cannot be empty.".to_owned(),
+        ));
     }
     let tokens = lexer::tokenize(text)?;
-    let mut parser = Parser { text, tokens: &tokens, position: 0, depth: 0 };
+    let mut parser = Parser {
+        text,
+        tokens: &tokens,
+        position: 0,
+        depth: 0,
+    };
     let root = parser.expression(0)?;
     let next = parser.peek();
     if next.kind != Kind::End {
-        return Err(parser.error(next, &format!("Unexpected token: {}", python::str(&next.value))));
+        return Err(parser.error(
+            next,
+            &format!("Unexpected token: {}", python::str(&next.value)),
+        ));
     }
     Ok(root)
 }
@@ -118,7 +128,10 @@ impl<'a> Parser<'a> {
         let token = self.advance();
         match token.kind {
             Kind::QuotedIdentifier if self.peek().kind == Kind::OpenParen => {
-                let paren = Token { start: 0, ..self.peek().clone() };
+                let paren = Token {
+                    start: 0,
+                    ..self.peek().clone()
+                };
                 Err(self.error(&paren, "Quoted identifier not allowed for function names."))
             }
             Kind::Identifier | Kind::QuotedIdentifier => Ok(Node::Field(python::str(&token.value))),
@@ -129,11 +142,16 @@ impl<'a> Parser<'a> {
             Kind::Filter => self.filter(Node::Current),
             Kind::OpenBrace => self.object(),
             Kind::OpenBracket => match (self.peek().kind, self.peek_at(1).kind) {
-                (Kind::Number | Kind::Colon, _) | (Kind::Star, Kind::CloseBracket) => self.brackets(Node::Current),
+                (Kind::Number | Kind::Colon, _) | (Kind::Star, Kind::CloseBracket) => {
+                    self.brackets(Node::Current)
+                }
                 _ => self.list(),
             },
             Kind::OpenParen => self.enclosed(Kind::CloseParen),
-            Kind::Not => self.expression(precedence(Kind::Not)).map(Box::new).map(Node::Not),
+            Kind::Not => self
+                .expression(precedence(Kind::Not))
+                .map(Box::new)
+                .map(Node::Not),
             Kind::Reference => self.expression(0).map(Box::new).map(Node::Reference),
             Kind::End => Err(self.incomplete()),
             _ => Err(self.error(token, "invalid token")),
@@ -144,9 +162,13 @@ impl<'a> Parser<'a> {
     fn operator(&mut self, left: Node) -> Result<Node, Error> {
         let token = self.advance();
         match token.kind {
-            Kind::Dot if self.accept(Kind::Star) => self.projection(left.then(Node::Values), None, Kind::Dot),
+            Kind::Dot if self.accept(Kind::Star) => {
+                self.projection(left.then(Node::Values), None, Kind::Dot)
+            }
             Kind::Dot => self.after_dot(Kind::Dot).map(|right| left.then(right)),
-            Kind::Pipe => self.expression(precedence(Kind::Pipe)).map(|right| left.then(right)),
+            Kind::Pipe => self
+                .expression(precedence(Kind::Pipe))
+                .map(|right| left.then(right)),
             Kind::Or | Kind::And => self.logical(left, token.kind),
             Kind::Compare(_) => self.comparisons(left, token.kind),
             Kind::Flatten => self.projection(left.then(Node::Flatten), None, Kind::Flatten),
@@ -162,7 +184,11 @@ impl<'a> Parser<'a> {
         while self.accept(operator) {
             operands.push(self.expression(precedence(operator))?);
         }
-        Ok(if operator == Kind::Or { Node::Or(operands) } else { Node::And(operands) })
+        Ok(if operator == Kind::Or {
+            Node::Or(operands)
+        } else {
+            Node::And(operands)
+        })
     }
 
     fn comparisons(&mut self, left: Node, mut operator: Kind) -> Result<Node, Error> {
@@ -189,7 +215,12 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses what a projection applies to each item of `list`. `opener` determines how far that extends.
-    fn projection(&mut self, list: Node, condition: Option<Box<Node>>, opener: Kind) -> Result<Node, Error> {
+    fn projection(
+        &mut self,
+        list: Node,
+        condition: Option<Box<Node>>,
+        opener: Kind,
+    ) -> Result<Node, Error> {
         let next = self.peek();
         let each = match next.kind {
             kind if precedence(kind) <= precedence(Kind::Flatten) => Node::Current,
@@ -200,12 +231,18 @@ impl<'a> Parser<'a> {
             }
             _ => return Err(self.error(next, "syntax error")),
         };
-        Ok(list.then(Node::Project { condition, each: Box::new(each) }))
+        Ok(list.then(Node::Project {
+            condition,
+            each: Box::new(each),
+        }))
     }
 
     fn after_dot(&mut self, opener: Kind) -> Result<Node, Error> {
         let next = self.peek();
-        if matches!(next.kind, Kind::Identifier | Kind::QuotedIdentifier | Kind::Star) {
+        if matches!(
+            next.kind,
+            Kind::Identifier | Kind::QuotedIdentifier | Kind::Star
+        ) {
             self.expression(precedence(opener))
         } else if self.accept(Kind::OpenBracket) {
             self.list()
@@ -213,7 +250,10 @@ impl<'a> Parser<'a> {
             self.object()
         } else {
             let expected = "['quoted_identifier', 'unquoted_identifier', 'lbracket', 'lbrace']";
-            Err(self.error(next, &format!("Expecting: {expected}, got: {}", next.kind.name())))
+            Err(self.error(
+                next,
+                &format!("Expecting: {expected}, got: {}", next.kind.name()),
+            ))
         }
     }
 
@@ -285,7 +325,10 @@ impl<'a> Parser<'a> {
     fn call(&mut self, function: Node) -> Result<Node, Error> {
         let Node::Field(name) = function else {
             let before_paren = &self.tokens[self.position.saturating_sub(2)];
-            let reason = format!("Invalid function name '{}'", python::str(&before_paren.value));
+            let reason = format!(
+                "Invalid function name '{}'",
+                python::str(&before_paren.value)
+            );
             return Err(self.error(before_paren, &reason));
         };
         let mut arguments = Vec::new();
@@ -318,19 +361,28 @@ impl<'a> Parser<'a> {
     }
 
     fn expect(&mut self, kind: Kind) -> Result<(), Error> {
-        if self.accept(kind) { Ok(()) } else { Err(self.unexpected(self.peek(), kind.name())) }
+        if self.accept(kind) {
+            Ok(())
+        } else {
+            Err(self.unexpected(self.peek(), kind.name()))
+        }
     }
 
     fn unexpected(&self, token: &Token, expected: &str) -> Error {
         if token.kind == Kind::End {
             return self.incomplete();
         }
-        self.error(token, &format!("Expecting: {expected}, got: {}", token.kind.name()))
+        self.error(
+            token,
+            &format!("Expecting: {expected}, got: {}", token.kind.name()),
+        )
     }
 
     fn incomplete(&self) -> Error {
         let pointer = self.pointer(self.text.chars().count());
-        Error::Raised(format!("Invalid jmespath expression: Incomplete expression:\n{pointer}"))
+        Error::Raised(format!(
+            "Invalid jmespath expression: Incomplete expression:\n{pointer}"
+        ))
     }
 
     fn error(&self, token: &Token, reason: &str) -> Error {

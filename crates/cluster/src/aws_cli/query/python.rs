@@ -30,10 +30,13 @@ impl Number {
 
     /// Adds numbers from left to right. The sum is an integer unless one of them is a float.
     pub fn sum(values: &[Value]) -> Self {
-        values.iter().map(Self::of).fold(Self::Integer(0), |sum, next| match (sum, next) {
-            (Self::Integer(left), Self::Integer(right)) => Self::Integer(left + right),
-            _ => Self::Float(sum.as_float() + next.as_float()),
-        })
+        values
+            .iter()
+            .map(Self::of)
+            .fold(Self::Integer(0), |sum, next| match (sum, next) {
+                (Self::Integer(left), Self::Integer(right)) => Self::Integer(left + right),
+                _ => Self::Float(sum.as_float() + next.as_float()),
+            })
     }
 
     pub fn abs(self) -> Self {
@@ -64,7 +67,9 @@ impl Number {
             Self::Integer(integer) => serde_json::Number::from_i128(integer),
             Self::Float(float) => serde_json::Number::from_f64(float),
         };
-        number.map(Value::Number).ok_or_else(Error::number_out_of_range)
+        number
+            .map(Value::Number)
+            .ok_or_else(Error::number_out_of_range)
     }
 
     /// Compares exactly, even integers that round to the same float.
@@ -73,7 +78,10 @@ impl Number {
             Self::Integer(integer) => integer,
             Self::Float(float) => float as i128,
         };
-        let rounded = self.as_float().partial_cmp(&other.as_float()).unwrap_or(Ordering::Equal);
+        let rounded = self
+            .as_float()
+            .partial_cmp(&other.as_float())
+            .unwrap_or(Ordering::Equal);
         rounded.then_with(|| whole(self).cmp(&whole(other)))
     }
 }
@@ -82,15 +90,20 @@ impl Number {
 pub(super) fn parse_number(text: &str) -> Result<Value, Error> {
     let text = text.trim();
     if !text.is_ascii() && text.chars().all(|c| c.is_numeric() || "+-._eE".contains(c)) {
-        return Err(Error::Unsupported("non-ASCII digits in a --query".to_owned()));
+        return Err(Error::Unsupported(
+            "non-ASCII digits in a --query".to_owned(),
+        ));
     }
     let is_digit = |c: char| c.is_ascii_digit();
-    let separates_digits = |(at, _)| text[..at].ends_with(is_digit) && text[at + 1..].starts_with(is_digit);
+    let separates_digits =
+        |(at, _)| text[..at].ends_with(is_digit) && text[at + 1..].starts_with(is_digit);
     if !text.match_indices('_').all(separates_digits) {
         return Ok(Value::Null);
     }
     let text = text.replace('_', "");
-    let Ok(float) = text.parse() else { return Ok(Value::Null) };
+    let Ok(float) = text.parse() else {
+        return Ok(Value::Null);
+    };
     if text.trim_start_matches(['+', '-']).chars().all(is_digit) {
         Number::Integer(text.parse().map_err(|_| Error::number_out_of_range())?).into_value()
     } else {
@@ -105,11 +118,17 @@ pub(super) fn equal(left: &Value, right: &Value) -> bool {
             Number::of(left).compare(Number::of(right)).is_eq()
         }
         (Value::Array(left), Value::Array(right)) => {
-            left.len() == right.len() && left.iter().zip(right).all(|(left, right)| equal(left, right))
+            left.len() == right.len()
+                && left
+                    .iter()
+                    .zip(right)
+                    .all(|(left, right)| equal(left, right))
         }
         (Value::Object(left), Value::Object(right)) => {
             left.len() == right.len()
-                && right.iter().all(|(name, value)| left.get(name).is_some_and(|other| equal(other, value)))
+                && right
+                    .iter()
+                    .all(|(name, value)| left.get(name).is_some_and(|other| equal(other, value)))
         }
         _ => left == right,
     }
@@ -154,16 +173,25 @@ fn repr(value: &Value) -> String {
         Value::Bool(false) => "False".to_owned(),
         Value::Number(_) => json(value),
         Value::String(text) => repr_string(text),
-        Value::Array(items) => format!("[{}]", items.iter().map(repr).collect::<Vec<_>>().join(", ")),
+        Value::Array(items) => format!(
+            "[{}]",
+            items.iter().map(repr).collect::<Vec<_>>().join(", ")
+        ),
         Value::Object(members) => {
-            let members = members.iter().map(|(name, value)| format!("{}: {}", repr_string(name), repr(value)));
+            let members = members
+                .iter()
+                .map(|(name, value)| format!("{}: {}", repr_string(name), repr(value)));
             format!("{{{}}}", members.collect::<Vec<_>>().join(", "))
         }
     }
 }
 
 fn repr_string(text: &str) -> String {
-    let quote = if text.contains('\'') && !text.contains('"') { '"' } else { '\'' };
+    let quote = if text.contains('\'') && !text.contains('"') {
+        '"'
+    } else {
+        '\''
+    };
     let mut quoted = String::from(quote);
     for character in text.chars() {
         let code = u32::from(character);
@@ -185,9 +213,13 @@ pub(super) fn json(value: &Value) -> String {
     match value {
         Value::Number(number) if number.is_f64() => float(Number::of(value).as_float()),
         Value::String(text) => json_string(text),
-        Value::Array(items) => format!("[{}]", items.iter().map(json).collect::<Vec<_>>().join(",")),
+        Value::Array(items) => {
+            format!("[{}]", items.iter().map(json).collect::<Vec<_>>().join(","))
+        }
         Value::Object(members) => {
-            let members = members.iter().map(|(name, value)| format!("{}:{}", json_string(name), json(value)));
+            let members = members
+                .iter()
+                .map(|(name, value)| format!("{}:{}", json_string(name), json(value)));
             format!("{{{}}}", members.collect::<Vec<_>>().join(","))
         }
         other => other.to_string(),
@@ -208,7 +240,10 @@ fn json_string(text: &str) -> String {
 /// Formats a float. Rust switches to an exponent at the same magnitudes, but Python signs and pads the exponent.
 pub fn float(number: f64) -> String {
     let shortest = format!("{number:?}");
-    match shortest.split_once('e').map(|(digits, exponent)| (digits, exponent.parse::<i32>())) {
+    match shortest
+        .split_once('e')
+        .map(|(digits, exponent)| (digits, exponent.parse::<i32>()))
+    {
         Some((digits, Ok(exponent))) => format!("{digits}e{exponent:+03}"),
         _ => shortest,
     }

@@ -61,16 +61,25 @@ pub(super) const CURVES: [(&str, Curve); 7] = [
 
 const KEY_TYPES: [&str; 6] = ["aes", "des3", "generic-secret", "rsa", "ec", "ml-dsa"];
 
-const CLASSES: [(&str, Class); 3] =
-    [("secret-key", Class::Secret), ("public-key", Class::Public), ("private-key", Class::Private)];
+const CLASSES: [(&str, Class); 3] = [
+    ("secret-key", Class::Secret),
+    ("public-key", Class::Public),
+    ("private-key", Class::Private),
+];
 
 /// Returns what a table has for a word.
 pub(super) fn named<T: Copy>(table: &[(&str, T)], word: &str) -> Option<T> {
-    table.iter().find(|(name, _)| *name == word).map(|(_, value)| *value)
+    table
+        .iter()
+        .find(|(name, _)| *name == word)
+        .map(|(_, value)| *value)
 }
 
 fn name_of<T: PartialEq>(table: &[(&'static str, T)], value: &T) -> &'static str {
-    table.iter().rfind(|(_, other)| other == value).map_or("", |(name, _)| name)
+    table
+        .iter()
+        .rfind(|(_, other)| other == value)
+        .map_or("", |(name, _)| name)
 }
 
 /// Returns the `key-reference` of a handle.
@@ -91,8 +100,12 @@ pub fn shown(key: &Key, attribute: Attribute, kind: DeviceKind) -> Option<Value>
         }
         (AttributeValue::Bytes(bytes), _) => format!("0x{}", to_hex(bytes)).into(),
         (AttributeValue::Class(class), _) => name_of(&CLASSES, &class).into(),
-        (AttributeValue::Algorithm(Algorithm::Ec(curve)), Attribute::Curve) => name_of(&CURVES, &curve).into(),
-        (AttributeValue::Algorithm(Algorithm::MlDsa(set)), Attribute::Parameters) => format!("ML-DSA-{set}").into(),
+        (AttributeValue::Algorithm(Algorithm::Ec(curve)), Attribute::Curve) => {
+            name_of(&CURVES, &curve).into()
+        }
+        (AttributeValue::Algorithm(Algorithm::MlDsa(set)), Attribute::Parameters) => {
+            format!("ML-DSA-{set}").into()
+        }
         (AttributeValue::Algorithm(algorithm), _) => match algorithm {
             Algorithm::Aes => "aes",
             Algorithm::Des3 => "des3",
@@ -107,7 +120,8 @@ pub fn shown(key: &Key, attribute: Attribute, kind: DeviceKind) -> Option<Value>
 
 /// Reads bytes in hexadecimal digits, with `0x` or without.
 pub(super) fn hexadecimal(text: &str) -> Result<Vec<u8>, String> {
-    from_hex(without_0x(text).unwrap_or(text)).ok_or_else(|| inferred::CLI_NOT_HEXADECIMAL.to_owned())
+    from_hex(without_0x(text).unwrap_or(text))
+        .ok_or_else(|| inferred::CLI_NOT_HEXADECIMAL.to_owned())
 }
 
 fn without_0x(text: &str) -> Option<&str> {
@@ -146,10 +160,14 @@ impl Setting {
         let word = |is_known: bool| is_known.then(|| text.into());
         let value: Option<Value> = match attribute {
             Attribute::Flag(_) | Attribute::Token => text.parse::<bool>().ok().map(Value::from),
-            Attribute::Length | Attribute::ModulusBits => text.parse::<usize>().ok().map(Value::from),
-            Attribute::Id | Attribute::CheckValue | Attribute::Modulus | Attribute::Exponent | Attribute::Point => {
-                Some(format!("0x{}", to_hex(&hexadecimal(text)?)).into())
+            Attribute::Length | Attribute::ModulusBits => {
+                text.parse::<usize>().ok().map(Value::from)
             }
+            Attribute::Id
+            | Attribute::CheckValue
+            | Attribute::Modulus
+            | Attribute::Exponent
+            | Attribute::Point => Some(format!("0x{}", to_hex(&hexadecimal(text)?)).into()),
             Attribute::Curve => named(&CURVES, text).map(|curve| name_of(&CURVES, &curve).into()),
             Attribute::Class => word(named(&CLASSES, text).is_some()),
             Attribute::KeyType => word(KEY_TYPES.contains(&text)),
@@ -169,15 +187,22 @@ impl Setting {
             Self(Attribute::Flag(flag), Value::Bool(is_on)) => Change::Flag(*flag, *is_on),
             Self(Attribute::Token, Value::Bool(true)) => Change::Persist,
             Self(Attribute::Label, Value::String(label)) => Change::Label(label.clone()),
-            Self(Attribute::Id, Value::String(id)) => Change::Id(Bytes(hexadecimal(id).unwrap_or_default())),
+            Self(Attribute::Id, Value::String(id)) => {
+                Change::Id(Bytes(hexadecimal(id).unwrap_or_default()))
+            }
             _ => Change::Impossible,
         }
     }
 
     /// Returns the refusal of this value (`docs/reference/cloudhsm-cli-keys.md` 11).
     pub(super) fn refusal(&self) -> String {
-        let (name, value) = (name_of(&ATTRIBUTES, &self.0), self.1.as_str().map_or(self.1.to_string(), str::to_owned));
-        format!("Attribute {name} cannot be set to the value {value} by the user for this operation")
+        let (name, value) = (
+            name_of(&ATTRIBUTES, &self.0),
+            self.1.as_str().map_or(self.1.to_string(), str::to_owned),
+        );
+        format!(
+            "Attribute {name} cannot be set to the value {value} by the user for this operation"
+        )
     }
 }
 
@@ -189,7 +214,10 @@ pub(super) enum Criterion {
 
 impl Criterion {
     pub fn read(text: &str) -> Result<Self, String> {
-        match (text.strip_prefix("key-reference="), text.strip_prefix("attr.")) {
+        match (
+            text.strip_prefix("key-reference="),
+            text.strip_prefix("attr."),
+        ) {
             (Some(reference), _) => number(reference).map(Self::Reference),
             (_, Some(setting)) => Setting::read(setting).map(Self::Attribute),
             _ => Err(inferred::CLI_NO_FILTER.to_owned()),

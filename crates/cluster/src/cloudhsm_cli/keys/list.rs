@@ -26,9 +26,17 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         let keys = self.find_keys(request.list("filter"), true, context)?;
         let is_verbose = request.option("verbose").is_some()
-            && self.connections.require_user(false, context.network.cluster).is_ok();
-        let first = request.number("starting-token").unwrap_or(0).min(keys.len());
-        let end = first.saturating_add(request.number("max-items").unwrap_or(PAGE)).min(keys.len());
+            && self
+                .connections
+                .require_user(false, context.network.cluster)
+                .is_ok();
+        let first = request
+            .number("starting-token")
+            .unwrap_or(0)
+            .min(keys.len());
+        let end = first
+            .saturating_add(request.number("max-items").unwrap_or(PAGE))
+            .min(keys.len());
         let kind = self.connections.device_kind(context.network.cluster);
         let object = |found: &FoundKey| match is_verbose {
             true => self.key_object(found, context),
@@ -38,20 +46,29 @@ impl CloudhsmCli {
             }),
         };
         let matched: Vec<_> = keys[first..end].iter().map(object).collect();
-        let mut data =
-            json!({ "matched_keys": matched, "total_key_count": keys.len(), "returned_key_count": end - first });
+        let mut data = json!({ "matched_keys": matched, "total_key_count": keys.len(), "returned_key_count": end - first });
         if first < end && end < keys.len() {
             data["next_token"] = end.to_string().into();
         }
-        context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: is_verbose });
+        context.console.report(ToolEvent::KeysListed {
+            program: PROGRAM,
+            verbose: is_verbose,
+        });
         Ok(success(&data))
     }
 
     /// Returns the whole object of a key.
     pub(super) fn key_object(&self, found: &FoundKey, context: &Context) -> Value {
-        let (key, kind) = (found.key(), self.connections.device_kind(context.network.cluster));
+        let (key, kind) = (
+            found.key(),
+            self.connections.device_kind(context.network.cluster),
+        );
         // A session key is meant for one HSM.
-        let hsms = if key.is_token() { self.connections.connected().len() } else { 1 };
+        let hsms = if key.is_token() {
+            self.connections.connected().len()
+        } else {
+            1
+        };
         let user = |name: &String, has: fn(&Key, &str) -> bool| {
             let count = found.copies().filter(|copy| has(copy, name)).count();
             json!({ "username": name.to_ascii_lowercase(), "key-coverage": coverage(count == hsms) })
@@ -62,9 +79,9 @@ impl CloudhsmCli {
                 shared.push(name);
             }
         }
-        let attributes = ATTRIBUTES
-            .iter()
-            .filter_map(|(name, attribute)| Some(((*name).to_owned(), agreed(found, *attribute, kind)?)));
+        let attributes = ATTRIBUTES.iter().filter_map(|(name, attribute)| {
+            Some(((*name).to_owned(), agreed(found, *attribute, kind)?))
+        });
         json!({
             "key-reference": reference(key.handle),
             "key-info": {
@@ -84,7 +101,10 @@ impl CloudhsmCli {
 /// Returns an attribute, or the word for one in which the copies differ.
 fn agreed(found: &FoundKey, attribute: Attribute, kind: DeviceKind) -> Option<Value> {
     let first = found.key().attribute(attribute)?;
-    match found.copies().all(|copy| copy.attribute(attribute) == Some(first)) {
+    match found
+        .copies()
+        .all(|copy| copy.attribute(attribute) == Some(first))
+    {
         true => shown(found.key(), attribute, kind),
         false => Some(INCONSISTENT.into()),
     }

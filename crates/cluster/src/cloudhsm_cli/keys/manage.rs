@@ -44,8 +44,13 @@ impl CloudhsmCli {
         }
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         let begins = request.action == Action::ShareKey;
-        self.client(context).set_shared(&found, &request.username, begins, approvals.as_ref())?;
-        Ok(message(if begins { "Key shared successfully" } else { "Key unshared successfully" }))
+        self.client(context)
+            .set_shared(&found, &request.username, begins, approvals.as_ref())?;
+        Ok(message(if begins {
+            "Key shared successfully"
+        } else {
+            "Key unshared successfully"
+        }))
     }
 
     pub(in crate::cloudhsm_cli) fn set_attribute(
@@ -54,7 +59,10 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        let setting = Setting::new(request.option("name").unwrap_or_default(), &request.list("value").join(" "));
+        let setting = Setting::new(
+            request.option("name").unwrap_or_default(),
+            &request.list("value").join(" "),
+        );
         let setting = setting.map_err(|why| Refusal::new(HsmError::BadAttribute.id(), why))?;
         let found = self.select(request, "filter", replay, context)?;
         let (key, mut change) = (found.key(), setting.change());
@@ -66,12 +74,14 @@ impl CloudhsmCli {
         }
         self.client(context).check_change(&found, &change)?;
         let approvals = self.key_approvals(request, "approval", replay, context)?;
-        self.client(context).change_key(&found, &change, approvals.as_ref()).map_err(|error| match error {
-            ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
-                Refusal::new(error.id(), setting.refusal())
-            }
-            other => other.into(),
-        })?;
+        self.client(context)
+            .change_key(&found, &change, approvals.as_ref())
+            .map_err(|error| match error {
+                ClientError::KeyOperation(error @ HsmError::AttributeReadOnly) => {
+                    Refusal::new(error.id(), setting.refusal())
+                }
+                other => other.into(),
+            })?;
         Ok(message("Attribute set successfully"))
     }
 
@@ -82,14 +92,17 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         let found = self.select(request, "filter", replay, context)?;
-        let (key, unfit) = (found.key(), || Refusal::new("other-encoding", inferred::CLI_OTHER_ENCODING).into());
+        let (key, unfit) = (found.key(), || {
+            Refusal::new("other-encoding", inferred::CLI_OTHER_ENCODING).into()
+        });
         let form = match (request.option("encoding"), key.class) {
             (Some("pem"), Class::Public) => KeyFile::Public,
             (Some("reference-pem"), Class::Private) => KeyFile::Reference(key.handle),
             (Some("cloudhsm-reference-pem"), Class::Private) => KeyFile::OwnReference(key.handle),
             _ => return Err(unfit()),
         };
-        let Answer::Made(file) = compute(&Task::Write(key.material.public_half(), form), replay)? else {
+        let Answer::Made(file) = compute(&Task::Write(key.material.public_half(), form), replay)?
+        else {
             return Err(unfit());
         };
         let path = request.option("path").unwrap_or_default();
@@ -103,7 +116,9 @@ impl CloudhsmCli {
             ));
         }
         let origin = self.client(context).origin(found.servers()[0]);
-        context.console.report(event_about(HsmChange::KeySaved, key, &origin));
+        context
+            .console
+            .report(event_about(HsmChange::KeySaved, key, &origin));
         Ok(message("Successfully generated key file"))
     }
 }

@@ -33,8 +33,16 @@ use crate::{
 
 impl CloudhsmCli {
     /// Asks the HSMs for the keys that fit a filter. `admins` says whether an admin may do that.
-    fn find_keys(&mut self, filter: &[String], admins: bool, context: &mut Context) -> Result<Vec<FoundKey>, Refusal> {
-        let criteria: Vec<_> = filter.iter().filter_map(|text| Criterion::read(text).ok()).collect();
+    fn find_keys(
+        &mut self,
+        filter: &[String],
+        admins: bool,
+        context: &mut Context,
+    ) -> Result<Vec<FoundKey>, Refusal> {
+        let criteria: Vec<_> = filter
+            .iter()
+            .filter_map(|text| Criterion::read(text).ok())
+            .collect();
         let kind = self.connections.device_kind(context.network.cluster);
         let fits = |key: &Key| criteria.iter().all(|criterion| criterion.fits(key, kind));
         Ok(self.client(context).find_keys(admins, fits)?)
@@ -49,10 +57,19 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<FoundKey, Stop> {
         let handle = given::once(replay, || {
-            match &self.find_keys(request.list(option), request.action.is_for_admins_too(), context)?[..] {
+            match &self.find_keys(
+                request.list(option),
+                request.action.is_for_admins_too(),
+                context,
+            )?[..]
+            {
                 [found] => Ok(found.key().handle.to_string()),
                 keys => Err(Refusal::new(
-                    if keys.is_empty() { "no-key" } else { "several-keys" },
+                    if keys.is_empty() {
+                        "no-key"
+                    } else {
+                        "several-keys"
+                    },
                     format!(
                         "Key selection criteria matched {} keys. Refine selection criteria to select a single key.",
                         keys.len()
@@ -60,7 +77,9 @@ impl CloudhsmCli {
                 )),
             }
         })?;
-        Ok(self.client(context).key(handle.parse().map_err(|_| HsmError::BadObjectHandle)?)?)
+        Ok(self
+            .client(context)
+            .key(handle.parse().map_err(|_| HsmError::BadObjectHandle)?)?)
     }
 
     /// Like [`Self::select`], but fails right away, before any file is read, if the key isn't available.
@@ -84,7 +103,10 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &Context,
     ) -> Result<Option<Approvals>, Stop> {
-        request.option(option).map(|path| self.read_approvals(path, UserType::Cu, replay, context)).transpose()
+        request
+            .option(option)
+            .map(|path| self.read_approvals(path, UserType::Cu, replay, context))
+            .transpose()
     }
 }
 
@@ -93,7 +115,9 @@ fn seed(replay: &mut Replay, context: &Context) -> Result<[u8; 32], Stop> {
     let (cluster, now) = (&*context.network.cluster, context.network.clock.micros());
     let words = format!("key {} {} {now}", cluster.id(), cluster.next_key());
     let kept = given::once(replay, || Ok(to_hex(&context.salt.chance(&words))))?;
-    Ok(from_hex(&kept).and_then(|seed| seed.try_into().ok()).unwrap_or_default())
+    Ok(from_hex(&kept)
+        .and_then(|seed| seed.try_into().ok())
+        .unwrap_or_default())
 }
 
 fn compute(task: &Task, replay: &mut Replay) -> Result<Answer, Stop> {
@@ -106,7 +130,9 @@ fn bytes_of(request: &Request, name: &str, replay: &mut Replay) -> Result<Bytes,
         Some(path) => Ok(Bytes(given::read(replay, path)?.to_vec())),
         None => {
             let bytes = BASE64_STANDARD.decode(request.option(name).unwrap_or_default());
-            bytes.map(Bytes).map_err(|_| Refusal::new("not-base64", inferred::CLI_NOT_BASE64).into())
+            bytes
+                .map(Bytes)
+                .map_err(|_| Refusal::new("not-base64", inferred::CLI_NOT_BASE64).into())
         }
     }
 }
@@ -114,7 +140,10 @@ fn bytes_of(request: &Request, name: &str, replay: &mut Replay) -> Result<Bytes,
 /// Returns the function of `--hash-function`. That of `--mgf` must be the same.
 fn hash(request: &Request) -> Result<Hash, Refusal> {
     let word = request.option("hash-function").unwrap_or_default();
-    if request.option("mgf").is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(word)) {
+    if request
+        .option("mgf")
+        .is_some_and(|mgf| mgf.strip_prefix("mgf1-") != Some(word))
+    {
         return Err(Refusal::new("other-mgf", inferred::CLI_OTHER_MGF));
     }
     Ok(match word {

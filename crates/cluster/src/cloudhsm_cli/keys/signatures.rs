@@ -24,15 +24,23 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
     let scheme = match &*request.kind {
         "ecdsa" => Scheme::Ecdsa(hash(request)?),
         "rsa-pkcs" => Scheme::RsaPkcs(hash(request)?),
-        "rsa-pkcs-pss" => Scheme::RsaPss(hash(request)?, request.number("salt-length").unwrap_or_default()),
+        "rsa-pkcs-pss" => Scheme::RsaPss(
+            hash(request)?,
+            request.number("salt-length").unwrap_or_default(),
+        ),
         "ed25519" => Scheme::Ed25519,
         "ed25519ph" => Scheme::Ed25519ph,
         _ => Scheme::MlDsa,
     };
-    let is_digest = request.option("data-type").is_some_and(|kind| kind != "raw");
+    let is_digest = request
+        .option("data-type")
+        .is_some_and(|kind| kind != "raw");
     let path = request.option("data-path");
     if !is_digest && let (Some(path), Some(hash)) = (path, scheme.prehash()) {
-        return Ok(Message::from_digest(scheme, given::digest(replay, path, hash)?));
+        return Ok(Message::from_digest(
+            scheme,
+            given::digest(replay, path, hash)?,
+        ));
     }
     let data = bytes_of(request, "data", replay)?;
     if scheme == Scheme::Ed25519 && data.0.len() > ED25519_MAX {
@@ -42,9 +50,15 @@ fn message_of(request: &Request, replay: &mut Replay) -> Result<Message, Stop> {
             path.unwrap_or("The data"),
             data.0.len()
         );
-        return Err(Refusal::from(HsmError::InvalidInput).explained(notice).into());
+        return Err(Refusal::from(HsmError::InvalidInput)
+            .explained(notice)
+            .into());
     }
-    Ok(Message { scheme, data, is_digest })
+    Ok(Message {
+        scheme,
+        data,
+        is_digest,
+    })
 }
 
 impl CloudhsmCli {
@@ -56,11 +70,16 @@ impl CloudhsmCli {
     ) -> Result<String, Stop> {
         let found = self.select_for_use(request, "key-filter", replay, context)?;
         let (message, seed) = (message_of(request, replay)?, seed(replay, context)?);
-        let signature = self.client(context).sign(&found, message, seed, replay).map_err(stopped)?;
+        let signature = self
+            .client(context)
+            .sign(&found, message, seed, replay)
+            .map_err(stopped)?;
         let approvals = self.key_approvals(request, "approval", replay, context)?;
         self.client(context).authorize(&signature, &[approvals])?;
         let signature = BASE64_STANDARD.encode(signature.output);
-        Ok(success(&json!({ "key-reference": reference(found.key().handle), "signature": signature })))
+        Ok(success(
+            &json!({ "key-reference": reference(found.key().handle), "signature": signature }),
+        ))
     }
 
     pub(in crate::cloudhsm_cli) fn verify(
@@ -70,8 +89,13 @@ impl CloudhsmCli {
         context: &mut Context,
     ) -> Result<String, Stop> {
         let found = self.select_for_use(request, "key-filter", replay, context)?;
-        let (signed, signature) = (message_of(request, replay)?, bytes_of(request, "signature", replay)?);
-        self.client(context).verify(&found, signed, signature, replay).map_err(stopped)?;
+        let (signed, signature) = (
+            message_of(request, replay)?,
+            bytes_of(request, "signature", replay)?,
+        );
+        self.client(context)
+            .verify(&found, signed, signature, replay)
+            .map_err(stopped)?;
         Ok(message("Signature verified successfully"))
     }
 }

@@ -8,8 +8,8 @@ use crate::{
     cloudhsm_cli::{
         help,
         table::{
-            APPROVAL, CLUSTER_ID, CLUSTER_IDS, PAGE, ROLE, flag, number, option, paged, plain, published, required,
-            told, with_usage,
+            APPROVAL, CLUSTER_ID, CLUSTER_IDS, PAGE, ROLE, flag, number, option, paged, plain,
+            published, required, told, with_usage,
         },
     },
     inferred,
@@ -57,7 +57,11 @@ macro_rules! shares {
             value: Value::Any("SHARE_CRYPTO_USERS"),
             ..told(
                 flag("share-crypto-users"),
-                concat!("Space separated list of Crypto User usernames to share the ", $key, " key with"),
+                concat!(
+                    "Space separated list of Crypto User usernames to share the ",
+                    $key,
+                    " key with"
+                ),
             )
         }
     };
@@ -143,23 +147,44 @@ pub const KEY: CommandSpec = CommandSpec {
         CommandSpec {
             commands: &[
                 secret!("aes", "Generate an AES key", "AES"),
-                secret!("generic-secret", "Generate a generic secret key", "generic secret"),
+                secret!(
+                    "generic-secret",
+                    "Generate a generic secret key",
+                    "generic secret"
+                ),
             ],
             ..plain("generate-symmetric", inferred::ABOUT_GENERATE_SYMMETRIC)
         },
-        CommandSpec { commands: &PAIRS, ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR) },
+        CommandSpec {
+            commands: &PAIRS,
+            ..plain("generate-asymmetric-pair", inferred::ABOUT_GENERATE_PAIR)
+        },
         paged(
             "delete",
             "Delete a key in the HSM cluster",
-            const { &[CLUSTER_ID, filter!("filter", "FILTER", "a matching key for deletion")] },
+            const {
+                &[
+                    CLUSTER_ID,
+                    filter!("filter", "FILTER", "a matching key for deletion"),
+                ]
+            },
         ),
         SHARE,
         UNSHARE,
         SET_ATTRIBUTE,
         GENERATE_FILE,
-        CommandSpec { commands: &[IMPORT_PEM], ..plain("import", inferred::ABOUT_IMPORT) },
-        CommandSpec { commands: &WRAP, ..plain("wrap", inferred::ABOUT_WRAP) },
-        CommandSpec { commands: &UNWRAP, ..plain("unwrap", inferred::ABOUT_UNWRAP) },
+        CommandSpec {
+            commands: &[IMPORT_PEM],
+            ..plain("import", inferred::ABOUT_IMPORT)
+        },
+        CommandSpec {
+            commands: &WRAP,
+            ..plain("wrap", inferred::ABOUT_WRAP)
+        },
+        CommandSpec {
+            commands: &UNWRAP,
+            ..plain("unwrap", inferred::ABOUT_UNWRAP)
+        },
         REPLICATE,
     ],
     ..plain("key", inferred::ABOUT_KEY)
@@ -170,7 +195,10 @@ const LIST: CommandSpec = paged(
     "List the keys the current user owns, shares, and all public keys in the HSM cluster",
     &[
         CLUSTER_ID,
-        Opt { required: false, ..filter!("filter", "FILTER", "matching key(s) to list") },
+        Opt {
+            required: false,
+            ..filter!("filter", "FILTER", "matching key(s) to list")
+        },
         number(told(
             option("max-items", "MAX_ITEMS"),
             "The total number of items to return in the command's output. If the total number of items available is \
@@ -213,8 +241,19 @@ const PAIRS: [CommandSpec; 3] = [
         "EC",
         "EC private",
         Opt {
-            possible: &["prime256v1", "secp256r1", "secp224r1", "secp384r1", "secp256k1", "secp521r1", "ed25519"],
-            ..told(required("curve", "CURVE"), "Elliptic curve used to generate the key pair")
+            possible: &[
+                "prime256v1",
+                "secp256r1",
+                "secp224r1",
+                "secp384r1",
+                "secp256k1",
+                "secp521r1",
+                "ed25519"
+            ],
+            ..told(
+                required("curve", "CURVE"),
+                "Elliptic curve used to generate the key pair"
+            )
         }
     ),
     pair!(
@@ -224,7 +263,10 @@ const PAIRS: [CommandSpec; 3] = [
         "ML-DSA",
         Opt {
             possible: &["ML-DSA-44", "ML-DSA-65", "ML-DSA-87"],
-            ..told(required("mldsa-algorithm", "MLDSA_ALGORITHM"), "ML-DSA algorithm")
+            ..told(
+                required("mldsa-algorithm", "MLDSA_ALGORITHM"),
+                "ML-DSA algorithm"
+            )
         }
     ),
 ];
@@ -237,7 +279,10 @@ const SHARE: CommandSpec = with_usage(
         &[
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key for sharing"),
-            told(required("username", "USERNAME"), "A username with which the key will be shared"),
+            told(
+                required("username", "USERNAME"),
+                "A username with which the key will be shared",
+            ),
             ROLE,
             APPROVAL,
         ],
@@ -252,7 +297,10 @@ const UNSHARE: CommandSpec = with_usage(
         &[
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key for unsharing"),
-            told(required("username", "USERNAME"), "A username with which the key will be unshared"),
+            told(
+                required("username", "USERNAME"),
+                "A username with which the key will be unshared",
+            ),
             ROLE,
             APPROVAL,
         ],
@@ -268,8 +316,17 @@ const SET_ATTRIBUTE: CommandSpec = with_usage(
             CLUSTER_ID,
             filter!("filter", "FILTER", "a matching key to modify"),
             Opt {
-                check: Some(|name| if TEMPLATES.contains(&name) { Ok(()) } else { attribute(name).map(drop) }),
-                ..told(required("name", "KEY_ATTRIBUTE"), "Name of attribute to be set")
+                check: Some(|name| {
+                    if TEMPLATES.contains(&name) {
+                        Ok(())
+                    } else {
+                        attribute(name).map(drop)
+                    }
+                }),
+                ..told(
+                    required("name", "KEY_ATTRIBUTE"),
+                    "Name of attribute to be set",
+                )
             },
             Opt {
                 value: Value::Several("KEY_ATTRIBUTE_VALUE"),
@@ -297,24 +354,36 @@ const GENERATE_FILE: CommandSpec = with_usage(
                      - cloudhsm-reference-pem: CloudHSM reference PEM format (supports private keys)",
                 )
             },
-            told(required("path", "PATH"), "Filepath where the key file will be written"),
+            told(
+                required("path", "PATH"),
+                "Filepath where the key file will be written",
+            ),
             filter!("filter", "FILTER", "a matching key for file generation"),
         ],
     ),
 );
 
 const IMPORT_PEM: CommandSpec = CommandSpec {
-    page: Some(Page { is_tight: true, ..PAGE }),
+    page: Some(Page {
+        is_tight: true,
+        ..PAGE
+    }),
     ..paged(
         "pem",
         "Import key from a PEM file",
         &[
             CLUSTER_ID,
-            told(required("path", "PATH"), "Path where the key is located in PEM format"),
+            told(
+                required("path", "PATH"),
+                "Path where the key is located in PEM format",
+            ),
             told(required("label", "LABEL"), "Label for the imported key"),
             Opt {
                 possible: &["ec-public", "rsa-public"],
-                ..told(required("key-type-class", "KEY_TYPE_CLASS"), "Key type and class of the imported key")
+                ..told(
+                    required("key-type-class", "KEY_TYPE_CLASS"),
+                    "Key type and class of the imported key",
+                )
             },
             attributes!("IMPORT_KEY_ATTRIBUTES", "imported"),
         ],
@@ -348,15 +417,27 @@ const REPLICATE: CommandSpec = paged(
     "Replicate a key from a source to a destination cluster",
     &[
         filter!("filter", "FILTER", "matching key on the source cluster"),
-        told(required(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"), "Source cluster ID"),
-        told(required(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"), "Destination cluster ID"),
+        told(
+            required(CLUSTER_IDS[0], "SOURCE_CLUSTER_ID"),
+            "Source cluster ID",
+        ),
+        told(
+            required(CLUSTER_IDS[1], "DESTINATION_CLUSTER_ID"),
+            "Destination cluster ID",
+        ),
     ],
 );
 
 pub const CRYPTO: CommandSpec = CommandSpec {
     commands: &[
-        CommandSpec { commands: &SIGN, ..plain("sign", inferred::ABOUT_SIGN) },
-        CommandSpec { commands: &VERIFY, ..plain("verify", inferred::ABOUT_VERIFY) },
+        CommandSpec {
+            commands: &SIGN,
+            ..plain("sign", inferred::ABOUT_SIGN)
+        },
+        CommandSpec {
+            commands: &VERIFY,
+            ..plain("verify", inferred::ABOUT_VERIFY)
+        },
     ],
     ..plain("crypto", inferred::ABOUT_CRYPTO)
 };
@@ -373,7 +454,17 @@ const SIGN: [CommandSpec; 6] = [
     paged(
         "rsa-pkcs-pss",
         "Sign with the RSA-PKCS-PSS mechanism",
-        &[CLUSTER_ID, KEY_FILTER, HASH, SIGNED_PATH, SIGNED, PSS_MGF, SALT, APPROVAL, DATA_TYPE],
+        &[
+            CLUSTER_ID,
+            KEY_FILTER,
+            HASH,
+            SIGNED_PATH,
+            SIGNED,
+            PSS_MGF,
+            SALT,
+            APPROVAL,
+            DATA_TYPE,
+        ],
     ),
     in_lines(paged(
         "ed25519",
@@ -383,7 +474,15 @@ const SIGN: [CommandSpec; 6] = [
     in_lines(paged(
         "ed25519ph",
         "Sign with the Ed25519ph mechanism",
-        &[CLUSTER_ID, KEY_FILTER, SIGNED_PATH, SIGNED, APPROVAL, NEEDED_DATA_TYPE, SHA_512],
+        &[
+            CLUSTER_ID,
+            KEY_FILTER,
+            SIGNED_PATH,
+            SIGNED,
+            APPROVAL,
+            NEEDED_DATA_TYPE,
+            SHA_512,
+        ],
     )),
     CommandSpec {
         options: &[KEY_FILTER, MU, SHAKE, DATA, DATA_PATH, APPROVAL],
@@ -391,7 +490,15 @@ const SIGN: [CommandSpec; 6] = [
     },
 ];
 
-const SIGNING: &[Opt] = &[CLUSTER_ID, KEY_FILTER, HASH, SIGNED_PATH, SIGNED, APPROVAL, DATA_TYPE];
+const SIGNING: &[Opt] = &[
+    CLUSTER_ID,
+    KEY_FILTER,
+    HASH,
+    SIGNED_PATH,
+    SIGNED,
+    APPROVAL,
+    DATA_TYPE,
+];
 
 const VERIFY: [CommandSpec; 6] = [
     with_usage(
@@ -402,98 +509,236 @@ const VERIFY: [CommandSpec; 6] = [
     paged(
         "rsa-pkcs-pss",
         "Verify with the RSA-PKCS-PSS mechanism",
-        &[CLUSTER_ID, KEY_FILTER, HASH, VERIFIED_PATH, VERIFIED, SIGNATURE_PATH, SIGNATURE, PSS_MGF, SALT, DATA_TYPE],
+        &[
+            CLUSTER_ID,
+            KEY_FILTER,
+            HASH,
+            VERIFIED_PATH,
+            VERIFIED,
+            SIGNATURE_PATH,
+            SIGNATURE,
+            PSS_MGF,
+            SALT,
+            DATA_TYPE,
+        ],
     ),
     paged(
         "ed25519",
         "Verify with the Ed25519 mechanism",
-        &[CLUSTER_ID, KEY_FILTER, VERIFIED_PATH, VERIFIED, SIGNATURE_PATH, SIGNATURE],
+        &[
+            CLUSTER_ID,
+            KEY_FILTER,
+            VERIFIED_PATH,
+            VERIFIED,
+            SIGNATURE_PATH,
+            SIGNATURE,
+        ],
     ),
     paged(
         "ed25519ph",
         "Verify with the Ed25519ph mechanism",
-        &[CLUSTER_ID, KEY_FILTER, VERIFIED_PATH, VERIFIED, SIGNATURE_PATH, SIGNATURE, NEEDED_DATA_TYPE, SHA_512],
+        &[
+            CLUSTER_ID,
+            KEY_FILTER,
+            VERIFIED_PATH,
+            VERIFIED,
+            SIGNATURE_PATH,
+            SIGNATURE,
+            NEEDED_DATA_TYPE,
+            SHA_512,
+        ],
     ),
     paged(
         "ml-dsa",
         inferred::ABOUT_VERIFY_ML_DSA,
-        &[KEY_FILTER, MU, SHAKE, VERIFIED_PATH, VERIFIED, SIGNATURE_PATH, SIGNATURE],
+        &[
+            KEY_FILTER,
+            MU,
+            SHAKE,
+            VERIFIED_PATH,
+            VERIFIED,
+            SIGNATURE_PATH,
+            SIGNATURE,
+        ],
     ),
 ];
 
-const VERIFYING: &[Opt] =
-    &[CLUSTER_ID, KEY_FILTER, HASH, VERIFIED_PATH, VERIFIED, SIGNATURE_PATH, SIGNATURE, DATA_TYPE];
+const VERIFYING: &[Opt] = &[
+    CLUSTER_ID,
+    KEY_FILTER,
+    HASH,
+    VERIFIED_PATH,
+    VERIFIED,
+    SIGNATURE_PATH,
+    SIGNATURE,
+    DATA_TYPE,
+];
 
 /// The option that names the key of a quorum token.
-pub const TOKEN_FILTER: Opt = Opt { required: false, ..filter!("filter", "FILTER", "a matching key") };
+pub const TOKEN_FILTER: Opt = Opt {
+    required: false,
+    ..filter!("filter", "FILTER", "a matching key")
+};
 
 const SESSION: Opt = told(
     flag("session"),
     "Creates a session key that exists only in the current session. The key cannot be recovered after the session ends",
 );
-const MANAGE: Opt = quorum("manage-key-quorum-value", "MANAGE_KEY_QUORUM_VALUE", "use-key-quorum-value");
-const USE: Opt = quorum("use-key-quorum-value", "USE_KEY_QUORUM_VALUE", "manage-key-quorum-value");
-const MANAGE_PRIVATE: Opt =
-    quorum("manage-private-key-quorum-value", "MANAGE_PRIVATE_KEY_QUORUM_VALUE", "use-private-key-quorum-value");
-const USE_PRIVATE: Opt =
-    quorum("use-private-key-quorum-value", "USE_PRIVATE_KEY_QUORUM_VALUE", "manage-private-key-quorum-value");
-const AAD: Opt = in_hex(told(option("aad", "AAD"), "Aes GCM Additional Authenticated Data (AAD) value, in hex"));
-const TAG: Opt = number(told(required("tag-length-bits", "TAG_LENGTH_BITS"), "Aes GCM tag length in bits"));
-const HASH: Opt =
-    Opt { possible: &["sha1", "sha224", "sha256", "sha384", "sha512"], ..required("hash-function", "HASH_FUNCTION") };
+const MANAGE: Opt = quorum(
+    "manage-key-quorum-value",
+    "MANAGE_KEY_QUORUM_VALUE",
+    "use-key-quorum-value",
+);
+const USE: Opt = quorum(
+    "use-key-quorum-value",
+    "USE_KEY_QUORUM_VALUE",
+    "manage-key-quorum-value",
+);
+const MANAGE_PRIVATE: Opt = quorum(
+    "manage-private-key-quorum-value",
+    "MANAGE_PRIVATE_KEY_QUORUM_VALUE",
+    "use-private-key-quorum-value",
+);
+const USE_PRIVATE: Opt = quorum(
+    "use-private-key-quorum-value",
+    "USE_PRIVATE_KEY_QUORUM_VALUE",
+    "manage-private-key-quorum-value",
+);
+const AAD: Opt = in_hex(told(
+    option("aad", "AAD"),
+    "Aes GCM Additional Authenticated Data (AAD) value, in hex",
+));
+const TAG: Opt = number(told(
+    required("tag-length-bits", "TAG_LENGTH_BITS"),
+    "Aes GCM tag length in bits",
+));
+const HASH: Opt = Opt {
+    possible: &["sha1", "sha224", "sha256", "sha384", "sha512"],
+    ..required("hash-function", "HASH_FUNCTION")
+};
 const MGF: Opt = Opt {
-    possible: &["mgf1-sha1", "mgf1-sha224", "mgf1-sha256", "mgf1-sha384", "mgf1-sha512"],
+    possible: &[
+        "mgf1-sha1",
+        "mgf1-sha224",
+        "mgf1-sha256",
+        "mgf1-sha384",
+        "mgf1-sha512",
+    ],
     ..required("mgf", "MGF")
 };
 const WRAPPING_HASH: Opt = told(HASH, "Hash algorithm");
 const WRAPPING_MGF: Opt = told(MGF, "Mask Generation Function algorithm");
 const PSS_MGF: Opt = told(MGF, "The mask generation function");
-const SHA_512: Opt = Opt { possible: &["sha512"], ..told(HASH, "Hash function") };
-const SHAKE: Opt = Opt { possible: &["shake256"], ..told(HASH, "The hash function to use with ML-DSA.") };
-const SALT: Opt = number(told(required("salt-length", "SALT_LENGTH"), "The salt length"));
+const SHA_512: Opt = Opt {
+    possible: &["sha512"],
+    ..told(HASH, "Hash function")
+};
+const SHAKE: Opt = Opt {
+    possible: &["shake256"],
+    ..told(HASH, "The hash function to use with ML-DSA.")
+};
+const SALT: Opt = number(told(
+    required("salt-length", "SALT_LENGTH"),
+    "The salt length",
+));
 const KEY_FILTER: Opt = filter!("key-filter", "KEY_FILTER", "a matching key");
-const DATA_PATH: Opt = Opt { either: Some("data"), ..option("data-path", "DATA_PATH") };
-const DATA: Opt = Opt { either: Some("data"), ..option("data", "DATA") };
-const SIGNED_PATH: Opt = told(DATA_PATH, "The path to the file containing the data to be signed");
+const DATA_PATH: Opt = Opt {
+    either: Some("data"),
+    ..option("data-path", "DATA_PATH")
+};
+const DATA: Opt = Opt {
+    either: Some("data"),
+    ..option("data", "DATA")
+};
+const SIGNED_PATH: Opt = told(
+    DATA_PATH,
+    "The path to the file containing the data to be signed",
+);
 const SIGNED: Opt = told(DATA, "Base64 Encoded data to be signed");
-const VERIFIED_PATH: Opt = told(DATA_PATH, "The path to the file containing the data to be verified");
+const VERIFIED_PATH: Opt = told(
+    DATA_PATH,
+    "The path to the file containing the data to be verified",
+);
 const VERIFIED: Opt = told(DATA, "Base64 encoded data to be verified");
 const SIGNATURE_PATH: Opt = Opt {
     either: Some("signature"),
-    ..told(option("signature-path", "SIGNATURE_PATH"), "The path to where the signature is located")
+    ..told(
+        option("signature-path", "SIGNATURE_PATH"),
+        "The path to where the signature is located",
+    )
 };
 const SIGNATURE: Opt = Opt {
     either: Some("signature"),
-    ..told(option("signature", "SIGNATURE"), "Base64 encoded signature to be verified")
+    ..told(
+        option("signature", "SIGNATURE"),
+        "Base64 encoded signature to be verified",
+    )
 };
 const DATA_TYPE: Opt = Opt {
     possible: &["raw", "digest"],
-    ..told(option("data-type", "DATA_TYPE"), "The type of data passed in, either raw or digest")
+    ..told(
+        option("data-type", "DATA_TYPE"),
+        "The type of data passed in, either raw or digest",
+    )
 };
-const NEEDED_DATA_TYPE: Opt = Opt { required: true, ..DATA_TYPE };
+const NEEDED_DATA_TYPE: Opt = Opt {
+    required: true,
+    ..DATA_TYPE
+};
 const MU: Opt = Opt {
     possible: &["raw", "external-mu"],
-    ..told(NEEDED_DATA_TYPE, "Specifies if the data is raw or has been processed using external mu.")
+    ..told(
+        NEEDED_DATA_TYPE,
+        "Specifies if the data is raw or has been processed using external mu.",
+    )
 };
 
 const fn attributes(name: &'static str, value: &'static str, help: &'static str) -> Opt {
-    Opt { value: Value::Any(value), check: Some(|text| Setting::read(text).map(drop)), ..told(flag(name), help) }
+    Opt {
+        value: Value::Any(value),
+        check: Some(|text| Setting::read(text).map(drop)),
+        ..told(flag(name), help)
+    }
 }
 
 /// Returns one of the two values of a quorum, which are given together.
 const fn quorum(name: &'static str, value: &'static str, other: &'static str) -> Opt {
-    Opt { needs: Some(other), ..number(option(name, value)) }
+    Opt {
+        needs: Some(other),
+        ..number(option(name, value))
+    }
 }
 
 const fn in_hex(option: Opt) -> Opt {
-    Opt { check: Some(|text| hexadecimal(text).map(drop)), ..option }
+    Opt {
+        check: Some(|text| hexadecimal(text).map(drop)),
+        ..option
+    }
 }
 
-const fn mechanism(name: &'static str, about: &'static str, options: &'static [Opt]) -> CommandSpec {
-    CommandSpec { page: Some(Page { is_bare: true, ..PAGE }), ..paged(name, about, options) }
+const fn mechanism(
+    name: &'static str,
+    about: &'static str,
+    options: &'static [Opt],
+) -> CommandSpec {
+    CommandSpec {
+        page: Some(Page {
+            is_bare: true,
+            ..PAGE
+        }),
+        ..paged(name, about, options)
+    }
 }
 
 const fn in_lines(command: CommandSpec) -> CommandSpec {
-    let Some(page) = command.page else { return command };
-    CommandSpec { page: Some(Page { in_lines: true, ..page }), ..command }
+    let Some(page) = command.page else {
+        return command;
+    };
+    CommandSpec {
+        page: Some(Page {
+            in_lines: true,
+            ..page
+        }),
+        ..command
+    }
 }

@@ -43,15 +43,24 @@ fn mechanism(request: &Request, iv: &[u8]) -> Result<Wrapping, Refusal> {
         "rsa-oaep" => Wrapping::RsaOaep(hash(request)?),
         "rsa-aes" => Wrapping::RsaAes(hash(request)?),
         _ => {
-            let bits = request.number("tag-length-bits").filter(|bits| TAG_BITS.contains(bits));
+            let bits = request
+                .number("tag-length-bits")
+                .filter(|bits| TAG_BITS.contains(bits));
             let (iv, aad) = (Bytes(iv.to_vec()), Bytes(in_hex(request, "aad")));
-            Wrapping::Gcm { iv, aad, tag: bits.ok_or(HsmError::InvalidInput)? / 8 }
+            Wrapping::Gcm {
+                iv,
+                aad,
+                tag: bits.ok_or(HsmError::InvalidInput)? / 8,
+            }
         }
     })
 }
 
 fn in_hex(request: &Request, option: &str) -> Vec<u8> {
-    request.option(option).and_then(|text| hexadecimal(text).ok()).unwrap_or_default()
+    request
+        .option(option)
+        .and_then(|text| hexadecimal(text).ok())
+        .unwrap_or_default()
 }
 
 impl CloudhsmCli {
@@ -65,7 +74,10 @@ impl CloudhsmCli {
         let wrapping = self.select_for_use(request, "wrapping-filter", replay, context)?;
         let (key, with, seed) = (payload.key(), wrapping.key(), seed(replay, context)?);
         let (iv, how) = (&seed[..IV], mechanism(request, &seed[..IV])?);
-        let prepared = self.client(context).wrap(&payload, &wrapping, how, seed, replay).map_err(stopped)?;
+        let prepared = self
+            .client(context)
+            .wrap(&payload, &wrapping, how, seed, replay)
+            .map_err(stopped)?;
         let approvals = [
             self.key_approvals(request, "payload-approval", replay, context)?,
             self.key_approvals(request, "wrapping-approval", replay, context)?,
@@ -76,8 +88,7 @@ impl CloudhsmCli {
             Ok(String::new())
         })?;
         let mut wrapped = prepared.output;
-        let mut data =
-            json!({ "payload_key_reference": reference(key.handle), "wrapping_key_reference": reference(with.handle) });
+        let mut data = json!({ "payload_key_reference": reference(key.handle), "wrapping_key_reference": reference(with.handle) });
         match &*request.kind {
             "aes-gcm" => data["iv"] = format!("0x{}", to_hex(iv)).into(),
             WITH_IV => wrapped = [iv, &wrapped].concat(),
@@ -96,7 +107,8 @@ impl CloudhsmCli {
         replay: &mut Replay,
         context: &mut Context,
     ) -> Result<String, Stop> {
-        self.client(context).check_new_key(request.option("session").is_none())?;
+        self.client(context)
+            .check_new_key(request.option("session").is_none())?;
         let (reading, class) = match request.option("key-type-class") {
             Some("aes") => (Reading::Secret(Algorithm::Aes), Class::Secret),
             Some("des3") => (Reading::Secret(Algorithm::Des3), Class::Secret),
@@ -113,9 +125,18 @@ impl CloudhsmCli {
             in_hex(request, "iv")
         };
         let how = mechanism(request, &iv)?;
-        let material = self.client(context).unwrap(&found, how, Bytes(wrapped), reading, replay).map_err(stopped)?;
+        let material = self
+            .client(context)
+            .unwrap(&found, how, Bytes(wrapped), reading, replay)
+            .map_err(stopped)?;
         let approvals = self.key_approvals(request, "approval", replay, context)?;
-        let stored = self.client(context).store_unwrapped(template.key(material), &found, approvals.as_ref())?;
-        Ok(success(&json!({ "key": self.key_object(&stored, context) })))
+        let stored = self.client(context).store_unwrapped(
+            template.key(material),
+            &found,
+            approvals.as_ref(),
+        )?;
+        Ok(success(
+            &json!({ "key": self.key_object(&stored, context) }),
+        ))
     }
 }

@@ -21,13 +21,21 @@ pub static ENABLE_E2E: CmuCommand = CmuCommand {
     name: "enable_e2e",
     description: inferred::HELP_ENABLE_E2E,
     limited: true,
-    run: Run::Servers(Servers { each: enable, after: finish, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        each: enable,
+        after: finish,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
 fn enable(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let file = task.replay().read(&target.server().owner_cert_path)?;
-    Ok(if encrypt(target, file, context)? { Next::Done } else { Next::Failed })
+    Ok(if encrypt(target, file, context)? {
+        Next::Done
+    } else {
+        Next::Failed
+    })
 }
 
 fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -36,21 +44,37 @@ fn finish(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
 }
 
 /// Encrypts the session with a server, and prints how that went. Returns true if it is encrypted now.
-pub fn encrypt(target: &mut Target, file: Option<&[u8]>, context: &mut Context) -> Result<bool, Refusal> {
-    let encryption = target.connections.encrypt(target.index, file, &mut context.network)?;
+pub fn encrypt(
+    target: &mut Target,
+    file: Option<&[u8]>,
+    context: &mut Context,
+) -> Result<bool, Refusal> {
+    let encryption = target
+        .connections
+        .encrypt(target.index, file, &mut context.network)?;
     let (index, server) = (target.index, target.server());
     let lines = match encryption {
         Encryption::Done => wording::encrypted(index, server),
-        Encryption::Foreign => wording::unencrypted(index, server, wording::FOREIGN_CERTIFICATE, false),
-        Encryption::NotACertificate => wording::unencrypted(index, server, inferred::NOT_A_CERTIFICATE, true),
-        Encryption::NoFile => wording::unencrypted(index, server, &wording::missing_certificate(server), true),
+        Encryption::Foreign => {
+            wording::unencrypted(index, server, wording::FOREIGN_CERTIFICATE, false)
+        }
+        Encryption::NotACertificate => {
+            wording::unencrypted(index, server, inferred::NOT_A_CERTIFICATE, true)
+        }
+        Encryption::NoFile => {
+            wording::unencrypted(index, server, &wording::missing_certificate(server), true)
+        }
     };
     context.console.print(&lines);
     let path = &server.owner_cert_path;
-    let is_repeat =
-        !target.is_first() && target.connections.servers()[..index].iter().any(|other| other.owner_cert_path == *path);
+    let is_repeat = !target.is_first()
+        && target.connections.servers()[..index]
+            .iter()
+            .any(|other| other.owner_cert_path == *path);
     if encryption == Encryption::NotACertificate && !is_repeat {
-        context.console.explain(file.and_then(|file| diagnosis::explain(path, file, Expected::Certificate)));
+        context
+            .console
+            .explain(file.and_then(|file| diagnosis::explain(path, file, Expected::Certificate)));
     }
     Ok(encryption == Encryption::Done)
 }

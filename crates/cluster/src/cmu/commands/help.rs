@@ -12,7 +12,11 @@ use crate::{
 
 pub static HELP: CmuCommand = CmuCommand {
     name: "help",
-    params: &[Param { syntax: "[Command]", help: None, kind: ParamKind::OptionalCommandName }],
+    params: &[Param {
+        syntax: "[Command]",
+        help: None,
+        kind: ParamKind::OptionalCommandName,
+    }],
     description: inferred::HELP_HELP,
     limited: true,
     run: Run::Once(help),
@@ -28,7 +32,9 @@ fn help(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, S
 }
 
 fn list(context: &mut Context) {
-    let listed = COMMANDS.iter().filter(|command| command.availability != Availability::UnknownInGlobalMode);
+    let listed = COMMANDS
+        .iter()
+        .filter(|command| command.availability != Availability::UnknownInGlobalMode);
     listed.for_each(|command| context.console.line(command.name));
 }
 
@@ -46,10 +52,16 @@ fn help_on(word: &str, server_mode: bool, context: &mut Context) {
 
 fn describe(command: &CmuCommand, context: &mut Context) {
     context.console.line(&command.syntax());
-    let arguments: Vec<&str> = command.params.iter().filter_map(|param| param.help).collect();
+    let arguments: Vec<&str> = command
+        .params
+        .iter()
+        .filter_map(|param| param.help)
+        .collect();
     if !arguments.is_empty() {
         context.console.line(inferred::HELP_ARGUMENTS);
-        arguments.into_iter().for_each(|line| context.console.line(line));
+        arguments
+            .into_iter()
+            .for_each(|line| context.console.line(line));
     }
     context.console.line(inferred::HELP_DESCRIPTION);
     context.console.line(command.description);

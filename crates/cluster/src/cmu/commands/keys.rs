@@ -11,49 +11,100 @@ use crate::{
         task::{Bytes, Collected, Item, Next, Stop, Target, Task},
         wording,
     },
-    hsm::{Attribute, Change, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, SessionHandle, UserType},
+    hsm::{
+        Attribute, Change, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, SessionHandle,
+        UserType,
+    },
     inferred, key_text,
 };
 
 const KEY: Param = param(ParamKind::Number, "<key handle>", inferred::HELP_ARG_KEY);
-const ATTRIBUTE: Param = param(ParamKind::Number, "<attribute id>", inferred::HELP_ARG_ATTRIBUTE);
+const ATTRIBUTE: Param = param(
+    ParamKind::Number,
+    "<attribute id>",
+    inferred::HELP_ARG_ATTRIBUTE,
+);
 const USER: Param = param(ParamKind::Number, "<user id>", inferred::HELP_ARG_USER_ID);
-const OUTPUT: Param = param(ParamKind::OptionalFile, "[<output file>]", inferred::HELP_ARG_OUTPUT);
+const OUTPUT: Param = param(
+    ParamKind::OptionalFile,
+    "[<output file>]",
+    inferred::HELP_ARG_OUTPUT,
+);
 
 /// What the commands that show keys have in common.
-const SHOWING: Servers = Servers { before: synchronize, after: save, ..Servers::PLAIN };
+const SHOWING: Servers = Servers {
+    before: synchronize,
+    after: save,
+    ..Servers::PLAIN
+};
 
 pub static FIND_ALL_KEYS: CmuCommand = CmuCommand {
     name: "findAllKeys",
-    params: &[USER, param(ParamKind::Switch, "<key hash (0/1)>", inferred::HELP_ARG_HASH), OUTPUT],
+    params: &[
+        USER,
+        param(
+            ParamKind::Switch,
+            "<key hash (0/1)>",
+            inferred::HELP_ARG_HASH,
+        ),
+        OUTPUT,
+    ],
     description: inferred::HELP_FIND_ALL_KEYS,
-    run: Run::Servers(Servers { each: find_all_keys, second_line: None, ..SHOWING }),
+    run: Run::Servers(Servers {
+        each: find_all_keys,
+        second_line: None,
+        ..SHOWING
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static GET_KEY_INFO: CmuCommand = CmuCommand {
     name: "getKeyInfo",
     params: &[
-        Param { syntax: "[-k]", help: None, kind: ParamKind::OptionalLiteral("-k") },
-        Param { syntax: "<key-handle>", ..KEY },
+        Param {
+            syntax: "[-k]",
+            help: None,
+            kind: ParamKind::OptionalLiteral("-k"),
+        },
+        Param {
+            syntax: "<key-handle>",
+            ..KEY
+        },
         OUTPUT,
     ],
     description: inferred::HELP_GET_KEY_INFO,
-    run: Run::Servers(Servers { each: key_info, ..SHOWING }),
+    run: Run::Servers(Servers {
+        each: key_info,
+        ..SHOWING
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static GET_ATTRIBUTE: CmuCommand = CmuCommand {
     name: "getAttribute",
-    params: &[KEY, ATTRIBUTE, Param { syntax: "[<filename>]", ..OUTPUT }],
+    params: &[
+        KEY,
+        ATTRIBUTE,
+        Param {
+            syntax: "[<filename>]",
+            ..OUTPUT
+        },
+    ],
     description: inferred::HELP_GET_ATTRIBUTE,
-    run: Run::Servers(Servers { each: get_attribute, ..SHOWING }),
+    run: Run::Servers(Servers {
+        each: get_attribute,
+        ..SHOWING
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
     name: "listAttributes",
-    params: &[Param { syntax: "[-h]", help: None, kind: ParamKind::OptionalLiteral("-h") }],
+    params: &[Param {
+        syntax: "[-h]",
+        help: None,
+        kind: ParamKind::OptionalLiteral("-h"),
+    }],
     description: inferred::HELP_LIST_ATTRIBUTES,
     run: Run::Once(list_attributes),
     ..CmuCommand::PLAIN
@@ -61,25 +112,53 @@ pub static LIST_ATTRIBUTES: CmuCommand = CmuCommand {
 
 pub static SET_ATTRIBUTE: CmuCommand = CmuCommand {
     name: "setAttribute",
-    params: &[KEY, ATTRIBUTE, param(ParamKind::Word, "<value>", inferred::HELP_ARG_VALUE)],
+    params: &[
+        KEY,
+        ATTRIBUTE,
+        param(ParamKind::Word, "<value>", inferred::HELP_ARG_VALUE),
+    ],
     description: inferred::HELP_SET_ATTRIBUTE,
     before_caution: Some(""),
-    run: Run::Servers(Servers { before: synchronize, each: set_attribute, prints_success: true, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        before: synchronize,
+        each: set_attribute,
+        prints_success: true,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static SHARE_KEY: CmuCommand = CmuCommand {
     name: "shareKey",
-    params: &[KEY, USER, param(ParamKind::Switch, "<(share/unshare key?) 1/0>", inferred::HELP_ARG_SHARE)],
+    params: &[
+        KEY,
+        USER,
+        param(
+            ParamKind::Switch,
+            "<(share/unshare key?) 1/0>",
+            inferred::HELP_ARG_SHARE,
+        ),
+    ],
     description: inferred::HELP_SHARE_KEY,
     before_caution: Some(""),
-    run: Run::Servers(Servers { before: synchronize, each: share_key, prints_success: true, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        before: synchronize,
+        each: share_key,
+        prints_success: true,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static SYNC_KEY: CmuCommand = CmuCommand {
     name: "syncKey",
-    params: &[KEY, Param { syntax: "<destination hsm>", ..SERVER_PARAM }],
+    params: &[
+        KEY,
+        Param {
+            syntax: "<destination hsm>",
+            ..SERVER_PARAM
+        },
+    ],
     description: inferred::HELP_SYNC_KEY,
     availability: Availability::RefusedInGlobalMode,
     run: Run::Once(sync_key),
@@ -92,28 +171,50 @@ fn number(request: &Request, param: usize) -> u32 {
 }
 
 fn synchronize(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    context.network.cluster.synchronize_keys(*context.network.clock);
+    context
+        .network
+        .cluster
+        .synchronize_keys(*context.network.clock);
     Ok(Next::Done)
 }
 
 /// Prints a text, or keeps it for the file that the command names.
 fn show(text: String, target: &Target, task: &mut Task, context: &mut Context) {
     match task.request.optional(ParamKind::OptionalFile) {
-        Some(_) => task.collected.push(Collected { server: target.index, item: Item::Bytes(Bytes(text.into_bytes())) }),
+        Some(_) => task.collected.push(Collected {
+            server: target.index,
+            item: Item::Bytes(Bytes(text.into_bytes())),
+        }),
         None => context.console.print(&text),
     }
 }
 
 /// Writes what was kept. A command that has failed everywhere leaves the file as it is.
 fn save(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
-    if let Some(path) = task.request.optional(ParamKind::OptionalFile).filter(|_| !task.collected.is_empty()) {
-        write_file(&mut task.replay(), path, task.collected.iter().flat_map(Collected::bytes).copied().collect())?;
+    if let Some(path) = task
+        .request
+        .optional(ParamKind::OptionalFile)
+        .filter(|_| !task.collected.is_empty())
+    {
+        write_file(
+            &mut task.replay(),
+            path,
+            task.collected
+                .iter()
+                .flat_map(Collected::bytes)
+                .copied()
+                .collect(),
+        )?;
     }
     Ok(Next::Done)
 }
 
 /// Reads from a server, and returns its device with the session.
-fn read<'c>(target: &mut Target, task: &Task, context: &'c mut Context) -> Result<(&'c Hsm, SessionHandle), HsmError> {
+fn read<'c>(
+    target: &mut Target,
+    task: &Task,
+    context: &'c mut Context,
+) -> Result<(&'c Hsm, SessionHandle), HsmError> {
     target.read(task.request.command.name, context)?;
     target.server().device(context.network.cluster)
 }
@@ -122,38 +223,70 @@ fn is_last(target: &Target) -> bool {
     target.server_mode || target.index + 1 == target.connections.len()
 }
 
-fn find_all_keys(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn find_all_keys(
+    target: &mut Target,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     let (id, with_hash) = (number(&task.request, 0), task.request.word(1) == "1");
-    let heading = format!("Keys on server {}({}):\n", target.index, target.server().name);
-    let listed = read(target, task, context).and_then(|(hsm, session)| keys_of(hsm, session, id, with_hash));
+    let heading = format!(
+        "Keys on server {}({}):\n",
+        target.index,
+        target.server().name
+    );
+    let listed =
+        read(target, task, context).and_then(|(hsm, session)| keys_of(hsm, session, id, with_hash));
     let listed = listed.inspect_err(|_| context.console.print(&heading))?;
     let success = wording::success(FIND_ALL_KEYS.name, target) + "\n";
     if task.request.optional(ParamKind::OptionalFile).is_some() {
         context.console.print(&success);
     }
-    let gap = if with_hash || is_last(target) { "" } else { "\n" };
+    let gap = if with_hash || is_last(target) {
+        ""
+    } else {
+        "\n"
+    };
     show(heading + &listed + &success + gap, target, task, context);
-    context.console.report(ToolEvent::KeysListed { program: PROGRAM, verbose: with_hash });
+    context.console.report(ToolEvent::KeysListed {
+        program: PROGRAM,
+        verbose: with_hash,
+    });
     Ok(Next::Done)
 }
 
 /// Returns the lines about the keys of a user; of all users for the id 0.
-fn keys_of(hsm: &Hsm, session: SessionHandle, id: u32, with_hash: bool) -> Result<String, HsmError> {
-    if hsm.logged_in(session).ok_or(HsmError::NotLoggedIn).map(|user| !user.user_type().is_officer())? {
+fn keys_of(
+    hsm: &Hsm,
+    session: SessionHandle,
+    id: u32,
+    with_hash: bool,
+) -> Result<String, HsmError> {
+    if hsm
+        .logged_in(session)
+        .ok_or(HsmError::NotLoggedIn)
+        .map(|user| !user.user_type().is_officer())?
+    {
         return Err(HsmError::NotPermitted);
     }
-    let user = Some(id).filter(|id| *id != 0).map(|id| hsm.user_by_id(id).ok_or(HsmError::NoSuchUser)).transpose()?;
+    let user = Some(id)
+        .filter(|id| *id != 0)
+        .map(|id| hsm.user_by_id(id).ok_or(HsmError::NoSuchUser))
+        .transpose()?;
     let marked = |key: &Key| match user {
         Some(user) if user.user_type() != UserType::Cu => None,
-        Some(user) if !key.is_owned_by(user.name()) => {
-            key.is_shared_with(user.name()).then(|| format!("{}(s)", key.handle))
-        }
+        Some(user) if !key.is_owned_by(user.name()) => key
+            .is_shared_with(user.name())
+            .then(|| format!("{}(s)", key.handle)),
         _ => Some(format!("{}(o)", key.handle)),
     };
     let handles: Vec<_> = hsm.keys().iter().filter_map(|key| marked(key)).collect();
     let mut text = format!("Number of keys found {}\n", handles.len());
     if !handles.is_empty() {
-        text += &format!("number of keys matched from start index 0::{}\n{}\n", handles.len(), handles.join(","));
+        text += &format!(
+            "number of keys matched from start index 0::{}\n{}\n",
+            handles.len(),
+            handles.join(",")
+        );
         text.extend(with_hash.then(|| format!("Key Hash:\n{}\n\n", hsm.key_hash())));
     }
     Ok(text)
@@ -162,44 +295,89 @@ fn keys_of(hsm: &Hsm, session: SessionHandle, id: u32, with_hash: bool) -> Resul
 fn key_info(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (hsm, session) = read(target, task, context)?;
     let key = hsm.users_key(session, number(&task.request, 1))?;
-    let lifetime = if key.is_token() { "Token/Flash Key," } else { inferred::SESSION_KEY };
+    let lifetime = if key.is_token() {
+        "Token/Flash Key,"
+    } else {
+        inferred::SESSION_KEY
+    };
     let users = key_text::users_of(key, hsm);
-    let gap = if users.lines().count() == 1 && !is_last(target) { "\n" } else { "" };
-    let text =
-        format!("Key Info on server {}({}):\n\n        {lifetime}\n\n{users}{gap}", target.index, target.server().name);
+    let gap = if users.lines().count() == 1 && !is_last(target) {
+        "\n"
+    } else {
+        ""
+    };
+    let text = format!(
+        "Key Info on server {}({}):\n\n        {lifetime}\n\n{users}{gap}",
+        target.index,
+        target.server().name
+    );
     show(text, target, task, context);
     Ok(Next::Done)
 }
 
-fn get_attribute(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn get_attribute(
+    target: &mut Target,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     let (hsm, session) = read(target, task, context)?;
-    let (key, asked) = (hsm.usable_key(session, number(&task.request, 0))?, [number(&task.request, 1)]);
-    let values = key_text::values(key, if asked == [key_text::ALL] { &key_text::ORDER } else { &asked });
+    let (key, asked) = (
+        hsm.usable_key(session, number(&task.request, 0))?,
+        [number(&task.request, 1)],
+    );
+    let values = key_text::values(
+        key,
+        if asked == [key_text::ALL] {
+            &key_text::ORDER
+        } else {
+            &asked
+        },
+    );
     if values.is_empty() {
         return Err(HsmError::BadAttribute.into());
     }
-    let mut text = format!("\nAttribute Value on server {}({}):\n", target.index, target.server().name);
-    text.extend(values.iter().map(|(name, value)| format!("{name}\n{value}\n")));
+    let mut text = format!(
+        "\nAttribute Value on server {}({}):\n",
+        target.index,
+        target.server().name
+    );
+    text.extend(
+        values
+            .iter()
+            .map(|(name, value)| format!("{name}\n{value}\n")),
+    );
     show(text, target, task, context);
     Ok(Next::Done)
 }
 
 fn list_attributes(_: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    context.console.print("\nFollowing are the possible attribute values for getAttribute:\n\n");
+    context
+        .console
+        .print("\nFollowing are the possible attribute values for getAttribute:\n\n");
     context.console.print(&key_text::attribute_lines(|_| true));
     Ok(Next::Done)
 }
 
 /// Performs an operation, and reports it.
-fn change(operation: KeyOperation, target: &mut Target, context: &mut Context) -> Result<Next, HsmError> {
+fn change(
+    operation: KeyOperation,
+    target: &mut Target,
+    context: &mut Context,
+) -> Result<Next, HsmError> {
     let hsm = context.network.cluster.at(&target.server().hostname);
     let event = hsm.and_then(|hsm| key_event(operation, hsm, &target.origin(context)));
     target.perform(&Operation::Key(operation), context)?;
-    event.into_iter().for_each(|event| context.console.report(event));
+    event
+        .into_iter()
+        .for_each(|event| context.console.report(event));
     Ok(Next::Done)
 }
 
-fn set_attribute(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn set_attribute(
+    target: &mut Target,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     let (request, value) = (&task.request, task.request.word(2));
     let new = match key_text::attribute(number(request, 1)) {
         Some(Attribute::Label) => Change::Label(value.to_owned()),
@@ -213,15 +391,33 @@ fn set_attribute(target: &mut Target, task: &mut Task, context: &mut Context) ->
         }
         Some(_) => Change::Impossible,
     };
-    Ok(change(KeyOperation::Change(number(request, 0), &new), target, context)?)
+    Ok(change(
+        KeyOperation::Change(number(request, 0), &new),
+        target,
+        context,
+    )?)
 }
 
 fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let request = &task.request;
-    let user = context.network.cluster.at(&target.server().hostname).and_then(|hsm| hsm.user_by_id(number(request, 1)));
-    let user = &user.filter(|user| user.user_type() == UserType::Cu).map_or("", |user| user.name()).to_owned();
-    match change(KeyOperation::Share { key: number(request, 0), user, begins: request.word(2) == "1" }, target, context)
-    {
+    let user = context
+        .network
+        .cluster
+        .at(&target.server().hostname)
+        .and_then(|hsm| hsm.user_by_id(number(request, 1)));
+    let user = &user
+        .filter(|user| user.user_type() == UserType::Cu)
+        .map_or("", |user| user.name())
+        .to_owned();
+    match change(
+        KeyOperation::Share {
+            key: number(request, 0),
+            user,
+            begins: request.word(2) == "1",
+        },
+        target,
+        context,
+    ) {
         Err(HsmError::NoSuchUser) => Err(HsmError::InvalidInput.into()),
         outcome => Ok(outcome?),
     }
@@ -229,19 +425,40 @@ fn share_key(target: &mut Target, task: &mut Task, context: &mut Context) -> Res
 
 fn sync_key(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let (request, handle) = (&task.request, number(&task.request, 0));
-    let Some((from, to)) = sync::ends(cmu, request)? else { return Ok(Next::Stop) };
-    let copied = sync::perform(cmu, from, &Operation::Key(KeyOperation::Extract(handle)), context).and_then(|reply| {
-        let Reply::MaskedKey(key) = reply else { return Err((from, HsmError::BadObjectHandle)) };
-        sync::perform(cmu, to, &Operation::Key(KeyOperation::Insert(&key)), context)
+    let Some((from, to)) = sync::ends(cmu, request)? else {
+        return Ok(Next::Stop);
+    };
+    let copied = sync::perform(
+        cmu,
+        from,
+        &Operation::Key(KeyOperation::Extract(handle)),
+        context,
+    )
+    .and_then(|reply| {
+        let Reply::MaskedKey(key) = reply else {
+            return Err((from, HsmError::BadObjectHandle));
+        };
+        sync::perform(
+            cmu,
+            to,
+            &Operation::Key(KeyOperation::Insert(&key)),
+            context,
+        )
     });
     if let Err((index, error)) = copied {
         cmu.fail(request, None, &error.into(), index, context);
         return Ok(Next::Stop);
     }
     let (target, cluster) = (cmu.target(to), &*context.network.cluster);
-    let key = cluster.at(&target.server().hostname).and_then(|hsm| hsm.key(handle));
+    let key = cluster
+        .at(&target.server().hostname)
+        .and_then(|hsm| hsm.key(handle));
     let event = key.map(|key| event_about(HsmChange::KeySynced, key, &target.origin(context)));
-    context.console.line(&wording::success(request.command.name, &target));
-    event.into_iter().for_each(|event| context.console.report(event));
+    context
+        .console
+        .line(&wording::success(request.command.name, &target));
+    event
+        .into_iter()
+        .for_each(|event| context.console.report(event));
     Ok(Next::Done)
 }

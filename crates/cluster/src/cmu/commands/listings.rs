@@ -15,7 +15,10 @@ use crate::{
 pub static LIST_USERS: CmuCommand = CmuCommand {
     name: "listUsers",
     description: inferred::HELP_LIST_USERS,
-    run: Run::Servers(Servers { each: list_users, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        each: list_users,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
@@ -23,16 +26,25 @@ pub static GET_HSM_INFO: CmuCommand = CmuCommand {
     name: "getHSMInfo",
     description: inferred::HELP_GET_HSM_INFO,
     limited: true,
-    run: Run::Servers(Servers { opening: getting_hsm_info, each: hsm_info, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        opening: getting_hsm_info,
+        each: hsm_info,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
 fn list_users(target: &mut Target, _: &mut Task, context: &mut Context) -> Result<Next, Stop> {
     let users = target.read(LIST_USERS.name, context)?.users();
     let mut block = wording::users_on(target, users.len());
-    users.iter().for_each(|user| block.push_str(&wording::user_row(user)));
+    users
+        .iter()
+        .for_each(|user| block.push_str(&wording::user_row(user)));
     context.console.print(&block);
-    context.console.report(ToolEvent::UsersListed { program: PROGRAM, address: target.server().hostname.to_owned() });
+    context.console.report(ToolEvent::UsersListed {
+        program: PROGRAM,
+        address: target.server().hostname.to_owned(),
+    });
     Ok(Next::Done)
 }
 

@@ -17,7 +17,11 @@ use crate::{
 
 pub static SERVER: CmuCommand = CmuCommand {
     name: "server",
-    params: &[param(ParamKind::Server, "<server-number>", inferred::HELP_ARG_SERVER)],
+    params: &[param(
+        ParamKind::Server,
+        "<server-number>",
+        inferred::HELP_ARG_SERVER,
+    )],
     description: inferred::HELP_SERVER,
     limited: true,
     run: Run::Once(server),
@@ -44,7 +48,11 @@ pub static QUIT: CmuCommand = CmuCommand {
 pub static LOGIN: CmuCommand = CmuCommand {
     name: "loginHSM",
     params: &[
-        param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_LOGIN_TYPE),
+        param(
+            ParamKind::UserType,
+            "<user-type>",
+            inferred::HELP_ARG_LOGIN_TYPE,
+        ),
         param(ParamKind::User, "<user-name>", inferred::HELP_ARG_NAME),
         password_param(inferred::HELP_ARG_PASSWORD),
         TWO_FACTOR_PARAM,
@@ -64,13 +72,25 @@ pub static LOGIN: CmuCommand = CmuCommand {
 pub static LOGOUT: CmuCommand = CmuCommand {
     name: "logoutHSM",
     description: inferred::HELP_LOGOUT,
-    run: Run::Servers(Servers { opening: empty_line, each: logout, prints_success: true, ..Servers::PLAIN }),
+    run: Run::Servers(Servers {
+        opening: empty_line,
+        each: logout,
+        prints_success: true,
+        ..Servers::PLAIN
+    }),
     ..CmuCommand::PLAIN
 };
 
 pub static INFO: CmuCommand = CmuCommand {
     name: "info",
-    params: &[param(ParamKind::Literal("server"), "server", inferred::HELP_ARG_INFO), SERVER_PARAM],
+    params: &[
+        param(
+            ParamKind::Literal("server"),
+            "server",
+            inferred::HELP_ARG_INFO,
+        ),
+        SERVER_PARAM,
+    ],
     description: inferred::HELP_INFO,
     limited: true,
     run: Run::Once(info),
@@ -78,10 +98,16 @@ pub static INFO: CmuCommand = CmuCommand {
 };
 
 fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let Some((index, server)) = cmu.named_server(task.request.word(0)) else { return Ok(Next::Stop) };
+    let Some((index, server)) = cmu.named_server(task.request.word(0)) else {
+        return Ok(Next::Stop);
+    };
     // A lost connection is reported by the next command.
     let plain = server.is_plain(context.network.cluster);
-    let mode = if plain { inferred::SERVER_MODE_PLAIN } else { wording::SERVER_MODE };
+    let mode = if plain {
+        inferred::SERVER_MODE_PLAIN
+    } else {
+        wording::SERVER_MODE
+    };
     context.console.print(&format!("\n{mode}\n\n"));
     enter_mode(cmu, Some(index), context)
 }
@@ -93,8 +119,14 @@ fn exit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop
 fn enter_mode(cmu: &mut Cmu, server: Option<usize>, context: &mut Context) -> Result<Next, Stop> {
     cmu.server_mode = server;
     let address = server.map(|index| cmu.servers()[index].hostname.clone());
-    let mode = if address.is_some() { "server" } else { "global" };
-    context.console.report(ToolEvent::ModeEntered { mode, address });
+    let mode = if address.is_some() {
+        "server"
+    } else {
+        "global"
+    };
+    context
+        .console
+        .report(ToolEvent::ModeEntered { mode, address });
     Ok(Next::Done)
 }
 
@@ -108,13 +140,17 @@ fn quit(cmu: &mut Cmu, _: &mut Task, context: &mut Context) -> Result<Next, Stop
 /// `info server` (`docs/reference/cmu.md` 9.2) prints what the utility knows of its connection, and asks the server
 /// nothing.
 fn info(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-    let Some((index, server)) = cmu.named_server(task.request.word(1)) else { return Ok(Next::Stop) };
+    let Some((index, server)) = cmu.named_server(task.request.word(1)) else {
+        return Ok(Next::Stop);
+    };
     let cluster = &*context.network.cluster;
     let (partition, user) = (server.hsm_id(cluster), server.logged_in(cluster));
     let lines = wording::server_info(index, server, partition, user, server.is_connected(cluster));
     context.console.print(&lines);
     let address = server.hostname.clone();
-    context.console.report(ToolEvent::ServerInfoShown { address: address.to_owned() });
+    context.console.report(ToolEvent::ServerInfoShown {
+        address: address.to_owned(),
+    });
     Ok(Next::Done)
 }
 
@@ -132,19 +168,33 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
     let (name, address) = (request.word(1), target.server().hostname.clone());
     let is_locked = |context: &Context| {
         let hsm = context.network.cluster.at(&address);
-        hsm.is_some_and(|hsm| hsm.user(user_type, name).is_some_and(|user| hsm.is_locked(user)))
+        hsm.is_some_and(|hsm| {
+            hsm.user(user_type, name)
+                .is_some_and(|user| hsm.is_locked(user))
+        })
     };
     let was_locked = is_locked(context);
     // Without two-factor authentication the second factor does not matter.
-    let key = target.known_user(user_type, name, context).and_then(User::two_factor).and_then(PublicKey::pem);
+    let key = target
+        .known_user(user_type, name, context)
+        .and_then(User::two_factor)
+        .and_then(PublicKey::pem);
     let second_factor = match key.filter(|_| request.authdata().is_some()) {
         Some(key) => Some(two_factor::proof(target, task, Some(key))?),
         None => None,
     };
-    let operation =
-        Operation::Login { user_type, name, password: users::secret(request)?, second_factor: second_factor.as_ref() };
+    let operation = Operation::Login {
+        user_type,
+        name,
+        password: users::secret(request)?,
+        second_factor: second_factor.as_ref(),
+    };
     let answer = target.perform(&operation, context);
-    if matches!(answer, Err(HsmError::LoginFailure | HsmError::BadAuthenticationData)) && is_locked(context) {
+    if matches!(
+        answer,
+        Err(HsmError::LoginFailure | HsmError::BadAuthenticationData)
+    ) && is_locked(context)
+    {
         context.console.report(ToolEvent::LockedOut {
             user_type: request.word(0).to_owned(),
             user: name.to_owned(),
@@ -152,15 +202,24 @@ fn login(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<
         });
     }
     // The tool does not learn what is missing. The event tells it.
-    let knows =
-        |user: &User| user.has_two_factor() && request.secret.as_ref().is_some_and(|own| user.has_password(own));
+    let knows = |user: &User| {
+        user.has_two_factor()
+            && request
+                .secret
+                .as_ref()
+                .is_some_and(|own| user.has_password(own))
+    };
     let gives_factor = request.authdata().is_some();
     if answer == Err(HsmError::LoginFailure)
         && !gives_factor
         && !was_locked
-        && target.known_user(user_type, name, context).is_some_and(knows)
+        && target
+            .known_user(user_type, name, context)
+            .is_some_and(knows)
     {
-        return Err(Refusal::from(HsmError::LoginFailure).called("2fa-required").into());
+        return Err(Refusal::from(HsmError::LoginFailure)
+            .called("2fa-required")
+            .into());
     }
     answer?;
     Ok(Next::Done)

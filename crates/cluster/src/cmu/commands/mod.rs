@@ -27,14 +27,22 @@ use super::{
 use crate::{cmu::task::Stop, hsm_text::parse_user_type, inferred, inferred::fill, secret::Secret};
 
 const fn param(kind: ParamKind, syntax: &'static str, help: &'static str) -> Param {
-    Param { syntax, help: Some(help), kind }
+    Param {
+        syntax,
+        help: Some(help),
+        kind,
+    }
 }
 
 const fn password_param(help: &'static str) -> Param {
     param(ParamKind::Password, "<password |-hpswd>", help)
 }
 
-const TWO_FACTOR_PARAM: Param = param(ParamKind::TwoFactor, "[-2fa </path/to/authdata>]", inferred::HELP_ARG_2FA);
+const TWO_FACTOR_PARAM: Param = param(
+    ParamKind::TwoFactor,
+    "[-2fa </path/to/authdata>]",
+    inferred::HELP_ARG_2FA,
+);
 
 const SERVER_PARAM: Param = param(ParamKind::Server, "<server ID>", inferred::HELP_ARG_SERVER);
 
@@ -45,7 +53,11 @@ pub(super) fn no_opening(_: &Request, _: usize, _: bool) -> String {
 
 /// The empty line that opens loginHSM and logoutHSM. With a second factor it comes after the answer about its file.
 fn empty_line(request: &Request, _: usize, _: bool) -> String {
-    if request.authdata().is_some() { String::new() } else { "\n".to_owned() }
+    if request.authdata().is_some() {
+        String::new()
+    } else {
+        "\n".to_owned()
+    }
 }
 
 /// A stage that does nothing.
@@ -57,9 +69,13 @@ pub(super) fn nothing(_: &mut Cmu, _: &mut Task, _: &mut Context) -> Result<Next
 /// other capitals.
 pub(super) fn unknown(word: &str, context: &mut Context) {
     // A whole line with tabs is one word.
-    let passwords = super::passwords(word, context.network.cluster).into_iter().map(|range| &word[range]);
+    let passwords = super::passwords(word, context.network.cluster)
+        .into_iter()
+        .map(|range| &word[range]);
     let answer = fill(inferred::UNKNOWN_COMMAND, &[("word", word)]) + "\n";
-    context.console.ask(Effect::Print(output_hiding(&answer, passwords)));
+    context
+        .console
+        .ask(Effect::Print(output_hiding(&answer, passwords)));
     let (known, reason) = match table::resembling(word) {
         Some(name) if name == word => (name, "unknown-command"),
         Some(name) => (name, "wrong-capitals"),
@@ -75,14 +91,20 @@ pub(super) fn report_start(reason: &'static str, context: &mut Context) {
 
 /// Answers a word that is the start of several commands.
 pub(super) fn ambiguous(word: &str, candidates: &[&str], context: &mut Context) {
-    context.console.line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
-    candidates.iter().for_each(|name| context.console.line(name));
+    context
+        .console
+        .line(&fill(inferred::AMBIGUOUS_COMMAND, &[("word", word)]));
+    candidates
+        .iter()
+        .for_each(|name| context.console.line(name));
     report_refusal("", "ambiguous-command", None, context);
 }
 
 /// Answers a line with the wrong arguments.
 pub(super) fn usage(command: &CmuCommand, context: &mut Context) {
-    context.console.line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
+    context
+        .console
+        .line(&fill(inferred::USAGE, &[("syntax", &command.syntax())]));
     report_refusal(command.name, "usage", None, context);
 }
 
@@ -95,17 +117,25 @@ pub(super) fn stop(request: &Request, refusal: &Refusal, context: &mut Context) 
 
 /// Returns the refusal of a file that cannot be read or written: `file-read` or `file-write`.
 fn file_failure(id: &'static str, path: &str) -> Refusal {
-    Refusal { id, reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]) }
+    Refusal {
+        id,
+        reason: fill(inferred::FILE_NOT_OPENED, &[("path", path)]),
+    }
 }
 
 /// Reads a file, or refuses the command.
 fn read_file<'a>(replay: &mut Replay<'a, Given>, path: &str) -> Result<&'a [u8], Stop> {
-    replay.read(path)?.ok_or_else(|| file_failure("file-read", path).into())
+    replay
+        .read(path)?
+        .ok_or_else(|| file_failure("file-read", path).into())
 }
 
 /// Writes a file, or refuses the command.
 fn write_file(replay: &mut Replay<Given>, path: &str, bytes: Vec<u8>) -> Result<(), Stop> {
-    replay.write(path, bytes)?.then_some(()).ok_or_else(|| file_failure("file-write", path).into())
+    replay
+        .write(path, bytes)?
+        .then_some(())
+        .ok_or_else(|| file_failure("file-write", path).into())
 }
 
 /// Reports the refusal of a request.
@@ -113,23 +143,39 @@ pub(super) fn refused(request: &Request, reason: &'static str, context: &mut Con
     report_refusal(request.command.name, reason, Some(request), context);
 }
 
-fn report_refusal(command: &str, reason: &'static str, request: Option<&Request>, context: &mut Context) {
+fn report_refusal(
+    command: &str,
+    reason: &'static str,
+    request: Option<&Request>,
+    context: &mut Context,
+) {
     context.console.report(ToolEvent::CommandRefused(Rejection {
         program: PROGRAM,
         command: command.to_owned(),
         reason,
         user_type: request.and_then(|request| request.words.first().map(|word| word.to_string())),
         user: request.and_then(|request| request.words.get(1).map(|word| word.to_string())),
-        placeholder: request.and_then(|request| request.secret.as_ref()).is_some_and(Secret::is_placeholder),
+        placeholder: request
+            .and_then(|request| request.secret.as_ref())
+            .is_some_and(Secret::is_placeholder),
         right_password: request.is_some_and(|request| has_right_password(request, context)),
     }));
 }
 
 /// Returns true if the password of a request is the one that its user has on some server.
 fn has_right_password(request: &Request, context: &Context) -> bool {
-    let (Some(password), [typed, name, ..]) = (&request.secret, request.words.as_slice()) else { return false };
-    let Some(user_type) = parse_user_type(typed) else { return false };
-    let mut users = context.network.cluster.nodes().iter().filter_map(|node| node.hsm().user(user_type, name));
+    let (Some(password), [typed, name, ..]) = (&request.secret, request.words.as_slice()) else {
+        return false;
+    };
+    let Some(user_type) = parse_user_type(typed) else {
+        return false;
+    };
+    let mut users = context
+        .network
+        .cluster
+        .nodes()
+        .iter()
+        .filter_map(|node| node.hsm().user(user_type, name));
     users.any(|user| user.has_password(password))
 }
 
@@ -180,7 +226,10 @@ mod tests {
     };
 
     fn prepare(_: &mut Cmu, task: &mut Task, _: &mut Context) -> Result<Next, Stop> {
-        task.replay().read("first")?.ok_or(Refusal { id: "file-read", reason: "no file".into() })?;
+        task.replay().read("first")?.ok_or(Refusal {
+            id: "file-read",
+            reason: "no file".into(),
+        })?;
         Ok(Next::Done)
     }
 
@@ -188,8 +237,15 @@ mod tests {
         let mut replay = task.replay();
         let path = replay.line("Enter filename:")?;
         read_file(&mut replay, path)?;
-        let hidden = WaitsFor::Line { prompt: "Enter pass phrase:".to_owned(), hidden: true };
-        Ok(if replay.is_caught_up() { Next::Wait(hidden) } else { Next::Done })
+        let hidden = WaitsFor::Line {
+            prompt: "Enter pass phrase:".to_owned(),
+            hidden: true,
+        };
+        Ok(if replay.is_caught_up() {
+            Next::Wait(hidden)
+        } else {
+            Next::Done
+        })
     }
 
     fn collect(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -199,19 +255,42 @@ mod tests {
         }
         let mut replay = task.replay();
         let id = replay
-            .take(|given| if let Given::Other(Remembered::Kept(id)) = given { Some(id.clone()) } else { None })
+            .take(|given| {
+                if let Given::Other(Remembered::Kept(id)) = given {
+                    Some(id.clone())
+                } else {
+                    None
+                }
+            })
             .unwrap();
         if replay.line(&format!("Take {}?", String::from_utf8_lossy(&id.0)))? != "yes" {
-            return Ok(stop(&task.request, &Refusal { id: "stopped", reason: "stopped".into() }, context));
+            return Ok(stop(
+                &task.request,
+                &Refusal {
+                    id: "stopped",
+                    reason: "stopped".into(),
+                },
+                context,
+            ));
         }
-        task.collected.push(Collected { server: target.index, item: Item::Bytes(id) });
+        task.collected.push(Collected {
+            server: target.index,
+            item: Item::Bytes(id),
+        });
         Ok(Next::Done)
     }
 
     fn write(_: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
-        let parts = task.files().into_iter().chain(task.collected.iter().map(Collected::bytes));
-        let is_written = task.replay().write("all", parts.flatten().copied().collect())?;
-        context.console.line(if is_written { "written" } else { "not written" });
+        let parts = task
+            .files()
+            .into_iter()
+            .chain(task.collected.iter().map(Collected::bytes));
+        let is_written = task
+            .replay()
+            .write("all", parts.flatten().copied().collect())?;
+        context
+            .console
+            .line(if is_written { "written" } else { "not written" });
         Ok(Next::Done)
     }
 
@@ -229,16 +308,34 @@ mod tests {
             let salt = Salt::from_seed(1);
             let node = |id: &str, ip: &str| {
                 let officer = (UserType::Co, "admin", Secret::new(&salt, "co12345"));
-                Node::new(ip, "us-west-2a", Hsm::initialized(id, Policy::default(), officer))
+                Node::new(
+                    ip,
+                    "us-west-2a",
+                    Hsm::initialized(id, Policy::default(), officer),
+                )
             };
-            let cluster = Cluster::new("cluster-1", vec![node("hsm-1", "10.0.0.1"), node("hsm-2", "10.0.0.2")]);
+            let cluster = Cluster::new(
+                "cluster-1",
+                vec![node("hsm-1", "10.0.0.1"), node("hsm-2", "10.0.0.2")],
+            );
             let (clock, console, cmu) = (LabTime::default(), Console::default(), Cmu::default());
-            let mut fixture = Self { cluster: cluster.into(), clock, salt, console, cmu };
+            let mut fixture = Self {
+                cluster: cluster.into(),
+                clock,
+                salt,
+                console,
+                cmu,
+            };
             let config =
                 br#"{"servers": [{"name": "a", "hostname": "10.0.0.1"}, {"name": "b", "hostname": "10.0.0.2"}]}"#;
             let anchor = assets::installed(assets::CUSTOMER_CA).unwrap().as_bytes();
             fixture.handle(Event::Started(vec!["my.cfg".to_owned()]));
-            assert_eq!(fixture.cmu.waiting(), Waiting::File(FileRequest::Read { path: "my.cfg".to_owned() }));
+            assert_eq!(
+                fixture.cmu.waiting(),
+                Waiting::File(FileRequest::Read {
+                    path: "my.cfg".to_owned()
+                })
+            );
             fixture.handle(Event::File(Ok(config.to_vec())));
             for _ in 0..2 {
                 fixture.handle(Event::Time);
@@ -250,12 +347,33 @@ mod tests {
 
         /// Does something, and then saves and opens the utility.
         fn act(&mut self, act: impl FnOnce(&mut Cmu, &mut Context) -> Outcome) {
-            let Self { cluster, clock, salt, console, cmu } = self;
+            let Self {
+                cluster,
+                clock,
+                salt,
+                console,
+                cmu,
+            } = self;
             if let Waiting::Time(due) = cmu.waiting() {
                 *clock = due;
             }
-            let network = Network { cluster, clock, client: Client(1) };
-            assert_eq!(act(cmu, &mut Context { network, salt, certificates: None, console }), Outcome::Running);
+            let network = Network {
+                cluster,
+                clock,
+                client: Client(1),
+            };
+            assert_eq!(
+                act(
+                    cmu,
+                    &mut Context {
+                        network,
+                        salt,
+                        certificates: None,
+                        console
+                    }
+                ),
+                Outcome::Running
+            );
             let opened = saved::read(&saved::write(cmu)).unwrap();
             assert_eq!(*cmu, opened);
             *cmu = opened;
@@ -285,7 +403,13 @@ mod tests {
 
         fn printed(&mut self) -> String {
             let effects = std::mem::take(&mut self.console).into_effects();
-            let text = |effect: &Effect| if let Effect::Print(text) = effect { text.plain() } else { String::new() };
+            let text = |effect: &Effect| {
+                if let Effect::Print(text) = effect {
+                    text.plain()
+                } else {
+                    String::new()
+                }
+            };
             effects.iter().map(text).collect()
         }
 
@@ -299,11 +423,16 @@ mod tests {
     }
 
     fn reads(path: &str) -> Waiting {
-        Waiting::File(FileRequest::Read { path: path.to_owned() })
+        Waiting::File(FileRequest::Read {
+            path: path.to_owned(),
+        })
     }
 
     fn writes_all() -> Waiting {
-        Waiting::File(FileRequest::Write { path: "all".to_owned(), bytes: b"1 2\xff hsm-1hsm-2".to_vec() })
+        Waiting::File(FileRequest::Write {
+            path: "all".to_owned(),
+            bytes: b"1 2\xff hsm-1hsm-2".to_vec(),
+        })
     }
 
     #[test]
@@ -338,14 +467,19 @@ mod tests {
         }
         assert_eq!(fixture.cmu.waiting(), writes_all());
         fixture.handle(Event::File(Ok(Vec::new())));
-        assert_eq!(fixture.printed(), "\ncollect success on server 0(a)\ncollect success on server 1(b)\nwritten\n");
+        assert_eq!(
+            fixture.printed(),
+            "\ncollect success on server 0(a)\ncollect success on server 1(b)\nwritten\n"
+        );
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
     }
 
     #[test]
     fn a_failure_on_a_server_asks_and_the_answers_of_before_are_kept() {
         let mut fixture = Fixture::new();
-        fixture.cluster.set_fault("10.0.0.2", Fault::fails(1, HsmError::InvalidInput));
+        fixture
+            .cluster
+            .set_fault("10.0.0.2", Fault::fails(1, HsmError::InvalidInput));
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Retry));
@@ -365,7 +499,10 @@ mod tests {
         fixture.collect_up_to_the_servers();
         fixture.cluster.set_fault("10.0.0.1", Fault::Unreachable);
         fixture.line("yes");
-        assert!(fixture.asks(Prompt::answer("Take hsm-2?")), "the first server was not asked again");
+        assert!(
+            fixture.asks(Prompt::answer("Take hsm-2?")),
+            "the first server was not asked again"
+        );
     }
 
     #[test]
@@ -375,9 +512,19 @@ mod tests {
         fixture.handle(Event::File(Ok(Vec::new())));
         fixture.line("y");
         for (line, answer) in [("second", "given"), (" ", "blank")] {
-            let mut fixture = Fixture { console: Console::default(), cmu: fixture.cmu.clone(), ..Fixture::new() };
+            let mut fixture = Fixture {
+                console: Console::default(),
+                cmu: fixture.cmu.clone(),
+                ..Fixture::new()
+            };
             fixture.line(line);
-            assert_eq!(fixture.last_event(), ToolEvent::PromptAnswered { prompt: InputKind::Answer, answer });
+            assert_eq!(
+                fixture.last_event(),
+                ToolEvent::PromptAnswered {
+                    prompt: InputKind::Answer,
+                    answer
+                }
+            );
         }
     }
 
@@ -387,13 +534,26 @@ mod tests {
         fixture.printed();
         fixture.collect();
         fixture.handle(Event::File(Err(FileFailure)));
-        assert_eq!((fixture.cmu.input_kind(), fixture.printed().as_str()), (Some(InputKind::Command), "no file\n"));
+        assert_eq!(
+            (fixture.cmu.input_kind(), fixture.printed().as_str()),
+            (Some(InputKind::Command), "no file\n")
+        );
         fixture.collect_up_to_the_servers();
         fixture.line("yes");
         fixture.line("no");
         assert_eq!(fixture.cmu.input_kind(), Some(InputKind::Command));
-        assert!(matches!(fixture.last_event(), ToolEvent::CommandRefused(Rejection { reason: "stopped", .. })));
-        assert!(fixture.printed().ends_with("collect success on server 0(a)\nstopped\n"));
+        assert!(matches!(
+            fixture.last_event(),
+            ToolEvent::CommandRefused(Rejection {
+                reason: "stopped",
+                ..
+            })
+        ));
+        assert!(
+            fixture
+                .printed()
+                .ends_with("collect success on server 0(a)\nstopped\n")
+        );
     }
 
     #[test]
@@ -416,7 +576,11 @@ mod tests {
     fn a_saved_command_that_does_not_exist_is_an_error() {
         let mut fixture = Fixture::new();
         fixture.collect();
-        let error = saved::read::<Cmu>(&saved::write(&fixture.cmu).replace("collect", "gone")).unwrap_err();
-        assert!(error.to_string().contains(r#"unknown command "gone""#), "{error}");
+        let error =
+            saved::read::<Cmu>(&saved::write(&fixture.cmu).replace("collect", "gone")).unwrap_err();
+        assert!(
+            error.to_string().contains(r#"unknown command "gone""#),
+            "{error}"
+        );
     }
 }

@@ -20,7 +20,10 @@ use crate::{
 
 pub static SYNC_USER: CmuCommand = CmuCommand {
     name: "syncUser",
-    params: &[param(ParamKind::Number, "<user ID>", inferred::HELP_ARG_USER_ID), SERVER_PARAM],
+    params: &[
+        param(ParamKind::Number, "<user ID>", inferred::HELP_ARG_USER_ID),
+        SERVER_PARAM,
+    ],
     description: inferred::HELP_SYNC_USER,
     availability: Availability::RefusedInGlobalMode,
     run: Run::Once(sync_user),
@@ -34,15 +37,27 @@ fn sync_user(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Ne
     };
     match copy_user(cmu, id, from, to, context) {
         Ok(user) => {
-            context.console.line(&wording::success(request.command.name, &cmu.target(to)));
+            context
+                .console
+                .line(&wording::success(request.command.name, &cmu.target(to)));
             let origin = cmu.target(to).origin(context);
-            context.console.report(ToolEvent::Changed(HsmChange::UserSynced { id, user: user.to_owned() }, origin));
+            context.console.report(ToolEvent::Changed(
+                HsmChange::UserSynced {
+                    id,
+                    user: user.to_owned(),
+                },
+                origin,
+            ));
             Ok(Next::Done)
         }
         Err((_, HsmError::UserExists)) => {
             context.console.line(wording::NOT_INSERTED);
             let reason = inferred::NOT_SYNCED.to_owned();
-            Err(Refusal { id: "user-exists-on-destination", reason }.into())
+            Err(Refusal {
+                id: "user-exists-on-destination",
+                reason,
+            }
+            .into())
         }
         Err((index, error)) => {
             cmu.fail(request, None, &error.into(), index, context);
@@ -56,7 +71,10 @@ pub(super) fn ends(cmu: &Cmu, request: &Request) -> Result<Option<(usize, usize)
     match cmu.server_mode.zip(cmu.server_number(request.word(1))) {
         Some((from, to)) if from == to => {
             let reason = fill(inferred::BAD_SERVER_NUMBER, &[("value", request.word(1))]);
-            Err(Refusal { id: "bad-server-number", reason })
+            Err(Refusal {
+                id: "bad-server-number",
+                reason,
+            })
         }
         ends => Ok(ends),
     }
@@ -73,15 +91,21 @@ fn copy_user(
 ) -> Result<String, (usize, HsmError)> {
     for officer in [false, true] {
         for index in [from, to] {
-            let login = cmu.connections.require_login(index, officer, &mut context.network);
+            let login = cmu
+                .connections
+                .require_login(index, officer, &mut context.network);
             login.map_err(|error| (index, error))?;
         }
     }
     let source = context.network.cluster.at(&cmu.servers()[from].hostname);
-    let name = source.and_then(|hsm| hsm.user_by_id(id)).map_or_else(String::new, |user| user.name().to_owned());
+    let name = source
+        .and_then(|hsm| hsm.user_by_id(id))
+        .map_or_else(String::new, |user| user.name().to_owned());
     let extract = Operation::ExtractUser { id };
     let reply = perform(cmu, from, &extract, context)?;
-    let Reply::MaskedUser(user) = reply else { return Err((from, HsmError::NoSuchUser)) };
+    let Reply::MaskedUser(user) = reply else {
+        return Err((from, HsmError::NoSuchUser));
+    };
     context.console.line(wording::EXTRACTED);
     perform(cmu, to, &Operation::InsertUser(&user), context)?;
     context.console.line(wording::INSERTED);
@@ -96,5 +120,7 @@ pub(super) fn perform(
     context: &mut Context,
 ) -> Result<Reply, (usize, HsmError)> {
     cmu.connections.wait(index, &mut context.network);
-    cmu.target(index).perform(operation, context).map_err(|error| (index, error))
+    cmu.target(index)
+        .perform(operation, context)
+        .map_err(|error| (index, error))
 }

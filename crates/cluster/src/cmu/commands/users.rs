@@ -19,8 +19,16 @@ use crate::{
 pub static CREATE_USER: CmuCommand = CmuCommand {
     name: "createUser",
     params: &[
-        param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_NEW_TYPE),
-        param(ParamKind::NewUser, "<user-name>", inferred::HELP_ARG_NEW_NAME),
+        param(
+            ParamKind::UserType,
+            "<user-type>",
+            inferred::HELP_ARG_NEW_TYPE,
+        ),
+        param(
+            ParamKind::NewUser,
+            "<user-name>",
+            inferred::HELP_ARG_NEW_NAME,
+        ),
         password_param(inferred::HELP_ARG_NEW_PASSWORD),
         TWO_FACTOR_PARAM,
     ],
@@ -42,7 +50,11 @@ pub static CREATE_USER: CmuCommand = CmuCommand {
 pub static DELETE_USER: CmuCommand = CmuCommand {
     name: "deleteUser",
     params: &[
-        param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_NEW_TYPE),
+        param(
+            ParamKind::UserType,
+            "<user-type>",
+            inferred::HELP_ARG_NEW_TYPE,
+        ),
         param(ParamKind::User, "<user-name>", inferred::HELP_ARG_NAME),
     ],
     description: inferred::HELP_DELETE_USER,
@@ -59,7 +71,11 @@ pub static DELETE_USER: CmuCommand = CmuCommand {
 pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
     name: "changePswd",
     params: &[
-        param(ParamKind::UserType, "<user-type>", inferred::HELP_ARG_PRESENT_TYPE),
+        param(
+            ParamKind::UserType,
+            "<user-type>",
+            inferred::HELP_ARG_PRESENT_TYPE,
+        ),
         param(ParamKind::User, "<user-name>", inferred::HELP_ARG_NAME),
         password_param(inferred::HELP_ARG_NEW_PASSWORD),
         TWO_FACTOR_PARAM,
@@ -81,7 +97,11 @@ pub static CHANGE_PASSWORD: CmuCommand = CmuCommand {
 
 /// The line that opens createUser; server mode has none (`docs/reference/README.md`, "Words and checks").
 fn creating(request: &Request, nodes: usize, server_mode: bool) -> String {
-    if server_mode { String::new() } else { wording::creating(request.word(0), request.word(1), nodes) }
+    if server_mode {
+        String::new()
+    } else {
+        wording::creating(request.word(0), request.word(1), nodes)
+    }
 }
 
 fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -97,7 +117,15 @@ fn create(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     };
     let factor = new_factor(target, task, user_type, context)?;
     let (name, password, second_factor) = (request.word(1), secret(request)?, factor.as_ref());
-    target.perform(&Operation::CreateUser { user_type, name, password, second_factor }, context)?;
+    target.perform(
+        &Operation::CreateUser {
+            user_type,
+            name,
+            password,
+            second_factor,
+        },
+        context,
+    )?;
     context.console.report(ToolEvent::Changed(
         HsmChange::UserCreated {
             user_type: request.word(0).to_owned(),
@@ -123,17 +151,27 @@ fn delete(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     let deleted = target.known_user(user_type, name, context).cloned();
     target.perform(&Operation::DeleteUser { user_type, name }, context)?;
     context.console.report(ToolEvent::Changed(
-        HsmChange::UserDeleted { user_type: word.to_owned(), user: name.to_owned() },
+        HsmChange::UserDeleted {
+            user_type: word.to_owned(),
+            user: name.to_owned(),
+        },
         target.origin(context),
     ));
-    let collected = deleted.map(|user| Collected { server: target.index, item: Item::User(user) });
+    let collected = deleted.map(|user| Collected {
+        server: target.index,
+        item: Item::User(user),
+    });
     task.collected.extend(collected);
     Ok(Next::Done)
 }
 
 /// Asks for the signatures of a new second factor. The servers refuse a wrong type, and a second factor for a crypto
 /// user, so there is nothing to sign then.
-fn exchange_new_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
+fn exchange_new_factor(
+    cmu: &mut Cmu,
+    task: &mut Task,
+    context: &mut Context,
+) -> Result<Next, Stop> {
     match user_type(task.request.word(0)) {
         Ok(user_type) if user_type != UserType::Cu => two_factor::exchange_file(cmu, task, context),
         _ => Ok(Next::Done),
@@ -142,7 +180,11 @@ fn exchange_new_factor(cmu: &mut Cmu, task: &mut Task, context: &mut Context) ->
 
 /// The line that opens changePswd; server mode has none.
 fn changing(request: &Request, nodes: usize, server_mode: bool) -> String {
-    if server_mode { String::new() } else { wording::changing(request.word(0), request.word(1), nodes) }
+    if server_mode {
+        String::new()
+    } else {
+        wording::changing(request.word(0), request.word(1), nodes)
+    }
 }
 
 fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result<Next, Stop> {
@@ -154,12 +196,25 @@ fn change(target: &mut Target, task: &mut Task, context: &mut Context) -> Result
     let (user_type, name, password) = (known?, request.word(1), secret(request)?);
     let factor = new_factor(target, task, user_type, context)?;
     let keys = match &factor {
-        Some(proof) => KeyChange::Register { proof, rotates_quorum: true },
+        Some(proof) => KeyChange::Register {
+            proof,
+            rotates_quorum: true,
+        },
         None => KeyChange::EndTwoFactor,
     };
     // For the event: a tool cannot compare passwords.
-    let unchanged = target.known_user(user_type, name, context).is_some_and(|user| user.has_password(password));
-    target.perform(&Operation::ChangePassword { user_type, name, password, keys }, context)?;
+    let unchanged = target
+        .known_user(user_type, name, context)
+        .is_some_and(|user| user.has_password(password));
+    target.perform(
+        &Operation::ChangePassword {
+            user_type,
+            name,
+            password,
+            keys,
+        },
+        context,
+    )?;
     context.console.report(ToolEvent::Changed(
         HsmChange::PasswordSet {
             user_type: request.word(0).to_owned(),
@@ -185,7 +240,9 @@ fn new_factor(
     // Only officers have a second factor in this tool (`docs/reference/errors.md` 4, 2fa-not-co).
     if user_type == UserType::Cu {
         target.require_login(true, context)?;
-        return Err(Refusal::from(HsmError::InvalidInput).called("2fa-not-co").into());
+        return Err(Refusal::from(HsmError::InvalidInput)
+            .called("2fa-not-co")
+            .into());
     }
     two_factor::proof(target, task, None).map(Some)
 }
@@ -193,7 +250,9 @@ fn new_factor(
 /// Parses a type word. `AU` is no role for a learner (`docs/reference/cmu.md` 7.2), and is refused like an unknown
 /// word.
 pub fn user_type(word: &str) -> Result<UserType, Refusal> {
-    parse_user_type(word).filter(|user_type| *user_type != UserType::Au).ok_or_else(bad_user_type)
+    parse_user_type(word)
+        .filter(|user_type| *user_type != UserType::Au)
+        .ok_or_else(bad_user_type)
 }
 
 fn bad_user_type() -> Refusal {
@@ -202,5 +261,8 @@ fn bad_user_type() -> Refusal {
 
 /// Returns the password of a request. Where a damaged record lost it, it is refused as a bad value.
 pub fn secret(request: &Request) -> Result<&Secret, Refusal> {
-    request.secret.as_ref().ok_or_else(|| HsmError::InvalidInput.into())
+    request
+        .secret
+        .as_ref()
+        .ok_or_else(|| HsmError::InvalidInput.into())
 }

@@ -160,7 +160,9 @@ impl Key {
             (Attribute::Label, _) => AttributeValue::Text(&self.label),
             (Attribute::Id, _) => AttributeValue::Bytes(&self.id.0),
             (Attribute::Length, _) => AttributeValue::Number(self.length()),
-            (Attribute::CheckValue, _) if !material.check.0.is_empty() => AttributeValue::Bytes(&material.check.0),
+            (Attribute::CheckValue, _) if !material.check.0.is_empty() => {
+                AttributeValue::Bytes(&material.check.0)
+            }
             (Attribute::Modulus, Algorithm::Rsa) | (Attribute::Point, Algorithm::Ec(_)) => {
                 AttributeValue::Bytes(&material.number.0)
             }
@@ -168,7 +170,9 @@ impl Key {
             (Attribute::Exponent, Algorithm::Rsa) => AttributeValue::Bytes(&material.exponent.0),
             (Attribute::KeyType, _)
             | (Attribute::Curve, Algorithm::Ec(_))
-            | (Attribute::Parameters, Algorithm::MlDsa(_)) => AttributeValue::Algorithm(material.algorithm),
+            | (Attribute::Parameters, Algorithm::MlDsa(_)) => {
+                AttributeValue::Algorithm(material.algorithm)
+            }
             _ => return None,
         })
     }

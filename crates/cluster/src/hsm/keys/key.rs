@@ -28,7 +28,10 @@ pub enum Class {
 impl Class {
     /// Returns false for what a half of a pair cannot do: a public key unwraps nothing, and a private one wraps none.
     pub fn can(self, flag: Flag) -> bool {
-        !matches!((self, flag), (Self::Public, Flag::Unwrap) | (Self::Private, Flag::Wrap))
+        !matches!(
+            (self, flag),
+            (Self::Public, Flag::Unwrap) | (Self::Private, Flag::Wrap)
+        )
     }
 }
 
@@ -87,7 +90,12 @@ impl Key {
     /// Returns a token key with the defaults of CloudHSM CLI (`docs/reference/cloudhsm-cli-keys.md` 9). A device gives
     /// it its owner, its time, and the attributes that follow from its source.
     pub fn new(class: Class, material: Material, label: &str) -> Self {
-        let mut flags = Flags::of(&[Flag::Destroyable, Flag::Extractable, Flag::Modifiable, Flag::Private]);
+        let mut flags = Flags::of(&[
+            Flag::Destroyable,
+            Flag::Extractable,
+            Flag::Modifiable,
+            Flag::Private,
+        ]);
         flags.set(Flag::Sensitive, class != Class::Public);
         flags.set(Flag::Sign, class == Class::Secret);
         flags.set(Flag::Verify, class == Class::Secret);
@@ -102,15 +110,23 @@ impl Key {
             quorum: KeyQuorum::default(),
             lifetime: Lifetime::Token,
             created: LabTime::default(),
-            material: Rc::new(if class == Class::Public { material.public_half() } else { material }),
+            material: Rc::new(if class == Class::Public {
+                material.public_half()
+            } else {
+                material
+            }),
         }
     }
 
     /// Sets the attributes that say where it comes from: a device has made it, or not.
     pub fn set_origin(&mut self, is_local: bool) {
         self.flags.set(Flag::Local, is_local);
-        self.flags.set(Flag::AlwaysSensitive, is_local && self.has(Flag::Sensitive));
-        self.flags.set(Flag::NeverExtractable, is_local && !self.has(Flag::Extractable));
+        self.flags
+            .set(Flag::AlwaysSensitive, is_local && self.has(Flag::Sensitive));
+        self.flags.set(
+            Flag::NeverExtractable,
+            is_local && !self.has(Flag::Extractable),
+        );
     }
 
     /// Returns true if this attribute is true.
@@ -130,19 +146,28 @@ impl Key {
 
     /// Returns true if it is shared with this crypto user.
     pub fn is_shared_with(&self, name: &str) -> bool {
-        self.shared.iter().any(|other| other.eq_ignore_ascii_case(name))
+        self.shared
+            .iter()
+            .any(|other| other.eq_ignore_ascii_case(name))
     }
 
     /// Returns true if a user may use it. A public key serves every crypto user.
     pub fn serves(&self, user: &User) -> bool {
         user.user_type() == UserType::Cu
-            && (self.class == Class::Public || self.is_owned_by(user.name()) || self.is_shared_with(user.name()))
+            && (self.class == Class::Public
+                || self.is_owned_by(user.name())
+                || self.is_shared_with(user.name()))
     }
 
     /// Returns the length that tools print. That of a pair is not the one that people expect
     /// (`docs/reference/cloudhsm-cli-keys.md` 9).
     pub fn length(&self) -> usize {
-        let Material { algorithm, secret, number, .. } = &*self.material;
+        let Material {
+            algorithm,
+            secret,
+            number,
+            ..
+        } = &*self.material;
         match (*algorithm, self.class) {
             (Algorithm::MlDsa(44), Class::Public) => 1_312,
             (Algorithm::MlDsa(44), _) => 2_560,
@@ -159,6 +184,8 @@ impl Key {
     /// Returns the bits of the modulus of an RSA key.
     pub fn modulus_bits(&self) -> usize {
         let modulus = &self.material.number.0;
-        modulus.first().map_or(0, |first| 8 * modulus.len() - first.leading_zeros() as usize)
+        modulus.first().map_or(0, |first| {
+            8 * modulus.len() - first.leading_zeros() as usize
+        })
     }
 }

@@ -31,14 +31,20 @@ pub struct KeyCounts {
 impl KeyCounts {
     /// Counts the given keys.
     pub fn of(keys: &[Rc<Key>]) -> Self {
-        Self { total: keys.len(), session: keys.iter().filter(|key| !key.is_token()).count() }
+        Self {
+            total: keys.len(),
+            session: keys.iter().filter(|key| !key.is_token()).count(),
+        }
     }
 }
 
 impl KeyList {
     /// Creates a list from keys that may not have been parsed yet, and the counts that were stored with them.
     pub fn stored(keys: Lazy<Vec<Rc<Key>>>, counts: KeyCounts) -> Self {
-        Self { keys, stored_counts: Some(counts) }
+        Self {
+            keys,
+            stored_counts: Some(counts),
+        }
     }
 
     /// Returns the keys without parsing them.
@@ -48,12 +54,14 @@ impl KeyList {
 
     /// Counts the keys without parsing them.
     pub fn counts(&self) -> KeyCounts {
-        self.stored_counts.unwrap_or_else(|| KeyCounts::of(self.as_slice()))
+        self.stored_counts
+            .unwrap_or_else(|| KeyCounts::of(self.as_slice()))
     }
 
     /// Returns the number of keys without parsing them.
     pub fn len(&self) -> usize {
-        self.stored_counts.map_or_else(|| self.as_slice().len(), |counts| counts.total)
+        self.stored_counts
+            .map_or_else(|| self.as_slice().len(), |counts| counts.total)
     }
 
     /// Returns `true` if there are no keys.
@@ -82,7 +90,10 @@ impl Eq for KeyList {}
 
 impl From<Lazy<Vec<Rc<Key>>>> for KeyList {
     fn from(keys: Lazy<Vec<Rc<Key>>>) -> Self {
-        Self { keys, stored_counts: None }
+        Self {
+            keys,
+            stored_counts: None,
+        }
     }
 }
 

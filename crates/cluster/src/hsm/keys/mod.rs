@@ -60,10 +60,16 @@ impl Hsm {
     ///
     /// # Errors
     /// Nobody is logged in.
-    pub fn keys_found(&self, session: SessionHandle) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
+    pub fn keys_found(
+        &self,
+        session: SessionHandle,
+    ) -> Result<impl Iterator<Item = &Rc<Key>>, HsmError> {
         let user = self.actor(session)?;
         let is_seen = move |key: &Key| user.user_type().is_officer() || key.serves(user);
-        Ok(self.keys().iter().filter(move |key| lives_in(key, session) && is_seen(key)))
+        Ok(self
+            .keys()
+            .iter()
+            .filter(move |key| lives_in(key, session) && is_seen(key)))
     }
 
     /// Returns a key that the crypto user of a session may use.
@@ -71,7 +77,9 @@ impl Hsm {
     /// # Errors
     /// No crypto user is logged in, there is no such key, or it is that of others.
     pub fn usable_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
-        Some(self.users_key(session, handle)?).filter(|key| lives_in(key, session)).ok_or(HsmError::BadObjectHandle)
+        Some(self.users_key(session, handle)?)
+            .filter(|key| lives_in(key, session))
+            .ok_or(HsmError::BadObjectHandle)
     }
 
     /// The same for a key that is only looked at, which may be one of another session.
@@ -81,7 +89,11 @@ impl Hsm {
     pub fn users_key(&self, session: SessionHandle, handle: u32) -> Result<&Rc<Key>, HsmError> {
         let user = self.crypto_user(session)?;
         let key = self.key(handle).ok_or(HsmError::BadObjectHandle)?;
-        if key.serves(user) { Ok(key) } else { Err(HsmError::KeyAccessDenied) }
+        if key.serves(user) {
+            Ok(key)
+        } else {
+            Err(HsmError::KeyAccessDenied)
+        }
     }
 
     /// Returns the crypto user of a session.
@@ -89,7 +101,9 @@ impl Hsm {
     /// # Errors
     /// Nobody is logged in, or a user of another type.
     pub fn crypto_user(&self, session: SessionHandle) -> Result<&User, HsmError> {
-        Some(self.actor(session)?).filter(|user| user.user_type() == UserType::Cu).ok_or(HsmError::NotPermitted)
+        Some(self.actor(session)?)
+            .filter(|user| user.user_type() == UserType::Cu)
+            .ok_or(HsmError::NotPermitted)
     }
 
     /// Returns the id that the owner of a key has on this device; 0 if it lacks the user.
@@ -99,7 +113,11 @@ impl Hsm {
 
     /// Returns the ids of the users with whom a key is shared, rising.
     pub fn shared_ids(&self, key: &Key) -> Vec<u32> {
-        let mut ids: Vec<_> = key.shared.iter().filter_map(|name| Some(self.user(UserType::Cu, name)?.id())).collect();
+        let mut ids: Vec<_> = key
+            .shared
+            .iter()
+            .filter_map(|name| Some(self.user(UserType::Cu, name)?.id()))
+            .collect();
         ids.sort_unstable();
         ids
     }
@@ -108,7 +126,12 @@ impl Hsm {
     pub fn key_hash(&self) -> String {
         let mut hash = Sha256::new();
         for key in self.keys().iter().filter(|key| key.is_token()) {
-            hash.update(format!("{} {} {:?}\n", key.handle, self.owner_id(key), self.shared_ids(key)));
+            hash.update(format!(
+                "{} {} {:?}\n",
+                key.handle,
+                self.owner_id(key),
+                self.shared_ids(key)
+            ));
         }
         to_hex(&hash.finalize())
     }
@@ -133,7 +156,9 @@ impl Hsm {
     /// Gives it a key, as a lesson or the service does. Users that it lacks lose their share. Returns false where it
     /// lacks the owner, has the handle, or is full.
     pub fn put_key(&mut self, key: &Rc<Key>) -> bool {
-        let (true, Err(place)) = (self.takes(key), self.place_of(key.handle)) else { return false };
+        let (true, Err(place)) = (self.takes(key), self.place_of(key.handle)) else {
+            return false;
+        };
         let mut key = Rc::clone(key);
         let is_here = |name: &String| self.user(UserType::Cu, name).is_some();
         if !key.shared.iter().all(is_here) {
@@ -154,15 +179,23 @@ impl Hsm {
     /// Removes the keys of the sessions that have ended. Leaves the list unparsed if it has no session keys.
     pub(super) fn remove_session_keys(&mut self, has_ended: impl Fn(SessionHandle) -> bool) {
         if self.keys.counts().session > 0 {
-            self.remove_keys(|key| matches!(key.lifetime, Lifetime::Session(session) if has_ended(session)));
+            self.remove_keys(
+                |key| matches!(key.lifetime, Lifetime::Session(session) if has_ended(session)),
+            );
         }
     }
 
     /// Ends the shares of a crypto user who is deleted, so that a new user of that name does not get them.
     pub(super) fn end_shares(&mut self, name: &str) {
-        let shared = self.keys().iter().filter(|key| key.is_shared_with(name)).map(|key| key.handle);
+        let shared = self
+            .keys()
+            .iter()
+            .filter(|key| key.is_shared_with(name))
+            .map(|key| key.handle);
         for handle in shared.collect::<Vec<_>>() {
-            self.change_key(handle, |key| key.shared.retain(|other| !other.eq_ignore_ascii_case(name)));
+            self.change_key(handle, |key| {
+                key.shared.retain(|other| !other.eq_ignore_ascii_case(name))
+            });
         }
     }
 

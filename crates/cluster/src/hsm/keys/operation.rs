@@ -63,6 +63,9 @@ impl MaskedKey {
     /// Returns the same key under another handle. Another cluster has handles of its own.
     #[must_use]
     pub fn with_handle(&self, handle: u32) -> Self {
-        Self(Rc::new(Key { handle, ..Key::clone(&self.0) }))
+        Self(Rc::new(Key {
+            handle,
+            ..Key::clone(&self.0)
+        }))
     }
 }

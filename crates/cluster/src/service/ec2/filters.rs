@@ -87,20 +87,41 @@ pub(super) const SUBNETS: Filters = Filters {
 
 pub(super) const GROUPS: Filters = Filters {
     simulated: &[
-        ("egress.ip-permission.cidr", "IpPermissionsEgress.IpRanges.CidrIp"),
-        ("egress.ip-permission.from-port", "IpPermissionsEgress.FromPort"),
-        ("egress.ip-permission.group-id", "IpPermissionsEgress.UserIdGroupPairs.GroupId"),
-        ("egress.ip-permission.protocol", "IpPermissionsEgress.IpProtocol"),
+        (
+            "egress.ip-permission.cidr",
+            "IpPermissionsEgress.IpRanges.CidrIp",
+        ),
+        (
+            "egress.ip-permission.from-port",
+            "IpPermissionsEgress.FromPort",
+        ),
+        (
+            "egress.ip-permission.group-id",
+            "IpPermissionsEgress.UserIdGroupPairs.GroupId",
+        ),
+        (
+            "egress.ip-permission.protocol",
+            "IpPermissionsEgress.IpProtocol",
+        ),
         ("egress.ip-permission.to-port", "IpPermissionsEgress.ToPort"),
-        ("egress.ip-permission.user-id", "IpPermissionsEgress.UserIdGroupPairs.UserId"),
+        (
+            "egress.ip-permission.user-id",
+            "IpPermissionsEgress.UserIdGroupPairs.UserId",
+        ),
         ("group-id", "GroupId"),
         ("group-name", "GroupName"),
         ("ip-permission.cidr", "IpPermissions.IpRanges.CidrIp"),
         ("ip-permission.from-port", "IpPermissions.FromPort"),
-        ("ip-permission.group-id", "IpPermissions.UserIdGroupPairs.GroupId"),
+        (
+            "ip-permission.group-id",
+            "IpPermissions.UserIdGroupPairs.GroupId",
+        ),
         ("ip-permission.protocol", "IpPermissions.IpProtocol"),
         ("ip-permission.to-port", "IpPermissions.ToPort"),
-        ("ip-permission.user-id", "IpPermissions.UserIdGroupPairs.UserId"),
+        (
+            "ip-permission.user-id",
+            "IpPermissions.UserIdGroupPairs.UserId",
+        ),
         ("owner-id", "OwnerId"),
         ("vpc-id", "VpcId"),
     ],
@@ -184,13 +205,18 @@ impl Filters {
     pub fn apply(&self, filter: &Value, resources: &mut Vec<Value>) -> Result<(), Stop> {
         let name = filter["Name"].as_str().unwrap_or("null");
         let attribute = self.attribute(name)?;
-        let patterns: Vec<Vec<Token>> = texts(&filter["Values"]).into_iter().map(tokenize).collect();
+        let patterns: Vec<Vec<Token>> =
+            texts(&filter["Values"]).into_iter().map(tokenize).collect();
         if patterns.is_empty() {
-            return Err(not_simulated("EC2 filters that have no values. Add Values= to the filter"));
+            return Err(not_simulated(
+                "EC2 filters that have no values. Add Values= to the filter",
+            ));
         }
         resources.retain(|resource| {
             attribute.values(resource).into_iter().any(|value| {
-                let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                let text = value
+                    .as_str()
+                    .map_or_else(|| value.to_string(), str::to_owned);
                 patterns.iter().any(|pattern| matches(pattern, &text))
             })
         });
@@ -206,11 +232,20 @@ impl Filters {
             ("tag-value", _) if self.has_tags => Ok(Attribute::Path("Tags.Value")),
             (_, Some(key)) if self.has_tags => Ok(Attribute::Tag(key)),
             // The model lists the `tag:<key>` filters under the bare name `tag`.
-            ("tag", _) if self.has_tags => Err(not_simulated("an EC2 tag filter that has no key. Use Name=tag:<key>")),
-            _ if self.not_simulated.split_whitespace().any(|known| known == name) => {
+            ("tag", _) if self.has_tags => Err(not_simulated(
+                "an EC2 tag filter that has no key. Use Name=tag:<key>",
+            )),
+            _ if self
+                .not_simulated
+                .split_whitespace()
+                .any(|known| known == name) =>
+            {
                 Err(not_simulated(format!("the EC2 filter {name}")))
             }
-            _ => Err(error("InvalidParameterValue", fill(inferred::EC2_FILTER, &[("name", name)]))),
+            _ => Err(error(
+                "InvalidParameterValue",
+                fill(inferred::EC2_FILTER, &[("name", name)]),
+            )),
         }
     }
 }
@@ -227,11 +262,19 @@ impl Attribute<'_> {
         match self {
             Self::Path(path) => path.split('.').fold(vec![resource], |values, member| {
                 let members = values.into_iter().filter_map(|value| value.get(member));
-                members.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)).collect()
+                members
+                    .flat_map(|value| {
+                        value
+                            .as_array()
+                            .map_or(std::slice::from_ref(value), Vec::as_slice)
+                    })
+                    .collect()
             }),
             Self::Tag(key) => {
                 let tags = resource["Tags"].as_array().into_iter().flatten();
-                tags.filter(|tag| tag["Key"] == *key).map(|tag| &tag["Value"]).collect()
+                tags.filter(|tag| tag["Key"] == *key)
+                    .map(|tag| &tag["Value"])
+                    .collect()
             }
         }
     }
@@ -269,7 +312,9 @@ fn matches(pattern: &[Token], text: &str) -> bool {
         for end in 0..reached.len() {
             let previous = end.checked_sub(1);
             next[end] = match token {
-                Token::Literal(wanted) => previous.is_some_and(|index| reached[index] && text[index] == *wanted),
+                Token::Literal(wanted) => {
+                    previous.is_some_and(|index| reached[index] && text[index] == *wanted)
+                }
                 Token::ZeroOrOne => reached[end] || previous.is_some_and(|index| reached[index]),
                 Token::ZeroOrMore => reached[end] || previous.is_some_and(|index| next[index]),
             };
@@ -287,10 +332,30 @@ mod tests {
 
     #[test]
     fn wildcards_match_as_in_ec2() {
-        for pattern in ["private-a", "*", "priv*", "*-a", "p*v*e*a", "**", "private-?", "private-a?", r"privat\e-a"] {
+        for pattern in [
+            "private-a",
+            "*",
+            "priv*",
+            "*-a",
+            "p*v*e*a",
+            "**",
+            "private-?",
+            "private-a?",
+            r"privat\e-a",
+        ] {
             assert!(matches(&tokenize(pattern), "private-a"), "{pattern}");
         }
-        for pattern in ["", "private", "*-b", "p*e*v*a", "private-a*a", "private?", r"private-\?", r"priv\*", "PRIV*"] {
+        for pattern in [
+            "",
+            "private",
+            "*-b",
+            "p*e*v*a",
+            "private-a*a",
+            "private?",
+            r"private-\?",
+            r"priv\*",
+            "PRIV*",
+        ] {
             assert!(!matches(&tokenize(pattern), "private-a"), "{pattern}");
         }
         assert!(matches(&tokenize(r"\*a\?\\"), r"*a?\"));
@@ -300,8 +365,12 @@ mod tests {
     fn every_filter_that_is_not_simulated_gets_a_notice() {
         for filters in [ZONES, VPCS, SUBNETS, GROUPS, INSTANCES] {
             for name in filters.not_simulated.split_whitespace() {
-                let result = filters.apply(&json!({ "Name": name, "Values": ["x"] }), &mut Vec::new());
-                assert!(matches!(result, Err(Stop::Ended(error)) if error.is_not_simulated()), "{name}");
+                let result =
+                    filters.apply(&json!({ "Name": name, "Values": ["x"] }), &mut Vec::new());
+                assert!(
+                    matches!(result, Err(Stop::Ended(error)) if error.is_not_simulated()),
+                    "{name}"
+                );
             }
         }
     }

@@ -15,8 +15,13 @@ pub(super) fn describe(call: &Call) -> Value {
     let subnet = &SUBNETS[3];
     let address = &account.instance_address;
     let dns_name = format!("ip-{}.{REGION}.compute.internal", address.replace('.', "-"));
-    let groups = account.instance_groups.iter().filter_map(|id| account.groups.iter().find(|group| group.id == *id));
-    let groups: Value = groups.map(|group| json!({ "GroupId": group.id, "GroupName": group.name })).collect();
+    let groups = account
+        .instance_groups
+        .iter()
+        .filter_map(|id| account.groups.iter().find(|group| group.id == *id));
+    let groups: Value = groups
+        .map(|group| json!({ "GroupId": group.id, "GroupName": group.name }))
+        .collect();
     let profile = json!({
         "Arn": format!("arn:aws:iam::{ACCOUNT}:instance-profile/cloudhsm-client"),
         "Id": "AIPAEXAMPLEPROFILE123",

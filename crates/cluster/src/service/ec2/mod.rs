@@ -22,29 +22,54 @@ use crate::{inferred, inferred::fill};
 const GROUPS_MAX: usize = 5;
 
 fn error(class: &'static str, message: String) -> Stop {
-    Stop::Ended(ApiError { class, message, reason: "ec2", notice: None })
+    Stop::Ended(ApiError {
+        class,
+        message,
+        reason: "ec2",
+        notice: None,
+    })
 }
 
 /// Returns the error with which EC2 reports that the caller of a dry run has the necessary permissions.
 pub(super) fn dry_run() -> Stop {
-    error("DryRunOperation", "Request would have succeeded, but DryRun flag is set.".to_owned())
+    error(
+        "DryRunOperation",
+        "Request would have succeeded, but DryRun flag is set.".to_owned(),
+    )
 }
 
 fn conflict(first: &str, second: &str) -> Stop {
-    error("InvalidParameterCombination", fill(inferred::EC2_COMBINATION, &[("first", first), ("second", second)]))
+    error(
+        "InvalidParameterCombination",
+        fill(
+            inferred::EC2_COMBINATION,
+            &[("first", first), ("second", second)],
+        ),
+    )
 }
 
 fn missing(class: &'static str, what: &str, id: &str) -> Stop {
-    error(class, fill(inferred::EC2_MISSING, &[("what", what), ("id", id)]))
+    error(
+        class,
+        fill(inferred::EC2_MISSING, &[("what", what), ("id", id)]),
+    )
 }
 
 fn wrong_value(value: &str) -> Stop {
-    error("InvalidParameterValue", fill(inferred::EC2_VALUE, &[("value", value)]))
+    error(
+        "InvalidParameterValue",
+        fill(inferred::EC2_VALUE, &[("value", value)]),
+    )
 }
 
 /// Returns an `InvalidParameterValue` error, with a notice that gives the cause.
 fn invalid_because(message: String, cause: impl Into<String>) -> Stop {
-    Stop::Ended(ApiError { class: "InvalidParameterValue", message, reason: "ec2", notice: Some(cause.into()) })
+    Stop::Ended(ApiError {
+        class: "InvalidParameterValue",
+        message,
+        reason: "ec2",
+        notice: Some(cause.into()),
+    })
 }
 
 /// Returns the error for a request that lacks `what`.
@@ -81,7 +106,10 @@ impl Listing {
         }
         for (selector, member) in self.named {
             let names = texts(call.get(selector));
-            if let Some(name) = names.iter().find(|name| all.iter().all(|one| one[member] != **name)) {
+            if let Some(name) = names
+                .iter()
+                .find(|name| all.iter().all(|one| one[member] != **name))
+            {
                 return Err(missing(self.missing.0, self.missing.1, name));
             }
             all.retain(|one| names.is_empty() || names.iter().any(|name| one[member] == *name));
@@ -99,11 +127,16 @@ fn named(name: &str) -> Value {
 
 /// Returns the ID of one of the lab's Availability Zones. AWS maps names to IDs differently in each account.
 fn zone_id(zone: &str) -> String {
-    format!("usw2-az{}", ZONES.iter().take_while(|other| **other != zone).count() + 1)
+    format!(
+        "usw2-az{}",
+        ZONES.iter().take_while(|other| **other != zone).count() + 1
+    )
 }
 
 pub(super) fn describe_subnets(call: &mut Call) -> Answer {
-    let is_free = |address: &String| *address != call.account.instance_address && !call.account.has_hsm_at(address);
+    let is_free = |address: &String| {
+        *address != call.account.instance_address && !call.account.has_hsm_at(address)
+    };
     let all = SUBNETS.iter().map(|subnet| {
         json!({
             "AvailabilityZone": subnet.zone,
@@ -159,7 +192,9 @@ pub(super) fn describe_vpcs(call: &mut Call) -> Answer {
 
 pub(super) fn describe_zones(call: &mut Call) -> Answer {
     if call.get("AllAvailabilityZones") == true {
-        return Err(not_simulated("Local Zones or Wavelength Zones, so it can't handle --all-availability-zones"));
+        return Err(not_simulated(
+            "Local Zones or Wavelength Zones, so it can't handle --all-availability-zones",
+        ));
     }
     let all = ZONES.map(|zone| {
         json!({
@@ -208,7 +243,9 @@ pub(super) fn describe_groups(call: &mut Call) -> Answer {
 
 pub(super) fn describe_instances(call: &mut Call) -> Answer {
     match call.get("MaxResults").as_i64() {
-        Some(_) if !texts(call.get("InstanceIds")).is_empty() => return Err(conflict("InstanceIds", "MaxResults")),
+        Some(_) if !texts(call.get("InstanceIds")).is_empty() => {
+            return Err(conflict("InstanceIds", "MaxResults"));
+        }
         Some(limit @ ..=0) => return Err(wrong_value(&limit.to_string())),
         _ => {}
     }
@@ -232,7 +269,9 @@ fn group(call: &Call, id: &str) -> Result<usize, Stop> {
     if found.is_none() && call.region != REGION {
         return Err(call.no_network());
     }
-    found.filter(|_| call.region == REGION).ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
+    found
+        .filter(|_| call.region == REGION)
+        .ok_or_else(|| missing("InvalidGroup.NotFound", "security group", id))
 }
 
 /// `Groups` replaces all security groups of the instance.
@@ -246,11 +285,18 @@ pub(super) fn modify_instance(call: &mut Call) -> Answer {
         groups.extend((!groups.iter().any(|other| other == id)).then(|| id.to_owned()));
     }
     if groups.is_empty() {
-        let advice = "An instance needs at least one security group. List all of its groups after --groups.";
+        let advice =
+            "An instance needs at least one security group. List all of its groups after --groups.";
         return Err(incomplete("security group", advice));
     }
     if groups.len() > GROUPS_MAX {
-        let message = fill(inferred::API_QUOTA, &[("what", "security groups"), ("limit", &GROUPS_MAX.to_string())]);
+        let message = fill(
+            inferred::API_QUOTA,
+            &[
+                ("what", "security groups"),
+                ("limit", &GROUPS_MAX.to_string()),
+            ],
+        );
         let cause = format!(
             "The request lists {} security groups, but an instance can have at most {GROUPS_MAX}.",
             groups.len()
@@ -268,7 +314,10 @@ pub(super) fn caller_identity(call: &mut Call) -> Answer {
             format!("AROAEXAMPLEROLEID1234:{INSTANCE}"),
             format!("sts::{ACCOUNT}:assumed-role/cloudhsm-client/{INSTANCE}"),
         ),
-        false => ("AIDAEXAMPLEUSERID1234".to_owned(), format!("iam::{ACCOUNT}:user/learner")),
+        false => (
+            "AIDAEXAMPLEUSERID1234".to_owned(),
+            format!("iam::{ACCOUNT}:user/learner"),
+        ),
     };
     Ok(json!({ "UserId": user, "Account": ACCOUNT, "Arn": format!("arn:aws:{arn}") }))
 }

@@ -58,7 +58,13 @@ enum KeyState {
 
 impl KmsKey {
     fn new(id: String, created: LabTime) -> Self {
-        Self { id, created, description: String::new(), tags: Tags::new(), state: KeyState::Enabled }
+        Self {
+            id,
+            created,
+            description: String::new(),
+            tags: Tags::new(),
+            state: KeyState::Enabled,
+        }
     }
 
     fn arn(&self) -> String {
@@ -75,7 +81,12 @@ impl KmsKey {
     /// Moves the key to `state`, unless it's pending deletion.
     fn change_state(&mut self, state: KeyState) -> Result<(), Stop> {
         if self.deletion_time().is_some() {
-            return Err(error("KMSInvalidStateException", "wrong-state", inferred::KMS_PENDING, &self.arn()));
+            return Err(error(
+                "KMSInvalidStateException",
+                "wrong-state",
+                inferred::KMS_PENDING,
+                &self.arn(),
+            ));
         }
         self.state = state;
         Ok(())
@@ -85,12 +96,15 @@ impl KmsKey {
 impl KeyStore {
     /// Derives the random bytes that the key with this number uses for `purpose`.
     fn random_bytes(&self, purpose: &str, number: u32, salt: &Salt) -> Vec<u8> {
-        salt.chance(&format!("{purpose} {number} of {}", self.id)).to_vec()
+        salt.chance(&format!("{purpose} {number} of {}", self.id))
+            .to_vec()
     }
 
     fn key_id(&self, number: u32, salt: &Salt) -> String {
         let digits = to_hex(&self.random_bytes("id", number, salt));
-        [0..8, 8..12, 12..16, 16..20, 20..32].map(|range| &digits[range]).join("-")
+        [0..8, 8..12, 12..16, 16..20, 20..32]
+            .map(|range| &digits[range])
+            .join("-")
     }
 
     /// Rebuilds the key list of a key store that was saved with only a counter.
@@ -98,12 +112,19 @@ impl KeyStore {
         if self.kms_keys.is_some() {
             return;
         }
-        let material = cluster.and_then(|cluster| cluster.nodes().first()).map_or(&[][..], |node| node.hsm().keys());
-        let creation_times: BTreeMap<&str, LabTime> =
-            material.iter().map(|key| (key.label.as_str(), key.created)).collect();
+        let material = cluster
+            .and_then(|cluster| cluster.nodes().first())
+            .map_or(&[][..], |node| node.hsm().keys());
+        let creation_times: BTreeMap<&str, LabTime> = material
+            .iter()
+            .map(|key| (key.label.as_str(), key.created))
+            .collect();
         let keys = (0..self.keys_created.min(RESTORED_KEYS_MAX)).map(|number| {
             let mut key = KmsKey::new(self.key_id(number, salt), self.created);
-            key.created = creation_times.get(key.arn().as_str()).copied().unwrap_or(self.created);
+            key.created = creation_times
+                .get(key.arn().as_str())
+                .copied()
+                .unwrap_or(self.created);
             key
         });
         self.kms_keys = Some(keys.collect());
@@ -113,13 +134,22 @@ impl KeyStore {
     /// disconnected key store leaves that behind in the cluster.
     pub(super) fn delete_due_keys(&mut self, cluster: Option<&mut Cluster>, now: LabTime) {
         let is_due = |key: &KmsKey| key.deletion_time().is_some_and(|time| time <= now);
-        let labels: Vec<String> = self.keys().iter().filter(|key| is_due(key)).map(KmsKey::arn).collect();
+        let labels: Vec<String> = self
+            .keys()
+            .iter()
+            .filter(|key| is_due(key))
+            .map(KmsKey::arn)
+            .collect();
         if labels.is_empty() {
             return;
         }
         self.keys_mut().retain(|key| !is_due(key));
         let cluster = cluster.filter(|_| self.is_connected());
-        for hsm in cluster.into_iter().flat_map(Cluster::devices_mut).filter(|hsm| is_logged_in(hsm)) {
+        for hsm in cluster
+            .into_iter()
+            .flat_map(Cluster::devices_mut)
+            .filter(|hsm| is_logged_in(hsm))
+        {
             let material = hsm.keys().iter().filter(|key| labels.contains(&key.label));
             let handles: Vec<u32> = material.map(|key| key.handle).collect();
             for handle in handles {
@@ -163,7 +193,9 @@ impl KeyStore {
 fn check_key_type(call: &Call) -> Result<(), Stop> {
     match (call.text("Origin"), call.text("CustomKeyStoreId")) {
         (Some("AWS_CLOUDHSM"), Some(_)) => {}
-        (Some("AWS_CLOUDHSM"), None) => return Err(missing_member(Service::Kms, "CustomKeyStoreId")),
+        (Some("AWS_CLOUDHSM"), None) => {
+            return Err(missing_member(Service::Kms, "CustomKeyStoreId"));
+        }
         (Some("EXTERNAL_KEY_STORE"), _) => return Err(not_simulated(EXTERNAL_KEY_STORES)),
         (_, Some(_)) => return Err(invalid_request(inferred::KMS_ORIGIN)),
         (_, None) => return Err(not_simulated("KMS keys outside a CloudHSM key store")),
@@ -174,7 +206,12 @@ fn check_key_type(call: &Call) -> Result<(), Stop> {
         || differs("KeyUsage", "ENCRYPT_DECRYPT")
         || call.get("MultiRegion") == true;
     if is_unsupported {
-        return Err(error("UnsupportedOperationException", "key-type", inferred::KMS_KEY_TYPE, ""));
+        return Err(error(
+            "UnsupportedOperationException",
+            "key-type",
+            inferred::KMS_KEY_TYPE,
+            "",
+        ));
     }
     Ok(())
 }
@@ -182,19 +219,35 @@ fn check_key_type(call: &Call) -> Result<(), Stop> {
 fn requested_tags(call: &Call) -> Result<Tags, Stop> {
     let requested = call.get("Tags").as_array().map_or(&[][..], Vec::as_slice);
     if requested.len() > TAGS_MAX {
-        let message = fill(inferred::API_QUOTA, &[("what", "tags"), ("limit", &TAGS_MAX.to_string())]);
+        let message = fill(
+            inferred::API_QUOTA,
+            &[("what", "tags"), ("limit", &TAGS_MAX.to_string())],
+        );
         return Err(error("LimitExceededException", "quota", &message, ""));
     }
     let mut tags = Tags::new();
     for tag in requested {
         let key = tag["TagKey"].as_str().unwrap_or_default();
         if is_reserved(key) {
-            return Err(error("TagException", "malformed", inferred::API_RESERVED_TAG, key));
+            return Err(error(
+                "TagException",
+                "malformed",
+                inferred::API_RESERVED_TAG,
+                key,
+            ));
         }
         if tags.iter().any(|(other, _)| other == key) {
-            return Err(error("TagException", "malformed", inferred::KMS_DUPLICATE_TAG, key));
+            return Err(error(
+                "TagException",
+                "malformed",
+                inferred::KMS_DUPLICATE_TAG,
+                key,
+            ));
         }
-        tags.push((key.to_owned(), tag["TagValue"].as_str().unwrap_or_default().to_owned()));
+        tags.push((
+            key.to_owned(),
+            tag["TagValue"].as_str().unwrap_or_default().to_owned(),
+        ));
     }
     Ok(tags)
 }
@@ -210,17 +263,25 @@ pub fn create(call: &mut Call) -> Answer {
     let now = *call.clock;
     let number = store.keys_created;
     let description = call.text("Description").unwrap_or_default().to_owned();
-    let key = KmsKey { description, tags, ..KmsKey::new(store.key_id(number, call.salt), now) };
+    let key = KmsKey {
+        description,
+        tags,
+        ..KmsKey::new(store.key_id(number, call.salt), now)
+    };
     let backing_key_id = Bytes(store.random_bytes("backing key", number, call.salt));
     let seed = Bytes(store.random_bytes("key", number, call.salt));
     let wrong_state = store.wrong_state();
 
     let output = (call.job)((&Task::Generate(Algorithm::Aes, KEY_BYTES, seed)).into())?;
-    let (keys::Answer::Key(material), Some(cluster)) = ((&output).into(), call.cluster_of(index)) else {
+    let (keys::Answer::Key(material), Some(cluster)) = ((&output).into(), call.cluster_of(index))
+    else {
         return Err(wrong_state);
     };
     check_zones(cluster)?;
-    let backing_key = Key { id: backing_key_id, ..Key::new(Class::Secret, material, &key.arn()) };
+    let backing_key = Key {
+        id: backing_key_id,
+        ..Key::new(Class::Secret, material, &key.arn())
+    };
     store_backing_key(cluster, backing_key, now).ok_or(wrong_state)?;
 
     let store = &mut call.account.key_stores[index];
@@ -255,9 +316,19 @@ fn find_key(call: &Call) -> Result<(usize, usize), Stop> {
     if name.starts_with("alias/") || name.contains(":alias/") {
         return Err(not_simulated("KMS aliases"));
     }
-    let found = call.stores().iter().enumerate().find_map(|(store_index, store)| {
-        Some((store_index, store.keys().iter().position(|key| key.id == name || key.arn() == name)?))
-    });
+    let found = call
+        .stores()
+        .iter()
+        .enumerate()
+        .find_map(|(store_index, store)| {
+            Some((
+                store_index,
+                store
+                    .keys()
+                    .iter()
+                    .position(|key| key.id == name || key.arn() == name)?,
+            ))
+        });
     found.ok_or_else(|| error("NotFoundException", "not-found", inferred::KMS_NO_KEY, name))
 }
 
@@ -274,12 +345,16 @@ pub fn describe(call: &mut Call) -> Answer {
 
 pub fn list(call: &mut Call) -> Answer {
     let keys = call.stores().iter().flat_map(KeyStore::keys);
-    Ok(json!({ "Keys": keys.map(|key| json!({ "KeyId": key.id, "KeyArn": key.arn() })).collect::<Value>() }))
+    Ok(
+        json!({ "Keys": keys.map(|key| json!({ "KeyId": key.id, "KeyArn": key.arn() })).collect::<Value>() }),
+    )
 }
 
 pub fn list_tags(call: &mut Call) -> Answer {
     let tags = key_mut(call)?.tags.iter();
-    Ok(json!({ "Tags": tags.map(|(key, value)| json!({ "TagKey": key, "TagValue": value })).collect::<Value>() }))
+    Ok(
+        json!({ "Tags": tags.map(|(key, value)| json!({ "TagKey": key, "TagValue": value })).collect::<Value>() }),
+    )
 }
 
 pub fn enable(call: &mut Call) -> Answer {
@@ -293,7 +368,10 @@ pub fn disable(call: &mut Call) -> Answer {
 }
 
 pub fn schedule_deletion(call: &mut Call) -> Answer {
-    let days = call.get("PendingWindowInDays").as_u64().unwrap_or(*WAITING_PERIOD_DAYS.end());
+    let days = call
+        .get("PendingWindowInDays")
+        .as_u64()
+        .unwrap_or(*WAITING_PERIOD_DAYS.end());
     if !WAITING_PERIOD_DAYS.contains(&days) {
         return Err(invalid_request(inferred::KMS_WAITING_PERIOD));
     }
@@ -312,7 +390,12 @@ pub fn schedule_deletion(call: &mut Call) -> Answer {
 pub fn cancel_deletion(call: &mut Call) -> Answer {
     let key = key_mut(call)?;
     if key.deletion_time().is_none() {
-        return Err(error("KMSInvalidStateException", "wrong-state", inferred::KMS_NOT_PENDING, &key.arn()));
+        return Err(error(
+            "KMSInvalidStateException",
+            "wrong-state",
+            inferred::KMS_NOT_PENDING,
+            &key.arn(),
+        ));
     }
     key.state = KeyState::Disabled;
     Ok(json!({ "KeyId": key.arn() }))

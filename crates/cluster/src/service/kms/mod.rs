@@ -80,7 +80,12 @@ impl KeyStore {
     }
 
     fn wrong_state(&self) -> Stop {
-        error("CustomKeyStoreInvalidStateException", "wrong-state", inferred::KMS_STATE, &self.id)
+        error(
+            "CustomKeyStoreInvalidStateException",
+            "wrong-state",
+            inferred::KMS_STATE,
+            &self.id,
+        )
     }
 }
 
@@ -107,7 +112,12 @@ fn lineage(cluster: &Cluster) -> String {
 
 /// Returns a KMS error. `id` replaces `{id}` in `text`.
 fn error(class: &'static str, reason: &'static str, text: &str, id: &str) -> Stop {
-    Stop::Ended(ApiError { class, message: fill(text, &[("id", id)]), reason, notice: None })
+    Stop::Ended(ApiError {
+        class,
+        message: fill(text, &[("id", id)]),
+        reason,
+        notice: None,
+    })
 }
 
 fn invalid_request(text: &str) -> Stop {
@@ -115,37 +125,60 @@ fn invalid_request(text: &str) -> Stop {
 }
 
 fn store_not_found(id: &str) -> Stop {
-    error("CustomKeyStoreNotFoundException", "not-found", inferred::KMS_NO_STORE, id)
+    error(
+        "CustomKeyStoreNotFoundException",
+        "not-found",
+        inferred::KMS_NO_STORE,
+        id,
+    )
 }
 
 fn is_logged_in(hsm: &Hsm) -> bool {
-    hsm.logged_in_elsewhere().is_some_and(|user| user.is(UserType::Cu, KMS_USER))
+    hsm.logged_in_elsewhere()
+        .is_some_and(|user| user.is(UserType::Cu, KMS_USER))
 }
 
 /// Rejects a cluster that doesn't have HSMs in two Availability Zones.
 fn check_zones(cluster: &Cluster) -> Result<(), Stop> {
-    if cluster.nodes().windows(2).any(|pair| pair[0].availability_zone != pair[1].availability_zone) {
+    if cluster
+        .nodes()
+        .windows(2)
+        .any(|pair| pair[0].availability_zone != pair[1].availability_zone)
+    {
         return Ok(());
     }
     let text = "CloudHSM cluster must contain active HSMs in at least two Availability Zones";
-    Err(error("CloudHsmClusterInvalidConfigurationException", "one-zone", text, ""))
+    Err(error(
+        "CloudHsmClusterInvalidConfigurationException",
+        "one-zone",
+        text,
+        "",
+    ))
 }
 
 impl Call<'_> {
     /// Returns the key stores in the Region of the request.
     fn stores(&self) -> &[KeyStore] {
-        if self.region == REGION { &self.account.key_stores } else { &[] }
+        if self.region == REGION {
+            &self.account.key_stores
+        } else {
+            &[]
+        }
     }
 
     /// Returns the index of the key store that the request names.
     fn store(&self) -> Result<usize, Stop> {
         let id = self.text("CustomKeyStoreId").unwrap_or_default();
-        self.stores().iter().position(|store| store.id == id).ok_or_else(|| store_not_found(id))
+        self.stores()
+            .iter()
+            .position(|store| store.id == id)
+            .ok_or_else(|| store_not_found(id))
     }
 
     /// Returns the index of a cluster, unless it has been deleted.
     fn existing_cluster(&self, id: &str) -> Option<usize> {
-        self.find_cluster(id).filter(|index| self.account.clusters[*index].cluster.state() != ClusterState::Deleted)
+        self.find_cluster(id)
+            .filter(|index| self.account.clusters[*index].cluster.state() != ClusterState::Deleted)
     }
 
     fn cluster_of(&mut self, store: usize) -> Option<&mut Cluster> {

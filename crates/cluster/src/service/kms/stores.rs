@@ -8,8 +8,8 @@ use dojo_base::{
 use serde_json::{Value, json};
 
 use super::{
-    Connection, EXTERNAL_KEY_STORES, KMS_USER, KeyStore, check_zones, error, invalid_request, is_logged_in, lineage,
-    store_not_found,
+    Connection, EXTERNAL_KEY_STORES, KMS_USER, KeyStore, check_zones, error, invalid_request,
+    is_logged_in, lineage, store_not_found,
 };
 use crate::{
     cloud::{Cluster, ClusterState, Node},
@@ -27,21 +27,39 @@ use crate::{
 };
 
 fn password(call: &Call) -> Option<Secret> {
-    call.text("KeyStorePassword").map(|text| Secret::new(call.salt, text))
+    call.text("KeyStorePassword")
+        .map(|text| Secret::new(call.salt, text))
 }
 
 fn check_name_is_free(call: &Call, name: &str) -> Result<(), Stop> {
     if call.stores().iter().any(|store| store.name == name) {
-        return Err(error("CustomKeyStoreNameInUseException", "name-in-use", inferred::KMS_NAME, name));
+        return Err(error(
+            "CustomKeyStoreNameInUseException",
+            "name-in-use",
+            inferred::KMS_NAME,
+            name,
+        ));
     }
     Ok(())
 }
 
 fn active_cluster<'a>(call: &'a Call, id: &str) -> Result<&'a Cluster, Stop> {
-    let not_found = || error("CloudHsmClusterNotFoundException", "not-found", inferred::KMS_NO_CLUSTER, id);
+    let not_found = || {
+        error(
+            "CloudHsmClusterNotFoundException",
+            "not-found",
+            inferred::KMS_NO_CLUSTER,
+            id,
+        )
+    };
     let cluster = &call.account.clusters[call.existing_cluster(id).ok_or_else(not_found)?].cluster;
     if cluster.state() != ClusterState::Active {
-        return Err(error("CloudHsmClusterNotActiveException", "wrong-state", inferred::API_STATE, id));
+        return Err(error(
+            "CloudHsmClusterNotActiveException",
+            "wrong-state",
+            inferred::API_STATE,
+            id,
+        ));
     }
     Ok(cluster)
 }
@@ -50,7 +68,10 @@ pub fn create(call: &mut Call) -> Answer {
     if call.text("CustomKeyStoreType") == Some("EXTERNAL_KEY_STORE") {
         return Err(not_simulated(EXTERNAL_KEY_STORES));
     }
-    let needed = |member| call.text(member).ok_or_else(|| missing_member(Service::Kms, member));
+    let needed = |member| {
+        call.text(member)
+            .ok_or_else(|| missing_member(Service::Kms, member))
+    };
     let name = needed("CustomKeyStoreName")?;
     let cluster_id = needed("CloudHsmClusterId")?;
     let trust_anchor = needed("TrustAnchorCertificate")?;
@@ -60,11 +81,21 @@ pub fn create(call: &mut Call) -> Answer {
     let cluster = active_cluster(call, cluster_id)?;
     let lineage = Some(lineage(cluster));
     if call.stores().iter().any(|store| store.lineage == lineage) {
-        return Err(error("CloudHsmClusterInUseException", "cluster-in-use", inferred::KMS_CLUSTER_IN_USE, cluster_id));
+        return Err(error(
+            "CloudHsmClusterInUseException",
+            "cluster-in-use",
+            inferred::KMS_CLUSTER_IN_USE,
+            cluster_id,
+        ));
     }
     check_zones(cluster)?;
     if !cluster.is_owned_by(trust_anchor.as_bytes()) {
-        return Err(error("IncorrectTrustAnchorException", "trust-anchor", inferred::API_TRUST_ANCHOR, ""));
+        return Err(error(
+            "IncorrectTrustAnchorException",
+            "trust-anchor",
+            inferred::API_TRUST_ANCHOR,
+            "",
+        ));
     }
 
     let id = derived_id("cks", &call.account.new_id("cks", call.salt), call.salt);
@@ -89,9 +120,15 @@ pub fn describe(call: &mut Call) -> Answer {
     if id.is_some() && name.is_some() {
         return Err(invalid_request(inferred::KMS_ID_AND_NAME));
     }
-    let is_wanted =
-        |store: &&KeyStore| id.is_none_or(|id| id == store.id) && name.is_none_or(|name| name == store.name);
-    let stores: Vec<Value> = call.stores().iter().filter(is_wanted).map(|store| describe_store(call, store)).collect();
+    let is_wanted = |store: &&KeyStore| {
+        id.is_none_or(|id| id == store.id) && name.is_none_or(|name| name == store.name)
+    };
+    let stores: Vec<Value> = call
+        .stores()
+        .iter()
+        .filter(is_wanted)
+        .map(|store| describe_store(call, store))
+        .collect();
     match id.or(name) {
         Some(wanted) if stores.is_empty() => Err(store_not_found(wanted)),
         _ => Ok(json!({ "CustomKeyStores": stores })),
@@ -99,7 +136,9 @@ pub fn describe(call: &mut Call) -> Answer {
 }
 
 fn describe_store(call: &Call, store: &KeyStore) -> Value {
-    let cluster = call.find_cluster(&store.cluster).map(|index| &call.account.clusters[index].cluster);
+    let cluster = call
+        .find_cluster(&store.cluster)
+        .map(|index| &call.account.clusters[index].cluster);
     present(json!({
         "CustomKeyStoreId": store.id,
         "CustomKeyStoreName": store.name,
@@ -117,18 +156,28 @@ fn try_connection(cluster: &Cluster, password: &Secret) -> Connection {
     let failure = |node: &Node| {
         let hsm = node.hsm();
         match hsm.user(UserType::Cu, KMS_USER) {
-            _ if !node.faults().answers() || hsm.mutual_tls().is_enforced => Some(Connection::NetworkErrors),
+            _ if !node.faults().answers() || hsm.mutual_tls().is_enforced => {
+                Some(Connection::NetworkErrors)
+            }
             None => Some(Connection::UserNotFound),
             Some(user) if hsm.is_locked(user) => Some(Connection::UserLockedOut),
-            Some(user) if hsm.logged_in_users().any(|other| other.id() == user.id()) => Some(Connection::UserLoggedIn),
-            Some(user) if !user.has_password(password) || user.has_two_factor() => Some(Connection::InvalidCredentials),
+            Some(user) if hsm.logged_in_users().any(|other| other.id() == user.id()) => {
+                Some(Connection::UserLoggedIn)
+            }
+            Some(user) if !user.has_password(password) || user.has_two_factor() => {
+                Some(Connection::InvalidCredentials)
+            }
             Some(_) => None,
         }
     };
     if cluster.nodes().is_empty() {
         return Connection::InsufficientCloudhsmHsms;
     }
-    cluster.nodes().iter().find_map(failure).unwrap_or(Connection::Connected)
+    cluster
+        .nodes()
+        .iter()
+        .find_map(failure)
+        .unwrap_or(Connection::Connected)
 }
 
 /// The call succeeds even if the connection fails. Once connected, KMS rotates the password of `kmsuser`.
@@ -143,9 +192,19 @@ pub fn connect(call: &mut Call) -> Answer {
     }
     let now = *call.clock;
     let known = store.password.clone();
-    let rotated = Secret::new(call.salt, &to_hex(&call.salt.chance(&format!("kmsuser {}", now.micros()))[..16]));
-    let state = call.cluster_of(index).map_or(Connection::ClusterNotFound, |cluster| try_connection(cluster, &known));
-    if let Some(cluster) = call.cluster_of(index).filter(|_| state == Connection::Connected) {
+    let rotated = Secret::new(
+        call.salt,
+        &to_hex(&call.salt.chance(&format!("kmsuser {}", now.micros()))[..16]),
+    );
+    let state = call
+        .cluster_of(index)
+        .map_or(Connection::ClusterNotFound, |cluster| {
+            try_connection(cluster, &known)
+        });
+    if let Some(cluster) = call
+        .cluster_of(index)
+        .filter(|_| state == Connection::Connected)
+    {
         let change = Operation::ChangePassword {
             user_type: UserType::Cu,
             name: KMS_USER,
@@ -154,7 +213,9 @@ pub fn connect(call: &mut Call) -> Answer {
         };
         for hsm in cluster.devices_mut() {
             // `try_connection` has ruled out every reason for these to fail.
-            _ = hsm.log_in_elsewhere(now, UserType::Cu, KMS_USER).and_then(|()| hsm.perform_elsewhere(now, &change));
+            _ = hsm
+                .log_in_elsewhere(now, UserType::Cu, KMS_USER)
+                .and_then(|()| hsm.perform_elsewhere(now, &change));
         }
         call.account.key_stores[index].password = rotated;
     }
@@ -166,7 +227,11 @@ impl Account {
     /// Logs KMS in to the new HSMs of a cluster whose key store is connected.
     pub(in crate::service) fn log_in_key_store(&mut self, index: usize, now: LabTime) {
         let cluster = &mut self.clusters[index].cluster;
-        if self.key_stores.iter().any(|store| store.is_connected() && store.cluster == cluster.id()) {
+        if self
+            .key_stores
+            .iter()
+            .any(|store| store.is_connected() && store.cluster == cluster.id())
+        {
             for hsm in cluster.devices_mut().filter(|hsm| !is_logged_in(hsm)) {
                 _ = hsm.log_in_elsewhere(now, UserType::Cu, KMS_USER);
             }
@@ -182,7 +247,10 @@ pub fn disconnect(call: &mut Call) -> Answer {
         return Err(store.wrong_state());
     }
     if std::mem::replace(&mut store.state, Connection::Disconnected) == Connection::Connected {
-        let devices = call.cluster_of(index).into_iter().flat_map(Cluster::devices_mut);
+        let devices = call
+            .cluster_of(index)
+            .into_iter()
+            .flat_map(Cluster::devices_mut);
         for hsm in devices.filter(|hsm| is_logged_in(hsm)) {
             _ = hsm.log_out_elsewhere(now);
         }
@@ -210,11 +278,20 @@ pub fn update(call: &mut Call) -> Answer {
     let cluster = active_cluster(call, &cluster_id)?;
     // An older save has no lineage for a key store whose cluster was already deleted.
     let from_backup = || {
-        let backup = call.account.backups.iter().find(|backup| backup.cluster.id() == store.cluster)?;
+        let backup = call
+            .account
+            .backups
+            .iter()
+            .find(|backup| backup.cluster.id() == store.cluster)?;
         Some(lineage(&backup.cluster.restore()))
     };
     if store.lineage.clone().or_else(from_backup) != Some(lineage(cluster)) {
-        return Err(error("CloudHsmClusterNotRelatedException", "not-related", inferred::KMS_NOT_RELATED, &cluster_id));
+        return Err(error(
+            "CloudHsmClusterNotRelatedException",
+            "not-related",
+            inferred::KMS_NOT_RELATED,
+            &cluster_id,
+        ));
     }
     check_zones(cluster)?;
 
@@ -236,7 +313,12 @@ pub fn delete(call: &mut Call) -> Answer {
         return Err(store.wrong_state());
     }
     if !store.keys().is_empty() {
-        return Err(error("CustomKeyStoreHasCMKsException", "has-keys", inferred::KMS_HAS_KEYS, &store.id));
+        return Err(error(
+            "CustomKeyStoreHasCMKsException",
+            "has-keys",
+            inferred::KMS_HAS_KEYS,
+            &store.id,
+        ));
     }
     call.account.key_stores.remove(index);
     Ok(json!({}))

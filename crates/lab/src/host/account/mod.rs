@@ -26,7 +26,9 @@ pub const ROOTS: [(&str, &str); 3] = [
 
 /// Returns the PEM text of one of the [`ROOTS`], given its file name.
 pub(super) fn root(file: &str) -> Option<&'static str> {
-    let (_, name) = ROOTS.iter().find(|(stem, _)| file.strip_suffix(".crt") == Some(stem))?;
+    let (_, name) = ROOTS
+        .iter()
+        .find(|(stem, _)| file.strip_suffix(".crt") == Some(stem))?;
     Some(identity::text(name))
 }
 
@@ -43,7 +45,9 @@ impl World {
 
     /// Completes the changes of the account that are due.
     pub fn settle(&mut self) {
-        if self.account().is_some_and(|account| account.is_due(self.clock))
+        if self
+            .account()
+            .is_some_and(|account| account.is_due(self.clock))
             && let Some(account) = self.cluster.account_mut()
         {
             account.settle(self.clock, &self.salt);

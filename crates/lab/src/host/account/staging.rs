@@ -12,8 +12,13 @@ use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
 /// Returns `None` if something that the stage builds on is missing.
 pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
-    let (id, group) =
-        (world.cluster.id().to_owned(), world.account()?.selected_record().map(|record| record.group.clone()));
+    let (id, group) = (
+        world.cluster.id().to_owned(),
+        world
+            .account()?
+            .selected_record()
+            .map(|record| record.group.clone()),
+    );
     match stage {
         Stage::Cluster => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
@@ -24,43 +29,84 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
                 &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }),
             )
         }
-        Stage::Hsm => {
-            call(world, Service::CloudHsm, "CreateHsm", &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] }))
-        }
+        Stage::Hsm => call(
+            world,
+            Service::CloudHsm,
+            "CreateHsm",
+            &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] }),
+        ),
         Stage::FailedHsm => {
             complete_stage(world, Stage::Hsm)?;
-            world.cluster.account_mut()?.selected_record_mut()?.fail_hsm()
+            world
+                .cluster
+                .account_mut()?
+                .selected_record_mut()?
+                .fail_hsm()
         }
         Stage::ReplacedHsm => {
             let slots = &world.account()?.selected_record()?.slots;
-            let address = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?.address.clone();
-            call(world, Service::CloudHsm, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
+            let address = slots
+                .iter()
+                .find(|slot| slot.phase == Phase::Unclaimed)?
+                .address
+                .clone();
+            call(
+                world,
+                Service::CloudHsm,
+                "DeleteHsm",
+                &json!({ "ClusterId": id, "EniIp": address }),
+            )?;
             complete_stage(world, Stage::Hsm)
         }
         Stage::Request => {
-            let request = world.account()?.selected_record()?.identity().map(|identity| identity.request);
+            let request = world
+                .account()?
+                .selected_record()?
+                .identity()
+                .map(|identity| identity.request);
             // Before the first HSM is ready, the command of the guide writes an empty file.
-            put(world, &format!("{id}_ClusterCsr.csr"), &request.map(|text| format!("{text}\n")).unwrap_or_default())
+            put(
+                world,
+                &format!("{id}_ClusterCsr.csr"),
+                &request.map(|text| format!("{text}\n")).unwrap_or_default(),
+            )
         }
         Stage::Ca => put(world, "customerCA.key", identity::text("customer key")).and(put(
             world,
             "customerCA.crt",
             identity::text("customer"),
         )),
-        Stage::Signed => put(world, &format!("{id}_CustomerHsmCertificate.crt"), identity::text("signed")),
+        Stage::Signed => put(
+            world,
+            &format!("{id}_CustomerHsmCertificate.crt"),
+            identity::text("signed"),
+        ),
         Stage::Initialized => {
             let (now, [signed, anchor]) = (world.clock, ["signed", "customer"].map(identity::text));
-            world.cluster.account_mut()?.selected_record_mut()?.claim(signed, anchor, now);
+            world
+                .cluster
+                .account_mut()?
+                .selected_record_mut()?
+                .claim(signed, anchor, now);
             wait(world)
         }
         Stage::Client => {
             install::install_today(&mut world.instance, world.clock);
             Some(())
         }
-        Stage::Certificate => put(world, world.instance.flavour.customer_ca(), identity::text("customer")),
+        Stage::Certificate => put(
+            world,
+            world.instance.flavour.customer_ca(),
+            identity::text("customer"),
+        ),
         Stage::Configured => {
-            let files = world.instance.configurations_for(&[&world.cluster.nodes().first()?.eni_ip]);
-            files.into_iter().try_for_each(|(path, text)| put(world, path, &text))
+            let files =
+                world
+                    .instance
+                    .configurations_for(&[&world.cluster.nodes().first()?.eni_ip]);
+            files
+                .into_iter()
+                .try_for_each(|(path, text)| put(world, path, &text))
         }
         Stage::Ports => call(
             world,
@@ -70,7 +116,12 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         ),
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
-            call(world, Service::CloudHsm, "DeleteHsm", &json!({ "ClusterId": id, "EniIp": address }))?;
+            call(
+                world,
+                Service::CloudHsm,
+                "DeleteHsm",
+                &json!({ "ClusterId": id, "EniIp": address }),
+            )?;
             complete_stage(world, Stage::Configured)
         }
         Stage::KeyStore => {
@@ -84,13 +135,20 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
         }
         Stage::KeyStoreConnected => {
             let store = world.account()?.key_stores.first()?.id.clone();
-            call(world, Service::Kms, "ConnectCustomKeyStore", &json!({ "CustomKeyStoreId": store }))
+            call(
+                world,
+                Service::Kms,
+                "ConnectCustomKeyStore",
+                &json!({ "CustomKeyStoreId": store }),
+            )
         }
     }
 }
 
 fn put(world: &mut World, path: &str, text: &str) -> Option<()> {
-    world.put_file(MachineId::Instance, path, Some(text.to_owned())).ok()
+    world
+        .put_file(MachineId::Instance, path, Some(text.to_owned()))
+        .ok()
 }
 
 /// Calls an operation that needs no job, and waits for what it has begun.

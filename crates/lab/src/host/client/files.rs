@@ -47,12 +47,16 @@ pub trait ClientFiles {
 
 impl ClientFiles for Machine {
     fn configured_hosts(&self) -> Vec<String> {
-        let text = self.bytes(self.cmu_config()).and_then(|bytes| std::str::from_utf8(bytes).ok());
+        let text = self
+            .bytes(self.cmu_config())
+            .and_then(|bytes| std::str::from_utf8(bytes).ok());
         text.map_or_else(Vec::new, configured_hosts)
     }
 
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)> {
-        let text = self.bytes(self.flavour.cli_config()).and_then(|bytes| std::str::from_utf8(bytes).ok());
+        let text = self
+            .bytes(self.flavour.cli_config())
+            .and_then(|bytes| std::str::from_utf8(bytes).ok());
         Config::read(text?).ok()?.servers().ok()
     }
 
@@ -63,7 +67,9 @@ impl ClientFiles for Machine {
     fn cluster_info(&self, daemon: &str) -> String {
         match self.flavour {
             Flavour::Linux => format!("/opt/cloudhsm/daemon/{daemon}/cluster.info"),
-            Flavour::Windows => format!(r"C:\ProgramData\Amazon\CloudHSM\daemon\{daemon}\cluster.info"),
+            Flavour::Windows => {
+                format!(r"C:\ProgramData\Amazon\CloudHSM\daemon\{daemon}\cluster.info")
+            }
         }
     }
 
@@ -79,9 +85,21 @@ impl ClientFiles for Machine {
         let path = self.flavour.customer_ca();
         let style = self.flavour.style();
         let home = style.display(&self.home.join(name));
-        self.files.put(&home, asset(assets::CUSTOMER_CA), &self.user, 0o644, LabTime::default());
+        self.files.put(
+            &home,
+            asset(assets::CUSTOMER_CA),
+            &self.user,
+            0o644,
+            LabTime::default(),
+        );
         match foreign {
-            true => self.files.put(path, asset(assets::CLIENT_CRT), self.flavour.owner(), 0o644, LabTime::default()),
+            true => self.files.put(
+                path,
+                asset(assets::CLIENT_CRT),
+                self.flavour.owner(),
+                0o644,
+                LabTime::default(),
+            ),
             // A file that is not there is missing already.
             false => _ = self.files.remove(&style.path(path)),
         }
@@ -89,13 +107,26 @@ impl ClientFiles for Machine {
 
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)> {
         let (cmu, cli) = (self.flavour.cmu_config(), self.flavour.cli_config());
-        let listed = if addresses.is_empty() { &[NO_ADDRESS] } else { addresses };
-        let files = [(cmu, self.configured_for(addresses)), (cli, config::cli(self.flavour, listed).text())];
-        files.into_iter().filter(|(path, _)| self.bytes(path).is_some()).collect()
+        let listed = if addresses.is_empty() {
+            &[NO_ADDRESS]
+        } else {
+            addresses
+        };
+        let files = [
+            (cmu, self.configured_for(addresses)),
+            (cli, config::cli(self.flavour, listed).text()),
+        ];
+        files
+            .into_iter()
+            .filter(|(path, _)| self.bytes(path).is_some())
+            .collect()
     }
 
     fn configured_for(&self, addresses: &[&str]) -> String {
-        let servers: Vec<_> = addresses.iter().map(|ip| ((*ip).to_owned(), (*ip).to_owned())).collect();
+        let servers: Vec<_> = addresses
+            .iter()
+            .map(|ip| ((*ip).to_owned(), (*ip).to_owned()))
+            .collect();
         config::cmu(self.flavour, &servers)
     }
 }

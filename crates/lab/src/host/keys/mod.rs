@@ -22,7 +22,9 @@ pub fn has_key(hsm: &Hsm, words: &str) -> bool {
 
 /// Like [`has_key`], for conditions that are already separated, so their values can contain spaces and commas.
 pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
-    let count = conditions.iter().find_map(|word| word.strip_prefix("count=")?.parse().ok());
+    let count = conditions
+        .iter()
+        .find_map(|word| word.strip_prefix("count=")?.parse().ok());
     fitting(hsm, conditions).len() >= count.unwrap_or(1)
 }
 
@@ -32,14 +34,21 @@ fn split(words: &str) -> Vec<&str> {
 
 fn fitting<'h>(hsm: &'h Hsm, words: &[&str]) -> Vec<&'h Key> {
     let tests = tests(words, hsm.policy().kind).ok();
-    let fits = |key: &&Key| tests.as_ref().is_some_and(|tests| tests.iter().all(|test| test(key)));
+    let fits = |key: &&Key| {
+        tests
+            .as_ref()
+            .is_some_and(|tests| tests.iter().all(|test| test(key)))
+    };
     hsm.keys().iter().map(|key| &**key).filter(fits).collect()
 }
 
 /// Returns the check value of the key that is too many. Of the keys that fit the first word, that is one that does not
 /// fit the others, or else the newest.
 pub(super) fn spare(hsm: &Hsm, words: &str) -> Option<String> {
-    let (all, right) = (fitting(hsm, &split(words.split(',').next()?)), fitting(hsm, &split(words)));
+    let (all, right) = (
+        fitting(hsm, &split(words.split(',').next()?)),
+        fitting(hsm, &split(words)),
+    );
     let spare = all.iter().find(|key| !right.contains(key)).or(all.last())?;
     Some(format!("0x{}", to_hex(&spare.material.check.0)))
 }
@@ -90,9 +99,20 @@ pub(crate) fn summaries(cluster: &Cluster) -> Vec<String> {
     let all = merged(devices().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
     let summary = |hsm: &Hsm| {
         let here = hsm.keys().iter().filter(|key| key.is_token()).count();
-        let count = if here < all { format!("{here}/{all}") } else { hsm.keys().len().to_string() };
-        let ending = if hsm.keys().len().max(all) == 1 { "" } else { "s" };
-        format!("{count} key{ending}, {} extractable", hsm.keys().iter().filter(|key| may_leave(key)).count())
+        let count = if here < all {
+            format!("{here}/{all}")
+        } else {
+            hsm.keys().len().to_string()
+        };
+        let ending = if hsm.keys().len().max(all) == 1 {
+            ""
+        } else {
+            "s"
+        };
+        format!(
+            "{count} key{ending}, {} extractable",
+            hsm.keys().iter().filter(|key| may_leave(key)).count()
+        )
     };
     devices().map(summary).collect()
 }

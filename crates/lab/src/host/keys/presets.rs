@@ -31,11 +31,18 @@ pub(in crate::host) fn furnish(world: &mut World, preset: Preset) {
 }
 
 fn add_keys(world: &mut World) {
-    let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect();
+    let addresses: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.clone())
+        .collect();
     for words in KEYS {
         for key in described(words, world).expect("the preset's keys are valid") {
             for address in &addresses {
-                world.cluster.change_device(address, |hsm| hsm.put_key(&key));
+                world
+                    .cluster
+                    .change_device(address, |hsm| hsm.put_key(&key));
             }
         }
     }
@@ -46,16 +53,32 @@ fn bring_to_today(world: &mut World) {
     let (flavour, era) = (world.instance.flavour, Era::Y2026);
     world.laptop = install::laptop(flavour).of_era(era);
     world.instance = install::new_instance(flavour, era, Software::Sdk5);
-    let addresses: Vec<_> = world.cluster.nodes().iter().map(|node| node.eni_ip.as_str()).collect();
+    let addresses: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.as_str())
+        .collect();
     let configuration = Contents::text(config::cli(flavour, &addresses).text());
-    for (path, contents) in
-        [(flavour.cli_config(), configuration), (flavour.customer_ca(), install::asset(CUSTOMER_CA))]
-    {
-        world.instance.files.put(path, contents, flavour.owner(), 0o644, world.clock);
+    for (path, contents) in [
+        (flavour.cli_config(), configuration),
+        (flavour.customer_ca(), install::asset(CUSTOMER_CA)),
+    ] {
+        world
+            .instance
+            .files
+            .put(path, contents, flavour.owner(), 0o644, world.clock);
     }
     world.begin_at(era.beginning());
-    world.cluster.devices_mut().for_each(|hsm| *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m));
-    let mut account = Account::around(Cluster::clone(&world.cluster), &world.instance.address, &world.salt);
+    world
+        .cluster
+        .devices_mut()
+        .for_each(|hsm| *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m));
+    let mut account = Account::around(
+        Cluster::clone(&world.cluster),
+        &world.instance.address,
+        &world.salt,
+    );
     (account.era, account.has_role) = (era, true);
     let hsm_type = account.hsm_type();
     for record in &mut account.clusters {

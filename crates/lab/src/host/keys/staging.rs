@@ -25,19 +25,31 @@ pub(crate) fn described(words: &str, world: &World) -> Option<Vec<Rc<Key>>> {
 
 fn read(words: &str, world: &World) -> Option<Vec<Key>> {
     let words: Vec<_> = words.split(' ').collect();
-    let [name, label, owner, settings @ ..] = &words[..] else { return None };
+    let [name, label, owner, settings @ ..] = &words[..] else {
+        return None;
+    };
     let material = numbers(name)?;
     let new = |class, label: &str| Key {
         owner: (*owner).to_owned(),
         created: world.clock,
         ..Key::new(class, material.clone(), label)
     };
-    let mut key = new(if material.public.0.is_empty() { Class::Secret } else { Class::Private }, label);
+    let mut key = new(
+        if material.public.0.is_empty() {
+            Class::Secret
+        } else {
+            Class::Private
+        },
+        label,
+    );
     for word in settings {
         match word.split_once('=')? {
             ("shared", name) => key.shared.push(name.to_owned()),
             ("quorum", value) => {
-                key.quorum = value.parse().ok().map(|value| KeyQuorum { management: value, usage: value })?
+                key.quorum = value.parse().ok().map(|value| KeyQuorum {
+                    management: value,
+                    usage: value,
+                })?
             }
             _ => key.apply(&Setting::read(word).ok()?.change()),
         }

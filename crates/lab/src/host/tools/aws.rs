@@ -48,7 +48,12 @@ impl Run for Aws {
         {
             self.caller_variables = take_variables(arguments);
         }
-        let event = match (event, context.variable("HOME").or_else(|| context.variable("USERPROFILE"))) {
+        let event = match (
+            event,
+            context
+                .variable("HOME")
+                .or_else(|| context.variable("USERPROFILE")),
+        ) {
             (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
             (event, _) => event,
         };
@@ -66,7 +71,11 @@ impl Run for Aws {
             Some(account) => account,
             None => {
                 let cluster = Cluster::clone(&world.cluster);
-                new_account.insert(Account::around(cluster, &world.instance.address, &world.salt))
+                new_account.insert(Account::around(
+                    cluster,
+                    &world.instance.address,
+                    &world.salt,
+                ))
             }
         };
         let mut tool_context = Context {
@@ -80,7 +89,10 @@ impl Run for Aws {
             console: &mut console,
         };
         let end = self.cli.handle(event, &mut tool_context);
-        let has_answer = console.events().iter().any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
+        let has_answer = console
+            .events()
+            .iter()
+            .any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
         if let Some(account) = new_account.filter(|_| has_answer) {
             world.cluster = account.into();
         }
@@ -88,7 +100,9 @@ impl Run for Aws {
         if home != before {
             write_home(&home, context);
         }
-        let Some(end) = end else { return Outcome::Running };
+        let Some(end) = end else {
+            return Outcome::Running;
+        };
         if end.is_paged && !end.output.is_empty() {
             context.page(&end.output)
         } else {
@@ -102,27 +116,43 @@ impl Run for Aws {
 /// them.
 pub(super) fn has_role(context: &ProgramContext) -> bool {
     let account = lab_world(context.world).account();
-    context.has_no_shell() || context.machine == MachineId::Instance && account.is_some_and(|account| account.has_role)
+    context.has_no_shell()
+        || context.machine == MachineId::Instance && account.is_some_and(|account| account.has_role)
 }
 
 fn path(name: &str, context: &ProgramContext) -> Path {
-    context.machine().home_of(&context.user).join(".aws").join(name)
+    context
+        .machine()
+        .home_of(&context.user)
+        .join(".aws")
+        .join(name)
 }
 
 fn text(name: &str, context: &ProgramContext) -> String {
-    String::from_utf8_lossy(context.files().read(&path(name, context), &context.user).unwrap_or_default()).into_owned()
+    String::from_utf8_lossy(
+        context
+            .files()
+            .read(&path(name, context), &context.user)
+            .unwrap_or_default(),
+    )
+    .into_owned()
 }
 
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
     // A native run has the caller's environment. The lab machine's own AWS_DEFAULT_REGION would override every profile.
     let value = |variable: &str| {
         if context.has_no_shell() {
-            caller_variables.iter().find(|(name, _)| name == variable).map(|(_, value)| value.clone())
+            caller_variables
+                .iter()
+                .find(|(name, _)| name == variable)
+                .map(|(_, value)| value.clone())
         } else {
             context.variable(variable)
         }
     };
-    let variables = VARIABLES.iter().filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
+    let variables = VARIABLES
+        .iter()
+        .filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
     let mut config = text("config", context);
     // The machine of a script is taken to be configured for the Region of the lab.
     if config.is_empty() && context.has_no_shell() {
@@ -141,9 +171,14 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
 fn write_home(home: &Home, context: &mut ProgramContext) {
     for (name, new) in [("config", &home.config), ("credentials", &home.credentials)] {
         if *new != text(name, context) && (home.has_learner || name == "config") {
-            let (path, user, now) =
-                (context.files().style().display(&path(name, context)), context.user.clone(), context.now());
-            context.files_mut().put(&path, Contents::text(new), &user, 0o600, now);
+            let (path, user, now) = (
+                context.files().style().display(&path(name, context)),
+                context.user.clone(),
+                context.now(),
+            );
+            context
+                .files_mut()
+                .put(&path, Contents::text(new), &user, 0o600, now);
         }
     }
 }

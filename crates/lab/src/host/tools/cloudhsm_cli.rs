@@ -8,7 +8,9 @@ use dojo_base::{
     program::{Event, InputKind, Outcome, Waiting},
     versions::Versions,
 };
-use dojo_cluster::{client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client};
+use dojo_cluster::{
+    client::Network, cloudhsm_cli as cli, cloudhsm_cli::CloudhsmCli, cmu, hsm::Client,
+};
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
@@ -24,17 +26,32 @@ pub struct Cli {
 
 impl Run for Cli {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        if matches!(&event, Event::Started(arguments) if tells_version(cli::PROGRAM, arguments, context)) {
+        if matches!(&event, Event::Started(arguments) if tells_version(cli::PROGRAM, arguments, context))
+        {
             return Outcome::Ended(0);
         }
         let mut console = Console::default();
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
-        let Versions { client_sdk: version, hsm_type, .. } = world.era().versions();
-        let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
+        let Versions {
+            client_sdk: version,
+            hsm_type,
+            ..
+        } = world.era().versions();
+        let network = Network {
+            cluster: &mut world.cluster,
+            clock: &mut world.clock,
+            client: Client(context.session),
+        };
         let environment = &super::environment(&context.derived);
-        let mut tool_context =
-            cli::Context { network, version, salt: &world.salt, config, environment, console: &mut console };
+        let mut tool_context = cli::Context {
+            network,
+            version,
+            salt: &world.salt,
+            config,
+            environment,
+            console: &mut console,
+        };
         let outcome = self.cli.handle(event, &mut tool_context);
         if hsm_type != "hsm1.medium" && console.events().contains(&ToolEvent::HsmInfoShown) {
             console.notice(
@@ -60,19 +77,27 @@ impl Interactive for Cli {
         let cluster = &lab_world(view.world).cluster;
         let own = cli::line::passwords(line);
         // People type the commands of the other tool here, too.
-        if own.is_empty() && !cli::line::is_command(line) { cmu::passwords(line, cluster) } else { own }
+        if own.is_empty() && !cli::line::is_command(line) {
+            cmu::passwords(line, cluster)
+        } else {
+            own
+        }
     }
 
     fn recorded(&self, line: &str, view: View) -> Option<String> {
-        Some(match super::hides_entry(self, view) || cli::line::passwords(line).is_empty() {
-            true => super::with_stand_ins(self, line, view),
-            false => cli::line::with_stand_ins(&lab_world(view.world).salt, line),
-        })
+        Some(
+            match super::hides_entry(self, view) || cli::line::passwords(line).is_empty() {
+                true => super::with_stand_ins(self, line, view),
+                false => cli::line::with_stand_ins(&lab_world(view.world).salt, line),
+            },
+        )
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {
         match self.waiting(view) {
-            Waiting::Line(prompt) if prompt.kind == PromptKind::Command => cli::line::complete(line),
+            Waiting::Line(prompt) if prompt.kind == PromptKind::Command => {
+                cli::line::complete(line)
+            }
             _ => Vec::new(),
         }
     }

@@ -23,12 +23,17 @@ pub struct CloudhsmMgmtUtil {
 impl Run for CloudhsmMgmtUtil {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
         let mut console = Console::default();
-        let outcome = self.cmu.handle(event, &mut tool_context(context, &mut console));
+        let outcome = self
+            .cmu
+            .handle(event, &mut tool_context(context, &mut console));
         context.pass_on(console);
         if let Outcome::Ended(status) = outcome {
             // What has not started has not ended.
             if !self.cmu.servers().is_empty() {
-                context.console.report(ToolEvent::ProgramEnded { program: cmu::PROGRAM, status });
+                context.console.report(ToolEvent::ProgramEnded {
+                    program: cmu::PROGRAM,
+                    status,
+                });
             }
         }
         outcome
@@ -71,6 +76,15 @@ impl Interactive for CloudhsmMgmtUtil {
 
 fn tool_context<'a>(context: &'a mut ProgramContext, console: &'a mut Console) -> cmu::Context<'a> {
     let world = lab_world_mut(context.world);
-    let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
-    cmu::Context { network, salt: &world.salt, certificates: world.certificates.as_deref(), console }
+    let network = Network {
+        cluster: &mut world.cluster,
+        clock: &mut world.clock,
+        client: Client(context.session),
+    };
+    cmu::Context {
+        network,
+        salt: &world.salt,
+        certificates: world.certificates.as_deref(),
+        console,
+    }
 }

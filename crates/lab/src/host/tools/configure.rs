@@ -26,8 +26,14 @@ impl SimpleProgram for Configure {
         let mut words: Vec<&str> = arguments.iter().map(String::as_str).collect();
         if words.contains(&"--ssl") {
             words = without_ssl(&words);
-            let done = if words.is_empty() { "Nothing was changed" } else { "The other options still apply" };
-            context.console.not_simulated(format!("HSM Dojo doesn't simulate configure --ssl. {done}."));
+            let done = if words.is_empty() {
+                "Nothing was changed"
+            } else {
+                "The other options still apply"
+            };
+            context.console.not_simulated(format!(
+                "HSM Dojo doesn't simulate configure --ssl. {done}."
+            ));
             if words.is_empty() {
                 context.refuse("configure", "not-yet");
                 return 1;
@@ -42,7 +48,9 @@ impl SimpleProgram for Configure {
             ["--cmu", address] => list_cluster(address, context),
             ["-m"] => list_known("1", context),
             ["-m", "-i", daemon] if is_number(daemon) => list_known(daemon, context),
-            [option @ ("-a" | "--cmu")] => Err(fill(inferred::CONFIGURE_NO_VALUE, &[("option", option)])),
+            [option @ ("-a" | "--cmu")] => {
+                Err(fill(inferred::CONFIGURE_NO_VALUE, &[("option", option)]))
+            }
             _ => {
                 context.print(SYNTAX);
                 return 1;
@@ -73,7 +81,10 @@ fn without_ssl<'a>(mut words: &[&'a str]) -> Vec<&'a str> {
 fn list_one(address: &str, context: &mut ProgramContext) -> Result<(), String> {
     let address = checked(address)?;
     let machine = context.machine();
-    let (client, cmu) = (machine.client_for(address), machine.configured_for(&[address]));
+    let (client, cmu) = (
+        machine.client_for(address),
+        machine.configured_for(&[address]),
+    );
     update(machine.client_config(), client, context)?;
     update(context.machine().cmu_config(), cmu, context)
 }
@@ -83,15 +94,27 @@ fn list_cluster(address: &str, context: &mut ProgramContext) -> Result<(), Strin
     let address = checked(address)?;
     let world = lab_world_mut(context.world);
     world.cluster.select_by_address([address].into_iter());
-    world.clock = world.clock.plus_micros(world.cluster.opening_delay(address, PORT));
-    let asked = world.cluster.nodes().iter().position(|node| node.eni_ip == address);
-    let Some(first) = asked.filter(|_| world.cluster.is_reached(address, PORT) && world.has_right_certificate()) else {
+    world.clock = world
+        .clock
+        .plus_micros(world.cluster.opening_delay(address, PORT));
+    let asked = world
+        .cluster
+        .nodes()
+        .iter()
+        .position(|node| node.eni_ip == address);
+    let Some(first) =
+        asked.filter(|_| world.cluster.is_reached(address, PORT) && world.has_right_certificate())
+    else {
         context.console.explain(explain_trust_anchor(world));
         context.refuse("configure", "no-hsm");
         return Err(fill(inferred::CONFIGURE_NO_HSM, &[("value", address)]));
     };
     let nodes = world.cluster.nodes();
-    let addresses: Vec<&str> = nodes[first..].iter().chain(&nodes[..first]).map(|node| &*node.eni_ip).collect();
+    let addresses: Vec<&str> = nodes[first..]
+        .iter()
+        .chain(&nodes[..first])
+        .map(|node| &*node.eni_ip)
+        .collect();
     let text = world.instance.configured_for(&addresses);
     update(world.instance.cmu_config(), text, context)
 }
@@ -105,7 +128,10 @@ fn is_number(word: &str) -> bool {
 fn list_known(daemon: &str, context: &mut ProgramContext) -> Result<(), String> {
     let machine = context.machine();
     let path = &machine.cluster_info(daemon);
-    let found = context.read(path).ok().and_then(|bytes| std::str::from_utf8(bytes).ok());
+    let found = context
+        .read(path)
+        .ok()
+        .and_then(|bytes| std::str::from_utf8(bytes).ok());
     let unreadable = || fill(inferred::CONFIGURE_NO_CLUSTER, &[("path", path)]);
     let addresses: Vec<&str> = found.ok_or_else(unreadable)?.split_whitespace().collect();
     let (text, config) = (machine.configured_for(&addresses), machine.cmu_config());
@@ -131,7 +157,9 @@ fn update(path: &str, text: String, context: &mut ProgramContext) -> Result<(), 
 
 fn write(path: &str, text: String, context: &mut ProgramContext) -> Result<(), String> {
     let (at, user, now) = (context.resolve(path), context.user.clone(), context.now());
-    let written = context.files_mut().write_as(&at, text.into_bytes(), &user, now);
+    let written = context
+        .files_mut()
+        .write_as(&at, text.into_bytes(), &user, now);
     written.map_err(|_| {
         context.refuse("configure", "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])

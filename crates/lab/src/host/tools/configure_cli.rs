@@ -44,7 +44,11 @@ configure-[ pkcs11 | dyn | jce | cli ][ .exe ]
                    [--enable-validate-key-at-init]";
 
 const fn option(name: &'static str, value: &'static str) -> Opt {
-    Opt { name, value: Value::One(value), ..Opt::PLAIN }
+    Opt {
+        name,
+        value: Value::One(value),
+        ..Opt::PLAIN
+    }
 }
 
 const fn switch(name: &'static str) -> Opt {
@@ -52,7 +56,10 @@ const fn switch(name: &'static str) -> Opt {
 }
 
 const CLUSTER_ID: Opt = option("cluster-id", "Cluster ID");
-const CLIENT_CERTIFICATE: Opt = option("client-cert-hsm-tls-file", "CLIENT CERTIFICATE HSM TLS FILE");
+const CLIENT_CERTIFICATE: Opt = option(
+    "client-cert-hsm-tls-file",
+    "CLIENT CERTIFICATE HSM TLS FILE",
+);
 const CLIENT_KEY: Opt = option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE");
 
 /// `docs/reference/cloudhsm-cli-keys.md` 8.2.
@@ -60,7 +67,10 @@ const ADD_CLUSTER: CommandSpec = CommandSpec {
     name: "add-cluster",
     about: inferred::ABOUT_ADD_CLUSTER,
     options: &[
-        Opt { required: true, ..CLUSTER_ID },
+        Opt {
+            required: true,
+            ..CLUSTER_ID
+        },
         option("region", "Region"),
         option("endpoint", "Endpoint"),
         option("hsm-ca-cert", "CustomerCA/certificate/file"),
@@ -73,7 +83,10 @@ const ADD_CLUSTER: CommandSpec = CommandSpec {
 const REMOVE_CLUSTER: CommandSpec = CommandSpec {
     name: "remove-cluster",
     about: inferred::ABOUT_REMOVE_CLUSTER,
-    options: &[Opt { required: true, ..CLUSTER_ID }],
+    options: &[Opt {
+        required: true,
+        ..CLUSTER_ID
+    }],
     ..CommandSpec::PLAIN
 };
 
@@ -81,22 +94,38 @@ const REMOVE_CLUSTER: CommandSpec = CommandSpec {
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
-        Opt { name: "a", value: Value::Several("ENI IP address"), ..Opt::PLAIN },
+        Opt {
+            name: "a",
+            value: Value::Several("ENI IP address"),
+            ..Opt::PLAIN
+        },
         option("hsm-ca-cert", "CustomerCA/certificate/file"),
         CLUSTER_ID,
         option("endpoint", "Endpoint"),
         option("region", "Region"),
         option("server-client-cert-file", "Client/certificate/file"),
         option("server-client-key-file", "Private/key/file"),
-        Opt { possible: &["error", "warn", "info", "debug", "trace"], ..option("log-level", "LOG_LEVEL") },
-        Opt { possible: &["weekly", "daily", "hourly", "never"], ..option("log-rotation", "LOG_ROTATION") },
+        Opt {
+            possible: &["error", "warn", "info", "debug", "trace"],
+            ..option("log-level", "LOG_LEVEL")
+        },
+        Opt {
+            possible: &["weekly", "daily", "hourly", "never"],
+            ..option("log-rotation", "LOG_ROTATION")
+        },
         option("log-file", "Log/file/path"),
         switch("disable-key-availability-check"),
         switch("enable-key-availability-check"),
         switch("disable-validate-key-at-init"),
         switch("enable-validate-key-at-init"),
-        Opt { possible: &["term", "file"], ..option("log-type", "LOG TYPE") },
-        Opt { possible: &["off", "standard"], ..option("default-retry-mode", "RETRY MODE") },
+        Opt {
+            possible: &["term", "file"],
+            ..option("log-type", "LOG TYPE")
+        },
+        Opt {
+            possible: &["off", "standard"],
+            ..option("default-retry-mode", "RETRY MODE")
+        },
         CLIENT_CERTIFICATE,
         CLIENT_KEY,
         switch("enable-ecdsa-with-weak-hash-function"),
@@ -132,21 +161,32 @@ impl SimpleProgram for ConfigureCli {
             Ok(addresses) => addresses,
             Err(status) => return status,
         };
-        let (simulated, ignored): (Vec<_>, Vec<_>) = matches.given().partition(|name| !NOT_SIMULATED.contains(name));
+        let (simulated, ignored): (Vec<_>, Vec<_>) = matches
+            .given()
+            .partition(|name| !NOT_SIMULATED.contains(name));
         if !ignored.is_empty() {
-            let notice = format!("HSM Dojo doesn't simulate configure-cli --{}.", ignored.join(", --"));
+            let notice = format!(
+                "HSM Dojo doesn't simulate configure-cli --{}.",
+                ignored.join(", --")
+            );
             if simulated.is_empty() {
                 return not_yet(notice + " Nothing was changed.", context);
             }
-            context.console.not_simulated(notice + " The other options still apply.");
+            context
+                .console
+                .not_simulated(notice + " The other options still apply.");
         }
         if let Some(cause) = flaw(context) {
             // A learner mends the file in this way. That of a script may be the only copy of its settings.
             if context.has_no_shell() {
-                context.console.notice(format!("{cause} Nothing was changed. Fix or delete the file, then try again."));
+                context.console.notice(format!(
+                    "{cause} Nothing was changed. Fix or delete the file, then try again."
+                ));
                 return 1;
             }
-            context.console.notice(format!("{cause} HSM Dojo is replacing the file with a new one."));
+            context.console.notice(format!(
+                "{cause} HSM Dojo is replacing the file with a new one."
+            ));
         }
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,
@@ -179,8 +219,12 @@ fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
 /// # Errors
 /// The exit status, after the program has said what is wrong.
 fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-    let id = matches.get("cluster-id").filter(|_| matches.command() != REMOVE_CLUSTER.name);
-    let Some(id) = id else { return Ok(matches.all("a").to_vec()) };
+    let id = matches
+        .get("cluster-id")
+        .filter(|_| matches.command() != REMOVE_CLUSTER.name);
+    let Some(id) = id else {
+        return Ok(matches.all("a").to_vec());
+    };
     if !has_role(context) {
         context.error_line(NO_CREDENTIALS);
         context.refuse(TABLE.name, "no-credentials");
@@ -193,12 +237,26 @@ fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<Stri
     }
     let world = lab_world_mut(context.world);
     world.settle();
-    let region = matches.get("region").filter(|_| world.account().is_some()).unwrap_or(REGION);
+    let region = matches
+        .get("region")
+        .filter(|_| world.account().is_some())
+        .unwrap_or(REGION);
     world.cluster.select_id(id);
     if let Some(record) = world.account().map(|account| account.selected_record()) {
-        let slots = record.into_iter().flat_map(|record| &record.slots).filter(|slot| slot.phase == Phase::Unclaimed);
-        let ready = world.cluster.nodes().iter().map(|node| &node.eni_ip).chain(slots.map(|slot| &slot.address));
-        let addresses: Vec<_> = ready.filter(|_| world.cluster.id() == id && region == REGION).cloned().collect();
+        let slots = record
+            .into_iter()
+            .flat_map(|record| &record.slots)
+            .filter(|slot| slot.phase == Phase::Unclaimed);
+        let ready = world
+            .cluster
+            .nodes()
+            .iter()
+            .map(|node| &node.eni_ip)
+            .chain(slots.map(|slot| &slot.address));
+        let addresses: Vec<_> = ready
+            .filter(|_| world.cluster.id() == id && region == REGION)
+            .cloned()
+            .collect();
         if addresses.is_empty() {
             context.error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
             context.refuse(TABLE.name, "no-hsm");
@@ -208,7 +266,11 @@ fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<Stri
     }
     let cluster = &world.cluster;
     match other_cluster(id, cluster) {
-        None => Ok(cluster.nodes().iter().map(|node| node.eni_ip.clone()).collect()),
+        None => Ok(cluster
+            .nodes()
+            .iter()
+            .map(|node| node.eni_ip.clone())
+            .collect()),
         Some(notice) => Err(not_yet(notice + " Nothing was changed.", context)),
     }
 }
@@ -218,16 +280,28 @@ fn flaw(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
     let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
-    diagnosis::explain(path, bytes, Expected::Text)
-        .or_else(|| Some(format!("{path} isn't a valid configuration file ({error}).")))
+    diagnosis::explain(path, bytes, Expected::Text).or_else(|| {
+        Some(format!(
+            "{path} isn't a valid configuration file ({error})."
+        ))
+    })
 }
 
 /// Changes what the options name, and leaves all other members of the file as they are. No HSM is asked.
-fn configure(matches: &Matches, addresses: &[String], context: &mut ProgramContext) -> Result<(), String> {
+fn configure(
+    matches: &Matches,
+    addresses: &[String],
+    context: &mut ProgramContext,
+) -> Result<(), String> {
     let flavour = context.flavour();
     let path = flavour.cli_config();
-    let text = context.read(path).map(|bytes| String::from_utf8_lossy(bytes).into_owned());
-    let usable = text.ok().filter(|text| Config::read(text).is_ok()).and_then(|text| saved::parse(&text).ok());
+    let text = context
+        .read(path)
+        .map(|bytes| String::from_utf8_lossy(bytes).into_owned());
+    let usable = text
+        .ok()
+        .filter(|text| Config::read(text).is_ok())
+        .and_then(|text| saved::parse(&text).ok());
     let mut file = usable.unwrap_or_else(|| saved::write_tree(&config::cli(flavour, &[])));
     let new = saved::write_tree(&config::cli(flavour, &[]))["clusters"][0].take();
     if let Some(entries) = file["clusters"].as_array_mut() {
@@ -245,7 +319,10 @@ fn configure(matches: &Matches, addresses: &[String], context: &mut ProgramConte
         }
     }
     let (at, user, now) = (context.resolve(path), context.user.clone(), context.now());
-    let written = context.files_mut().write_as(&at, saved::write_indented(&file).into_bytes(), &user, now);
+    let written =
+        context
+            .files_mut()
+            .write_as(&at, saved::write_indented(&file).into_bytes(), &user, now);
     written.map_err(|_| {
         context.refuse(TABLE.name, "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
@@ -262,19 +339,31 @@ fn change_clusters(
     let id = matches.get("cluster-id").unwrap_or_default();
     let hosts = |entry: &saved::Value| {
         let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
-        servers.filter_map(|server| server["hostname"].as_str().map(str::to_owned)).collect::<Vec<_>>()
+        servers
+            .filter_map(|server| server["hostname"].as_str().map(str::to_owned))
+            .collect::<Vec<_>>()
     };
     let is_named = |entry: &saved::Value| entry["cluster"]["cluster_id"] == id;
     if matches.command() == REMOVE_CLUSTER.name {
-        let index = entries.iter().position(is_named).ok_or_else(|| fill(inferred::CLI_NO_CLUSTER, &[("id", id)]))?;
+        let index = entries
+            .iter()
+            .position(is_named)
+            .ok_or_else(|| fill(inferred::CLI_NO_CLUSTER, &[("id", id)]))?;
         entries.remove(index);
         return Ok(());
     }
     let index = if matches.command() == ADD_CLUSTER.name {
         // An entry that names no HSM yet, or those of this cluster, becomes that of this cluster.
-        let is_its =
-            |entry: &saved::Value| hosts(entry).iter().all(|host| host == NO_ADDRESS || addresses.contains(host));
-        entries.iter().position(is_named).or_else(|| entries.iter().position(is_its)).unwrap_or(entries.len())
+        let is_its = |entry: &saved::Value| {
+            hosts(entry)
+                .iter()
+                .all(|host| host == NO_ADDRESS || addresses.contains(host))
+        };
+        entries
+            .iter()
+            .position(is_named)
+            .or_else(|| entries.iter().position(is_its))
+            .unwrap_or(entries.len())
     } else if entries.len() > 1 {
         return Err(SEVERAL_CLUSTERS.to_owned());
     } else {
@@ -291,8 +380,12 @@ fn change_clusters(
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
         // The id of an earlier call may be that of another cluster.
-        cluster.as_object_mut().filter(|_| matches.has("a")).map(|members| members.shift_remove("cluster_id"));
-        cluster["servers"] = Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
+        cluster
+            .as_object_mut()
+            .filter(|_| matches.has("a"))
+            .map(|members| members.shift_remove("cluster_id"));
+        cluster["servers"] =
+            Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
     }
     for (option, member) in [
         ("hsm-ca-cert", "hsm_ca_file"),
@@ -305,9 +398,21 @@ fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[St
         }
     }
     for (option, member, is_on) in [
-        ("disable-key-availability-check", "disable_key_availability_check", true),
-        ("enable-key-availability-check", "disable_key_availability_check", false),
-        ("enable-ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true),
+        (
+            "disable-key-availability-check",
+            "disable_key_availability_check",
+            true,
+        ),
+        (
+            "enable-key-availability-check",
+            "disable_key_availability_check",
+            false,
+        ),
+        (
+            "enable-ecdsa-with-weak-hash-function",
+            "enable_ecdsa_with_weak_hash_function",
+            true,
+        ),
     ] {
         if matches.has(option) {
             if !cluster["options"].is_object() {

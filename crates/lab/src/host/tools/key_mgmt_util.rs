@@ -32,9 +32,20 @@ impl Run for KeyMgmtUtil {
         // The machine of a script is taken to run the daemon.
         let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
         let cannot_start = matches!(event, Event::Started(_)) && daemon == kmu::Daemon::Lost;
-        let network = Network { cluster: &mut world.cluster, clock: &mut world.clock, client: Client(context.session) };
-        let outcome =
-            self.kmu.handle(event, &mut kmu::Context { network, daemon, salt: &world.salt, console: &mut console });
+        let network = Network {
+            cluster: &mut world.cluster,
+            clock: &mut world.clock,
+            client: Client(context.session),
+        };
+        let outcome = self.kmu.handle(
+            event,
+            &mut kmu::Context {
+                network,
+                daemon,
+                salt: &world.salt,
+                console: &mut console,
+            },
+        );
         if cannot_start {
             console.explain(explain_trust_anchor(world));
         }
@@ -67,8 +78,11 @@ impl Interactive for KeyMgmtUtil {
     }
 
     fn complete(&self, line: &str, _view: View) -> Vec<String> {
-        let words =
-            if self.kmu.input_kind() == Some(InputKind::Command) { kmu::table::complete(line) } else { Vec::new() };
+        let words = if self.kmu.input_kind() == Some(InputKind::Command) {
+            kmu::table::complete(line)
+        } else {
+            Vec::new()
+        };
         words.into_iter().map(str::to_owned).collect()
     }
 }

@@ -23,7 +23,9 @@ use dojo_cluster::{
 };
 use dojo_machine::{Code, Installed, Interactive, ProgramContext, View};
 
-pub use self::{cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil};
+pub use self::{
+    cloudhsm_cli::Cli, cloudhsm_mgmt_util::CloudhsmMgmtUtil, key_mgmt_util::KeyMgmtUtil,
+};
 use super::{ClientPaths, World};
 
 const CMU: Installed = Installed::file("cmu", cmu::PROGRAM);
@@ -46,8 +48,11 @@ pub static TOOL_CODE: &[Code] = &[
 ];
 
 /// The code of the tools that come last: KMU, and the AWS CLI with the service behind it.
-pub static LATE_CODE: &[Code] =
-    &[Code::of::<KeyMgmtUtil>(KMU.id), Code::of::<aws::Aws>(AWS.id), Code::of::<aws::Aws>(AWS_ON_WINDOWS.id)];
+pub static LATE_CODE: &[Code] = &[
+    Code::of::<KeyMgmtUtil>(KMU.id),
+    Code::of::<aws::Aws>(AWS.id),
+    Code::of::<aws::Aws>(AWS_ON_WINDOWS.id),
+];
 
 /// The programs that run without a shell, as scripts start them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,11 +105,16 @@ fn hides_entry(tool: &dyn Interactive, view: View) -> bool {
 fn with_stand_ins(tool: &dyn Interactive, line: &str, view: View) -> String {
     let World { salt, cluster, .. } = lab_world(view.world);
     // People type a password alone where they expect a hidden prompt. With a digit it is no command.
-    let (word, mut users) = (line.trim(), cluster.nodes().iter().flat_map(|node| node.hsm().users()));
+    let (word, mut users) = (
+        line.trim(),
+        cluster.nodes().iter().flat_map(|node| node.hsm().users()),
+    );
     let is_no_command = word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
     let typed = Secret::new(salt, word);
     match hides_entry(tool, view) {
-        false if is_no_command && users.any(|user| user.has_password(&typed)) => secret::stand_in(salt, word),
+        false if is_no_command && users.any(|user| user.has_password(&typed)) => {
+            secret::stand_in(salt, word)
+        }
         true => secret::stand_in(salt, line),
         false => secret::with_stand_ins(salt, line, tool.passwords(line, view)),
     }
@@ -113,7 +123,10 @@ fn with_stand_ins(tool: &dyn Interactive, line: &str, view: View) -> String {
 /// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the cluster doesn't accept it.
 fn explain_trust_anchor(world: &World) -> Option<String> {
     let path = world.instance.flavour.customer_ca();
-    let file = world.instance.bytes(path).filter(|_| !world.has_right_certificate())?;
+    let file = world
+        .instance
+        .bytes(path)
+        .filter(|_| !world.has_right_certificate())?;
     diagnosis::explain(path, file, Expected::Certificate)
 }
 
@@ -137,5 +150,9 @@ pub fn environment(derived: &Value) -> Environment {
 
 /// Returns them as the machine keeps them.
 pub fn derived(environment: &Environment) -> Value {
-    if environment.is_empty() { Value::Null } else { saved::write_tree(environment) }
+    if environment.is_empty() {
+        Value::Null
+    } else {
+        saved::write_tree(environment)
+    }
 }

@@ -87,7 +87,9 @@ pub struct DeviceChunks {
 impl DeviceChunks {
     /// Returns the user pages and the key index.
     pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
-        self.users.iter().chain(self.keys.as_ref().map(|(index, _)| index))
+        self.users
+            .iter()
+            .chain(self.keys.as_ref().map(|(index, _)| index))
     }
 
     /// Returns every chunk that this refers to directly.
@@ -115,7 +117,10 @@ impl AccountChunks {
 
     /// Returns every chunk that this refers to directly.
     pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
-        self.pending.iter().flat_map(DeviceChunks::roots).chain(self.backup_list())
+        self.pending
+            .iter()
+            .flat_map(DeviceChunks::roots)
+            .chain(self.backup_list())
     }
 }
 
@@ -165,11 +170,17 @@ struct Linked {
 impl Linked {
     fn read(key: &ChunkKey, text: &str) -> Result<Self, LoadError> {
         let LogChunk { previous, events } = parse(key, text)?;
-        Ok(Self { previous, events: AuditChunk::new(events).ok_or_else(damaged)? })
+        Ok(Self {
+            previous,
+            events: AuditChunk::new(events).ok_or_else(damaged)?,
+        })
     }
 
     fn text(&self) -> String {
-        saved::write(&LogChunk { previous: self.previous.clone(), events: self.events.events() })
+        saved::write(&LogChunk {
+            previous: self.previous.clone(),
+            events: self.events.events(),
+        })
     }
 
     fn is_in_memory(&self) -> bool {
@@ -194,7 +205,12 @@ pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError
         Ok(parse::<KeyIndex>(key, text)?.key_pages)
     } else if text.starts_with(r#"{"devices":"#) {
         let backup: BackupChunk<IgnoredAny> = parse(key, text)?;
-        Ok(backup.devices.iter().flat_map(DeviceChunks::roots).cloned().collect())
+        Ok(backup
+            .devices
+            .iter()
+            .flat_map(DeviceChunks::roots)
+            .cloned()
+            .collect())
     } else if text.starts_with(r#"{"backups":"#) {
         Ok(parse::<BackupListChunk<IgnoredAny>>(key, text)?.backups)
     } else {
@@ -230,5 +246,7 @@ fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError
 }
 
 fn damaged() -> LoadError {
-    LoadError::Damaged("some of its audit records, users, keys, or backups are missing or corrupted".to_owned())
+    LoadError::Damaged(
+        "some of its audit records, users, keys, or backups are missing or corrupted".to_owned(),
+    )
 }

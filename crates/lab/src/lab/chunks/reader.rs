@@ -11,8 +11,8 @@ use dojo_cluster::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked, UserPage, damaged,
-    parse, references,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked,
+    UserPage, damaged, parse, references,
 };
 use crate::lab::LoadError;
 
@@ -21,7 +21,11 @@ use crate::lab::LoadError;
 /// Every method fails if a chunk that it reads is missing or damaged.
 pub trait ChunkSource {
     /// Returns the `count` sealed chunks of the audit log that ends with `last`, oldest first.
-    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError>;
+    fn log(
+        &mut self,
+        last: Option<&ChunkKey>,
+        count: usize,
+    ) -> Result<Vec<Rc<AuditChunk>>, LoadError>;
 
     /// Returns the users on these pages.
     fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError>;
@@ -30,7 +34,11 @@ pub trait ChunkSource {
     fn key_list(&mut self, index: &ChunkKey, counts: KeyCounts) -> Result<KeyList, LoadError>;
 
     /// Returns a backup list, which must match `summary`.
-    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError>;
+    fn backup_list(
+        &mut self,
+        key: &ChunkKey,
+        summary: BackupSummary,
+    ) -> Result<BackupList, LoadError>;
 
     /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in the same order.
     fn attach_devices<'a>(
@@ -51,9 +59,17 @@ pub trait ChunkSource {
     }
 
     /// Reverses [`ChunkWriter::detach_account`](super::ChunkWriter::detach_account).
-    fn attach_account(&mut self, account: Option<&mut Account>, chunks: &AccountChunks) -> Result<(), LoadError> {
+    fn attach_account(
+        &mut self,
+        account: Option<&mut Account>,
+        chunks: &AccountChunks,
+    ) -> Result<(), LoadError> {
         let Some(account) = account else {
-            return if *chunks == AccountChunks::default() { Ok(()) } else { Err(damaged()) };
+            return if *chunks == AccountChunks::default() {
+                Ok(())
+            } else {
+                Err(damaged())
+            };
         };
         self.attach_devices(account.pending_devices_mut(), &chunks.pending)?;
         if let Some((key, summary)) = &chunks.backups {
@@ -64,7 +80,10 @@ pub trait ChunkSource {
 }
 
 /// Pairs each item with its saved reference. It's an error if there isn't exactly one for each.
-fn pair_up<T, R>(items: impl Iterator<Item = T>, references: &[R]) -> Result<impl Iterator<Item = (T, &R)>, LoadError> {
+fn pair_up<T, R>(
+    items: impl Iterator<Item = T>,
+    references: &[R],
+) -> Result<impl Iterator<Item = (T, &R)>, LoadError> {
     let items: Vec<T> = items.collect();
     if items.len() != references.len() {
         return Err(damaged());
@@ -130,11 +149,18 @@ impl<'a> ChunkReader<'a> {
         summary: BackupSummary,
         contents: impl Fn(&mut Self, &ChunkKey) -> Result<Lazy<Cluster>, LoadError>,
     ) -> Result<Vec<Backup>, LoadError> {
-        let BackupListChunk { backups, mut details } = self.read::<BackupListChunk<Vec<Backup>>>(list)?;
+        let BackupListChunk {
+            backups,
+            mut details,
+        } = self.read::<BackupListChunk<Vec<Backup>>>(list)?;
         for (backup, key) in pair_up(details.iter_mut(), &backups)? {
             backup.image_mut().attach(contents(self, key)?);
         }
-        if BackupSummary::of(&details) == summary { Ok(details) } else { Err(damaged()) }
+        if BackupSummary::of(&details) == summary {
+            Ok(details)
+        } else {
+            Err(damaged())
+        }
     }
 
     /// Returns the contents of one backup.
@@ -143,7 +169,10 @@ impl<'a> ChunkReader<'a> {
     /// One of its chunks is missing or damaged.
     pub fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
         if !self.backups.contains_key(key) {
-            let BackupChunk { devices, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
+            let BackupChunk {
+                devices,
+                mut cluster,
+            } = self.read::<BackupChunk<Cluster>>(key)?;
             self.attach_devices(cluster.devices_mut(), &devices)?;
             let contents = Lazy::new(cluster);
             contents.set_digest(key.as_str());
@@ -153,7 +182,10 @@ impl<'a> ChunkReader<'a> {
     }
 
     /// Returns a log chunk and all the chunks before it, oldest first.
-    pub(in crate::lab) fn chain(&mut self, last: Option<&ChunkKey>) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+    pub(in crate::lab) fn chain(
+        &mut self,
+        last: Option<&ChunkKey>,
+    ) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
         let mut chain = Vec::new();
         let mut next = last.cloned();
         while let Some(key) = next {
@@ -171,8 +203,16 @@ impl<'a> ChunkReader<'a> {
 }
 
 /// Appends a page, whose numbers must continue upward. Otherwise a file could name one page until memory runs out.
-fn append_page<T>(items: &mut Vec<Rc<T>>, page: &[Rc<T>], number: fn(&T) -> u32) -> Result<(), LoadError> {
-    if items.last().zip(page.first()).is_some_and(|(last, first)| number(last) >= number(first)) {
+fn append_page<T>(
+    items: &mut Vec<Rc<T>>,
+    page: &[Rc<T>],
+    number: fn(&T) -> u32,
+) -> Result<(), LoadError> {
+    if items
+        .last()
+        .zip(page.first())
+        .is_some_and(|(last, first)| number(last) >= number(first))
+    {
         return Err(damaged());
     }
     items.extend_from_slice(page);
@@ -180,9 +220,17 @@ fn append_page<T>(items: &mut Vec<Rc<T>>, page: &[Rc<T>], number: fn(&T) -> u32)
 }
 
 impl ChunkSource for ChunkReader<'_> {
-    fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
+    fn log(
+        &mut self,
+        last: Option<&ChunkKey>,
+        count: usize,
+    ) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
         let chain = self.chain(last)?;
-        if chain.len() == count { Ok(chain) } else { Err(damaged()) }
+        if chain.len() == count {
+            Ok(chain)
+        } else {
+            Err(damaged())
+        }
     }
 
     fn users(&mut self, pages: &[ChunkKey]) -> Result<Vec<Rc<User>>, LoadError> {
@@ -203,13 +251,22 @@ impl ChunkSource for ChunkReader<'_> {
             let keys = Lazy::new(self.keys(&key_pages)?);
             keys.set_digest(index.as_str());
             let actual = KeyCounts::of(keys.get());
-            self.key_lists.insert(index.clone(), KeyList::stored(keys, actual));
+            self.key_lists
+                .insert(index.clone(), KeyList::stored(keys, actual));
         }
         let list = &self.key_lists[index];
-        if list.counts() == counts { Ok(list.clone()) } else { Err(damaged()) }
+        if list.counts() == counts {
+            Ok(list.clone())
+        } else {
+            Err(damaged())
+        }
     }
 
-    fn backup_list(&mut self, key: &ChunkKey, summary: BackupSummary) -> Result<BackupList, LoadError> {
+    fn backup_list(
+        &mut self,
+        key: &ChunkKey,
+        summary: BackupSummary,
+    ) -> Result<BackupList, LoadError> {
         let backups = Lazy::new(self.backups(key, summary, Self::backup)?);
         backups.set_digest(key.as_str());
         Ok(BackupList::stored(backups, summary))

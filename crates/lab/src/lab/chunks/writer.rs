@@ -14,8 +14,8 @@ use dojo_cluster::{
 };
 
 use super::{
-    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex, KeyPage, Linked,
-    UserPage, reachable,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex,
+    KeyPage, Linked, UserPage, reachable,
 };
 use crate::lab::LoadError;
 
@@ -57,7 +57,8 @@ impl ChunkWriter {
     pub fn retain(&mut self, keys: &[ChunkKey]) {
         let kept: BTreeSet<&ChunkKey> = keys.iter().collect();
         self.logs.retain(|key, _| kept.contains(key));
-        self.logs_by_address.retain(|_, (key, _)| kept.contains(key));
+        self.logs_by_address
+            .retain(|_, (key, _)| kept.contains(key));
         self.user_pages.retain(&kept);
         self.key_pages.retain(&kept);
         self.branches.retain(|key, _| kept.contains(key));
@@ -90,7 +91,12 @@ impl ChunkWriter {
         let Ok(found) = reachable::<Infallible>(roots, |key| {
             Ok(match self.branches.get(key) {
                 Some(branch) => branch.references.clone(),
-                None => self.logs.get(key).and_then(|linked| linked.previous.clone()).into_iter().collect(),
+                None => self
+                    .logs
+                    .get(key)
+                    .and_then(|linked| linked.previous.clone())
+                    .into_iter()
+                    .collect(),
             })
         });
         found.into_iter().collect()
@@ -99,9 +105,15 @@ impl ChunkWriter {
     /// Moves an HSM's sealed audit records, its keys and, if there are many, its users into chunks.
     pub fn detach_device(&mut self, hsm: &mut Hsm) -> DeviceChunks {
         let log = hsm.detach_sealed();
-        let mut chunks = DeviceChunks { log: self.seal_end(&log), log_chunks: log.len(), ..DeviceChunks::default() };
+        let mut chunks = DeviceChunks {
+            log: self.seal_end(&log),
+            log_chunks: log.len(),
+            ..DeviceChunks::default()
+        };
         if hsm.users().len() > PAGE_SIZE as usize {
-            chunks.users = user_pages(&hsm.detach_users()).map(|page| self.user_page(page)).collect();
+            chunks.users = user_pages(&hsm.detach_users())
+                .map(|page| self.user_page(page))
+                .collect();
         }
         let keys = hsm.detach_keys();
         if !keys.is_empty() {
@@ -114,25 +126,40 @@ impl ChunkWriter {
     pub fn detach_account(&mut self, account: &mut Account) -> AccountChunks {
         let backups = std::mem::take(&mut account.backups);
         AccountChunks {
-            pending: account.pending_devices_mut().map(|hsm| self.detach_device(hsm)).collect(),
+            pending: account
+                .pending_devices_mut()
+                .map(|hsm| self.detach_device(hsm))
+                .collect(),
             backups: (!backups.is_empty()).then(|| (self.backup_list(&backups), backups.summary())),
         }
     }
 
     fn user_page(&mut self, users: &[Rc<User>]) -> ChunkKey {
-        self.user_pages.name(users, || saved::write(&UserPage { users }))
+        self.user_pages
+            .name(users, || saved::write(&UserPage { users }))
     }
 
     pub(in crate::lab) fn key_page(&mut self, keys: &[Rc<Key>]) -> ChunkKey {
-        self.key_pages.name(keys, || saved::write(&KeyPage { keys }))
+        self.key_pages
+            .name(keys, || saved::write(&KeyPage { keys }))
     }
 
     fn key_index(&mut self, keys: &KeyList) -> ChunkKey {
         if let Some(key) = self.known(keys.contents()) {
             return key;
         }
-        let index = KeyIndex { key_pages: key_pages(keys.as_slice()).map(|page| self.key_page(page)).collect() };
-        self.add_branch(keys.contents(), Branch { text: saved::write(&index), references: index.key_pages })
+        let index = KeyIndex {
+            key_pages: key_pages(keys.as_slice())
+                .map(|page| self.key_page(page))
+                .collect(),
+        };
+        self.add_branch(
+            keys.contents(),
+            Branch {
+                text: saved::write(&index),
+                references: index.key_pages,
+            },
+        )
     }
 
     fn backup_list(&mut self, list: &BackupList) -> ChunkKey {
@@ -140,9 +167,18 @@ impl ChunkWriter {
             return key;
         }
         let mut details = list.to_vec();
-        let backups = details.iter_mut().map(|backup| self.backup(&backup.image_mut().detach())).collect();
+        let backups = details
+            .iter_mut()
+            .map(|backup| self.backup(&backup.image_mut().detach()))
+            .collect();
         let chunk = BackupListChunk { backups, details };
-        self.add_branch(list.contents(), Branch { text: saved::write(&chunk), references: chunk.backups })
+        self.add_branch(
+            list.contents(),
+            Branch {
+                text: saved::write(&chunk),
+                references: chunk.backups,
+            },
+        )
     }
 
     fn backup(&mut self, contents: &Lazy<Cluster>) -> ChunkKey {
@@ -150,9 +186,22 @@ impl ChunkWriter {
             return key;
         }
         let mut cluster = contents.get().clone();
-        let devices: Vec<_> = cluster.devices_mut().map(|hsm| self.detach_device(hsm)).collect();
-        let references = devices.iter().flat_map(DeviceChunks::roots).cloned().collect();
-        self.add_branch(contents, Branch { text: saved::write(&BackupChunk { devices, cluster }), references })
+        let devices: Vec<_> = cluster
+            .devices_mut()
+            .map(|hsm| self.detach_device(hsm))
+            .collect();
+        let references = devices
+            .iter()
+            .flat_map(DeviceChunks::roots)
+            .cloned()
+            .collect();
+        self.add_branch(
+            contents,
+            Branch {
+                text: saved::write(&BackupChunk { devices, cluster }),
+                references,
+            },
+        )
     }
 
     /// Returns the name of a value that hasn't changed since it became a chunk that is still available.
@@ -171,11 +220,20 @@ impl ChunkWriter {
     /// Returns the name of the last chunk of a log. Only the chunks after the last known one are looked at, so the
     /// earlier ones don't have to be in memory.
     pub fn seal_end(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
-        let key_of = |chunk: &Rc<AuditChunk>| self.logs_by_address.get(&Rc::as_ptr(chunk)).map(|(key, _)| key.clone());
-        let known = log.iter().rposition(|chunk| key_of(chunk).is_some() || chunk.events().is_empty());
+        let key_of = |chunk: &Rc<AuditChunk>| {
+            self.logs_by_address
+                .get(&Rc::as_ptr(chunk))
+                .map(|(key, _)| key.clone())
+        };
+        let known = log
+            .iter()
+            .rposition(|chunk| key_of(chunk).is_some() || chunk.events().is_empty());
         let mut last = known.and_then(|index| key_of(&log[index]));
         for events in &log[known.map_or(0, |index| index + 1)..] {
-            let linked = Linked { previous: last, events: Rc::clone(events) };
+            let linked = Linked {
+                previous: last,
+                events: Rc::clone(events),
+            };
             let key = ChunkKey::of(&linked.text());
             self.remember_log(&key, linked);
             last = Some(key);
@@ -184,7 +242,8 @@ impl ChunkWriter {
     }
 
     fn remember_log(&mut self, key: &ChunkKey, linked: Linked) {
-        self.logs_by_address.insert(Rc::as_ptr(&linked.events), (key.clone(), linked.clone()));
+        self.logs_by_address
+            .insert(Rc::as_ptr(&linked.events), (key.clone(), linked.clone()));
         self.logs.insert(key.clone(), linked);
     }
 
@@ -203,7 +262,13 @@ impl ChunkWriter {
         while let Some(key) = next.filter(|_| log.len() < count) {
             if !self.logs.contains_key(&key) {
                 // The placeholder keeps the name, so that the log can be continued.
-                self.remember_log(&key, Linked { previous: None, events: AuditChunk::absent() });
+                self.remember_log(
+                    &key,
+                    Linked {
+                        previous: None,
+                        events: AuditChunk::absent(),
+                    },
+                );
             }
             let Linked { previous, events } = self.logs[&key].clone();
             log.push(events);
@@ -242,7 +307,10 @@ struct Pages<T> {
 
 impl<T> Default for Pages<T> {
     fn default() -> Self {
-        Self { by_key: BTreeMap::new(), by_shape: BTreeMap::new() }
+        Self {
+            by_key: BTreeMap::new(),
+            by_shape: BTreeMap::new(),
+        }
     }
 }
 
@@ -253,7 +321,12 @@ impl<T: Numbered> Pages<T> {
 
     /// Returns the name of a page. `text` is only called for a page that hasn't been seen.
     fn name(&mut self, page: &[Rc<T>], text: impl FnOnce() -> String) -> ChunkKey {
-        let mut similar = self.by_shape.get(&Self::shape(page)).into_iter().flatten().rev();
+        let mut similar = self
+            .by_shape
+            .get(&Self::shape(page))
+            .into_iter()
+            .flatten()
+            .rev();
         if let Some(key) = similar.find(|key| *self.by_key[*key] == *page) {
             return key.clone();
         }
@@ -265,7 +338,10 @@ impl<T: Numbered> Pages<T> {
     fn insert(&mut self, key: &ChunkKey, page: &Rc<[Rc<T>]>) {
         if !self.by_key.contains_key(key) {
             self.by_key.insert(key.clone(), Rc::clone(page));
-            self.by_shape.entry(Self::shape(page)).or_default().push(key.clone());
+            self.by_shape
+                .entry(Self::shape(page))
+                .or_default()
+                .push(key.clone());
         }
     }
 

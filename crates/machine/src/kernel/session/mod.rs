@@ -62,9 +62,21 @@ pub struct SavedSession<P = SavedProgram> {
 
 impl Serialize for Session {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let stack = self.processes.0.iter().map(|process| &process.program).collect();
+        let stack = self
+            .processes
+            .0
+            .iter()
+            .map(|process| &process.program)
+            .collect();
         let (processes, pipes) = (self.processes.to_saved(), self.pipes.clone());
-        SavedSession { number: self.number, first: self.first, stack, processes, pipes }.serialize(serializer)
+        SavedSession {
+            number: self.number,
+            first: self.first,
+            stack,
+            processes,
+            pipes,
+        }
+        .serialize(serializer)
     }
 }
 
@@ -74,8 +86,17 @@ impl SavedSession {
     /// # Errors
     /// What is damaged.
     pub fn open(self, extension: &Extension) -> Result<Session, String> {
-        let Self { number, first, stack, processes, pipes } = self;
-        let programs = stack.into_iter().map(|program| program.open(extension)).collect::<Result<_, _>>()?;
+        let Self {
+            number,
+            first,
+            stack,
+            processes,
+            pipes,
+        } = self;
+        let programs = stack
+            .into_iter()
+            .map(|program| program.open(extension))
+            .collect::<Result<_, _>>()?;
         Ok(Session {
             number,
             first,
@@ -95,7 +116,13 @@ impl Session {
     }
 
     fn new(number: u32, first: FirstProgram, derived: Value) -> Self {
-        Self { number, first, processes: Processes::default(), pipes: Pipes::default(), derived }
+        Self {
+            number,
+            first,
+            processes: Processes::default(),
+            pipes: Pipes::default(),
+            derived,
+        }
     }
 
     /// Returns a session with one program and no shell. The front end serves its [file requests](Waiting::File). The
@@ -113,7 +140,10 @@ impl Session {
             program: Program::new(program),
             arguments: arguments.to_vec(),
             user: None,
-            streams: Streams { errors: Sink::Errors, ..Streams::default() },
+            streams: Streams {
+                errors: Sink::Errors,
+                ..Streams::default()
+            },
             variables: Vec::new(),
         };
         session.start(None, vec![stage], false, world);
@@ -136,8 +166,15 @@ impl Session {
 
     /// Hands the program that has opened the editor the present text there.
     pub fn keep_draft(&mut self, text: String, world: &mut dyn World) {
-        if let (Some(Waiting::Editor(_)), Some(editor)) = (self.waiting(world), self.processes.foreground()) {
-            self.step(editor.id, Event::Bytes(text.into_bytes()), world, &mut Console::default());
+        if let (Some(Waiting::Editor(_)), Some(editor)) =
+            (self.waiting(world), self.processes.foreground())
+        {
+            self.step(
+                editor.id,
+                Event::Bytes(text.into_bytes()),
+                world,
+                &mut Console::default(),
+            );
         }
     }
 
@@ -153,7 +190,11 @@ impl Session {
 
     /// Handles Ctrl-C: every program that works or waits hears it.
     pub fn interrupt(&mut self, world: &mut dyn World, console: &mut Console) {
-        let at_work = self.processes.0.iter().filter(|process| !self.processes.has_children(process.id));
+        let at_work = self
+            .processes
+            .0
+            .iter()
+            .filter(|process| !self.processes.has_children(process.id));
         for id in at_work.map(|process| process.id).collect::<Vec<_>>() {
             self.step(id, Event::Interrupt, world, console);
         }
@@ -176,14 +217,26 @@ impl Session {
             };
             due.is_some_and(|due| due <= world.now())
         };
-        for id in self.processes.0.iter().filter(is_due).map(|process| process.id).collect::<Vec<_>>() {
+        for id in self
+            .processes
+            .0
+            .iter()
+            .filter(is_due)
+            .map(|process| process.id)
+            .collect::<Vec<_>>()
+        {
             self.step(id, Event::Time, world, console);
         }
         self.run(world, console);
     }
 
     /// Handles the result of a file request that the front end has served.
-    pub fn file(&mut self, file: Result<Vec<u8>, FileFailure>, world: &mut dyn World, console: &mut Console) {
+    pub fn file(
+        &mut self,
+        file: Result<Vec<u8>, FileFailure>,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         if let Some(id) = self.processes.foreground().map(|process| process.id) {
             self.handle(id, Event::File(file), world, console);
         }
@@ -191,9 +244,21 @@ impl Session {
 
     /// Handles the answer to a job. It goes to a program that waits for this very job: a job always gives the same, so
     /// it does not matter who has asked for it.
-    pub fn job(&mut self, job: &Job, answer: JobOutput, world: &mut dyn World, console: &mut Console) {
+    pub fn job(
+        &mut self,
+        job: &Job,
+        answer: JobOutput,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         let waits = |process: &&Process| self.job_of(process.id, world).as_ref() == Some(job);
-        if let Some(id) = self.processes.0.iter().find(waits).map(|process| process.id) {
+        if let Some(id) = self
+            .processes
+            .0
+            .iter()
+            .find(waits)
+            .map(|process| process.id)
+        {
             self.handle(id, Event::Job(answer), world, console);
         }
     }
@@ -210,10 +275,16 @@ impl Session {
     /// a notice says why it does not.
     pub fn connect(&mut self, world: &mut dyn World, console: &mut Console) {
         match self.processes.foreground() {
-            Some(Process { id, program: Program::Shell(shell), .. }) if shell.machine() == MachineId::Laptop => {
+            Some(Process {
+                id,
+                program: Program::Shell(shell),
+                ..
+            }) if shell.machine() == MachineId::Laptop => {
                 self.log_in(Some(*id), MachineId::Instance, world, console);
             }
-            _ if self.is_connected() => console.notice("You're already connected to the client instance."),
+            _ if self.is_connected() => {
+                console.notice("You're already connected to the client instance.")
+            }
             _ => console.notice("Answer the prompt in the terminal before you connect."),
         }
     }

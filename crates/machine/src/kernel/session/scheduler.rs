@@ -41,20 +41,31 @@ const BROKEN_PIPE: i32 = 141;
 
 impl Session {
     /// Hands an event to a process, and then runs what has something to do.
-    pub(super) fn handle(&mut self, id: ProcessId, event: Event, world: &mut dyn World, console: &mut Console) {
+    pub(super) fn handle(
+        &mut self,
+        id: ProcessId,
+        event: Event,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         self.step(id, event, world, console);
         self.run(world, console);
     }
 
     /// Runs the programs until none has anything to do, or the front end has its turn.
     pub(super) fn run(&mut self, world: &mut dyn World, console: &mut Console) {
-        self.processes.0.iter_mut().for_each(|process| process.program.load(world.extension()));
+        self.processes
+            .0
+            .iter_mut()
+            .for_each(|process| process.program.load(world.extension()));
         let mut turns = 0;
         for _ in 0..EVENTS {
             if turns == TURNS {
                 break;
             }
-            let Some((id, next)) = self.next(world) else { break };
+            let Some((id, next)) = self.next(world) else {
+                break;
+            };
             turns += usize::from(matches!(next, Next::Turn | Next::Refill));
             if let Some(event) = self.take(id, next, world, console) {
                 self.step(id, event, world, console);
@@ -67,7 +78,10 @@ impl Session {
 
     /// Returns true while the code of a program is on its way. All programs wait then, so that no pipe fills up.
     pub(super) fn lacks_code(&self, world: &dyn World) -> bool {
-        self.processes.0.iter().any(|process| process.program.lacks_code(world.extension()))
+        self.processes
+            .0
+            .iter()
+            .any(|process| process.program.lacks_code(world.extension()))
     }
 
     fn foreground_mut(&mut self) -> Option<&mut Program> {
@@ -82,24 +96,41 @@ impl Session {
             return None;
         }
         let mut turn = None;
-        for process in self.processes.0.iter().rev().filter(|process| !self.processes.has_children(process.id)) {
+        for process in self
+            .processes
+            .0
+            .iter()
+            .rev()
+            .filter(|process| !self.processes.has_children(process.id))
+        {
             if process.news.is_some() {
                 return Some((process.id, Next::News));
             }
-            let waiting = process.program.interactive().waiting(self.view(process, world));
+            let waiting = process
+                .program
+                .interactive()
+                .waiting(self.view(process, world));
             match (waiting, process.streams.input) {
                 (Waiting::Turn, _) => turn = Some((process.id, Next::Turn)),
-                (Waiting::File(_), _) if !self.has_no_shell() => return Some((process.id, Next::File)),
+                (Waiting::File(_), _) if !self.has_no_shell() => {
+                    return Some((process.id, Next::File));
+                }
                 (waiting @ (Waiting::Line(_) | Waiting::Input), Source::Pipe(pipe)) => {
                     let (unread, is_random) = (self.pipes.unread(pipe), self.pipes.is_random(pipe));
                     let is_closed = !is_random && !self.processes.write_to(pipe);
                     let is_line = matches!(waiting, Waiting::Line(_));
-                    let needs_more = unread.is_empty() || is_line && !is_closed && !unread.contains(&b'\n');
+                    let needs_more =
+                        unread.is_empty() || is_line && !is_closed && !unread.contains(&b'\n');
                     match unread {
                         [] if is_closed => return Some((process.id, Next::EndOfInput)),
                         _ if needs_more && is_random => turn = Some((process.id, Next::Refill)),
                         _ if needs_more => {}
-                        _ => return Some((process.id, if is_line { Next::Line } else { Next::Bytes })),
+                        _ => {
+                            return Some((
+                                process.id,
+                                if is_line { Next::Line } else { Next::Bytes },
+                            ));
+                        }
                     }
                 }
                 _ => {}
@@ -109,7 +140,13 @@ impl Session {
     }
 
     /// Takes what a process has to do next, as an event; `None` where the process is told nothing.
-    fn take(&mut self, id: ProcessId, next: Next, world: &mut dyn World, console: &mut Console) -> Option<Event> {
+    fn take(
+        &mut self,
+        id: ProcessId,
+        next: Next,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) -> Option<Event> {
         let index = self.processes.index(id)?;
         let pipe = match self.processes.0[index].streams.input {
             Source::Pipe(pipe) => pipe,
@@ -123,7 +160,9 @@ impl Session {
             Next::Turn => Event::Time,
             Next::Refill => {
                 let (session, now) = (self.number, world.now().micros());
-                self.pipes.refill(pipe, |words| world.chance(&format!("urandom {session} {now} {words}")));
+                self.pipes.refill(pipe, |words| {
+                    world.chance(&format!("urandom {session} {now} {words}"))
+                });
                 return None;
             }
             Next::Bytes => Event::Bytes(self.pipes.take(pipe)),
@@ -134,38 +173,67 @@ impl Session {
                     self.with(id, world, console, |_, context| context.print(&prompt.text));
                 }
                 let line = self.pipes.take_line(pipe);
-                self.with(id, world, console, |program, context| context.report_invalid_utf_8(program.name(), &line));
+                self.with(id, world, console, |program, context| {
+                    context.report_invalid_utf_8(program.name(), &line)
+                });
                 match line.strip_suffix(b"\n") {
                     // For a shell, a line without its end is none.
-                    None if self.processes.0[index].program.as_shell().is_some() => Event::Bytes(line),
-                    whole => Event::Line(String::from_utf8_lossy(whole.unwrap_or(&line)).into_owned()),
+                    None if self.processes.0[index].program.as_shell().is_some() => {
+                        Event::Bytes(line)
+                    }
+                    whole => {
+                        Event::Line(String::from_utf8_lossy(whole.unwrap_or(&line)).into_owned())
+                    }
                 }
             }
             Next::File => {
-                let Some(Waiting::File(request)) = self.waiting_of(id, world) else { return None };
+                let Some(Waiting::File(request)) = self.waiting_of(id, world) else {
+                    return None;
+                };
                 let (machine, user, folder) = self.location(id, world);
                 let now = world.now();
-                Event::File(world.machine_mut(machine).serve(request, &folder, &user, now))
+                Event::File(
+                    world
+                        .machine_mut(machine)
+                        .serve(request, &folder, &user, now),
+                )
             }
         };
         Some(event)
     }
 
     /// Hands one event to a process, and does what follows from it.
-    pub(super) fn step(&mut self, id: ProcessId, event: Event, world: &mut dyn World, console: &mut Console) {
+    pub(super) fn step(
+        &mut self,
+        id: ProcessId,
+        event: Event,
+        world: &mut dyn World,
+        console: &mut Console,
+    ) {
         let handle = |program: &mut Program, context: &mut ProgramContext| {
             let mut outcome = program.handle(event, context);
             if context.disk_is_full && program.as_shell().is_none() {
-                context.error_line(&format!("{}: write error: No space left on device", program.name()));
+                context.error_line(&format!(
+                    "{}: write error: No space left on device",
+                    program.name()
+                ));
                 (outcome, context.launch) = (Outcome::Ended(1), None);
             }
-            (outcome, context.launch.take(), context.broken_pipe, context.clear_env)
+            (
+                outcome,
+                context.launch.take(),
+                context.broken_pipe,
+                context.clear_env,
+            )
         };
-        let Some((outcome, launch, broken_pipe, clear_env)) = self.with(id, world, console, handle) else {
+        let Some((outcome, launch, broken_pipe, clear_env)) = self.with(id, world, console, handle)
+        else {
             return;
         };
         match (launch, outcome) {
-            (Some(Launch::Programs(stages)), _) if self.processes.0.len() + stages.len() > PROCESSES_MAX => {
+            (Some(Launch::Programs(stages)), _)
+                if self.processes.0.len() + stages.len() > PROCESSES_MAX =>
+            {
                 self.with(id, world, console, |_, context| {
                     context.error_line("-bash: fork: retry: Resource temporarily unavailable");
                 });
@@ -202,9 +270,17 @@ impl Session {
             machine,
             user,
             folder,
-            shell: self.processes.shell_of(id).map(Shell::speaker).unwrap_or_default(),
+            shell: self
+                .processes
+                .shell_of(id)
+                .map(Shell::speaker)
+                .unwrap_or_default(),
             streams: std::mem::take(&mut self.processes.0[index].streams),
-            written: self.pipes.numbers().filter(|pipe| self.processes.write_to(*pipe)).collect(),
+            written: self
+                .pipes
+                .numbers()
+                .filter(|pipe| self.processes.write_to(*pipe))
+                .collect(),
             pipes: std::mem::take(&mut self.pipes),
             variables,
             clear_env: self.processes.0[index].clear_env,
@@ -221,11 +297,23 @@ impl Session {
     }
 
     /// Starts programs together, each above its parent.
-    pub(super) fn start(&mut self, parent: Option<ProcessId>, stages: Vec<Stage>, clear_env: bool, world: &dyn World) {
+    pub(super) fn start(
+        &mut self,
+        parent: Option<ProcessId>,
+        stages: Vec<Stage>,
+        clear_env: bool,
+        world: &dyn World,
+    ) {
         let user = parent.and_then(|parent| self.processes.lineage(parent).next()?.user.clone());
         let count = stages.len();
         for (index, stage) in stages.into_iter().enumerate() {
-            let Stage { mut program, arguments, user: own, streams, mut variables } = stage;
+            let Stage {
+                mut program,
+                arguments,
+                user: own,
+                streams,
+                mut variables,
+            } = stage;
             program.load(world.extension());
             if let Program::Shell(shell) = &mut program {
                 shell.inherit(std::mem::take(&mut variables), world);
@@ -278,20 +366,38 @@ impl Session {
     /// Returns machine, user and folder of a process: those of the shell above it, but for a user of its own.
     pub(super) fn location(&self, id: ProcessId, world: &dyn World) -> (MachineId, String, Path) {
         let Some(shell) = self.processes.shell_of(id) else {
-            return (MachineId::Instance, "root".to_owned(), world.machine(MachineId::Instance).home.clone());
+            return (
+                MachineId::Instance,
+                "root".to_owned(),
+                world.machine(MachineId::Instance).home.clone(),
+            );
         };
-        let own = self.processes.lineage(id).next().and_then(|process| process.user.clone());
+        let own = self
+            .processes
+            .lineage(id)
+            .next()
+            .and_then(|process| process.user.clone());
         let machine = world.machine(shell.machine());
-        (machine.id, own.unwrap_or_else(|| machine.user.clone()), shell.folder().clone())
+        (
+            machine.id,
+            own.unwrap_or_else(|| machine.user.clone()),
+            shell.folder().clone(),
+        )
     }
 
     /// Returns the environment variables of a process, and what the simulator derives from them: those of the shell
     /// above it, and what the programs between them have added.
     fn variables(&self, id: ProcessId, world: &dyn World) -> (Variables, Value) {
-        let Some(shell) = self.processes.shell_of(id) else { return (Variables::new(), self.derived.clone()) };
+        let Some(shell) = self.processes.shell_of(id) else {
+            return (Variables::new(), self.derived.clone());
+        };
         let mut added = Vec::new();
         let (mut variables, mut derived) = (shell.exported(), shell.derived().clone());
-        for process in self.processes.lineage(id).take_while(|process| process.program.as_shell().is_none()) {
+        for process in self
+            .processes
+            .lineage(id)
+            .take_while(|process| process.program.as_shell().is_none())
+        {
             added.push(&process.variables);
             if process.is_apart {
                 (variables, derived) = Default::default();
@@ -307,9 +413,13 @@ impl Session {
 
     /// Removes a process that has ended, and tells the one that waits for it.
     fn end(&mut self, id: ProcessId, status: i32, world: &dyn World, console: &mut Console) {
-        let Some(ended) = self.processes.remove(id) else { return };
+        let Some(ended) = self.processes.remove(id) else {
+            return;
+        };
         if ended.streams.input != Source::Terminal {
-            console.report(ToolEvent::ScriptEnded { program: ended.program.name() });
+            console.report(ToolEvent::ScriptEnded {
+                program: ended.program.name(),
+            });
         }
         if ended.program.as_shell().is_some_and(Shell::is_login) {
             console.report(ToolEvent::Disconnected);
@@ -322,7 +432,10 @@ impl Session {
             Some(_) => {}
             None => {
                 console.ask(Effect::Exit(status));
-                self.processes = self.reopened(world).map(|session| session.processes).unwrap_or_default();
+                self.processes = self
+                    .reopened(world)
+                    .map(|session| session.processes)
+                    .unwrap_or_default();
             }
         }
     }

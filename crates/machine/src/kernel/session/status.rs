@@ -33,12 +33,31 @@ impl Session {
         if self.next(world).is_some() {
             return Some(Waiting::Time(world.now()));
         }
-        if let Some(job) = self.processes.0.iter().find_map(|process| self.job_of(process.id, world)) {
+        if let Some(job) = self
+            .processes
+            .0
+            .iter()
+            .find_map(|process| self.job_of(process.id, world))
+        {
             return Some(Waiting::Job(job));
         }
-        let mut due = self.processes.0.iter().filter_map(|process| process.program.interactive().deadline()).min();
-        for process in self.processes.0.iter().filter(|process| !self.processes.has_children(process.id)) {
-            match process.program.interactive().waiting(self.view(process, world)) {
+        let mut due = self
+            .processes
+            .0
+            .iter()
+            .filter_map(|process| process.program.interactive().deadline())
+            .min();
+        for process in self
+            .processes
+            .0
+            .iter()
+            .filter(|process| !self.processes.has_children(process.id))
+        {
+            match process
+                .program
+                .interactive()
+                .waiting(self.view(process, world))
+            {
                 Waiting::Keyboard(prompt) => return Some(Waiting::Line(prompt)),
                 Waiting::Line(prompt) if process.streams.input == Source::Terminal => {
                     return Some(Waiting::Line(prompt));
@@ -46,8 +65,12 @@ impl Session {
                 Waiting::Input if process.streams.input == Source::Terminal => {
                     return Some(Waiting::Line(Prompt::answer("")));
                 }
-                Waiting::File(request) if process.id == foreground.id => return Some(Waiting::File(request)),
-                Waiting::Editor(path) if process.id == foreground.id => return Some(Waiting::Editor(path)),
+                Waiting::File(request) if process.id == foreground.id => {
+                    return Some(Waiting::File(request));
+                }
+                Waiting::Editor(path) if process.id == foreground.id => {
+                    return Some(Waiting::Editor(path));
+                }
                 Waiting::Time(time) => due = Some(due.map_or(time, |due: LabTime| due.min(time))),
                 Waiting::Line(_)
                 | Waiting::Input
@@ -63,16 +86,27 @@ impl Session {
 
     /// Returns the file that a program has opened in the editor of the front end.
     pub fn editing(&self, world: &dyn World) -> Option<Editing> {
-        let Some(Waiting::Editor(path)) = self.waiting(world) else { return None };
+        let Some(Waiting::Editor(path)) = self.waiting(world) else {
+            return None;
+        };
         let (machine, ..) = self.location(self.processes.foreground()?.id, world);
         // A new file has no bytes yet.
-        let text = String::from_utf8_lossy(world.machine(machine).bytes(&path).unwrap_or_default()).into_owned();
-        Some(Editing { path, text, draft: self.top()?.interactive().draft().map(str::to_owned) })
+        let text = String::from_utf8_lossy(world.machine(machine).bytes(&path).unwrap_or_default())
+            .into_owned();
+        Some(Editing {
+            path,
+            text,
+            draft: self.top()?.interactive().draft().map(str::to_owned),
+        })
     }
 
     /// Returns the lines in the histories of its shells, oldest first, each with its machine.
     pub fn history(&self) -> impl Iterator<Item = (MachineId, &str)> {
-        let shells = self.processes.0.iter().filter_map(|process| process.program.as_shell());
+        let shells = self
+            .processes
+            .0
+            .iter()
+            .filter_map(|process| process.program.as_shell());
         shells.flat_map(|shell| shell.history().map(|line| (shell.machine(), line)))
     }
 
@@ -109,12 +143,15 @@ impl Session {
 
     /// Returns true where a shell has the terminal.
     pub fn is_at_shell(&self) -> bool {
-        self.top().is_some_and(|program| program.as_shell().is_some())
+        self.top()
+            .is_some_and(|program| program.as_shell().is_some())
     }
 
     /// Returns true where that shell is PowerShell.
     pub fn is_at_powershell(&self) -> bool {
-        self.top().and_then(Program::as_shell).is_some_and(|shell| shell.is_powershell())
+        self.top()
+            .and_then(Program::as_shell)
+            .is_some_and(|shell| shell.is_powershell())
     }
 
     /// Returns what the current prompt asks for, or `None` if the program is busy or reading standard input.
@@ -131,7 +168,13 @@ impl Session {
     /// Returns the folder of the shell, where that has the terminal.
     pub fn folder(&self, world: &dyn World) -> Option<String> {
         let shell = self.top()?.as_shell()?;
-        Some(world.machine(shell.machine()).files.style().display(shell.folder()))
+        Some(
+            world
+                .machine(shell.machine())
+                .files
+                .style()
+                .display(shell.folder()),
+        )
     }
 
     /// Returns the state of the program that has the terminal, if that is of this type.
@@ -146,13 +189,20 @@ impl Session {
 
     /// Returns true while a shell of the client instance runs.
     pub fn is_connected(&self) -> bool {
-        let shells = self.processes.0.iter().filter_map(|process| process.program.as_shell());
-        shells.into_iter().any(|shell| shell.machine() == MachineId::Instance)
+        let shells = self
+            .processes
+            .0
+            .iter()
+            .filter_map(|process| process.program.as_shell());
+        shells
+            .into_iter()
+            .any(|shell| shell.machine() == MachineId::Instance)
     }
 
     /// Returns true if a program such as `cat` reads what is typed now.
     pub fn reads_input(&self, world: &dyn World) -> bool {
-        self.reader(world).is_some_and(|id| self.waiting_of(id, world) == Some(Waiting::Input))
+        self.reader(world)
+            .is_some_and(|id| self.waiting_of(id, world) == Some(Waiting::Input))
     }
 
     /// Returns how the terminal shows a line that is typed now, with its secrets marked.
@@ -161,20 +211,43 @@ impl Session {
             return Text::default();
         }
         let reader = self.reader(world).and_then(|id| self.processes.index(id));
-        let passwords = |process: &Process| process.program.interactive().passwords(line, self.view(process, world));
-        Text::typed(line, reader.into_iter().flat_map(|index| passwords(&self.processes.0[index])))
+        let passwords = |process: &Process| {
+            process
+                .program
+                .interactive()
+                .passwords(line, self.view(process, world))
+        };
+        Text::typed(
+            line,
+            reader
+                .into_iter()
+                .flat_map(|index| passwords(&self.processes.0[index])),
+        )
     }
 
     /// Returns a line that is typed now as it may be kept: typed again, it has the same effect.
     pub fn recorded(&self, line: &str, world: &dyn World) -> String {
-        let reader = self.reader(world).and_then(|id| self.processes.index(id)).map(|index| &self.processes.0[index]);
-        let recorded = reader.and_then(|reader| reader.program.interactive().recorded(line, self.view(reader, world)));
+        let reader = self
+            .reader(world)
+            .and_then(|id| self.processes.index(id))
+            .map(|index| &self.processes.0[index]);
+        let recorded = reader.and_then(|reader| {
+            reader
+                .program
+                .interactive()
+                .recorded(line, self.view(reader, world))
+        });
         recorded.unwrap_or_else(|| line.to_owned())
     }
 
     /// Returns the completions of a line that is typed now.
     pub fn complete(&self, line: &str, world: &dyn World) -> Vec<String> {
-        let complete = |process: &Process| process.program.interactive().complete(line, self.view(process, world));
+        let complete = |process: &Process| {
+            process
+                .program
+                .interactive()
+                .complete(line, self.view(process, world))
+        };
         self.processes.foreground().map_or_else(Vec::new, complete)
     }
 
@@ -188,8 +261,14 @@ impl Session {
 
     /// Returns what a process may look at between two events.
     pub(super) fn view<'a>(&'a self, process: &'a Process, world: &'a dyn World) -> View<'a> {
-        let machine = self.processes.shell_of(process.id).map_or(MachineId::Instance, Shell::machine);
-        let user = process.user.as_deref().unwrap_or(&world.machine(machine).user);
+        let machine = self
+            .processes
+            .shell_of(process.id)
+            .map_or(MachineId::Instance, Shell::machine);
+        let user = process
+            .user
+            .as_deref()
+            .unwrap_or(&world.machine(machine).user);
         View { world, user }
     }
 
@@ -197,7 +276,12 @@ impl Session {
     pub(super) fn waiting_of(&self, id: ProcessId, world: &dyn World) -> Option<Waiting> {
         let process = &self.processes.0[self.processes.index(id)?];
         let is_free = !self.processes.has_children(id);
-        is_free.then(|| process.program.interactive().waiting(self.view(process, world)))
+        is_free.then(|| {
+            process
+                .program
+                .interactive()
+                .waiting(self.view(process, world))
+        })
     }
 
     /// Returns the process that takes what is typed now.
@@ -207,6 +291,11 @@ impl Session {
             Some(Waiting::Line(_) | Waiting::Input) => process.streams.input == Source::Terminal,
             _ => false,
         };
-        self.processes.0.iter().find(reads).or_else(|| self.processes.foreground()).map(|process| process.id)
+        self.processes
+            .0
+            .iter()
+            .find(reads)
+            .or_else(|| self.processes.foreground())
+            .map(|process| process.id)
     }
 }

@@ -67,7 +67,8 @@ impl Datum {
     }
 
     pub fn is_true(&self) -> bool {
-        self.as_number().map_or_else(|| !self.text().is_empty(), |number| number != 0.0)
+        self.as_number()
+            .map_or_else(|| !self.text().is_empty(), |number| number != 0.0)
     }
 
     pub fn compare(&self, other: &Self) -> Ordering {
@@ -88,15 +89,28 @@ fn shown(number: f64) -> String {
 
 /// Returns a number as `%e` has it, or as `%g`, which is shorter. Code that formats floats is large.
 pub fn scientific(number: f64, precision: usize, is_short: bool) -> String {
-    let count = if is_short { precision.max(1) } else { precision + 1 }.min(17);
+    let count = if is_short {
+        precision.max(1)
+    } else {
+        precision + 1
+    }
+    .min(17);
     let size = number.abs();
-    let mut exponent = if size == 0.0 { 0 } else { size.log10().floor() as i32 };
+    let mut exponent = if size == 0.0 {
+        0
+    } else {
+        size.log10().floor() as i32
+    };
     let mut digits = (size / 10f64.powi(exponent) * 10f64.powi(count as i32 - 1)).round() as u64;
     if digits >= 10u64.pow(count as u32) {
         (digits, exponent) = (digits / 10, exponent + 1);
     }
     let digits = format!("{digits:0<count$}");
-    let digits = if is_short { digits.trim_end_matches('0') } else { &digits };
+    let digits = if is_short {
+        digits.trim_end_matches('0')
+    } else {
+        &digits
+    };
     let sign = if number < 0.0 { "-" } else { "" };
     if is_short && (-4..0).contains(&exponent) {
         return format!("{sign}0.{}{digits}", "0".repeat(-exponent as usize - 1));
@@ -107,6 +121,10 @@ pub fn scientific(number: f64, precision: usize, is_short: bool) -> String {
     let (whole, part) = digits.split_at(before);
     let dot = if part.is_empty() { "" } else { "." };
     let direction = if exponent < 0 { '-' } else { '+' };
-    let power = if is_plain { String::new() } else { format!("e{direction}{:02}", exponent.abs()) };
+    let power = if is_plain {
+        String::new()
+    } else {
+        format!("e{direction}{:02}", exponent.abs())
+    };
     format!("{sign}{whole}{dot}{part}{power}")
 }

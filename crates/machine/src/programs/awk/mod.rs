@@ -69,37 +69,63 @@ enum Stop {
     Fatal(Cow<'static, str>),
 }
 
-const NO_MEMORY: Stop = Stop::Fatal(Cow::Borrowed("can't allocate memory (Cannot allocate memory)"));
+const NO_MEMORY: Stop = Stop::Fatal(Cow::Borrowed(
+    "can't allocate memory (Cannot allocate memory)",
+));
 
 type Run<T = ()> = Result<T, Stop>;
 
 impl Filter for Awk {
     const NAME: &'static str = "awk";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [value('F', "field-separator"), value('v', "assign")];
-        let Options { given, mut operands } = parse(Self::NAME, arguments, &known, "befW", context)?;
+        let Options {
+            given,
+            mut operands,
+        } = parse(Self::NAME, arguments, &known, "befW", context)?;
         if operands.is_empty() {
             context.error_line("Usage: awk [POSIX or GNU style options] -f progfile [--] file ...\nUsage: awk [POSIX or GNU style options] [--] 'program' file ...");
             return Err(1);
         }
         self.program = operands.remove(0);
-        let rules = program::read(&self.program).map_err(|mistake| self.refuse(&mistake, context))?;
-        let defaults = [("FS", " "), ("OFS", " "), ("ORS", "\n"), ("RS", "\n"), ("SUBSEP", "\u{1c}")];
+        let rules =
+            program::read(&self.program).map_err(|mistake| self.refuse(&mistake, context))?;
+        let defaults = [
+            ("FS", " "),
+            ("OFS", " "),
+            ("ORS", "\n"),
+            ("RS", "\n"),
+            ("SUBSEP", "\u{1c}"),
+        ];
         for (name, text) in defaults {
             self.variables.insert(name.into(), Datum::Text(text.into()));
         }
         if self.program.contains("ENVIRON") {
             let all = context.all_variables().into_iter();
-            self.variables.extend(all.map(|(name, text)| element("ENVIRON", &name, text)));
+            self.variables
+                .extend(all.map(|(name, text)| element("ENVIRON", &name, text)));
         }
         if self.program.contains("ARG") {
-            let words = [Self::NAME.to_owned()].into_iter().chain(operands.iter().cloned()).enumerate();
-            self.variables.extend(words.map(|(place, word)| element("ARGV", &place.to_string(), word)));
-            self.variables.insert("ARGC".into(), Datum::Number(operands.len() as f64 + 1.0));
+            let words = [Self::NAME.to_owned()]
+                .into_iter()
+                .chain(operands.iter().cloned())
+                .enumerate();
+            self.variables
+                .extend(words.map(|(place, word)| element("ARGV", &place.to_string(), word)));
+            self.variables
+                .insert("ARGC".into(), Datum::Number(operands.len() as f64 + 1.0));
         }
         for (letter, text) in given {
-            let text = if letter == 'F' { format!("FS={text}") } else { text };
+            let text = if letter == 'F' {
+                format!("FS={text}")
+            } else {
+                text
+            };
             if let Some((name, _)) = text.split_once('=')
                 && program::is_missing(name)
             {
@@ -108,15 +134,22 @@ impl Filter for Awk {
             self.assign(&text);
         }
         self.run_all(&rules, |pattern| matches!(pattern, Pattern::Begin), context);
-        let reads = rules.iter().any(|rule| !matches!(rule.pattern, Pattern::Begin));
+        let reads = rules
+            .iter()
+            .any(|rule| !matches!(rule.pattern, Pattern::Begin));
         if operands.iter().all(|operand| is_assignment(operand)) {
             operands.push("-".to_owned());
         }
-        if reads && self.ended.is_none() { Ok(operands) } else { Err(self.finish(context)) }
+        if reads && self.ended.is_none() {
+            Ok(operands)
+        } else {
+            Err(self.finish(context))
+        }
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
-        self.variables.insert("FILENAME".into(), Datum::Text(file.unwrap_or("").into()));
+        self.variables
+            .insert("FILENAME".into(), Datum::Text(file.unwrap_or("").into()));
         self.variables.insert("FNR".into(), Datum::Number(0.0));
     }
 
@@ -133,7 +166,11 @@ impl Filter for Awk {
         } else {
             self.rest += &text;
         }
-        if self.ended.is_some() { Wants::Nothing } else { Wants::More }
+        if self.ended.is_some() {
+            Wants::Nothing
+        } else {
+            Wants::More
+        }
     }
 
     fn end(&mut self, context: &mut ProgramContext) {
@@ -142,9 +179,13 @@ impl Filter for Awk {
         let mut records: Vec<&str> = match &*divider {
             _ if text.is_empty() => return,
             // Empty lines divide the records.
-            "" => program::regex("\n\n+").map_or(Vec::new(), |regex| regex.split(text.trim_matches('\n')).collect()),
+            "" => program::regex("\n\n+").map_or(Vec::new(), |regex| {
+                regex.split(text.trim_matches('\n')).collect()
+            }),
             single if single.chars().count() == 1 => text.split(single).collect(),
-            written => program::regex(written).map_or(vec![&*text], |regex| regex.split(&text).collect()),
+            written => {
+                program::regex(written).map_or(vec![&*text], |regex| regex.split(&text).collect())
+            }
         };
         records.pop_if(|last| last.is_empty());
         self.take_records(records, context);
@@ -155,20 +196,33 @@ impl Filter for Awk {
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
-        let Ok(rules) = program::read(&self.program) else { return FATAL };
+        let Ok(rules) = program::read(&self.program) else {
+            return FATAL;
+        };
         self.run_all(&rules, |pattern| matches!(pattern, Pattern::End), context);
         self.ended.unwrap_or(0)
     }
 
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
-        (format!("cmd. line:1: fatal: cannot open file `{file}' for reading ({})", wording::linux(error)), FATAL)
+        (
+            format!(
+                "cmd. line:1: fatal: cannot open file `{file}' for reading ({})",
+                wording::linux(error)
+            ),
+            FATAL,
+        )
     }
 }
 
 /// Returns true for an operand that gives a variable its value.
 fn is_assignment(operand: &str) -> bool {
-    let is_word = |name: &str| name.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
-    operand.split_once('=').is_some_and(|(name, _)| is_word(name))
+    let is_word = |name: &str| {
+        name.chars()
+            .all(|letter| letter.is_ascii_alphanumeric() || letter == '_')
+    };
+    operand
+        .split_once('=')
+        .is_some_and(|(name, _)| is_word(name))
         && !operand.starts_with(|c: char| c == '=' || c.is_ascii_digit())
 }
 
@@ -196,7 +250,8 @@ impl Awk {
             }
             for name in ["NR", "FNR"] {
                 let number = self.variable(name).number();
-                self.variables.insert(name.into(), Datum::Number(number + 1.0));
+                self.variables
+                    .insert(name.into(), Datum::Number(number + 1.0));
             }
             self.set_record(record.to_owned());
             if let Err(stop) = self.run_rules(&rules) {
@@ -215,7 +270,11 @@ impl Awk {
     /// Counts what the program does, so that it ends.
     fn spend(&mut self, steps: usize) -> Run {
         self.steps += steps;
-        if self.steps > STEPS_MAX { Err(NO_MEMORY) } else { Ok(()) }
+        if self.steps > STEPS_MAX {
+            Err(NO_MEMORY)
+        } else {
+            Ok(())
+        }
     }
 
     /// Says what is wrong with the program. Returns the exit status.
@@ -225,18 +284,32 @@ impl Awk {
             Mistake::At(at) => *at,
         };
         let (before, after) = self.program.split_at(at);
-        let (line, column) =
-            (before.matches('\n').count() + 1, before.len() - before.rfind('\n').map_or(0, |end| end + 1));
+        let (line, column) = (
+            before.matches('\n').count() + 1,
+            before.len() - before.rfind('\n').map_or(0, |end| end + 1),
+        );
         let written = self.program.lines().nth(line - 1).unwrap_or_default();
-        let what = if after.trim().is_empty() { "unexpected newline or end of string" } else { "syntax error" };
+        let what = if after.trim().is_empty() {
+            "unexpected newline or end of string"
+        } else {
+            "syntax error"
+        };
         let place = format!("awk: cmd. line:{line}: ");
-        context.error_line(&format!("{place}{written}\n{place}{}^ {what}", " ".repeat(column)));
+        context.error_line(&format!(
+            "{place}{written}\n{place}{}^ {what}",
+            " ".repeat(column)
+        ));
         context.refuse(Self::NAME, "usage");
         1
     }
 
     /// Runs the rules before the first record, or after the last one.
-    fn run_all(&mut self, rules: &[Rule], is_meant: fn(&Pattern) -> bool, context: &mut ProgramContext) {
+    fn run_all(
+        &mut self,
+        rules: &[Rule],
+        is_meant: fn(&Pattern) -> bool,
+        context: &mut ProgramContext,
+    ) {
         for rule in rules.iter().filter(|rule| is_meant(&rule.pattern)) {
             if let Err(stop) = self.run(rule.action.as_deref().unwrap_or_default()) {
                 self.stop(&stop, context);
@@ -255,7 +328,10 @@ impl Awk {
                 let [file, number] = ["FILENAME", "FNR"].map(|name| self.variable(name).text());
                 let place = match &*number {
                     "" | "0" => String::new(),
-                    number => format!("(FILENAME={} FNR={number}) ", if file.is_empty() { "-" } else { &file }),
+                    number => format!(
+                        "(FILENAME={} FNR={number}) ",
+                        if file.is_empty() { "-" } else { &file }
+                    ),
                 };
                 context.error_line(&format!("awk: cmd. line:1: {place}fatal: {words}"));
                 self.ended = Some(FATAL);
@@ -308,7 +384,12 @@ impl Awk {
                     let is_true = self.value(condition)?.is_true();
                     self.run(if is_true { then } else { otherwise })?;
                 }
-                Statement::Loop { condition, after, body, asks_first } => {
+                Statement::Loop {
+                    condition,
+                    after,
+                    body,
+                    asks_first,
+                } => {
                     let mut asks = *asks_first;
                     while !asks || self.value(condition)?.is_true() {
                         asks = true;
@@ -364,11 +445,18 @@ impl Awk {
     fn keys(&self, array: &str) -> Vec<String> {
         let start = format!("{array}\n");
         let names = self.variables.range(start.clone()..);
-        let keys = names.map_while(|(name, _)| name.strip_prefix(&*start)).map(str::to_owned);
+        let keys = names
+            .map_while(|(name, _)| name.strip_prefix(&*start))
+            .map(str::to_owned);
         let mut keys: Vec<String> = keys.collect();
-        let size = [13, 127, 1021, 8191].into_iter().find(|size| keys.len() / size <= 2).unwrap_or(16381);
+        let size = [13, 127, 1021, 8191]
+            .into_iter()
+            .find(|size| keys.len() / size <= 2)
+            .unwrap_or(16381);
         let code = |key: &str| {
-            key.bytes().fold(0u64, |code, byte| code.wrapping_mul(65599).wrapping_add(byte.into())) % size as u64
+            key.bytes().fold(0u64, |code, byte| {
+                code.wrapping_mul(65599).wrapping_add(byte.into())
+            }) % size as u64
         };
         keys.sort_by_cached_key(|key| code(key));
         keys
@@ -382,8 +470,15 @@ impl Awk {
     fn print(&mut self, values: &[Expression]) -> Run {
         let divider = self.variable("OFS").text();
         let end = self.variable("ORS").text();
-        let texts = values.iter().map(|value| Ok(self.value(value)?.text())).collect::<Run<Vec<_>>>()?;
-        self.output += &if values.is_empty() { self.record.clone() } else { texts.join(&divider) };
+        let texts = values
+            .iter()
+            .map(|value| Ok(self.value(value)?.text()))
+            .collect::<Run<Vec<_>>>()?;
+        self.output += &if values.is_empty() {
+            self.record.clone()
+        } else {
+            texts.join(&divider)
+        };
         self.output += &end;
         Ok(())
     }
@@ -407,7 +502,9 @@ impl Awk {
             _ if text.is_empty() => Vec::new(),
             " " => text.split_whitespace().map(owned).collect(),
             "" => text.chars().map(String::from).collect(),
-            single if single.chars().count() == 1 && single != "\\" => text.split(single).map(owned).collect(),
+            single if single.chars().count() == 1 && single != "\\" => {
+                text.split(single).map(owned).collect()
+            }
             written => match program::regex(written) {
                 Ok(regex) => regex.split(text).map(owned).collect(),
                 Err(_) => vec![text.to_owned()],
@@ -428,7 +525,11 @@ impl Awk {
         match place {
             Ok(name) => self.variable(name),
             Err(0) => Datum::Read(self.record.clone()),
-            Err(number) => self.fields.get(number - 1).cloned().map_or(Datum::Nothing, Datum::Read),
+            Err(number) => self
+                .fields
+                .get(number - 1)
+                .cloned()
+                .map_or(Datum::Nothing, Datum::Read),
         }
     }
 
@@ -483,12 +584,20 @@ impl Awk {
                 let place = self.place(place)?;
                 let new = match operator {
                     None => value,
-                    Some(operator) => Datum::Number(calculate(self.get(&place).number(), *operator, value.number())?),
+                    Some(operator) => Datum::Number(calculate(
+                        self.get(&place).number(),
+                        *operator,
+                        value.number(),
+                    )?),
                 };
                 self.set(place, new.clone())?;
                 new
             }
-            Expression::Step { place, by, is_before } => {
+            Expression::Step {
+                place,
+                by,
+                is_before,
+            } => {
                 let place = self.place(place)?;
                 let old = self.get(&place).number();
                 self.set(place, Datum::Number(old + by))?;
@@ -504,7 +613,10 @@ impl Awk {
             }
             Expression::Call(name, arguments) => self.call(name, arguments)?,
             Expression::List(values) => {
-                let texts = values.iter().map(|value| Ok(self.value(value)?.text())).collect::<Run<Vec<_>>>()?;
+                let texts = values
+                    .iter()
+                    .map(|value| Ok(self.value(value)?.text()))
+                    .collect::<Run<Vec<_>>>()?;
                 Datum::Text(texts.join(&self.variable("SUBSEP").text()))
             }
         })
@@ -516,7 +628,9 @@ impl Awk {
             "||" => return Ok(Datum::truth(one.is_true() || self.value(right)?.is_true())),
             "&&" => return Ok(Datum::truth(one.is_true() && self.value(right)?.is_true())),
             "~" | "!~" => {
-                let is_match = self.regex(right)?.is_some_and(|regex| regex.is_match(&one.text()));
+                let is_match = self
+                    .regex(right)?
+                    .is_some_and(|regex| regex.is_match(&one.text()));
                 return Ok(Datum::truth(is_match == (operator == "~")));
             }
             _ => {}
@@ -537,7 +651,11 @@ impl Awk {
             "!=" => Datum::truth(order().is_ne()),
             ">=" => Datum::truth(order().is_ge()),
             ">" => Datum::truth(order().is_gt()),
-            sign => Datum::Number(calculate(one.number(), sign.chars().next().unwrap_or('+'), other.number())?),
+            sign => Datum::Number(calculate(
+                one.number(),
+                sign.chars().next().unwrap_or('+'),
+                other.number(),
+            )?),
         })
     }
 
@@ -549,13 +667,17 @@ impl Awk {
             return Ok(Datum::Text(self.formatted(arguments)?));
         }
         let first = match arguments.first() {
-            Some(Expression::LValue(LValue::Variable(array))) if name == "length" && !self.keys(array).is_empty() => {
+            Some(Expression::LValue(LValue::Variable(array)))
+                if name == "length" && !self.keys(array).is_empty() =>
+            {
                 return Ok(Datum::Number(self.keys(array).len() as f64));
             }
             Some(first) => self.value(first)?,
             None => Datum::Read(self.record.clone()),
         };
-        if let ("split", Some(Expression::LValue(LValue::Variable(array)))) = (name, arguments.get(1)) {
+        if let ("split", Some(Expression::LValue(LValue::Variable(array)))) =
+            (name, arguments.get(1))
+        {
             let text = first.text();
             let parts = match arguments.get(2) {
                 Some(Expression::Regex(_)) if text.is_empty() => Vec::new(),
@@ -570,20 +692,25 @@ impl Awk {
             let count = parts.len();
             self.spend(count + text.len() / 16)?;
             let parts = parts.into_iter().enumerate();
-            self.variables.extend(parts.map(|(place, part)| element(array, &(place + 1).to_string(), part)));
+            self.variables
+                .extend(parts.map(|(place, part)| element(array, &(place + 1).to_string(), part)));
             return Ok(Datum::Number(count as f64));
         }
         if let ("match", Some(written)) = (name, arguments.get(1)) {
             let (text, regex) = (first.text(), self.regex(written)?);
             let found = regex.and_then(|regex| regex.find(&text).map(|found| found.range()));
             let count = |text: &str| text.chars().count() as f64;
-            let (start, length) =
-                found.map_or((0.0, -1.0), |found| (count(&text[..found.start]) + 1.0, count(&text[found])));
+            let (start, length) = found.map_or((0.0, -1.0), |found| {
+                (count(&text[..found.start]) + 1.0, count(&text[found]))
+            });
             self.variables.insert("RSTART".into(), Datum::Number(start));
-            self.variables.insert("RLENGTH".into(), Datum::Number(length));
+            self.variables
+                .insert("RLENGTH".into(), Datum::Number(length));
             return Ok(Datum::Number(start));
         }
-        let second = arguments.get(1).map_or(Ok(Datum::Nothing), |second| self.value(second))?;
+        let second = arguments
+            .get(1)
+            .map_or(Ok(Datum::Nothing), |second| self.value(second))?;
         let text = first.text();
         Ok(match name {
             "length" => Datum::Number(text.chars().count() as f64),
@@ -602,7 +729,12 @@ impl Awk {
                 };
                 let (from, to) = (start.max(1.0), start + length);
                 let count = (to - from).max(0.0) as usize;
-                Datum::Text(text.chars().skip(from as usize - 1).take(count).collect::<String>())
+                Datum::Text(
+                    text.chars()
+                        .skip(from as usize - 1)
+                        .take(count)
+                        .collect::<String>(),
+                )
             }
             "tolower" => Datum::Text(text.to_lowercase()),
             "toupper" => Datum::Text(text.to_uppercase()),
@@ -619,7 +751,9 @@ impl Awk {
     }
 
     fn substitute(&mut self, arguments: &[Expression], all: bool) -> Run<Datum> {
-        let Some(regex) = self.regex(&arguments[0])? else { return Ok(Datum::Number(0.0)) };
+        let Some(regex) = self.regex(&arguments[0])? else {
+            return Ok(Datum::Number(0.0));
+        };
         let by = self.value(&arguments[1])?.text();
         let place = match arguments.get(2) {
             Some(Expression::LValue(place)) => self.place(place)?,
@@ -627,10 +761,16 @@ impl Awk {
         };
         let text = self.get(&place).text();
         let (mut changed, mut end, mut count) = (String::new(), 0, 0.0);
-        for found in regex.find_iter(&text).take(if all { usize::MAX } else { 1 }) {
+        for found in regex
+            .find_iter(&text)
+            .take(if all { usize::MAX } else { 1 })
+        {
             changed += &text[end..found.start()];
             // `&` is what was found, and `\&` is an ampersand.
-            changed += &by.replace(r"\&", "\0").replace('&', found.as_str()).replace('\0', "&");
+            changed += &by
+                .replace(r"\&", "\0")
+                .replace('&', found.as_str())
+                .replace('\0', "&");
             (end, count) = (found.end(), count + 1.0);
             if changed.len() > TEXT_MAX {
                 return Err(NO_MEMORY);
@@ -644,8 +784,13 @@ impl Awk {
 
     /// Returns values in a format, which is the first of them.
     fn formatted(&mut self, values: &[Expression]) -> Run<String> {
-        let values = values.iter().map(|value| self.value(value)).collect::<Run<Vec<_>>>()?;
-        let Some((format, values)) = values.split_first() else { return Ok(String::new()) };
+        let values = values
+            .iter()
+            .map(|value| self.value(value))
+            .collect::<Run<Vec<_>>>()?;
+        let Some((format, values)) = values.split_first() else {
+            return Ok(String::new());
+        };
         let (format, mut values, mut text) = (format.text(), values.iter(), String::new());
         let mut rest = &*format;
         while let Some((before, after)) = rest.split_once('%') {
@@ -655,8 +800,9 @@ impl Awk {
                 rest = after;
                 continue;
             }
-            let (mut conversion, next) =
-                Conversion::read(after, || values.next().map_or(0, |value| value.number() as i64));
+            let (mut conversion, next) = Conversion::read(after, || {
+                values.next().map_or(0, |value| value.number() as i64)
+            });
             if conversion.is_too_wide() {
                 return Err(NO_MEMORY);
             }
@@ -672,16 +818,23 @@ impl Awk {
                 ))));
             };
             text += &match (conversion.letter, value) {
-                ('d' | 'i' | 'u' | 'x' | 'X' | 'o', value) => conversion.integer(value.number() as i64),
-                ('f' | 'F', value) => conversion.decimal((value.number() * decimal::ONE as f64) as i128),
-                ('c', Datum::Number(code)) => {
-                    conversion.text(&char::from_u32(*code as u32).map_or_else(String::new, String::from))
+                ('d' | 'i' | 'u' | 'x' | 'X' | 'o', value) => {
+                    conversion.integer(value.number() as i64)
                 }
+                ('f' | 'F', value) => {
+                    conversion.decimal((value.number() * decimal::ONE as f64) as i128)
+                }
+                ('c', Datum::Number(code)) => conversion
+                    .text(&char::from_u32(*code as u32).map_or_else(String::new, String::from)),
                 ('c', value) => conversion.text(&value.text().chars().take(1).collect::<String>()),
                 (letter @ ('e' | 'E' | 'g' | 'G'), value) => {
                     let precision = conversion.precision.take().unwrap_or(6);
                     let shown = scientific(value.number(), precision, matches!(letter, 'g' | 'G'));
-                    conversion.text(&if letter < 'a' { shown.to_uppercase() } else { shown })
+                    conversion.text(&if letter < 'a' {
+                        shown.to_uppercase()
+                    } else {
+                        shown
+                    })
                 }
                 (_, value) => conversion.text(&value.text()),
             };
@@ -703,5 +856,9 @@ fn calculate(one: f64, operator: char, other: f64) -> Run<f64> {
         '%' => one % other,
         _ => one.powf(other),
     };
-    Ok(if number.is_nan() { 0.0 } else { number.clamp(f64::MIN, f64::MAX) })
+    Ok(if number.is_nan() {
+        0.0
+    } else {
+        number.clamp(f64::MIN, f64::MAX)
+    })
 }

@@ -116,7 +116,8 @@ const MISSING: &str = "asort asorti atan2 case close cos default exp fflush func
                        FPAT IGNORECASE OFMT PROCINFO RT";
 
 /// Words that are no names of variables.
-const RESERVED: &str = "BEGIN END break continue delete do else exit for if in next print printf while";
+const RESERVED: &str =
+    "BEGIN END break continue delete do else exit for if in next print printf while";
 
 /// Operators from the loosest to the tightest. Texts that stand side by side are joined between `<` and `+`.
 const OPERATORS: [&[&str]; 8] = [
@@ -150,7 +151,14 @@ pub fn read(written: &str) -> Read<Vec<Rule>> {
     if written.len() > LENGTH_MAX {
         return Err(Mistake::Unsupported("awk programs this long".to_owned()));
     }
-    let mut reader = Program { written, at: 0, depth: 0, loops: 0, operators: 0, is_printing: false };
+    let mut reader = Program {
+        written,
+        at: 0,
+        depth: 0,
+        loops: 0,
+        operators: 0,
+        is_printing: false,
+    };
     let mut rules = Vec::new();
     reader.skip_ends();
     while !reader.rest().is_empty() {
@@ -180,7 +188,9 @@ impl<'a> Program<'a> {
 
     fn wrong<T>(&self) -> Read<T> {
         if self.rest().starts_with('|') {
-            return Err(Mistake::Unsupported("reading from a command in awk".to_owned()));
+            return Err(Mistake::Unsupported(
+                "reading from a command in awk".to_owned(),
+            ));
         }
         Err(Mistake::At(self.at))
     }
@@ -217,15 +227,25 @@ impl<'a> Program<'a> {
     }
 
     fn needs(&mut self, sign: &str) -> Read<()> {
-        if self.takes(sign) { Ok(()) } else { self.wrong() }
+        if self.takes(sign) {
+            Ok(())
+        } else {
+            self.wrong()
+        }
     }
 
     fn peek_word(&mut self) -> &'a str {
         self.skip_blanks();
         let rest = self.rest();
         let is_word = |character: char| character.is_ascii_alphanumeric() || character == '_';
-        let end = rest.find(|character| !is_word(character)).unwrap_or(rest.len());
-        if rest.starts_with(|first: char| first.is_ascii_digit()) { "" } else { &rest[..end] }
+        let end = rest
+            .find(|character| !is_word(character))
+            .unwrap_or(rest.len());
+        if rest.starts_with(|first: char| first.is_ascii_digit()) {
+            ""
+        } else {
+            &rest[..end]
+        }
     }
 
     fn takes_word(&mut self, word: &str) -> bool {
@@ -249,14 +269,26 @@ impl<'a> Program<'a> {
             () if self.rest().starts_with('{') => Pattern::Always,
             () => {
                 let first = self.expression()?;
-                if self.takes(",") { Pattern::Range(first, self.expression()?) } else { Pattern::When(first) }
+                if self.takes(",") {
+                    Pattern::Range(first, self.expression()?)
+                } else {
+                    Pattern::When(first)
+                }
             }
         };
         self.skip_blanks();
-        let action = if self.rest().starts_with('{') { Some(self.block()?) } else { None };
+        let action = if self.rest().starts_with('{') {
+            Some(self.block()?)
+        } else {
+            None
+        };
         let needs_action = matches!(pattern, Pattern::Begin | Pattern::End);
         let is_at_end = self.rest().is_empty() || self.rest().starts_with(['\n', ';']);
-        if action.is_none() && (needs_action || !is_at_end) { self.wrong() } else { Ok(Rule { pattern, action }) }
+        if action.is_none() && (needs_action || !is_at_end) {
+            self.wrong()
+        } else {
+            Ok(Rule { pattern, action })
+        }
     }
 
     fn block(&mut self) -> Read<Vec<Statement>> {
@@ -308,7 +340,11 @@ impl<'a> Program<'a> {
         if !key.is_empty() && self.takes_word("in") {
             let array = self.takes_name();
             if self.takes(")") {
-                return Ok(Statement::ForKeys { key: LValue::Variable(key), array, body: self.loop_body()? });
+                return Ok(Statement::ForKeys {
+                    key: LValue::Variable(key),
+                    array,
+                    body: self.loop_body()?,
+                });
             }
         }
         self.at = start;
@@ -327,8 +363,17 @@ impl<'a> Program<'a> {
             Some(_) => return self.wrong(),
         };
         let body = self.loop_body()?;
-        let turns = Statement::Loop { condition, after: after.map(Box::new), body, asks_first: true };
-        Ok(Statement::If(Expression::Number(1.0), first.into_iter().chain([turns]).collect(), Vec::new()))
+        let turns = Statement::Loop {
+            condition,
+            after: after.map(Box::new),
+            body,
+            asks_first: true,
+        };
+        Ok(Statement::If(
+            Expression::Number(1.0),
+            first.into_iter().chain([turns]).collect(),
+            Vec::new(),
+        ))
     }
 
     fn statement(&mut self) -> Read<Statement> {
@@ -337,7 +382,11 @@ impl<'a> Program<'a> {
             word @ ("print" | "printf") => {
                 self.at += word.len();
                 let values = self.printed()?;
-                if word == "print" { Statement::Print(values) } else { Statement::Printf(values) }
+                if word == "print" {
+                    Statement::Print(values)
+                } else {
+                    Statement::Printf(values)
+                }
             }
             "if" => {
                 self.at += 2;
@@ -356,7 +405,12 @@ impl<'a> Program<'a> {
             "while" => {
                 self.at += 5;
                 let condition = self.condition()?;
-                Statement::Loop { condition, after: None, body: self.loop_body()?, asks_first: true }
+                Statement::Loop {
+                    condition,
+                    after: None,
+                    body: self.loop_body()?,
+                    asks_first: true,
+                }
             }
             "do" => {
                 self.at += 2;
@@ -365,7 +419,12 @@ impl<'a> Program<'a> {
                 if !self.takes_word("while") {
                     return self.wrong();
                 }
-                Statement::Loop { condition: self.condition()?, after: None, body, asks_first: false }
+                Statement::Loop {
+                    condition: self.condition()?,
+                    after: None,
+                    body,
+                    asks_first: false,
+                }
             }
             "for" => {
                 self.at += 3;
@@ -374,7 +433,9 @@ impl<'a> Program<'a> {
             "delete" => {
                 self.at += 6;
                 match self.value()? {
-                    Expression::LValue(LValue::Element(array, key)) => Statement::Delete(array, Some(*key)),
+                    Expression::LValue(LValue::Element(array, key)) => {
+                        Statement::Delete(array, Some(*key))
+                    }
                     Expression::LValue(LValue::Variable(array)) => Statement::Delete(array, None),
                     _ => return self.wrong(),
                 }
@@ -413,7 +474,9 @@ impl<'a> Program<'a> {
         let values = values?;
         self.skip_blanks();
         if self.rest().starts_with(['>', '|']) {
-            return Err(Mistake::Unsupported("printing to a file or command in awk".to_owned()));
+            return Err(Mistake::Unsupported(
+                "printing to a file or command in awk".to_owned(),
+            ));
         }
         Ok(match <[Expression; 1]>::try_from(values) {
             Ok([Expression::List(values)]) => values,
@@ -433,7 +496,9 @@ impl<'a> Program<'a> {
 
     fn deeper<T>(&mut self, read: impl FnOnce(&mut Self) -> Read<T>) -> Read<T> {
         if self.depth >= DEPTH_MAX {
-            return Err(Mistake::Unsupported("awk programs nested this deeply".to_owned()));
+            return Err(Mistake::Unsupported(
+                "awk programs nested this deeply".to_owned(),
+            ));
         }
         self.depth += 1;
         let read = read(self);
@@ -450,8 +515,18 @@ impl<'a> Program<'a> {
         if let Expression::LValue(place) = condition {
             for sign in ["+=", "-=", "*=", "/=", "%=", "^=", "**=", "="] {
                 if !self.rest().starts_with("==") && self.takes(sign) {
-                    let operator = if sign == "**=" { "^" } else { &sign[..sign.len() - 1] }.chars().next();
-                    return Ok(Expression::Assign(place, operator, Box::new(self.expression()?)));
+                    let operator = if sign == "**=" {
+                        "^"
+                    } else {
+                        &sign[..sign.len() - 1]
+                    }
+                    .chars()
+                    .next();
+                    return Ok(Expression::Assign(
+                        place,
+                        operator,
+                        Box::new(self.expression()?),
+                    ));
                 }
             }
             return self.choice_after(Expression::LValue(place));
@@ -465,17 +540,25 @@ impl<'a> Program<'a> {
         }
         let then = self.expression()?;
         self.needs(":")?;
-        Ok(Expression::Choice(Box::new([condition, then, self.expression()?])))
+        Ok(Expression::Choice(Box::new([
+            condition,
+            then,
+            self.expression()?,
+        ])))
     }
 
     /// Reads operators of a level and of all tighter ones.
     fn binary(&mut self, level: usize) -> Read<Expression> {
-        let Some(operators) = OPERATORS.get(level) else { return self.unary() };
+        let Some(operators) = OPERATORS.get(level) else {
+            return self.unary();
+        };
         let mut left = self.binary(level + 1)?;
         loop {
             self.skip_blanks();
             let rest = self.rest();
-            let is_assigned = |operator: &str| rest[operator.len()..].starts_with('=') && "+-*/%".contains(operator);
+            let is_assigned = |operator: &str| {
+                rest[operator.len()..].starts_with('=') && "+-*/%".contains(operator)
+            };
             let found = operators.iter().find(|operator| match **operator {
                 "" => self.begins_value(),
                 ">" if self.is_printing => false,
@@ -483,7 +566,9 @@ impl<'a> Program<'a> {
                 "*" if rest.starts_with("**") => false,
                 operator => rest.starts_with(operator) && !is_assigned(operator),
             });
-            let Some(operator) = found else { return Ok(left) };
+            let Some(operator) = found else {
+                return Ok(left);
+            };
             self.at += operator.len();
             self.operators += 1;
             if self.operators > OPERATORS_MAX {
@@ -514,8 +599,14 @@ impl<'a> Program<'a> {
         self.skip_blanks();
         for (sign, by) in [("++", 1.0), ("--", -1.0)] {
             if self.takes(sign) {
-                let Expression::LValue(place) = self.value()? else { return self.wrong() };
-                return Ok(Expression::Step { place, by, is_before: true });
+                let Expression::LValue(place) = self.value()? else {
+                    return self.wrong();
+                };
+                return Ok(Expression::Step {
+                    place,
+                    by,
+                    is_before: true,
+                });
             }
         }
         match self.rest().chars().next() {
@@ -537,7 +628,11 @@ impl<'a> Program<'a> {
         if let Expression::LValue(place) = value {
             for (sign, by) in [("++", 1.0), ("--", -1.0)] {
                 if self.takes(sign) {
-                    return Ok(Expression::Step { place, by, is_before: false });
+                    return Ok(Expression::Step {
+                        place,
+                        by,
+                        is_before: false,
+                    });
                 }
             }
             return self.power_of(Expression::LValue(place));
@@ -553,7 +648,11 @@ impl<'a> Program<'a> {
         if !is_power {
             return Ok(value);
         }
-        Ok(Expression::Binary("^", Box::new(value), Box::new(self.deeper(Self::unary)?)))
+        Ok(Expression::Binary(
+            "^",
+            Box::new(value),
+            Box::new(self.deeper(Self::unary)?),
+        ))
     }
 
     fn value(&mut self) -> Read<Expression> {
@@ -586,10 +685,11 @@ impl<'a> Program<'a> {
             }
             Some('$') => {
                 self.at += 1;
-                let field = self.deeper(|program| match program.rest().starts_with(['+', '-']) {
-                    true => program.unary(),
-                    false => program.value(),
-                })?;
+                let field =
+                    self.deeper(|program| match program.rest().starts_with(['+', '-']) {
+                        true => program.unary(),
+                        false => program.value(),
+                    })?;
                 Ok(Expression::LValue(LValue::Field(Box::new(field))))
             }
             Some('0'..='9' | '.') => {
@@ -634,7 +734,11 @@ impl<'a> Program<'a> {
                 self.needs(")")?;
             }
             let fits = (*least..=*most).contains(&arguments.len());
-            return if fits { Ok(Expression::Call(function, arguments)) } else { self.wrong() };
+            return if fits {
+                Ok(Expression::Call(function, arguments))
+            } else {
+                self.wrong()
+            };
         }
         if RESERVED.split_whitespace().any(|word| word == name) {
             self.at = start;
@@ -646,8 +750,15 @@ impl<'a> Program<'a> {
         if self.takes("[") {
             let mut keys = self.list()?;
             self.needs("]")?;
-            let key = if keys.len() == 1 { keys.remove(0) } else { Expression::List(keys) };
-            return Ok(Expression::LValue(LValue::Element(name.to_owned(), Box::new(key))));
+            let key = if keys.len() == 1 {
+                keys.remove(0)
+            } else {
+                Expression::List(keys)
+            };
+            return Ok(Expression::LValue(LValue::Element(
+                name.to_owned(),
+                Box::new(key),
+            )));
         }
         Ok(Expression::LValue(LValue::Variable(name.to_owned())))
     }
@@ -658,23 +769,36 @@ impl<'a> Program<'a> {
 /// # Errors
 /// [`Mistake::Unsupported`], also for one with a mistake.
 pub fn regex(written: &str) -> Read<Regex> {
-    let written = written.replace(r"\t", "\t").replace(r"\n", "\n").replace(r#"\""#, "\"");
-    let regex = translate(&written, Syntax::Extended).and_then(|expression| compile(&expression, false));
+    let written = written
+        .replace(r"\t", "\t")
+        .replace(r"\n", "\n")
+        .replace(r#"\""#, "\"");
+    let regex =
+        translate(&written, Syntax::Extended).and_then(|expression| compile(&expression, false));
     regex.map_err(|wrong| match wrong {
-        Wrong::Invalid(words) => {
-            Mistake::Unsupported(format!("how awk handles an invalid regular expression ({words})"))
-        }
+        Wrong::Invalid(words) => Mistake::Unsupported(format!(
+            "how awk handles an invalid regular expression ({words})"
+        )),
         Wrong::Unsupported => Mistake::Unsupported(r"awk backreferences such as \1".to_owned()),
     })
 }
 
 /// Returns the number at the beginning of a text, and how long it is.
 pub fn leading_number(text: &str) -> (f64, usize) {
-    let digits = |text: &str| text.len() - text.trim_start_matches(|digit: char| digit.is_ascii_digit()).len();
+    let digits = |text: &str| {
+        text.len()
+            - text
+                .trim_start_matches(|digit: char| digit.is_ascii_digit())
+                .len()
+    };
     let sign = usize::from(text.starts_with(['+', '-']));
     let whole = digits(&text[sign..]);
     let mut end = sign + whole;
-    let part = if text[end..].starts_with('.') { digits(&text[end + 1..]) } else { 0 };
+    let part = if text[end..].starts_with('.') {
+        digits(&text[end + 1..])
+    } else {
+        0
+    };
     if whole + part == 0 {
         return (0.0, 0);
     }
@@ -684,5 +808,10 @@ pub fn leading_number(text: &str) -> (f64, usize) {
         let exponent = digits(&text[end + 1 + sign..]);
         end += if exponent > 0 { 1 + sign + exponent } else { 0 };
     }
-    (text[..end].parse().map_or(0.0, |number: f64| number.clamp(f64::MIN, f64::MAX)), end)
+    (
+        text[..end]
+            .parse()
+            .map_or(0.0, |number: f64| number.clamp(f64::MIN, f64::MAX)),
+        end,
+    )
 }

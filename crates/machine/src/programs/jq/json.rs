@@ -15,7 +15,10 @@ pub struct Style {
 }
 
 /// Everything on one line.
-pub const COMPACT: Style = Style { is_pretty: false, is_sorted: false };
+pub const COMPACT: Style = Style {
+    is_pretty: false,
+    is_sorted: false,
+};
 
 /// Returns a number as a value. There is no infinity in JSON.
 pub fn number(number: f64) -> Value {
@@ -37,7 +40,12 @@ fn write_to(text: &mut String, value: &Value, style: Style, depth: usize) {
         Value::Array(array) => {
             let mut elements = array.iter();
             write_all(text, ('[', ']'), style, depth, array.len(), &mut |text| {
-                write_to(text, elements.next().unwrap_or(&Value::Null), style, depth + 1);
+                write_to(
+                    text,
+                    elements.next().unwrap_or(&Value::Null),
+                    style,
+                    depth + 1,
+                );
             });
         }
         Value::Object(object) => {
@@ -47,7 +55,9 @@ fn write_to(text: &mut String, value: &Value, style: Style, depth: usize) {
             }
             let mut entries = entries.into_iter();
             write_all(text, ('{', '}'), style, depth, object.len(), &mut |text| {
-                let Some((key, value)) = entries.next() else { return };
+                let Some((key, value)) = entries.next() else {
+                    return;
+                };
                 *text += &quoted(key);
                 *text += if style.is_pretty { ": " } else { ":" };
                 write_to(text, value, style, depth + 1);
@@ -90,13 +100,16 @@ fn quoted(string: &str) -> String {
 /// Returns the shortest digits of a number, with an exponent where `jq` writes one.
 fn digits(number: f64) -> String {
     let written = Number::from_f64(number).map_or_else(String::new, |number| number.to_string());
-    let (sign, written) = written.strip_prefix('-').map_or(("", &*written), |rest| ("-", rest));
+    let (sign, written) = written
+        .strip_prefix('-')
+        .map_or(("", &*written), |rest| ("-", rest));
     let (mantissa, exponent) = written.split_once('e').unwrap_or((written, "0"));
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     let all = format!("{whole}{fraction}");
     let significant = all.trim_start_matches('0');
     // Where the point is, counted from the first digit that is not 0.
-    let point = whole.len() as i32 + exponent.parse().unwrap_or(0) - (all.len() - significant.len()) as i32;
+    let point =
+        whole.len() as i32 + exponent.parse().unwrap_or(0) - (all.len() - significant.len()) as i32;
     let digits = significant.trim_end_matches('0');
     let count = digits.len() as i32;
     let zeros = |count: i32| "0".repeat(usize::try_from(count).unwrap_or(0));
@@ -106,11 +119,18 @@ fn digits(number: f64) -> String {
             let (first, rest) = digits.split_at(1);
             let dot = if rest.is_empty() { "" } else { "." };
             let direction = if point > 0 { '+' } else { '-' };
-            format!("{sign}{first}{dot}{rest}e{direction}{:02}", (point - 1).abs())
+            format!(
+                "{sign}{first}{dot}{rest}e{direction}{:02}",
+                (point - 1).abs()
+            )
         }
         _ if point <= 0 => format!("{sign}0.{}{digits}", zeros(-point)),
         _ if point >= count => format!("{sign}{digits}{}", zeros(point - count)),
-        _ => format!("{sign}{}.{}", &digits[..point as usize], &digits[point as usize..]),
+        _ => format!(
+            "{sign}{}.{}",
+            &digits[..point as usize],
+            &digits[point as usize..]
+        ),
     }
 }
 
@@ -124,7 +144,12 @@ pub struct LineColumn {
 impl LineColumn {
     fn pass(&mut self, character: char) {
         match character {
-            '\n' => *self = Self { line: self.line + 1, column: 0 },
+            '\n' => {
+                *self = Self {
+                    line: self.line + 1,
+                    column: 0,
+                }
+            }
             other => self.column += other.len_utf8(),
         }
     }
@@ -161,14 +186,20 @@ impl Reader<'_> {
     pub fn next(&mut self) -> Result<Value, NoValue> {
         let (text, mut place) = (self.rest, self.place);
         let mistake = |place: LineColumn, words: &str| {
-            NoValue::Mistake(format!("{words} at line {}, column {}", place.line + 1, place.column))
+            NoValue::Mistake(format!(
+                "{words} at line {}, column {}",
+                place.line + 1,
+                place.column
+            ))
         };
         let mut reading = Reading::default();
         for (index, character) in text.char_indices() {
             let before = place;
             place.pass(character);
             if reading.is_in_string() {
-                reading.take_string(text, index, character).map_err(|words| mistake(place, words))?;
+                reading
+                    .take_string(text, index, character)
+                    .map_err(|words| mistake(place, words))?;
                 if reading.is_done() {
                     (self.rest, self.place) = (&text[index + 1..], place);
                     return Ok(reading.value.unwrap_or_default());
@@ -179,12 +210,16 @@ impl Reader<'_> {
                 reading.literal.get_or_insert(index);
                 continue;
             }
-            reading.end_literal(text, index).map_err(|words| mistake(place, words))?;
+            reading
+                .end_literal(text, index)
+                .map_err(|words| mistake(place, words))?;
             if reading.is_done() {
                 (self.rest, self.place) = (&text[index..], before);
                 return Ok(reading.value.unwrap_or_default());
             }
-            reading.take_mark(index, character).map_err(|words| mistake(place, &words))?;
+            reading
+                .take_mark(index, character)
+                .map_err(|words| mistake(place, &words))?;
             if reading.is_done() {
                 (self.rest, self.place) = (&text[index + 1..], place);
                 return Ok(reading.value.unwrap_or_default());
@@ -238,7 +273,12 @@ impl Reading {
         }
     }
 
-    fn take_string(&mut self, text: &str, index: usize, character: char) -> Result<(), &'static str> {
+    fn take_string(
+        &mut self,
+        text: &str,
+        index: usize,
+        character: char,
+    ) -> Result<(), &'static str> {
         if self.is_escaped || character != '"' {
             self.is_escaped = !self.is_escaped && character == '\\';
             return Ok(());
@@ -258,14 +298,18 @@ impl Reading {
     }
 
     fn end_literal(&mut self, text: &str, end: usize) -> Result<(), &'static str> {
-        let Some(start) = self.literal.take() else { return Ok(()) };
+        let Some(start) = self.literal.take() else {
+            return Ok(());
+        };
         let written = &text[start..end];
         let value = match written {
             "true" | "false" => Value::Bool(written == "true"),
             "null" | "nan" => Value::Null,
             _ if written.starts_with(['t', 'f', 'n']) => return Err("Invalid literal"),
             _ => {
-                let is_number = written.bytes().all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
+                let is_number = written
+                    .bytes()
+                    .all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
                 let parsed = written.parse().ok().filter(|_| is_number);
                 number(parsed.ok_or("Invalid numeric literal")?)
             }
@@ -276,14 +320,24 @@ impl Reading {
     fn take_mark(&mut self, index: usize, mark: char) -> Result<(), String> {
         match mark {
             '"' => self.string = Some(index),
-            '[' | '{' if self.value.is_some() => return Err("Expected separator between values".to_owned()),
-            '[' | '{' if self.open.len() >= DEPTH_MAX => return Err("Exceeds depth limit for parsing".to_owned()),
+            '[' | '{' if self.value.is_some() => {
+                return Err("Expected separator between values".to_owned());
+            }
+            '[' | '{' if self.open.len() >= DEPTH_MAX => {
+                return Err("Exceeds depth limit for parsing".to_owned());
+            }
             '[' => self.open.push(Open::Array(Vec::new())),
             '{' => self.open.push(Open::Object(Map::new(), None)),
             ':' => match (self.open.last_mut(), self.value.take()) {
-                (Some(Open::Object(_, key @ None)), Some(Value::String(string))) => *key = Some(string),
-                (Some(Open::Object(_, None)), Some(_)) => return Err("Object keys must be strings".to_owned()),
-                (Some(Open::Object(..)), None) => return Err("Expected string key before ':'".to_owned()),
+                (Some(Open::Object(_, key @ None)), Some(Value::String(string))) => {
+                    *key = Some(string)
+                }
+                (Some(Open::Object(_, None)), Some(_)) => {
+                    return Err("Object keys must be strings".to_owned());
+                }
+                (Some(Open::Object(..)), None) => {
+                    return Err("Expected string key before ':'".to_owned());
+                }
                 _ => return Err("':' not as part of an object".to_owned()),
             },
             ',' => match self.value.is_some() {
@@ -306,11 +360,15 @@ impl Reading {
 
     /// Adds the value to what is open.
     fn add(&mut self) -> Result<(), &'static str> {
-        let Some(value) = self.value.take() else { return Ok(()) };
+        let Some(value) = self.value.take() else {
+            return Ok(());
+        };
         match self.open.last_mut() {
             Some(Open::Array(array)) => array.push(value),
             Some(Open::Object(object, key)) => {
-                let key = key.take().ok_or("Objects must consist of key:value pairs")?;
+                let key = key
+                    .take()
+                    .ok_or("Objects must consist of key:value pairs")?;
                 object.insert(key, value);
             }
             None => return Err("',' not as part of an object or array"),
@@ -325,7 +383,9 @@ impl Reading {
             Some(Open::Array(array)) if is_after_comma && !array.is_empty() => {
                 return Err("Expected another array element");
             }
-            Some(Open::Object(object, key)) if is_after_comma && (!object.is_empty() || key.is_some()) => {
+            Some(Open::Object(object, key))
+                if is_after_comma && (!object.is_empty() || key.is_some()) =>
+            {
                 return Err("Expected another key-value pair");
             }
             Some(Open::Array(array)) => Some(Value::Array(array)),

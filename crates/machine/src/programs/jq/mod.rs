@@ -56,7 +56,11 @@ pub struct Jq {
 impl Filter for Jq {
     const NAME: &'static str = "jq";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let files = self.read_arguments(arguments, context)?;
         if let Err(stop) = filter::read(self.written(), |_| ()) {
             return Err(self.refuse(stop, "", context));
@@ -78,7 +82,11 @@ impl Filter for Jq {
             self.status = self.refuse(Stop::Memory, "", context);
             return Wants::Nothing;
         }
-        if self.has('s') { Wants::More } else { self.read(false, context) }
+        if self.has('s') {
+            Wants::More
+        } else {
+            self.read(false, context)
+        }
     }
 
     fn finish(&mut self, context: &mut ProgramContext) -> i32 {
@@ -93,7 +101,10 @@ impl Filter for Jq {
     fn complaint(&self, file: &str, error: FileError) -> (String, i32) {
         let words = match error {
             FileError::IsAFolder => String::new(),
-            error => format!("error: Could not open file {file}: {}", wording::linux(error)),
+            error => format!(
+                "error: Could not open file {file}: {}",
+                wording::linux(error)
+            ),
         };
         (words, USAGE)
     }
@@ -109,7 +120,11 @@ impl Jq {
     }
 
     /// Reads the arguments. Returns the files.
-    fn read_arguments(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn read_arguments(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         const LONG: [(&str, char); 8] = [
             ("compact-output", 'c'),
             ("exit-status", 'e'),
@@ -127,13 +142,25 @@ impl Jq {
         while let Some(argument) = rest.next() {
             if let Some(name @ ("arg" | "argjson")) = argument.strip_prefix("--") {
                 let Some((variable, value)) = rest.next().zip(rest.next()) else {
-                    let words = format!("--{name} takes two parameters (e.g. --{name} varname value)");
+                    let words =
+                        format!("--{name} takes two parameters (e.g. --{name} varname value)");
                     return Err(complain(&words, context));
                 };
-                let value = if name == "arg" { write(&value.as_str().into(), COMPACT) } else { value.clone() };
-                let mut reader = Reader { rest: &value, place: LineColumn::default(), is_end: true };
+                let value = if name == "arg" {
+                    write(&value.as_str().into(), COMPACT)
+                } else {
+                    value.clone()
+                };
+                let mut reader = Reader {
+                    rest: &value,
+                    place: LineColumn::default(),
+                    is_end: true,
+                };
                 if reader.next().is_err() {
-                    return Err(complain(&format!("Invalid JSON text passed to --{name}"), context));
+                    return Err(complain(
+                        &format!("Invalid JSON text passed to --{name}"),
+                        context,
+                    ));
                 }
                 self.arguments.push((format!("${variable}"), value));
             } else if let Some(name) = argument.strip_prefix("--").filter(|name| !name.is_empty()) {
@@ -144,13 +171,18 @@ impl Jq {
                     }
                     None => return Err(complain(&format!("Unknown option {argument}"), context)),
                 }
-            } else if let Some(letters) = argument.strip_prefix('-').filter(|letters| !letters.is_empty()) {
+            } else if let Some(letters) = argument
+                .strip_prefix('-')
+                .filter(|letters| !letters.is_empty())
+            {
                 match letters.chars().find(|letter| !"cejMnrsS".contains(*letter)) {
                     None => self.options += letters,
                     Some(letter) if "aCfhR".contains(letter) => {
                         return Err(context.report_unsupported(&format!("jq -{letter}")));
                     }
-                    Some(_) => return Err(complain(&format!("Unknown option {argument}"), context)),
+                    Some(_) => {
+                        return Err(complain(&format!("Unknown option {argument}"), context));
+                    }
                 }
             } else if self.filter.is_none() {
                 self.filter = Some(argument.as_str().into());
@@ -164,8 +196,15 @@ impl Jq {
     /// Reads the values that are there, and runs the filter on each, or on all of them at the end.
     fn read(&mut self, is_end: bool, context: &mut ProgramContext) -> Wants {
         let text = std::mem::take(&mut self.rest);
-        let place = LineColumn { line: self.place.0, column: self.place.1 };
-        let mut reader = Reader { rest: &text, place, is_end };
+        let place = LineColumn {
+            line: self.place.0,
+            column: self.place.1,
+        };
+        let mut reader = Reader {
+            rest: &text,
+            place,
+            is_end,
+        };
         let mut all = Vec::new();
         loop {
             match reader.next() {
@@ -197,12 +236,29 @@ impl Jq {
 
     /// Runs the filter on a value, and prints the results.
     fn run(&mut self, value: Value, place: &str, context: &mut ProgramContext) {
-        let style = Style { is_pretty: !self.has('c'), is_sorted: self.has('S') };
-        let (is_raw, end) = (self.has('r') || self.has('j'), if self.has('j') { "" } else { "\n" });
+        let style = Style {
+            is_pretty: !self.has('c'),
+            is_sorted: self.has('S'),
+        };
+        let (is_raw, end) = (
+            self.has('r') || self.has('j'),
+            if self.has('j') { "" } else { "\n" },
+        );
         // The argument was checked at the start, so only a damaged record has a wrong one.
-        let value_of =
-            |text: &str| Reader { rest: text, place: LineColumn::default(), is_end: true }.next().unwrap_or_default();
-        let arguments: Vec<_> = self.arguments.iter().map(|(name, text)| (name.clone(), value_of(text))).collect();
+        let value_of = |text: &str| {
+            Reader {
+                rest: text,
+                place: LineColumn::default(),
+                is_end: true,
+            }
+            .next()
+            .unwrap_or_default()
+        };
+        let arguments: Vec<_> = self
+            .arguments
+            .iter()
+            .map(|(name, text)| (name.clone(), value_of(text)))
+            .collect();
         let (mut last, mut output) = (self.last, String::new());
         let ended = filter::read(self.written(), |filter| {
             filter.run(value, &arguments, &context.variables, &mut |result| {
@@ -231,12 +287,15 @@ impl Jq {
         let written = self.written();
         match stop {
             Stop::Unsupported(what) => context.report_unsupported(&what),
-            Stop::Undefined(name) => {
-                compile(format!("{name} is not defined at <top-level>, line 1:\n{written}"), context)
-            }
+            Stop::Undefined(name) => compile(
+                format!("{name} is not defined at <top-level>, line 1:\n{written}"),
+                context,
+            ),
             Stop::Error(Value::String(words)) if place.is_empty() => {
                 let blanks = " ".repeat(written.chars().count().saturating_sub(1));
-                let words = format!("{words} (Unix shell quoting issues?) at <top-level>, line 1:\n{written}{blanks}");
+                let words = format!(
+                    "{words} (Unix shell quoting issues?) at <top-level>, line 1:\n{written}{blanks}"
+                );
                 compile(words, context)
             }
             Stop::Error(Value::String(words)) => {

@@ -137,7 +137,15 @@ impl<'a, 'b> Call<'a, 'b> {
         arguments: &'a [String],
         context: &'a mut ProgramContext<'b>,
     ) -> Self {
-        Self { progress, name, arguments, context, said: 0, entries: Replay::new(entries), jobs: Replay::new(jobs) }
+        Self {
+            progress,
+            name,
+            arguments,
+            context,
+            said: 0,
+            entries: Replay::new(entries),
+            jobs: Replay::new(jobs),
+        }
     }
 
     /// Reads the arguments.
@@ -145,7 +153,9 @@ impl<'a, 'b> Call<'a, 'b> {
         Options::read(self.arguments, known).map_err(|wrong| match wrong {
             Wrong::Missing(option) => self.report_unsupported(&option),
             Wrong::Unknown(argument) => self.unknown_argument(known, &argument),
-            Wrong::Usage(_) if self.is_3() => self.usage(&format!("{}: Use -help for summary.", self.name)),
+            Wrong::Usage(_) if self.is_3() => {
+                self.usage(&format!("{}: Use -help for summary.", self.name))
+            }
             Wrong::Usage(words) => self.usage(&words),
         })
     }
@@ -176,7 +186,9 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Reports why the command cannot do its work, says so in its words, and ends it.
     pub fn refuse(&mut self, reason: &'static str, lines: &str) -> Stop {
         let stop = self.fail(lines);
-        self.context.console.report(ToolEvent::refused("openssl", self.name, reason));
+        self.context
+            .console
+            .report(ToolEvent::refused("openssl", self.name, reason));
         stop
     }
 
@@ -188,14 +200,20 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Says that only the real command has this, and ends the command.
     pub fn report_unsupported(&mut self, what: &str) -> Stop {
-        Stop::Ended(self.context.report_unsupported(&format!("openssl {} {what}", self.name)))
+        Stop::Ended(
+            self.context
+                .report_unsupported(&format!("openssl {} {what}", self.name)),
+        )
     }
 
     /// Writes lines to standard error. Version 3 leaves out those of the library of 1.0.2: its own are not known.
     pub fn say(&mut self, lines: &str) {
         let is_3 = self.is_3();
         if self.is_first_time() {
-            for line in lines.split('\n').filter(|line| !(is_3 && line.starts_with(messages::THREAD))) {
+            for line in lines
+                .split('\n')
+                .filter(|line| !(is_3 && line.starts_with(messages::THREAD)))
+            {
                 self.context.error_line(line);
             }
         }
@@ -218,13 +236,21 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Asks a question. Returns `None` where the input has ended.
     pub fn ask(&mut self, prompt: &str) -> Result<Option<String>, Stop> {
-        Ok(if let Entry::Line(line) = self.entry(Need::Question(prompt.to_owned()))? { Some(line) } else { None })
+        Ok(
+            if let Entry::Line(line) = self.entry(Need::Question(prompt.to_owned()))? {
+                Some(line)
+            } else {
+                None
+            },
+        )
     }
 
     /// Writes a whole file besides the result.
     pub fn write_file(&mut self, file: &str, bytes: &[u8]) -> Result<(), Stop> {
         if self.is_first_time() {
-            let sink = self.create(file, |file, error| messages::not_opened_in_words(file, "w", error))?;
+            let sink = self.create(file, |file, error| {
+                messages::not_opened_in_words(file, "w", error)
+            })?;
             self.context.write_to(&sink, bytes);
         }
         Ok(())
@@ -239,17 +265,25 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Lets only its owner read the file of a private key, as version 3 does.
     pub fn keep_private(&mut self, file: Option<&str>) {
-        let path = file.filter(|_| self.is_3()).map(|file| self.context.resolve(file));
+        let path = file
+            .filter(|_| self.is_3())
+            .map(|file| self.context.resolve(file));
         if let Some(entry) = path.and_then(|path| self.context.files_mut().entry_mut(&path)) {
             entry.mode = 0o600;
         }
     }
 
-    fn create(&mut self, file: &str, complaint: impl FnOnce(&str, FileError) -> String) -> Result<Sink, Stop> {
-        self.context.open(file, false).map_err(|error| match self.is_3() {
-            true => self.fail(&version_3::not_opened(file, "writing", error)),
-            false => self.fail(&complaint(file, error)),
-        })
+    fn create(
+        &mut self,
+        file: &str,
+        complaint: impl FnOnce(&str, FileError) -> String,
+    ) -> Result<Sink, Stop> {
+        self.context
+            .open(file, false)
+            .map_err(|error| match self.is_3() {
+                true => self.fail(&version_3::not_opened(file, "writing", error)),
+                false => self.fail(&complaint(file, error)),
+            })
     }
 
     /// Says why the command cannot do its work, and ends it.
@@ -259,7 +293,11 @@ impl<'a, 'b> Call<'a, 'b> {
     }
 
     /// Opens the file for the result, which is empty from then on, or standard output.
-    pub fn open(&mut self, file: Option<&str>, complaint: impl FnOnce(&str, FileError) -> String) -> Result<(), Stop> {
+    pub fn open(
+        &mut self,
+        file: Option<&str>,
+        complaint: impl FnOnce(&str, FileError) -> String,
+    ) -> Result<(), Stop> {
         if self.progress.output.is_some() {
             return Ok(());
         }
@@ -283,7 +321,9 @@ impl<'a, 'b> Call<'a, 'b> {
             return Ok(bytes.clone());
         }
         let bytes = self.context.read(file)?.to_vec();
-        self.progress.files.insert(file.to_owned(), Bytes(bytes.clone()));
+        self.progress
+            .files
+            .insert(file.to_owned(), Bytes(bytes.clone()));
         Ok(bytes)
     }
 
@@ -297,12 +337,16 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns the answer to a job.
     pub fn job(&mut self, job: Job) -> Result<JobOutput, Stop> {
-        self.jobs.take(|(known, output)| (*known == job).then(|| output.clone())).ok_or(Stop::Waits(Need::Job(job)))
+        self.jobs
+            .take(|(known, output)| (*known == job).then(|| output.clone()))
+            .ok_or(Stop::Waits(Need::Job(job)))
     }
 
     /// Returns 32 bytes of chance. They are the same for the same words.
     pub fn chance(&self, words: &str) -> [u8; 32] {
-        self.context.world.chance(&format!("{} {words}", self.progress.started.micros()))
+        self.context
+            .world
+            .chance(&format!("{} {words}", self.progress.started.micros()))
     }
 
     /// Makes an RSA key of a size that is offered. The progress is shown while it is searched.
@@ -310,7 +354,11 @@ impl<'a, 'b> Call<'a, 'b> {
         if let Some(key) = &self.progress.key {
             return Ok(key.clone());
         }
-        let search = self.progress.search.clone().unwrap_or_else(|| Search::new(bits, self.chance("key")));
+        let search = self
+            .progress
+            .search
+            .clone()
+            .unwrap_or_else(|| Search::new(bits, self.chance("key")));
         Err(Stop::Waits(Need::Job(Job::Search(search))))
     }
 
@@ -324,7 +372,11 @@ impl<'a, 'b> Call<'a, 'b> {
     /// Returns the form of PKCS#8 in which this version protects a key.
     pub fn protected(&self, passphrase: String) -> Form {
         let encryption = self.encryption(passphrase);
-        if self.is_3() { Form::Protected(encryption) } else { Form::ProtectedWithSha1(encryption) }
+        if self.is_3() {
+            Form::Protected(encryption)
+        } else {
+            Form::ProtectedWithSha1(encryption)
+        }
     }
 
     /// Returns the file of a key in this form.
@@ -337,12 +389,21 @@ impl<'a, 'b> Call<'a, 'b> {
 
     /// Returns how a key is to be protected with a passphrase.
     pub fn encryption(&self, passphrase: String) -> Encryption {
-        Encryption { passphrase, vector: Bytes(self.chance("vector")[..16].to_vec()) }
+        Encryption {
+            passphrase,
+            vector: Bytes(self.chance("vector")[..16].to_vec()),
+        }
     }
 
     /// Reads a key, and asks for its passphrase.
     pub fn read_key(&mut self, key: KeyFile) -> Result<Key, Stop> {
-        let KeyFile { file, form, is_public, passphrase, name } = key;
+        let KeyFile {
+            file,
+            form,
+            is_public,
+            passphrase,
+            name,
+        } = key;
         let what = match (is_public, name.starts_with("CA ")) {
             (true, _) => "public key",
             (false, true) => "CA private key",
@@ -351,17 +412,25 @@ impl<'a, 'b> Call<'a, 'b> {
         let is_der = match form.map(|form| form.as_bytes().first().map(u8::to_ascii_uppercase)) {
             None | Some(Some(b'P')) => false,
             Some(Some(b'D' | b'A')) => true,
-            _ => return Err(self.fail(&format!("bad input format specified for key file\nunable to load {name}"))),
+            _ => {
+                return Err(self.fail(&format!(
+                    "bad input format specified for key file\nunable to load {name}"
+                )));
+            }
         };
         let bytes = match file.map(|file| (file, self.read(file))) {
             None => self.input()?,
             Some((_, Ok(bytes))) => bytes,
             // Nothing can be read from a folder, but it can be opened.
             Some((_, Err(FileError::IsAFolder))) => Vec::new(),
-            Some((file, Err(error))) if self.is_3() => return Err(self.fail(&version_3::not_loaded(what, file, error))),
+            Some((file, Err(error))) if self.is_3() => {
+                return Err(self.fail(&version_3::not_loaded(what, file, error)));
+            }
             Some((file, Err(error))) => {
                 let why = messages::not_opened(file, "r", error);
-                return Err(self.fail(&format!("Error opening {name} {file}\n{why}\nunable to load {name}")));
+                return Err(self.fail(&format!(
+                    "Error opening {name} {file}\n{why}\nunable to load {name}"
+                )));
             }
         };
         let has_form = is_der != messages::has_start(&bytes, is_public);
@@ -369,9 +438,14 @@ impl<'a, 'b> Call<'a, 'b> {
         let passphrase = match passphrase {
             // Version 3 asks once, and takes any length.
             None if is_protected && self.is_3() => {
-                match self.entry(Need::Passphrase(format!("Enter pass phrase for {}:", file.unwrap_or("<stdin>"))))? {
+                match self.entry(Need::Passphrase(format!(
+                    "Enter pass phrase for {}:",
+                    file.unwrap_or("<stdin>")
+                )))? {
                     Entry::Line(line) => Some(line),
-                    Entry::Interrupt | Entry::End => return Err(self.fail(&version_3::not_read(what, file))),
+                    Entry::Interrupt | Entry::End => {
+                        return Err(self.fail(&version_3::not_read(what, file)));
+                    }
                 }
             }
             None if is_protected => match self.ask_passphrase(file, false)? {
@@ -383,11 +457,25 @@ impl<'a, 'b> Call<'a, 'b> {
             },
             given => given,
         };
-        let job = Job::Read { key: Bytes(bytes.clone()), passphrase, is_public };
-        let answer = if has_form { self.job(job)? } else { JobOutput::Refused(Refusal::NotAKey) };
+        let job = Job::Read {
+            key: Bytes(bytes.clone()),
+            passphrase,
+            is_public,
+        };
+        let answer = if has_form {
+            self.job(job)?
+        } else {
+            JobOutput::Refused(Refusal::NotAKey)
+        };
         let is_wrong = answer == JobOutput::Refused(Refusal::WrongPassphrase);
         let why = match answer {
-            JobOutput::Read { kind, key, modulus } => return Ok(Key { kind, bytes: key, modulus: modulus.0 }),
+            JobOutput::Read { kind, key, modulus } => {
+                return Ok(Key {
+                    kind,
+                    bytes: key,
+                    modulus: modulus.0,
+                });
+            }
             _ if is_wrong && self.is_3() => version_3::messages(&version_3::BAD_DECRYPT),
             _ if is_wrong => messages::bad_decrypt(&bytes),
             _ if self.is_3() => String::new(),
@@ -395,8 +483,19 @@ impl<'a, 'b> Call<'a, 'b> {
             _ if is_public && self.name == "dgst" => String::new(),
             _ => messages::no_key(&bytes, is_der, is_public),
         };
-        let unable = if self.is_3() { version_3::not_read(what, file) } else { format!("unable to load {name}") };
-        Err(self.refuse(if is_wrong { "wrong-passphrase" } else { "no-key" }, format!("{unable}\n{why}").trim_end()))
+        let unable = if self.is_3() {
+            version_3::not_read(what, file)
+        } else {
+            format!("unable to load {name}")
+        };
+        Err(self.refuse(
+            if is_wrong {
+                "wrong-passphrase"
+            } else {
+                "no-key"
+            },
+            format!("{unable}\n{why}").trim_end(),
+        ))
     }
 
     /// Returns the passphrase that an argument such as `pass:` names.
@@ -409,7 +508,10 @@ impl<'a, 'b> Call<'a, 'b> {
                 Some(value) => return Ok(Some(value)),
                 None => format!("Can't read environment variable {rest}"),
             },
-            "file" => match self.read(rest).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()) {
+            "file" => match self
+                .read(rest)
+                .map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
+            {
                 Ok(text) if !text.is_empty() => return Ok(text.lines().next().map(str::to_owned)),
                 Ok(_) | Err(FileError::IsAFolder) => "Error reading password from BIO".to_owned(),
                 Err(_) => format!("Can't open file {rest}"),
@@ -421,14 +523,24 @@ impl<'a, 'b> Call<'a, 'b> {
             "fd" => return Err(self.report_unsupported(&format!("with {given}"))),
             _ => format!("Invalid password argument \"{given}\""),
         };
-        let what = if ["rsa", "pkey"].contains(&self.name) { "passwords" } else { "password" };
+        let what = if ["rsa", "pkey"].contains(&self.name) {
+            "passwords"
+        } else {
+            "password"
+        };
         Err(self.fail(&format!("{wrong}\nError getting {what}")))
     }
 
     /// Asks for the passphrase of a file, again where its length is wrong, and for a new one twice. `None` after the
     /// command has said that there is none.
-    pub fn ask_passphrase(&mut self, file: Option<&str>, is_new: bool) -> Result<Option<String>, Stop> {
-        let prompt = file.map_or("Enter pass phrase:".to_owned(), |file| format!("Enter pass phrase for {file}:"));
+    pub fn ask_passphrase(
+        &mut self,
+        file: Option<&str>,
+        is_new: bool,
+    ) -> Result<Option<String>, Stop> {
+        let prompt = file.map_or("Enter pass phrase:".to_owned(), |file| {
+            format!("Enter pass phrase for {file}:")
+        });
         let again = format!("Verifying - {prompt}");
         loop {
             let mut first = None;
@@ -439,7 +551,10 @@ impl<'a, 'b> Call<'a, 'b> {
                     Entry::End => return Ok(self.say_nothing_came("User interface error")),
                 };
                 if !(SHORTEST..=LONGEST).contains(&entry.len()) {
-                    self.say(&messages(&[&format!("{}{LONGEST} characters", messages::LENGTH)]));
+                    self.say(&messages(&[&format!(
+                        "{}{LONGEST} characters",
+                        messages::LENGTH
+                    )]));
                     first = None;
                     break;
                 }
@@ -463,8 +578,13 @@ impl<'a, 'b> Call<'a, 'b> {
     pub fn ask_pem_passphrase(&mut self) -> Result<Result<String, String>, Stop> {
         let prompt = "Enter PEM pass phrase:";
         let is_3 = self.is_3();
-        let not_asked =
-            || if is_3 { version_3::messages(&version_3::NO_NEW_PASSPHRASE) } else { messages(&[messages::NOT_ASKED]) };
+        let not_asked = || {
+            if is_3 {
+                version_3::messages(&version_3::NO_NEW_PASSPHRASE)
+            } else {
+                messages(&[messages::NOT_ASKED])
+            }
+        };
         let mut first = None;
         for prompt in [prompt, &format!("Verifying - {prompt}")] {
             let Entry::Line(entry) = self.entry(Need::Passphrase(prompt.to_owned()))? else {
@@ -472,7 +592,11 @@ impl<'a, 'b> Call<'a, 'b> {
             };
             if !(SHORTEST..=LONGEST + 1).contains(&entry.len()) {
                 let length = format!("{}{} characters", messages::LENGTH, LONGEST + 1);
-                let length = if is_3 { version_3::messages(&[version_3::LENGTH]) } else { messages(&[&length]) };
+                let length = if is_3 {
+                    version_3::messages(&[version_3::LENGTH])
+                } else {
+                    messages(&[&length])
+                };
                 return Ok(Err(format!("{length}\n{}", not_asked())));
             }
             if first.as_ref().is_some_and(|first| *first != entry) {

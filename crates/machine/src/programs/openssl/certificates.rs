@@ -4,7 +4,8 @@ use dojo_base::{
     SIMULATOR,
     bytes::Bytes,
     crypto::x509::{
-        Answer, CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task, Template,
+        Answer, CERTIFICATES_MAX, Certificate, Extension, Issuance, KEY_USAGES, Kind, Name, Task,
+        Template,
     },
     event::ToolEvent,
 };
@@ -26,7 +27,10 @@ const DAYS: i64 = 30;
 
 /// Returns a PEM block.
 pub(super) fn pem(label: &str, der: &[u8]) -> String {
-    format!("-----BEGIN {label}-----\n{}-----END {label}-----\n", String::from_utf8_lossy(&encode(der, 64)))
+    format!(
+        "-----BEGIN {label}-----\n{}-----END {label}-----\n",
+        String::from_utf8_lossy(&encode(der, 64))
+    )
 }
 
 impl Call<'_, '_> {
@@ -44,25 +48,48 @@ impl Call<'_, '_> {
             Some(Err(FileError::IsAFolder)) => Vec::new(),
             Some(Err(error)) => return Ok(Err(error)),
         };
-        if String::from_utf8_lossy(&file).matches("-----BEGIN CERTIFICATE").count() > CERTIFICATES_MAX {
+        if String::from_utf8_lossy(&file)
+            .matches("-----BEGIN CERTIFICATE")
+            .count()
+            > CERTIFICATES_MAX
+        {
             self.context.console.not_simulated(format!(
                 "{SIMULATOR} can read up to {CERTIFICATES_MAX} certificates from a file, and {name} contains more than \
                  that."
             ));
             return Err(Stop::Ended(1));
         }
-        Ok(Ok(Answer::certificates(&self.job(Task::Read { file: Bytes(file), kind, is_pem }.job())?)))
+        Ok(Ok(Answer::certificates(
+            &self.job(
+                Task::Read {
+                    file: Bytes(file),
+                    kind,
+                    is_pem,
+                }
+                .job(),
+            )?,
+        )))
     }
 
     /// Reads the first certificate of a file. `name` is what 1.0.2 calls it, such as `CA Certificate`.
-    pub fn read_certificate(&mut self, file: Option<&str>, is_pem: bool, name: &str) -> Result<Certificate, Stop> {
-        let read = self.read_all(file, Kind::Certificate, is_pem)?.map(|all| all.into_iter().next());
+    pub fn read_certificate(
+        &mut self,
+        file: Option<&str>,
+        is_pem: bool,
+        name: &str,
+    ) -> Result<Certificate, Stop> {
+        let read = self
+            .read_all(file, Kind::Certificate, is_pem)?
+            .map(|all| all.into_iter().next());
         let (path, what) = (file.unwrap_or_default(), name.replace("Cert", "cert"));
         let words = match (read, self.is_3()) {
             (Ok(Some(certificate)), _) => return Ok(certificate),
             (Ok(None), true) => version_3::not_read(&what, file),
             (Err(error), true) => version_3::not_loaded(&what, path, error),
-            (Ok(None), false) => format!("unable to load certificate\n{}", messages::no_start("TRUSTED CERTIFICATE")),
+            (Ok(None), false) => format!(
+                "unable to load certificate\n{}",
+                messages::no_start("TRUSTED CERTIFICATE")
+            ),
             (Err(error), false) => {
                 format!(
                     "Error opening {name} {path}\n{}\nunable to load certificate",
@@ -76,14 +103,26 @@ impl Call<'_, '_> {
     /// Reads the request that `-in` names.
     pub fn read_request(&mut self, options: &Options) -> Result<Certificate, Stop> {
         let (file, is_req) = (options.get("in"), self.name == "req");
-        let read = self.read_all(file, Kind::Request, is_pem(options.get("inform")))?.map(|all| all.into_iter().next());
+        let read = self
+            .read_all(file, Kind::Request, is_pem(options.get("inform")))?
+            .map(|all| all.into_iter().next());
         let file = file.unwrap_or_default();
-        let unable = if is_req { "Unable to load X509 request" } else { "Unable to load certificate request input" };
+        let unable = if is_req {
+            "Unable to load X509 request"
+        } else {
+            "Unable to load certificate request input"
+        };
         let no_start = messages::no_start(Kind::Request.label());
         let words = match (read, self.is_3()) {
             (Ok(Some(request)), _) => return Ok(request),
-            (Ok(None), true) => format!("{unable}\n{}", version_3::messages(&[version_3::NO_REQUEST])),
-            (Err(error), true) => format!("{}\n{unable}", version_3::not_opened(file, "reading", error)),
+            (Ok(None), true) => format!(
+                "{unable}\n{}",
+                version_3::messages(&[version_3::NO_REQUEST])
+            ),
+            (Err(error), true) => format!(
+                "{}\n{unable}",
+                version_3::not_opened(file, "reading", error)
+            ),
             (Ok(None), false) if is_req => format!("unable to load X509 request\n{no_start}"),
             (Ok(None), false) => no_start,
             (Err(error), false) if is_req => messages::not_opened_in_words(file, "r", error),
@@ -94,15 +133,23 @@ impl Call<'_, '_> {
 
     /// Opens the file that `-out` names.
     pub fn open_out(&mut self, options: &Options) -> Result<(), Stop> {
-        self.open(options.get("out"), |file, error| messages::not_opened_in_words(file, "w", error))
+        self.open(options.get("out"), |file, error| {
+            messages::not_opened_in_words(file, "w", error)
+        })
     }
 
     /// Writes a certificate or a request behind what is shown of it, unless `-noout` was given.
     pub fn write_certificate(&mut self, shown: &str, certificate: &Certificate, options: &Options) {
-        let kind = if certificate.issuance.is_some() { Kind::Certificate } else { Kind::Request };
+        let kind = if certificate.issuance.is_some() {
+            Kind::Certificate
+        } else {
+            Kind::Request
+        };
         self.write(shown.as_bytes());
         if options.has("pubkey") {
-            let event = ToolEvent::PublicKeyShown { of: self.name.to_owned() };
+            let event = ToolEvent::PublicKeyShown {
+                of: self.name.to_owned(),
+            };
             self.context.console.report(event);
         }
         match (options.has("noout"), is_pem(options.get("outform"))) {
@@ -120,7 +167,9 @@ impl Call<'_, '_> {
 
     /// Returns the days of `-days`.
     pub fn days(&mut self, options: &Options) -> Result<i64, Stop> {
-        let Some(given) = options.get("days") else { return Ok(DAYS) };
+        let Some(given) = options.get("days") else {
+            return Ok(DAYS);
+        };
         let name = self.name;
         match (given.parse::<i32>(), self.is_3()) {
             (Ok(days), true) if days < i32::from(name == "req") => Err(self.usage(&format!(
@@ -148,8 +197,13 @@ impl Call<'_, '_> {
 
     /// Returns the serial number of `-set_serial`, if that was given.
     pub fn given_serial(&mut self, options: &Options) -> Result<Option<Vec<u8>>, Stop> {
-        let Some(given) = options.get("set_serial") else { return Ok(None) };
-        match given.strip_prefix("0x").map_or_else(|| given.parse(), |digits| u128::from_str_radix(digits, 16)) {
+        let Some(given) = options.get("set_serial") else {
+            return Ok(None);
+        };
+        match given
+            .strip_prefix("0x")
+            .map_or_else(|| given.parse(), |digits| u128::from_str_radix(digits, 16))
+        {
             Ok(number) => Ok(Some(number.to_be_bytes().to_vec())),
             Err(_) => Err(self.report_unsupported(&format!("-set_serial {given}"))),
         }
@@ -158,7 +212,11 @@ impl Call<'_, '_> {
     /// Returns a random serial number: 64 bits in 1.0.2, and 159 in 3.
     pub fn random_serial(&self) -> Vec<u8> {
         let mut serial = self.chance("serial")[..if self.is_3() { 20 } else { 8 }].to_vec();
-        serial[0] = if self.is_3() { serial[0] & 0x7f | 0x10 } else { serial[0] | 0x80 };
+        serial[0] = if self.is_3() {
+            serial[0] & 0x7f | 0x10
+        } else {
+            serial[0] | 0x80
+        };
         serial
     }
 
@@ -169,8 +227,11 @@ impl Call<'_, '_> {
         lines: impl Iterator<Item = &'t str>,
     ) -> Result<(), Stop> {
         for line in lines {
-            let Some(new) = extension(line) else { return Err(self.report_unsupported(&format!("with {line}"))) };
-            extensions.retain(|(_, old)| std::mem::discriminant(old) != std::mem::discriminant(&new.1));
+            let Some(new) = extension(line) else {
+                return Err(self.report_unsupported(&format!("with {line}")));
+            };
+            extensions
+                .retain(|(_, old)| std::mem::discriminant(old) != std::mem::discriminant(&new.1));
             extensions.push(new);
         }
         Ok(())
@@ -178,27 +239,41 @@ impl Call<'_, '_> {
 
     /// Says that the key is not that of the certificate, and ends the command.
     pub fn mismatch(&mut self) -> Stop {
-        let why =
-            if self.is_3() { version_3::messages(&[version_3::MISMATCH]) } else { messages(&[messages::MISMATCH]) };
-        self.refuse("key-mismatch", &format!("CA certificate and CA private key do not match\n{why}"))
+        let why = if self.is_3() {
+            version_3::messages(&[version_3::MISMATCH])
+        } else {
+            messages(&[messages::MISMATCH])
+        };
+        self.refuse(
+            "key-mismatch",
+            &format!("CA certificate and CA private key do not match\n{why}"),
+        )
     }
 }
 
 /// Returns the bits of the digest that the options name for a signature.
 pub(super) fn digest_bits(options: &Options) -> u16 {
-    options.given.iter().rev().find_map(|(name, _)| name.strip_prefix("sha")?.parse().ok()).unwrap_or(256)
+    options
+        .given
+        .iter()
+        .rev()
+        .find_map(|(name, _)| name.strip_prefix("sha")?.parse().ok())
+        .unwrap_or(256)
 }
 
 /// Reads an extension such as `keyUsage=critical,keyCertSign`; `None` for one that is wrong or not simulated.
 fn extension(line: &str) -> Option<(bool, Extension)> {
     let (name, value) = line.split_once('=')?;
     let words: Vec<&str> = value.split(',').map(str::trim).collect();
-    let (is_critical, words) = words.strip_prefix(&["critical"]).map_or((false, &words[..]), |rest| (true, rest));
+    let (is_critical, words) = words
+        .strip_prefix(&["critical"])
+        .map_or((false, &words[..]), |rest| (true, rest));
     let extension = match (name.trim(), words) {
         ("subjectKeyIdentifier", ["hash"]) => Extension::SubjectKey(Bytes::default()),
-        ("authorityKeyIdentifier", ["keyid" | "keyid:always"] | ["keyid" | "keyid:always", "issuer"]) => {
-            Extension::AuthorityKey(Bytes::default())
-        }
+        (
+            "authorityKeyIdentifier",
+            ["keyid" | "keyid:always"] | ["keyid" | "keyid:always", "issuer"],
+        ) => Extension::AuthorityKey(Bytes::default()),
         ("basicConstraints", [ca, rest @ ..]) if rest.len() < 2 => Extension::Constraints {
             is_ca: ca.strip_prefix("CA:")?.to_ascii_lowercase().parse().ok()?,
             path_length: match rest.first() {
@@ -206,11 +281,9 @@ fn extension(line: &str) -> Option<(bool, Extension)> {
                 None => None,
             },
         },
-        ("keyUsage", [_, ..]) => Extension::KeyUsage(
-            words
-                .iter()
-                .try_fold(0, |bits, word| Some(bits | 1 << KEY_USAGES.iter().position(|(known, _)| known == word)?))?,
-        ),
+        ("keyUsage", [_, ..]) => Extension::KeyUsage(words.iter().try_fold(0, |bits, word| {
+            Some(bits | 1 << KEY_USAGES.iter().position(|(known, _)| known == word)?)
+        })?),
         _ => return None,
     };
     Some((is_critical, extension))

@@ -42,13 +42,21 @@ pub(super) fn name(name: &Name, style: Style) -> String {
             _ => ", ",
         };
         let escaped = |prefix: &str| {
-            let one = |byte: u8| if byte.is_ascii() { char::from(byte).into() } else { format!("{prefix}{byte:02X}") };
+            let one = |byte: u8| {
+                if byte.is_ascii() {
+                    char::from(byte).into()
+                } else {
+                    format!("{prefix}{byte:02X}")
+                }
+            };
             value.bytes().map(one).collect::<String>()
         };
         text += &match style {
             Style::Version3 => format!("{short}={value}"),
             Style::Slashes | Style::Commas => format!("{short}={}", escaped("\\x")),
-            Style::Blanks if value.contains([',', '+', ';', '<', '>']) => format!("{short} = \"{}\"", escaped("\\")),
+            Style::Blanks if value.contains([',', '+', ';', '<', '>']) => {
+                format!("{short} = \"{}\"", escaped("\\"))
+            }
             Style::Blanks => format!("{short} = {}", escaped("\\")),
         };
     }
@@ -57,27 +65,42 @@ pub(super) fn name(name: &Name, style: Style) -> String {
 
 /// Returns a Unix time, such as `May 12 14:10:31 2023 GMT`.
 pub(super) fn date(seconds: u64) -> String {
-    let date = i64::try_from(seconds).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
-    date.and_then(|date| strftime(date, "%b %e %T %Y GMT")).unwrap_or_else(|| "Bad time value".to_owned())
+    let date = i64::try_from(seconds)
+        .ok()
+        .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
+    date.and_then(|date| strftime(date, "%b %e %T %Y GMT"))
+        .unwrap_or_else(|| "Bad time value".to_owned())
 }
 
 /// Returns bytes as pairs of hexadecimal digits with colons between them.
 pub(super) fn pairs(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| to_hex(&[*byte])).collect::<Vec<_>>().join(":")
+    bytes
+        .iter()
+        .map(|byte| to_hex(&[*byte]))
+        .collect::<Vec<_>>()
+        .join(":")
 }
 
 /// Returns the same in lines of so many bytes, each after so many blanks.
 fn block(bytes: &[u8], width: usize, blanks: usize) -> String {
-    let lines: Vec<_> = bytes.chunks(width).map(|line| " ".repeat(blanks) + &pairs(line)).collect();
+    let lines: Vec<_> = bytes
+        .chunks(width)
+        .map(|line| " ".repeat(blanks) + &pairs(line))
+        .collect();
     lines.join(":\n") + "\n"
 }
 
 /// Returns what `-text` prints.
 pub(super) fn text(certificate: &Certificate, is_3: bool) -> String {
-    let Certificate { version, algorithm, .. } = certificate;
+    let Certificate {
+        version, algorithm, ..
+    } = certificate;
     let name = |shown| name(shown, Style::Commas.or_3(is_3));
     let head = match &certificate.issuance {
-        None => format!("Certificate Request:\n    Data:\n        Version: {} (0x0)\n", u8::from(is_3)),
+        None => format!(
+            "Certificate Request:\n    Data:\n        Version: {} (0x0)\n",
+            u8::from(is_3)
+        ),
         Some(issuance) => format!(
             "Certificate:\n    Data:\n        Version: {version} (0x{})\n        Serial Number:{}\n{}Signature Algorithm: {algorithm}\n        Issuer: {}\n        Validity\n            Not Before: {}\n            Not After : {}\n",
             version.saturating_sub(1),
@@ -89,14 +112,23 @@ pub(super) fn text(certificate: &Certificate, is_3: bool) -> String {
         ),
     };
     let more = match (&certificate.issuance, &certificate.extensions[..]) {
-        (None, _) if is_3 => "        Attributes:\n            (none)\n            Requested Extensions:\n".to_owned(),
+        (None, _) if is_3 => {
+            "        Attributes:\n            (none)\n            Requested Extensions:\n"
+                .to_owned()
+        }
         (None, _) => "        Attributes:\n            a0:00\n".to_owned(),
         (Some(_), []) => String::new(),
-        (Some(_), all) => {
-            all.iter().fold("        X509v3 extensions:\n".to_owned(), |text, one| text + &extension(one, is_3))
-        }
+        (Some(_), all) => all
+            .iter()
+            .fold("        X509v3 extensions:\n".to_owned(), |text, one| {
+                text + &extension(one, is_3)
+            }),
     };
-    let (title, blanks) = if is_3 { ("    Signature Value:\n", 8) } else { ("", 9) };
+    let (title, blanks) = if is_3 {
+        ("    Signature Value:\n", 8)
+    } else {
+        ("", 9)
+    };
     format!(
         "{head}        Subject: {}\n        Subject Public Key Info:\n{}{more}    Signature Algorithm: {algorithm}\n{title}{}",
         name(&certificate.subject),
@@ -107,7 +139,9 @@ pub(super) fn text(certificate: &Certificate, is_3: bool) -> String {
 
 /// Returns a serial number: one that fits into 63 bits on the same line, and any other on a line of its own.
 fn serial(bytes: &[u8]) -> String {
-    match bytes.iter().try_fold(0_i64, |sum, byte| sum.checked_mul(256)?.checked_add((*byte).into())) {
+    match bytes.iter().try_fold(0_i64, |sum, byte| {
+        sum.checked_mul(256)?.checked_add((*byte).into())
+    }) {
         Some(number) => format!(" {number} ({number:#x})"),
         None => format!("\n            {}", pairs(bytes)),
     }
@@ -141,16 +175,35 @@ fn extension((is_critical, extension): &(bool, Extension), is_3: bool) -> String
     let (name, value) = match extension {
         Extension::SubjectKey(key) => ("X509v3 Subject Key Identifier", id(&key.0)),
         Extension::AuthorityKey(key) if is_3 => ("X509v3 Authority Key Identifier", id(&key.0)),
-        Extension::AuthorityKey(key) => ("X509v3 Authority Key Identifier", format!("keyid:{}\n", id(&key.0))),
+        Extension::AuthorityKey(key) => (
+            "X509v3 Authority Key Identifier",
+            format!("keyid:{}\n", id(&key.0)),
+        ),
         Extension::Constraints { is_ca, path_length } => {
-            let length = path_length.map(|length| format!(", pathlen:{length}")).unwrap_or_default();
-            ("X509v3 Basic Constraints", format!("CA:{}{length}", if *is_ca { "TRUE" } else { "FALSE" }))
+            let length = path_length
+                .map(|length| format!(", pathlen:{length}"))
+                .unwrap_or_default();
+            (
+                "X509v3 Basic Constraints",
+                format!("CA:{}{length}", if *is_ca { "TRUE" } else { "FALSE" }),
+            )
         }
         Extension::KeyUsage(bits) => {
-            let uses = KEY_USAGES.iter().enumerate().filter(|(bit, _)| bits & 1 << bit != 0);
-            ("X509v3 Key Usage", uses.map(|(_, (_, words))| *words).collect::<Vec<_>>().join(", "))
+            let uses = KEY_USAGES
+                .iter()
+                .enumerate()
+                .filter(|(bit, _)| bits & 1 << bit != 0);
+            (
+                "X509v3 Key Usage",
+                uses.map(|(_, (_, words))| *words)
+                    .collect::<Vec<_>>()
+                    .join(", "),
+            )
         }
         Extension::Other(oid) => (oid.as_str(), String::new()),
     };
-    format!("            {name}: {}\n                {value}\n", if *is_critical { "critical" } else { "" })
+    format!(
+        "            {name}: {}\n                {value}\n",
+        if *is_critical { "critical" } else { "" }
+    )
 }

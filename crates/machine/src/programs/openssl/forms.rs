@@ -47,13 +47,25 @@ pub(super) fn rsa(call: &mut Call) -> Result<(), Stop> {
     if is_public && options.has("check") {
         return Err(call.fail("Only private keys can be checked"));
     }
-    let name = if is_public { "Public Key" } else { "Private Key" };
-    let file = KeyFile { file: options.get("in"), form: options.get("inform"), is_public, passphrase, name };
+    let name = if is_public {
+        "Public Key"
+    } else {
+        "Private Key"
+    };
+    let file = KeyFile {
+        file: options.get("in"),
+        form: options.get("inform"),
+        is_public,
+        passphrase,
+        name,
+    };
     let key = call.read_key(file)?;
     if !matches!(key.kind, KeyKind::Rsa(_)) {
         return Err(call.fail(&messages(&[messages::NO_RSA_KEY])));
     }
-    call.open(options.get("out"), |file, error| format!("{file}: {}", wording::linux(error)))?;
+    call.open(options.get("out"), |file, error| {
+        format!("{file}: {}", wording::linux(error))
+    })?;
     let mut shown = String::new();
     if options.has("modulus") {
         shown += &format!("Modulus={}\n", to_hex(&key.modulus).to_uppercase());
@@ -92,10 +104,18 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&PKEY)?;
     let passphrase = call.given_passphrase(options.get("passin"))?;
     let new_passphrase = call.given_passphrase(options.get("passout"))?;
-    call.open(options.get("out"), |file, _| format!("Can't open output file {file}"))?;
+    call.open(options.get("out"), |file, _| {
+        format!("Can't open output file {file}")
+    })?;
     let is_public = options.has("pubin");
     let name = if is_public { "Public Key" } else { "key" };
-    let file = KeyFile { file: options.get("in"), form: options.get("inform"), is_public, passphrase, name };
+    let file = KeyFile {
+        file: options.get("in"),
+        form: options.get("inform"),
+        is_public,
+        passphrase,
+        name,
+    };
     let key = call.read_key(file)?;
     let pem = is_pem(options.get("outform"));
     if options.has("noout") {
@@ -105,7 +125,10 @@ pub(super) fn pkey(call: &mut Call) -> Result<(), Stop> {
         return call.write_key("", key.bytes, Form::Public { pem });
     }
     let form = match new_passphrase {
-        _ if !pem => Form::Traditional { pem: false, encryption: None },
+        _ if !pem => Form::Traditional {
+            pem: false,
+            encryption: None,
+        },
         _ if !options.has("aes256") && !options.has("aes-256-cbc") => Form::Pkcs8 { pem: true },
         Some(given) => call.protected(given),
         None => match call.ask_pem_passphrase()? {

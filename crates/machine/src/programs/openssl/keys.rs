@@ -57,25 +57,40 @@ const ECPARAM: Known = Known {
 pub(super) fn progress(tested: u32, found: Option<u32>, is_3: bool) -> String {
     let dots = ".".repeat(tested as usize);
     let Some(bits) = found else { return dots };
-    let checks = CHECKS.iter().find(|(least, _)| bits / 2 >= *least).map_or(0, |(_, checks)| *checks);
-    format!("{dots}{}\n", "+".repeat(if is_3 { CHECKS_OF_3 } else { checks }))
+    let checks = CHECKS
+        .iter()
+        .find(|(least, _)| bits / 2 >= *least)
+        .map_or(0, |(_, checks)| *checks);
+    format!(
+        "{dots}{}\n",
+        "+".repeat(if is_3 { CHECKS_OF_3 } else { checks })
+    )
 }
 
 /// Makes an RSA key.
 pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&GENRSA)?;
-    let Ok(bits) = options.operands.first().map_or(Ok(2_048), |bits| bits.parse::<u32>()) else {
+    let Ok(bits) = options
+        .operands
+        .first()
+        .map_or(Ok(2_048), |bits| bits.parse::<u32>())
+    else {
         return Err(call.usage(GENRSA.usage));
     };
     if !Search::is_offered(bits) {
         return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
-    let (file, passphrase) = (options.get("out"), call.given_passphrase(options.get("passout"))?);
+    let (file, passphrase) = (
+        options.get("out"),
+        call.given_passphrase(options.get("passout"))?,
+    );
     call.open_out(&options)?;
     call.keep_private(file);
     let is_3 = call.is_3();
     if !is_3 {
-        call.say(&format!("Generating RSA private key, {bits} bit long modulus"));
+        call.say(&format!(
+            "Generating RSA private key, {bits} bit long modulus"
+        ));
     }
     let key = call.new_rsa_key(bits)?;
     if !is_3 {
@@ -96,7 +111,12 @@ pub(super) fn genrsa(call: &mut Call) -> Result<(), Stop> {
 }
 
 /// Returns the form in which `genrsa` and `rsa` write a private key to a file. That of version 3 is PKCS#8.
-pub(super) fn usual_form(call: &mut Call, pem: bool, encryption: Option<Encryption>, file: Option<&str>) -> Form {
+pub(super) fn usual_form(
+    call: &mut Call,
+    pem: bool,
+    encryption: Option<Encryption>,
+    file: Option<&str>,
+) -> Form {
     call.keep_private(file);
     match encryption {
         Some(encryption) if call.is_3() => Form::Protected(encryption),
@@ -108,11 +128,17 @@ pub(super) fn usual_form(call: &mut Call, pem: bool, encryption: Option<Encrypti
 /// Makes a key of any kind.
 pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&GENPKEY)?;
-    let kind = match options.get("algorithm").map(str::to_ascii_uppercase).as_deref() {
+    let kind = match options
+        .get("algorithm")
+        .map(str::to_ascii_uppercase)
+        .as_deref()
+    {
         None => return Err(call.usage(GENPKEY.usage)),
         Some("RSA") => Kind::Rsa(if call.is_3() { 2_048 } else { 1_024 }),
         Some("EC") => Kind::Ec(None),
-        Some("DSA" | "DH" | "HMAC" | "CMAC") => return Err(call.report_unsupported("with this algorithm")),
+        Some("DSA" | "DH" | "HMAC" | "CMAC") => {
+            return Err(call.report_unsupported("with this algorithm"));
+        }
         Some(_) => {
             let algorithm = options.get("algorithm").unwrap_or_default();
             return Err(call.fail(&format!("Algorithm {algorithm} not found")));
@@ -125,17 +151,29 @@ pub(super) fn genpkey(call: &mut Call) -> Result<(), Stop> {
         return Err(call.report_unsupported(&format!("with a key size of {bits} bits")));
     }
     let passphrase = call.given_passphrase(options.get("pass"))?;
-    call.open(options.get("out"), |file, _| format!("Can't open output file {file}"))?;
+    call.open(options.get("out"), |file, _| {
+        format!("Can't open output file {file}")
+    })?;
     call.keep_private(options.get("out"));
     let key = match kind {
         Kind::Rsa(bits) => call.new_rsa_key(bits)?,
         Kind::Ec(Some(curve)) => new_key(call, curve)?,
         Kind::Ec(None) => {
-            return Err(call.fail(&format!("Error generating key\n{}", messages(&[messages::CURVE_MISSING]))));
+            return Err(call.fail(&format!(
+                "Error generating key\n{}",
+                messages(&[messages::CURVE_MISSING])
+            )));
         }
     };
     if !is_pem(options.get("outform")) {
-        return call.write_key("", key, Form::Traditional { pem: false, encryption: None });
+        return call.write_key(
+            "",
+            key,
+            Form::Traditional {
+                pem: false,
+                encryption: None,
+            },
+        );
     }
     if !options.has("aes256") && !options.has("aes-256-cbc") {
         return call.write_key("", key, Form::Pkcs8 { pem: true });
@@ -178,14 +216,16 @@ impl Kind {
                     }
                     _ => messages(&messages::KEY_BITS),
                 },
-                (Self::Rsa(_), ("rsa_keygen_pubexp", "65537")) | (Self::Ec(_), ("ec_param_enc", "named_curve")) => {
+                (Self::Rsa(_), ("rsa_keygen_pubexp", "65537"))
+                | (Self::Ec(_), ("ec_param_enc", "named_curve")) => {
                     continue;
                 }
                 (Self::Ec(named), ("ec_paramgen_curve", name)) if curve(name).is_some() => {
                     *named = curve(name);
                     continue;
                 }
-                (Self::Rsa(_), ("rsa_keygen_pubexp", _)) | (Self::Ec(_), ("ec_param_enc", "explicit")) => {
+                (Self::Rsa(_), ("rsa_keygen_pubexp", _))
+                | (Self::Ec(_), ("ec_param_enc", "explicit")) => {
                     return Err(call.report_unsupported(&format!("-pkeyopt {value}")));
                 }
                 (Self::Ec(_), ("ec_paramgen_curve", curve)) if is_other_curve(curve) => {
@@ -210,10 +250,14 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
         Some(name) if curve(name).is_some() => {}
         Some("secp256r1") => call.say("using curve name prime256v1 instead of secp256r1"),
         None => return Err(call.report_unsupported("without -name")),
-        Some(name) if is_other_curve(name) => return Err(call.report_unsupported(&format!("-name {name}"))),
+        Some(name) if is_other_curve(name) => {
+            return Err(call.report_unsupported(&format!("-name {name}")));
+        }
         Some(name) => return Err(call.fail(&format!("unknown curve name ({name})"))),
     }
-    call.open(options.get("out"), |file, error| format!("{file}: {}", wording::linux(error)))?;
+    call.open(options.get("out"), |file, error| {
+        format!("{file}: {}", wording::linux(error))
+    })?;
     let kind = options.get("name").and_then(curve).unwrap_or(KeyKind::P256);
     let curve = match kind {
         _ if options.has("noout") => "",
@@ -226,7 +270,14 @@ pub(super) fn ecparam(call: &mut Call) -> Result<(), Stop> {
     }
     call.keep_private(options.get("out"));
     let key = new_key(call, kind)?;
-    call.write_key(curve, key, Form::Traditional { pem: true, encryption: None })
+    call.write_key(
+        curve,
+        key,
+        Form::Traditional {
+            pem: true,
+            encryption: None,
+        },
+    )
 }
 
 /// Returns the kind of keys on the curve of this name.

@@ -7,23 +7,29 @@ use crate::{files::FileError, support::wording};
 pub(super) const THREAD: &str = "140271926343568";
 
 /// A new passphrase could not be read.
-pub(super) const NO_NEW_PASSPHRASE: &str = "0906906F:PEM routines:PEM_ASN1_write_bio:read key:pem_lib.c:385:";
+pub(super) const NO_NEW_PASSPHRASE: &str =
+    "0906906F:PEM routines:PEM_ASN1_write_bio:read key:pem_lib.c:385:";
 /// The passphrase of a key could not be read.
-pub(super) const NO_PASSPHRASE: &str = "0906A068:PEM routines:PEM_do_header:bad password read:pem_lib.c:463:";
+pub(super) const NO_PASSPHRASE: &str =
+    "0906A068:PEM routines:PEM_do_header:bad password read:pem_lib.c:463:";
 /// The library itself has asked for a passphrase in vain.
-pub(super) const NOT_ASKED: &str = "0906406D:PEM routines:PEM_def_callback:problems getting password:pem_lib.c:116:";
+pub(super) const NOT_ASKED: &str =
+    "0906406D:PEM routines:PEM_def_callback:problems getting password:pem_lib.c:116:";
 /// A passphrase has the wrong length; the greatest one follows.
-pub(super) const LENGTH: &str = "28069065:lib(40):UI_set_result:result too small:ui_lib.c:831:You must type in 4 to ";
+pub(super) const LENGTH: &str =
+    "28069065:lib(40):UI_set_result:result too small:ui_lib.c:831:You must type in 4 to ";
 /// The key has another kind.
 pub(super) const NO_RSA_KEY: &str =
     "0607907F:digital envelope routines:EVP_PKEY_get1_RSA:expecting an rsa key:p_lib.c:287:";
 /// What was to be signed is no digest of that kind.
-pub(super) const DIGEST_LENGTH: &str = "0408E08F:rsa routines:PKEY_RSA_SIGN:invalid digest length:rsa_pmeth.c:228:";
+pub(super) const DIGEST_LENGTH: &str =
+    "0408E08F:rsa routines:PKEY_RSA_SIGN:invalid digest length:rsa_pmeth.c:228:";
 /// What was to be signed is too long.
 pub(super) const TOO_LONG: &str =
     "0406C06E:rsa routines:RSA_padding_add_PKCS1_type_1:data too large for key size:rsa_pk1.c:74:";
 /// The key is too small for a signature over such a digest.
-pub(super) const KEY_TOO_SMALL: &str = "04075070:rsa routines:RSA_sign:digest too big for rsa key:rsa_sign.c:122:";
+pub(super) const KEY_TOO_SMALL: &str =
+    "04075070:rsa routines:RSA_sign:digest too big for rsa key:rsa_sign.c:122:";
 /// A folder cannot be read as a file.
 pub(super) const READ_FOLDER: [&str; 2] = [
     "0200B015:system library:fread:Is a directory:bss_file.c:255:",
@@ -33,7 +39,8 @@ pub(super) const READ_FOLDER: [&str; 2] = [
 pub(super) const NO_DIGEST: &str =
     "06096098:digital envelope routines:EVP_PKEY_CTX_ctrl_str:invalid digest:pmeth_lib.c:397:";
 /// There is no such curve.
-pub(super) const NO_CURVE: &str = "100C608D:elliptic curve routines:PKEY_EC_CTRL_STR:invalid curve:ec_pmeth.c:422:";
+pub(super) const NO_CURVE: &str =
+    "100C608D:elliptic curve routines:PKEY_EC_CTRL_STR:invalid curve:ec_pmeth.c:422:";
 /// No curve was named.
 pub(super) const CURVE_MISSING: &str =
     "100C708B:elliptic curve routines:PKEY_EC_KEYGEN:no parameters set:ec_pmeth.c:476:";
@@ -61,32 +68,49 @@ const BAD_DECRYPT_PKCS8: [&str; 4] = [
 
 /// Returns messages, one on each line.
 pub(super) fn messages(texts: &[&str]) -> String {
-    let lines: Vec<String> = texts.iter().map(|text| format!("{THREAD}:error:{text}")).collect();
+    let lines: Vec<String> = texts
+        .iter()
+        .map(|text| format!("{THREAD}:error:{text}"))
+        .collect();
     lines.join("\n")
 }
 
 /// Returns why a passphrase does not open the key in a file.
 pub(super) fn bad_decrypt(file: &[u8]) -> String {
     let is_pkcs8 = String::from_utf8_lossy(file).contains("BEGIN ENCRYPTED PRIVATE KEY");
-    messages(if is_pkcs8 { &BAD_DECRYPT_PKCS8 } else { &BAD_DECRYPT })
+    messages(if is_pkcs8 {
+        &BAD_DECRYPT_PKCS8
+    } else {
+        &BAD_DECRYPT
+    })
 }
 
 /// Returns true if a file has the first line of a key in PEM.
 pub(super) fn has_start(file: &[u8], is_public: bool) -> bool {
-    let end = if is_public { "PUBLIC KEY-----" } else { "PRIVATE KEY-----" };
+    let end = if is_public {
+        "PUBLIC KEY-----"
+    } else {
+        "PRIVATE KEY-----"
+    };
     let text = String::from_utf8_lossy(file);
-    text.lines().any(|line| line.starts_with("-----BEGIN ") && line.trim_end().ends_with(end))
+    text.lines()
+        .any(|line| line.starts_with("-----BEGIN ") && line.trim_end().ends_with(end))
 }
 
 /// Returns why a file is no key.
 pub(super) fn no_key(file: &[u8], is_der: bool, is_public: bool) -> String {
-    let (expected, kind) =
-        if is_public { ("PUBLIC KEY", "X509_PUBKEY") } else { ("ANY PRIVATE KEY", "PKCS8_PRIV_KEY_INFO") };
+    let (expected, kind) = if is_public {
+        ("PUBLIC KEY", "X509_PUBKEY")
+    } else {
+        ("ANY PRIVATE KEY", "PKCS8_PRIV_KEY_INFO")
+    };
     let read = "PEM routines:PEM_read_bio";
     match () {
         () if is_der => messages(&[
             "0D0680A8:asn1 encoding routines:ASN1_CHECK_TLEN:wrong tag:tasn_dec.c:1239:",
-            &format!("0D07803A:asn1 encoding routines:ASN1_ITEM_EX_D2I:nested asn1 error:tasn_dec.c:405:Type={kind}"),
+            &format!(
+                "0D07803A:asn1 encoding routines:ASN1_ITEM_EX_D2I:nested asn1 error:tasn_dec.c:405:Type={kind}"
+            ),
         ]),
         () if !has_start(file, is_public) => no_start(expected),
         () if !String::from_utf8_lossy(file).contains("-----END ") => {
@@ -98,23 +122,34 @@ pub(super) fn no_key(file: &[u8], is_der: bool, is_public: bool) -> String {
 
 /// Returns what is said of a file without the PEM block that is expected.
 pub(super) fn no_start(expected: &str) -> String {
-    messages(&[&format!("0906D06C:PEM routines:PEM_read_bio:no start line:pem_lib.c:707:Expecting: {expected}")])
+    messages(&[&format!(
+        "0906D06C:PEM routines:PEM_read_bio:no start line:pem_lib.c:707:Expecting: {expected}"
+    )])
 }
 
 /// Returns what is said of a file of trusted certificates that cannot be opened.
 pub(super) fn not_loaded(file: &str, error: FileError) -> String {
-    let why = messages(&["0B084002:x509 certificate routines:X509_load_cert_crl_file:system lib:by_file.c:253:"]);
+    let why = messages(&[
+        "0B084002:x509 certificate routines:X509_load_cert_crl_file:system lib:by_file.c:253:",
+    ]);
     format!("{}\n{why}", not_opened_new(file, "r", error))
 }
 
 /// Returns the same as [`not_opened`], after the words of the system.
 pub(super) fn not_opened_in_words(file: &str, how: &str, error: FileError) -> String {
-    format!("{file}: {}\n{}", wording::linux(error), not_opened(file, how, error))
+    format!(
+        "{file}: {}\n{}",
+        wording::linux(error),
+        not_opened(file, how, error)
+    )
 }
 
 /// Returns what is said of a file that cannot be opened in this way (`r`, `w`).
 pub(super) fn not_opened(file: &str, how: &str, error: FileError) -> String {
-    messages(&[&fopen(file, how, error, 402), "20074002:BIO routines:FILE_CTRL:system lib:bss_file.c:404:"])
+    messages(&[
+        &fopen(file, how, error, 402),
+        "20074002:BIO routines:FILE_CTRL:system lib:bss_file.c:404:",
+    ])
 }
 
 /// Returns the same for a file that is opened in the other of two ways (`rb`, `wb`).
@@ -135,5 +170,7 @@ fn fopen(file: &str, how: &str, error: FileError, line: u32) -> String {
         FileError::Full => 28,
     };
     let why = wording::linux(error);
-    format!("02001{number:03X}:system library:fopen:{why}:bss_file.c:{line}:fopen('{file}','{how}')")
+    format!(
+        "02001{number:03X}:system library:fopen:{why}:bss_file.c:{line}:fopen('{file}','{how}')"
+    )
 }

@@ -111,7 +111,9 @@ impl Run for Openssl {
                 }
                 return Outcome::Running;
             }
-            Event::EndOfInput if self.progress.waits_for == Some(Need::Input) => self.progress.input_has_ended = true,
+            Event::EndOfInput if self.progress.waits_for == Some(Need::Input) => {
+                self.progress.input_has_ended = true
+            }
             Event::EndOfInput => {
                 if self.is_at_prompt() {
                     context.write_to(&Sink::Terminal, b"\n");
@@ -143,7 +145,14 @@ impl Openssl {
             return Outcome::Ended(refuse(name, context));
         };
         let (entries, jobs) = (self.progress.entries.clone(), self.progress.answers.clone());
-        match command(&mut Call::new(&mut self.progress, &entries, &jobs, name, arguments, context)) {
+        match command(&mut Call::new(
+            &mut self.progress,
+            &entries,
+            &jobs,
+            name,
+            arguments,
+            context,
+        )) {
             Ok(()) => {
                 if ["genrsa", "pkey", "rsa"].contains(&name.as_str()) {
                     context.console.report(ToolEvent::KeyWritten);
@@ -160,7 +169,9 @@ impl Openssl {
 
     /// Takes the answer to the job that it waits for.
     fn take(&mut self, answer: JobOutput, context: &mut ProgramContext) {
-        let Some(Need::Job(job)) = self.progress.waits_for.take() else { return };
+        let Some(Need::Job(job)) = self.progress.waits_for.take() else {
+            return;
+        };
         let is_3 = context.machine().era.versions().openssl >= OpenSsl::V3;
         let mut show = |tested, found| {
             if !(is_3 && self.arguments.first().is_some_and(|name| name == "genrsa")) {
@@ -189,7 +200,9 @@ fn refuse(name: &str, context: &mut ProgramContext) -> i32 {
     }
     context.refuse("openssl", "usage");
     if context.machine().era.versions().openssl >= OpenSsl::V3 {
-        context.error_line(&format!("Invalid command '{name}'; type \"help\" for a list."));
+        context.error_line(&format!(
+            "Invalid command '{name}'; type \"help\" for a list."
+        ));
         return 1;
     }
     context.error_line(&format!("openssl:Error: '{name}' is an invalid command."));

@@ -39,7 +39,10 @@ pub(super) enum Wrong {
 impl Known {
     /// Returns what the command says of an argument that it does not know.
     pub fn complaint(&self, argument: &str) -> String {
-        let unknown = self.unknown.replace("{}", argument).replace("{name}", argument.trim_start_matches('-'));
+        let unknown = self
+            .unknown
+            .replace("{}", argument)
+            .replace("{name}", argument.trim_start_matches('-'));
         format!("{unknown}\n{}", self.usage).trim().to_owned()
     }
 }
@@ -60,7 +63,10 @@ impl Options {
             };
             let is_in = |names: &str| names.split_ascii_whitespace().any(|known| known == name);
             let value = match () {
-                () if is_in(known.values) => rest.next().ok_or_else(|| Wrong::Usage(known.usage.to_owned()))?.clone(),
+                () if is_in(known.values) => rest
+                    .next()
+                    .ok_or_else(|| Wrong::Usage(known.usage.to_owned()))?
+                    .clone(),
                 () if is_in(known.flags) => String::new(),
                 () if is_in(known.others) => return Err(Wrong::Missing(argument.clone())),
                 () => return Err(Wrong::Unknown(argument.clone())),
@@ -77,11 +83,17 @@ impl Options {
 
     /// Returns all values of an option.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
-        self.given.iter().filter(move |(given, _)| given == name).map(|(_, value)| value.as_str())
+        self.given
+            .iter()
+            .filter(move |(given, _)| given == name)
+            .map(|(_, value)| value.as_str())
     }
 
     /// Returns the last value of an option.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.given.iter().rfind(|(given, _)| given == name).map(|(_, value)| value.as_str())
+        self.given
+            .iter()
+            .rfind(|(given, _)| given == name)
+            .map(|(_, value)| value.as_str())
     }
 }

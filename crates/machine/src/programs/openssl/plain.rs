@@ -55,7 +55,9 @@ pub(super) fn rand(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&RAND)?;
     let (hex, base64) = (options.has("hex"), options.has("base64"));
     let digits = |count: &String| {
-        let end = count.find(|digit: char| !digit.is_ascii_digit()).unwrap_or(count.len());
+        let end = count
+            .find(|digit: char| !digit.is_ascii_digit())
+            .unwrap_or(count.len());
         count[..end].parse::<usize>().ok()
     };
     let [Some(count)] = options.operands.iter().map(digits).collect::<Vec<_>>()[..] else {
@@ -67,8 +69,12 @@ pub(super) fn rand(call: &mut Call) -> Result<(), Stop> {
     if count > RAND_MAX {
         return Err(call.report_unsupported("with more than 1 MiB of output"));
     }
-    call.open(options.get("out"), |file, error| messages::not_opened(file, "w", error))?;
-    let mut bytes: Vec<u8> = (0..count.div_ceil(32)).flat_map(|part| call.chance(&part.to_string())).collect();
+    call.open(options.get("out"), |file, error| {
+        messages::not_opened(file, "w", error)
+    })?;
+    let mut bytes: Vec<u8> = (0..count.div_ceil(32))
+        .flat_map(|part| call.chance(&part.to_string()))
+        .collect();
     bytes.truncate(count);
     call.write(&match () {
         () if hex => format!("{}\n", to_hex(&bytes)).into_bytes(),
@@ -84,7 +90,11 @@ pub(super) fn version(call: &mut Call) -> Result<(), Stop> {
     if !options.operands.is_empty() {
         return Err(call.usage(VERSION.usage));
     }
-    let version = if call.is_3() { version_3::VERSION } else { "OpenSSL 1.0.2k-fips  26 Jan 2017" };
+    let version = if call.is_3() {
+        version_3::VERSION
+    } else {
+        "OpenSSL 1.0.2k-fips  26 Jan 2017"
+    };
     call.context.line(version);
     Ok(())
 }
@@ -100,7 +110,11 @@ pub(super) fn base64(call: &mut Call) -> Result<(), Stop> {
     }
     let complaint = |how| {
         move |file: &str, error| {
-            format!("{file}: {}\n{}", wording::linux(error), messages::not_opened(file, how, error))
+            format!(
+                "{file}: {}\n{}",
+                wording::linux(error),
+                messages::not_opened(file, how, error)
+            )
         }
     };
     let bytes = match options.get("in").map(|file| (file, call.read(file))) {

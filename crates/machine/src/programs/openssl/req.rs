@@ -29,11 +29,19 @@ const REQ: Known = Known {
 /// Runs `req`.
 pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
     let options = call.options(&REQ)?;
-    let newer = ["addext", "noenc"].into_iter().find(|name| options.has(name) && !call.is_3());
-    if let Some(wrong) = options.operands.first().cloned().or(newer.map(|name| format!("-{name}"))) {
+    let newer = ["addext", "noenc"]
+        .into_iter()
+        .find(|name| options.has(name) && !call.is_3());
+    if let Some(wrong) = options
+        .operands
+        .first()
+        .cloned()
+        .or(newer.map(|name| format!("-{name}")))
+    {
         return Err(call.unknown_argument(&REQ, &wrong));
     }
-    let is_new = options.has("new") || options.has("newkey") || options.has("x509") && !options.has("in");
+    let is_new =
+        options.has("new") || options.has("newkey") || options.has("x509") && !options.has("in");
     let made = match (is_new, options.has("x509")) {
         (true, _) => make(call, &options)?,
         (false, true) => return Err(call.report_unsupported("-x509 -in")),
@@ -52,10 +60,23 @@ pub(super) fn req(call: &mut Call) -> Result<(), Stop> {
     let parts = [
         ("pubkey", pem("PUBLIC KEY", &made.public_key.0)),
         ("text", describe::text(&made, is_3)),
-        ("subject", format!("subject={}\n", describe::name(&made.subject, Style::Slashes.or_3(is_3)))),
-        ("modulus", format!("Modulus={}\n", to_hex(&made.number.0).to_uppercase())),
+        (
+            "subject",
+            format!(
+                "subject={}\n",
+                describe::name(&made.subject, Style::Slashes.or_3(is_3))
+            ),
+        ),
+        (
+            "modulus",
+            format!("Modulus={}\n", to_hex(&made.number.0).to_uppercase()),
+        ),
     ];
-    let shown: String = parts.into_iter().filter(|(option, _)| options.has(option)).map(|(_, text)| text).collect();
+    let shown: String = parts
+        .into_iter()
+        .filter(|(option, _)| options.has(option))
+        .map(|(_, text)| text)
+        .collect();
     call.write_certificate(&shown, &made, &options);
     Ok(())
 }
@@ -68,39 +89,81 @@ fn make(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
     let mut extensions = vec![
         (false, Extension::SubjectKey(Bytes::default())),
         (false, Extension::AuthorityKey(Bytes::default())),
-        (call.is_3(), Extension::Constraints { is_ca: true, path_length: None }),
+        (
+            call.is_3(),
+            Extension::Constraints {
+                is_ca: true,
+                path_length: None,
+            },
+        ),
     ];
     match options.get("extensions") {
-        _ if options.has("addext") && !is_certificate => return Err(call.report_unsupported("-addext without -x509")),
-        Some(section) if section != "v3_ca" => return Err(call.report_unsupported(&format!("-extensions {section}"))),
+        _ if options.has("addext") && !is_certificate => {
+            return Err(call.report_unsupported("-addext without -x509"));
+        }
+        Some(section) if section != "v3_ca" => {
+            return Err(call.report_unsupported(&format!("-extensions {section}")));
+        }
         _ => call.add_extensions(&mut extensions, options.all("addext"))?,
     }
-    let serial = call.given_serial(options)?.unwrap_or_else(|| call.random_serial());
+    let serial = call
+        .given_serial(options)?
+        .unwrap_or_else(|| call.random_serial());
     let key = match options.get("key") {
         Some(file) => {
-            let (form, passphrase) = (options.get("keyform"), call.given_passphrase(options.get("passin"))?);
-            call.read_key(KeyFile { file: Some(file), form, is_public: false, passphrase, name: "Private Key" })?.bytes
+            let (form, passphrase) = (
+                options.get("keyform"),
+                call.given_passphrase(options.get("passin"))?,
+            );
+            call.read_key(KeyFile {
+                file: Some(file),
+                form,
+                is_public: false,
+                passphrase,
+                name: "Private Key",
+            })?
+            .bytes
         }
         None => new_key(call, options)?,
     };
     let subject = subject(call, options)?;
     let issuance = is_certificate.then(|| call.issuance(subject.clone(), serial, days));
-    call.sign(Template { key, digest_bits: digest_bits(options), subject, public_key: None, issuance, extensions })
+    call.sign(Template {
+        key,
+        digest_bits: digest_bits(options),
+        subject,
+        public_key: None,
+        issuance,
+        extensions,
+    })
 }
 
 /// Makes the key of `-newkey`, and writes it to the file of `-keyout`.
 fn new_key(call: &mut Call, options: &Options) -> Result<Bytes, Stop> {
     let asked = options.get("newkey").unwrap_or("rsa");
-    let setting = |name: &str| options.all("pkeyopt").find_map(|setting| setting.strip_prefix(name));
-    let rsa = |bits: &str| bits.parse().ok().filter(|bits| Search::is_offered(*bits)).map(KeyKind::Rsa);
+    let setting = |name: &str| {
+        options
+            .all("pkeyopt")
+            .find_map(|setting| setting.strip_prefix(name))
+    };
+    let rsa = |bits: &str| {
+        bits.parse()
+            .ok()
+            .filter(|bits| Search::is_offered(*bits))
+            .map(KeyKind::Rsa)
+    };
     let kind = match asked.to_ascii_lowercase().as_str() {
         "rsa" => rsa(setting("rsa_keygen_bits:").unwrap_or("2048")),
         "ec" => setting("ec_paramgen_curve:").and_then(keys::curve),
         other => rsa(other.trim_start_matches("rsa:")),
     };
-    let Some(kind) = kind else { return Err(call.report_unsupported(&format!("-newkey {asked} with these options"))) };
-    let (file, given) =
-        (options.get("keyout").unwrap_or("privkey.pem"), call.given_passphrase(options.get("passout"))?);
+    let Some(kind) = kind else {
+        return Err(call.report_unsupported(&format!("-newkey {asked} with these options")));
+    };
+    let (file, given) = (
+        options.get("keyout").unwrap_or("privkey.pem"),
+        call.given_passphrase(options.get("passout"))?,
+    );
     if !call.is_3() {
         call.say(&match kind {
             KeyKind::Rsa(bits) => format!("Generating a {bits} bit RSA private key"),

@@ -32,8 +32,15 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
         Some(Ok(seconds)) => seconds,
         Some(Err(_)) => return Err(call.unknown_argument(&VERIFY, "-attime")),
     };
-    let (trusted, untrusted) = (load(call, options.get("CAfile"))?, load(call, options.get("untrusted"))?);
-    let files = if options.operands.is_empty() { vec![None] } else { options.operands.iter().map(Some).collect() };
+    let (trusted, untrusted) = (
+        load(call, options.get("CAfile"))?,
+        load(call, options.get("untrusted"))?,
+    );
+    let files = if options.operands.is_empty() {
+        vec![None]
+    } else {
+        options.operands.iter().map(Some).collect()
+    };
     let mut are_valid = true;
     for file in files {
         let file = file.map(String::as_str);
@@ -44,23 +51,39 @@ pub(super) fn verify(call: &mut Call) -> Result<(), Stop> {
             }
             read => Box::new(read?),
         };
-        let task = Task::Check { certificate, trusted: trusted.clone(), untrusted: untrusted.clone(), now };
+        let task = Task::Check {
+            certificate,
+            trusted: trusted.clone(),
+            untrusted: untrusted.clone(),
+            now,
+        };
         let chain = Answer::chain(&call.job(task.job())?);
         if let Some(algorithm) = &chain.unsupported_algorithm {
-            return Err(call.report_unsupported(&format!("with the signature algorithm {algorithm}")));
+            return Err(
+                call.report_unsupported(&format!("with the signature algorithm {algorithm}"))
+            );
         }
         are_valid &= report(call, file.unwrap_or("stdin"), &chain);
     }
-    if are_valid { Ok(()) } else { Err(Stop::Ended(FAILED)) }
+    if are_valid {
+        Ok(())
+    } else {
+        Err(Stop::Ended(FAILED))
+    }
 }
 
 /// Reads all certificates of a file that an option names.
 fn load(call: &mut Call, file: Option<&str>) -> Result<Vec<Certificate>, Stop> {
-    let Some(file) = file else { return Ok(Vec::new()) };
+    let Some(file) = file else {
+        return Ok(Vec::new());
+    };
     match call.read_all(Some(file), Kind::Certificate, true)? {
         Ok(all) if !all.is_empty() => Ok(all),
         Ok(_) => Err(call.fail(&format!("Error loading file {file}"))),
-        Err(error) => Err(call.fail(&format!("Error loading file {file}\n{}", messages::not_loaded(file, error)))),
+        Err(error) => Err(call.fail(&format!(
+            "Error loading file {file}\n{}",
+            messages::not_loaded(file, error)
+        ))),
     }
 }
 
@@ -71,13 +94,20 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         .flaws
         .iter()
         .map(|(depth, flaw)| {
-            let name = chain.subjects.get(*depth).map(|name| describe::name(name, Style::Blanks.or_3(is_3)));
+            let name = chain
+                .subjects
+                .get(*depth)
+                .map(|name| describe::name(name, Style::Blanks.or_3(is_3)));
             let (number, words) = words(*flaw, is_3);
-            format!("{}\nerror {number} at {depth} depth lookup:{words}\n", name.unwrap_or_default())
+            format!(
+                "{}\nerror {number} at {depth} depth lookup:{words}\n",
+                name.unwrap_or_default()
+            )
         })
         .collect();
     // Version 1.0.2 names these, and says OK all the same.
-    let is_forgiven = |flaw: Flaw| !is_3 && matches!(flaw, Flaw::Expired | Flaw::SelfSigned | Flaw::NoCa);
+    let is_forgiven =
+        |flaw: Flaw| !is_3 && matches!(flaw, Flaw::Expired | Flaw::SelfSigned | Flaw::NoCa);
     let is_valid = chain.flaws.iter().all(|(_, flaw)| is_forgiven(*flaw));
     match is_valid {
         true => call.tell(&format!("{file}: {flaws}OK\n")),
@@ -85,7 +115,10 @@ fn report(call: &mut Call, file: &str, chain: &Chain) -> bool {
         false => call.tell(&format!("{file}: {flaws}")),
     }
     let event = match (&chain.flaws[..], chain.subjects.last()) {
-        ([], Some(root)) => ToolEvent::ChainVerified { root: root.common().to_owned(), length: chain.subjects.len() },
+        ([], Some(root)) => ToolEvent::ChainVerified {
+            root: root.common().to_owned(),
+            length: chain.subjects.len(),
+        },
         _ => ToolEvent::refused("openssl", "verify", "broken-chain"),
     };
     call.context.console.report(event);

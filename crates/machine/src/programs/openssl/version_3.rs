@@ -27,27 +27,34 @@ pub(super) const NO_NEW_PASSPHRASE: [&str; 4] = [
 ];
 
 /// A file has no certificate request.
-pub(super) const NO_REQUEST: &str =
-    "0480006C:PEM routines:get_name:no start line:../crypto/pem/pem_lib.c:760:Expecting: CERTIFICATE REQUEST";
+pub(super) const NO_REQUEST: &str = "0480006C:PEM routines:get_name:no start line:../crypto/pem/pem_lib.c:760:Expecting: CERTIFICATE REQUEST";
 
 /// A certificate and a key do not belong together.
-pub(super) const MISMATCH: &str =
-    "05800074:x509 certificate routines:X509_check_private_key:key values mismatch:../crypto/x509/x509_cmp.c:403:";
+pub(super) const MISMATCH: &str = "05800074:x509 certificate routines:X509_check_private_key:key values mismatch:../crypto/x509/x509_cmp.c:403:";
 
 /// Returns messages, one on each line.
 pub(super) fn messages(texts: &[&str]) -> String {
-    let lines: Vec<String> = texts.iter().map(|text| format!("{THREAD}:error:{text}")).collect();
+    let lines: Vec<String> = texts
+        .iter()
+        .map(|text| format!("{THREAD}:error:{text}"))
+        .collect();
     lines.join("\n")
 }
 
 /// Returns what is said of a file that cannot be opened for `reading` or `writing`.
 pub(super) fn not_opened(file: &str, purpose: &str, error: FileError) -> String {
-    format!("Can't open \"{file}\" for {purpose}, {}", wording::linux(error))
+    format!(
+        "Can't open \"{file}\" for {purpose}, {}",
+        wording::linux(error)
+    )
 }
 
 /// Returns what is said of the file of a key or a certificate that cannot be opened.
 pub(super) fn not_loaded(what: &str, file: &str, error: FileError) -> String {
-    format!("Could not open file or uri for loading {what} from {file}: {}", wording::linux(error))
+    format!(
+        "Could not open file or uri for loading {what} from {file}: {}",
+        wording::linux(error)
+    )
 }
 
 /// Returns what is said of such a file that does not have what is looked for.

@@ -37,28 +37,51 @@ pub(super) fn x509(call: &mut Call) -> Result<(), Stop> {
     }
     let certificate = match options.has("req") {
         true => sign(call, &options)?,
-        false => call.read_certificate(options.get("in"), is_pem(options.get("inform")), "Certificate")?,
+        false => call.read_certificate(
+            options.get("in"),
+            is_pem(options.get("inform")),
+            "Certificate",
+        )?,
     };
     if !options.has("req") && (options.has("CA") || options.has("signkey")) {
         return Err(call.report_unsupported("for re-signing an existing certificate"));
     }
     call.open_out(&options)?;
     let is_3 = call.is_3();
-    let shown: String = options.given.iter().filter_map(|(name, _)| show(name, &certificate, &options, is_3)).collect();
+    let shown: String = options
+        .given
+        .iter()
+        .filter_map(|(name, _)| show(name, &certificate, &options, is_3))
+        .collect();
     let Some(seconds) = options.get("checkend") else {
         call.write_certificate(&shown, &certificate, &options);
         return Ok(());
     };
-    let then = (call.started().unix_micros() / 1_000_000).saturating_add(seconds.parse().unwrap_or(0));
-    let expires = certificate.issuance.is_some_and(|issuance| issuance.not_after <= then);
-    call.write(format!("{shown}Certificate will {}expire\n", if expires { "" } else { "not " }).as_bytes());
+    let then =
+        (call.started().unix_micros() / 1_000_000).saturating_add(seconds.parse().unwrap_or(0));
+    let expires = certificate
+        .issuance
+        .is_some_and(|issuance| issuance.not_after <= then);
+    call.write(
+        format!(
+            "{shown}Certificate will {}expire\n",
+            if expires { "" } else { "not " }
+        )
+        .as_bytes(),
+    );
     if expires { Err(Stop::Ended(1)) } else { Ok(()) }
 }
 
 /// Returns what an option shows of a certificate.
 fn show(option: &str, certificate: &Certificate, options: &Options, is_3: bool) -> Option<String> {
     let issuance = certificate.issuance.as_ref()?;
-    let name = |name| format!("{}{}", if is_3 { "" } else { " " }, describe::name(name, Style::Slashes.or_3(is_3)));
+    let name = |name| {
+        format!(
+            "{}{}",
+            if is_3 { "" } else { " " },
+            describe::name(name, Style::Slashes.or_3(is_3))
+        )
+    };
     let start = || format!("notBefore={}\n", describe::date(issuance.not_before));
     let end = || format!("notAfter={}\n", describe::date(issuance.not_after));
     Some(match option {
@@ -77,8 +100,15 @@ fn show(option: &str, certificate: &Certificate, options: &Options, is_3: bool) 
             let mut names = options.given.iter().rev().map(|(name, _)| name.as_str());
             let named = names.find(|name| name.starts_with("sha") || *name == "md5");
             let bytes = named.and_then(|name| digest(name, &certificate.der.0));
-            let pairs = describe::pairs(bytes.as_ref().unwrap_or(&certificate.fingerprint.0)).to_uppercase();
-            let label = named.map_or("SHA1".to_owned(), |name| if is_3 { name.into() } else { name.to_uppercase() });
+            let pairs = describe::pairs(bytes.as_ref().unwrap_or(&certificate.fingerprint.0))
+                .to_uppercase();
+            let label = named.map_or("SHA1".to_owned(), |name| {
+                if is_3 {
+                    name.into()
+                } else {
+                    name.to_uppercase()
+                }
+            });
             format!("{label} Fingerprint={pairs}\n")
         }
         _ => return None,
@@ -87,7 +117,11 @@ fn show(option: &str, certificate: &Certificate, options: &Options, is_3: bool) 
 
 /// Makes a certificate of the request.
 fn sign(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
-    let (days, is_3, own_key) = (call.days(options)?, call.is_3(), options.get("signkey").or(options.get("key")));
+    let (days, is_3, own_key) = (
+        call.days(options)?,
+        call.is_3(),
+        options.get("signkey").or(options.get("key")),
+    );
     if options.has("sha1") || options.has("md5") {
         return Err(call.report_unsupported("-req with this digest"));
     }
@@ -104,55 +138,107 @@ fn sign(call: &mut Call, options: &Options) -> Result<Certificate, Stop> {
         };
         return Err(call.fail(what));
     }
-    call.say(if is_3 { "Certificate request self-signature ok" } else { "Signature ok" });
-    call.say(&format!("subject={}", describe::name(&request.subject, Style::Slashes.or_3(is_3))));
+    call.say(if is_3 {
+        "Certificate request self-signature ok"
+    } else {
+        "Signature ok"
+    });
+    call.say(&format!(
+        "subject={}",
+        describe::name(&request.subject, Style::Slashes.or_3(is_3))
+    ));
     if !has_key {
-        return Err(call.fail("We need a private key to sign with, use -key or -CAkey or -CA with private key"));
+        return Err(call.fail(
+            "We need a private key to sign with, use -key or -CAkey or -CA with private key",
+        ));
     }
-    let ca = options.get("CA").map(|file| call.read_certificate(Some(file), true, "CA Certificate")).transpose()?;
+    let ca = options
+        .get("CA")
+        .map(|file| call.read_certificate(Some(file), true, "CA Certificate"))
+        .transpose()?;
     call.open_out(options)?;
     let extensions = extensions(call, options, ca.as_ref())?;
     if !is_3 {
-        call.say(if ca.is_some() { "Getting CA Private Key" } else { "Getting Private key" });
+        call.say(if ca.is_some() {
+            "Getting CA Private Key"
+        } else {
+            "Getting Private key"
+        });
     }
     let (file, name) = match options.get("CA") {
         Some(file) => (options.get("CAkey").or(Some(file)), "CA Private Key"),
         None => (own_key, "Private key"),
     };
-    let (form, passphrase) = (options.get("CAkeyform"), call.given_passphrase(options.get("passin"))?);
-    let Key { bytes: key, .. } = call.read_key(KeyFile { file, form, is_public: false, passphrase, name })?;
+    let (form, passphrase) = (
+        options.get("CAkeyform"),
+        call.given_passphrase(options.get("passin"))?,
+    );
+    let Key { bytes: key, .. } = call.read_key(KeyFile {
+        file,
+        form,
+        is_public: false,
+        passphrase,
+        name,
+    })?;
     let (serial, serial_file) = serial(call, options)?;
     let public = call.key_file(key.clone(), Form::Public { pem: false })?;
     if ca.as_ref().is_some_and(|ca| ca.public_key.0 != public) {
         return Err(call.mismatch());
     }
-    let issuance = Some(call.issuance(ca.as_ref().unwrap_or(&request).subject.clone(), serial.clone(), days));
+    let issuance = Some(call.issuance(
+        ca.as_ref().unwrap_or(&request).subject.clone(),
+        serial.clone(),
+        days,
+    ));
     let (subject, public_key) = (request.subject, ca.map(|_| request.public_key));
-    let signed =
-        call.sign(Template { key, digest_bits: digest_bits(options), subject, public_key, issuance, extensions })?;
+    let signed = call.sign(Template {
+        key,
+        digest_bits: digest_bits(options),
+        subject,
+        public_key,
+        issuance,
+        extensions,
+    })?;
     if let Some(file) = serial_file {
-        call.write_file(&file, format!("{}\n", to_hex(&serial).to_uppercase()).as_bytes())?;
+        call.write_file(
+            &file,
+            format!("{}\n", to_hex(&serial).to_uppercase()).as_bytes(),
+        )?;
     }
     Ok(signed)
 }
 
 /// Returns the extensions of `-extfile`. Version 3.2 adds the identifiers of the keys.
-fn extensions(call: &mut Call, options: &Options, ca: Option<&Certificate>) -> Result<Vec<(bool, Extension)>, Stop> {
+fn extensions(
+    call: &mut Call,
+    options: &Options,
+    ca: Option<&Certificate>,
+) -> Result<Vec<(bool, Extension)>, Stop> {
     let mut extensions = Vec::new();
     if let Some(file) = options.get("extfile") {
-        let bytes = call.read(file).map_err(|_| call.fail(&format!("error loading the config file '{file}'")))?;
+        let bytes = call
+            .read(file)
+            .map_err(|_| call.fail(&format!("error loading the config file '{file}'")))?;
         let text = String::from_utf8_lossy(&bytes);
-        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+        let lines = text
+            .lines()
+            .map(str::trim)
+            .filter(|line| !line.is_empty() && !line.starts_with('#'));
         call.add_extensions(&mut extensions, lines)?;
     }
-    let ids = [Some(Extension::SubjectKey(Bytes::default())), ca.map(|_| Extension::AuthorityKey(Bytes::default()))];
+    let ids = [
+        Some(Extension::SubjectKey(Bytes::default())),
+        ca.map(|_| Extension::AuthorityKey(Bytes::default())),
+    ];
     for id in ids.into_iter().flatten().filter(|_| call.is_3()) {
         if extensions.iter().all(|(_, other)| *other != id) {
             extensions.push((false, id));
         }
     }
     for (_, extension) in &mut extensions {
-        if let (Extension::AuthorityKey(id), Some(own)) = (extension, ca.and_then(Certificate::subject_key)) {
+        if let (Extension::AuthorityKey(id), Some(own)) =
+            (extension, ca.and_then(Certificate::subject_key))
+        {
             id.clone_from(own);
         }
     }
@@ -167,7 +253,10 @@ fn serial(call: &mut Call, options: &Options) -> Result<(Vec<u8>, Option<String>
     };
     let beside = || format!("{}.srl", ca.rsplit_once('.').map_or(ca, |(stem, _)| stem));
     let file = options.get("CAserial").map_or_else(beside, str::to_owned);
-    match call.read(&file).map(|bytes| from_hex(String::from_utf8_lossy(&bytes).trim()).and_then(next)) {
+    match call
+        .read(&file)
+        .map(|bytes| from_hex(String::from_utf8_lossy(&bytes).trim()).and_then(next))
+    {
         Ok(Some(serial)) => Ok((serial, Some(file))),
         Ok(None) => Err(call.fail(&format!("unable to load number from {file}"))),
         Err(_) if options.has("CAcreateserial") => Ok((call.random_serial(), Some(file))),

@@ -80,7 +80,11 @@ enum After {
 impl Filter for Sed {
     const NAME: &'static str = "sed";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let known = [
             flag('n', "quiet"),
             flag('n', "silent"),
@@ -91,10 +95,16 @@ impl Filter for Sed {
             flag('s', "separate"),
             flag('u', "unbuffered"),
         ];
-        let Options { given, mut operands } = parse(Self::NAME, arguments, &known, "flz", context)?;
+        let Options {
+            given,
+            mut operands,
+        } = parse(Self::NAME, arguments, &known, "flz", context)?;
         let has = |letter| given.iter().any(|(given, _)| *given == letter);
-        let mut scripts: Vec<String> =
-            given.iter().filter(|(letter, _)| *letter == 'e').map(|(_, script)| script.clone()).collect();
+        let mut scripts: Vec<String> = given
+            .iter()
+            .filter(|(letter, _)| *letter == 'e')
+            .map(|(_, script)| script.clone())
+            .collect();
         if scripts.is_empty() {
             if operands.is_empty() {
                 context.error_line(usage(Self::NAME).trim_end());
@@ -103,14 +113,19 @@ impl Filter for Sed {
             scripts.push(operands.remove(0));
         }
         (self.is_quiet, self.is_extended) = (has('n'), has('E') || has('r'));
-        self.edits = given.iter().rfind(|(letter, _)| *letter == 'i').map(|(_, ending)| ending.clone());
+        self.edits = given
+            .iter()
+            .rfind(|(letter, _)| *letter == 'i')
+            .map(|(_, ending)| ending.clone());
         self.is_separate = has('s') || self.edits.is_some();
         match script::read(&scripts.join("\n"), self.is_extended) {
             Ok(_) => self.script = scripts.join("\n"),
             Err(Mistake::Unsupported(what)) => return Err(context.report_unsupported(&what)),
             Err(Mistake::At(at, words)) => {
                 let (expression, at) = place(&scripts, at);
-                context.error_line(&format!("sed: -e expression #{expression}, char {at}: {words}"));
+                context.error_line(&format!(
+                    "sed: -e expression #{expression}, char {at}: {words}"
+                ));
                 return Err(1);
             }
         }
@@ -134,7 +149,8 @@ impl Filter for Sed {
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
         let text = String::from_utf8_lossy(bytes);
-        self.lines.extend(text.split_inclusive('\n').map(String::from));
+        self.lines
+            .extend(text.split_inclusive('\n').map(String::from));
         let wants = self.run(false, context);
         if wants == Wants::Nothing {
             self.save(context);
@@ -159,7 +175,10 @@ impl Filter for Sed {
             FileError::IsAFolder if self.edits.is_some() => {
                 (format!("couldn't edit {file}: not a regular file"), PANIC)
             }
-            FileError::IsAFolder => (format!("read error on {file}: {}", wording::linux(error)), PANIC),
+            FileError::IsAFolder => (
+                format!("read error on {file}: {}", wording::linux(error)),
+                PANIC,
+            ),
             error => (format!("can't read {file}: {}", wording::linux(error)), 2),
         }
     }
@@ -169,7 +188,9 @@ impl Sed {
     /// Carries out the script for the lines that are there. The last of them may be the last of the input.
     fn run(&mut self, is_end: bool, context: &mut ProgramContext) -> Wants {
         // The script was checked at the start, so only a damaged record has a wrong one.
-        let Ok(script) = script::read(&self.script, self.is_extended) else { return Wants::Nothing };
+        let Ok(script) = script::read(&self.script, self.is_extended) else {
+            return Wants::Nothing;
+        };
         let mut wants = Wants::More;
         while self.line.is_some() || self.read_line() {
             match self.carry_out(&script, is_end) {
@@ -194,7 +215,9 @@ impl Sed {
 
     /// Reads the next line. Returns false if none is there.
     fn read_line(&mut self) -> bool {
-        let Some(mut line) = self.lines.pop_front() else { return false };
+        let Some(mut line) = self.lines.pop_front() else {
+            return false;
+        };
         self.is_open = !line.ends_with('\n');
         line.truncate(line.len() - usize::from(!self.is_open));
         self.number += 1;
@@ -208,9 +231,15 @@ impl Sed {
         let mut after = After::NextLine;
         while let Some(command) = script.get(self.at) {
             if !std::mem::take(&mut self.is_chosen) {
-                let Some(is_chosen) = self.is_for_line(command, is_end) else { return After::Wait };
+                let Some(is_chosen) = self.is_for_line(command, is_end) else {
+                    return After::Wait;
+                };
                 if is_chosen == command.is_negated {
-                    self.at = if let Action::Block(end) = command.action { end } else { self.at + 1 };
+                    self.at = if let Action::Block(end) = command.action {
+                        end
+                    } else {
+                        self.at + 1
+                    };
                     continue;
                 }
             }
@@ -227,7 +256,10 @@ impl Sed {
                 }
                 Action::Print => self.print_line(),
                 Action::PrintNumber => self.print(&self.number.to_string(), false),
-                Action::Quit { status, prints: is_printed } => {
+                Action::Quit {
+                    status,
+                    prints: is_printed,
+                } => {
                     (self.status, after) = (*status, After::Quit);
                     prints &= is_printed;
                     break;
@@ -242,8 +274,16 @@ impl Sed {
                     break;
                 }
                 Action::Translate(pairs) => {
-                    let replace = |from| pairs.iter().find(|(own, _)| *own == from).map_or(from, |(_, to)| *to);
-                    self.line = self.line.take().map(|line| line.chars().map(replace).collect::<String>());
+                    let replace = |from| {
+                        pairs
+                            .iter()
+                            .find(|(own, _)| *own == from)
+                            .map_or(from, |(_, to)| *to)
+                    };
+                    self.line = self
+                        .line
+                        .take()
+                        .map(|line| line.chars().map(replace).collect::<String>());
                 }
                 Action::Next | Action::Join if self.lines.is_empty() && is_end => break,
                 Action::Next | Action::Join if self.lines.is_empty() => {
@@ -282,7 +322,8 @@ impl Sed {
             Some(Lines::Range(start, end)) => (start, end),
         };
         if let Some(last) = self.ranges.get(&self.at).copied() {
-            let is_last = self.number >= last || matches!(end, End::Matches(regex) if self.matches(regex));
+            let is_last =
+                self.number >= last || matches!(end, End::Matches(regex) if self.matches(regex));
             if is_last {
                 self.ranges.remove(&self.at);
             }
@@ -309,12 +350,15 @@ impl Sed {
             Address::Last => self.lines.is_empty(),
             Address::Matches(regex) => self.matches(regex),
             Address::Every { first, step: 0 } => self.number == *first,
-            Address::Every { first, step } => self.number >= *first && (self.number - first).is_multiple_of(*step),
+            Address::Every { first, step } => {
+                self.number >= *first && (self.number - first).is_multiple_of(*step)
+            }
         })
     }
 
     fn matches(&mut self, regex: &Regex) -> bool {
-        self.used(regex).is_match(self.line.as_ref().map_or("", |line| &**line))
+        self.used(regex)
+            .is_match(self.line.as_ref().map_or("", |line| &**line))
     }
 
     /// Returns the expression that is meant, which is now the last one.
@@ -331,7 +375,13 @@ impl Sed {
 
     /// Replaces what matches in the line. Returns false if the line becomes too long.
     fn substitute(&mut self, substitution: &Substitution) -> bool {
-        let Substitution { regex, by, first, all, prints } = substitution;
+        let Substitution {
+            regex,
+            by,
+            first,
+            all,
+            prints,
+        } = substitution;
         let regex = self.used(regex);
         let line = self.line.take().unwrap_or_default();
         let (mut changed, mut end) = (String::new(), None);
@@ -388,26 +438,38 @@ impl Sed {
     /// Writes the changed file in place of the old one.
     fn save(&mut self, context: &mut ProgramContext) {
         let Some(ending) = &self.edits else { return };
-        let (bytes, path) = (std::mem::take(&mut self.output.0), context.resolve(&self.file));
+        let (bytes, path) = (
+            std::mem::take(&mut self.output.0),
+            context.resolve(&self.file),
+        );
         self.is_output_open = false;
         let (user, now) = (context.user.clone(), context.now());
         // A real sed writes a new file in the folder first.
         let folder = self.file.rsplit_once('/').map_or(".", |(folder, _)| folder);
         let new = path.parent().join("sedlNfc0b");
         if !context.files().may_write(&new, &user) {
-            context.error_line(&format!("sed: couldn't open temporary file {folder}/sedlNfc0b: Permission denied"));
+            context.error_line(&format!(
+                "sed: couldn't open temporary file {folder}/sedlNfc0b: Permission denied"
+            ));
             self.status = PANIC;
             return;
         }
-        let copy = path.parent().join(&format!("{}{ending}", path.name().unwrap_or_default()));
+        let copy = path
+            .parent()
+            .join(&format!("{}{ending}", path.name().unwrap_or_default()));
         let files = context.files_mut();
         let copied = if ending.is_empty() {
             Ok(())
         } else {
-            files.copy(&path, &copy, &user, now).map_err(|_| FileError::Denied)
+            files
+                .copy(&path, &copy, &user, now)
+                .map_err(|_| FileError::Denied)
         };
         if let Err(error) = copied.and_then(|()| files.write(&path, bytes, &user, now)) {
-            context.error_line(&format!("sed: cannot rename {folder}/sedlNfc0b: {}", wording::linux(error)));
+            context.error_line(&format!(
+                "sed: cannot rename {folder}/sedlNfc0b: {}",
+                wording::linux(error)
+            ));
             self.status = PANIC;
         }
     }

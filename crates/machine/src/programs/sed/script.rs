@@ -105,9 +105,20 @@ type Read<T> = Result<T, Mistake>;
 /// # Errors
 /// [`Mistake`].
 pub fn read(script: &str, is_extended: bool) -> Read<Vec<SedCommand>> {
-    let syntax = if is_extended { Syntax::Extended } else { Syntax::Basic };
+    let syntax = if is_extended {
+        Syntax::Extended
+    } else {
+        Syntax::Basic
+    };
     let characters = script.chars().collect();
-    let mut reader = Reader { characters, at: 0, syntax, last_regex: None, commands: Vec::new(), blocks: Vec::new() };
+    let mut reader = Reader {
+        characters,
+        at: 0,
+        syntax,
+        last_regex: None,
+        commands: Vec::new(),
+        blocks: Vec::new(),
+    };
     while reader.command()? {}
     match reader.blocks.is_empty() {
         true => Ok(reader.commands),
@@ -169,7 +180,9 @@ impl Reader {
         self.skip_blanks();
         let is_negated = self.peek() == Some('!');
         self.skip(|character| character == '!' || character == ' ');
-        let Some(name) = self.next() else { return self.wrong("missing command") };
+        let Some(name) = self.next() else {
+            return self.wrong("missing command");
+        };
         match name {
             '#' if lines.is_some() => return self.wrong("comments don't accept any addresses"),
             '#' => {
@@ -178,7 +191,9 @@ impl Reader {
             }
             '}' if lines.is_some() => return self.wrong("} doesn't want any addresses"),
             '}' => {
-                let Some(block) = self.blocks.pop() else { return self.wrong("unexpected `}'") };
+                let Some(block) = self.blocks.pop() else {
+                    return self.wrong("unexpected `}'");
+                };
                 self.commands[block].action = Action::Block(self.commands.len());
                 self.end_command()?;
                 return Ok(true);
@@ -190,12 +205,18 @@ impl Reader {
             _ => {}
         }
         let action = self.action(name)?;
-        self.commands.push(SedCommand { lines, is_negated, action });
+        self.commands.push(SedCommand {
+            lines,
+            is_negated,
+            action,
+        });
         Ok(true)
     }
 
     fn lines(&mut self) -> Read<Option<Lines>> {
-        let Some(first) = self.address()? else { return Ok(None) };
+        let Some(first) = self.address()? else {
+            return Ok(None);
+        };
         self.skip_blanks();
         let lines = match self.peek() {
             Some(',') => {
@@ -206,9 +227,9 @@ impl Reader {
             _ => Lines::One(first),
         };
         match lines {
-            Lines::Range(Address::Number(0), End::Matches(_)) => {
-                Err(Mistake::Unsupported("the 0,/…/ address range in sed".to_owned()))
-            }
+            Lines::Range(Address::Number(0), End::Matches(_)) => Err(Mistake::Unsupported(
+                "the 0,/…/ address range in sed".to_owned(),
+            )),
             Lines::One(Address::Number(0)) | Lines::Range(Address::Number(0), _) => {
                 self.at += 1;
                 self.wrong("invalid usage of line address 0")
@@ -225,11 +246,16 @@ impl Reader {
             }
             Some('/' | '\\') => Address::Matches(self.address_regex()?),
             _ => {
-                let Some(first) = self.number() else { return Ok(None) };
+                let Some(first) = self.number() else {
+                    return Ok(None);
+                };
                 match self.peek() {
                     Some('~') => {
                         self.at += 1;
-                        Address::Every { first, step: self.number().unwrap_or(0) }
+                        Address::Every {
+                            first,
+                            step: self.number().unwrap_or(0),
+                        }
                     }
                     _ => Address::Number(first),
                 }
@@ -298,9 +324,9 @@ impl Reader {
                 Ok(regex)
             }
             Err(Wrong::Invalid(words)) => self.wrong(words),
-            Err(Wrong::Unsupported) => {
-                Err(Mistake::Unsupported(r"sed patterns with backreferences such as \1".to_owned()))
-            }
+            Err(Wrong::Unsupported) => Err(Mistake::Unsupported(
+                r"sed patterns with backreferences such as \1".to_owned(),
+            )),
         }
     }
 
@@ -320,10 +346,15 @@ impl Reader {
             'q' | 'Q' => {
                 self.skip_blanks();
                 let status = self.number().map_or(0, |status| i32::from(status as u8));
-                Action::Quit { status, prints: name == 'q' }
+                Action::Quit {
+                    status,
+                    prints: name == 'q',
+                }
             }
-            ':' | 'b' | 't' | 'T' | 'D' | 'P' | 'h' | 'H' | 'g' | 'G' | 'x' | 'l' | 'r' | 'R' | 'w' | 'W' | 'e'
-            | 'F' | 'v' | 'z' => return Err(Mistake::Unsupported(format!("the {name} command in sed"))),
+            ':' | 'b' | 't' | 'T' | 'D' | 'P' | 'h' | 'H' | 'g' | 'G' | 'x' | 'l' | 'r' | 'R'
+            | 'w' | 'W' | 'e' | 'F' | 'v' | 'z' => {
+                return Err(Mistake::Unsupported(format!("the {name} command in sed")));
+            }
             _ => return self.wrong(format!("unknown command: `{name}'")),
         };
         self.end_command()?;
@@ -337,7 +368,11 @@ impl Reader {
             None | Some('#' | '}') => Ok(()),
             Some(character) => {
                 self.at += 1;
-                if matches!(character, ';' | '\n') { Ok(()) } else { self.wrong("extra characters after command") }
+                if matches!(character, ';' | '\n') {
+                    Ok(())
+                } else {
+                    self.wrong("extra characters after command")
+                }
             }
         }
     }
@@ -375,9 +410,12 @@ impl Reader {
     }
 
     fn substitution(&mut self) -> Read<Substitution> {
-        let both =
-            self.next().and_then(|delimiter| Some((self.until(delimiter, true)?, self.until(delimiter, false)?)));
-        let Some((written, by)) = both else { return self.wrong("unterminated `s' command") };
+        let both = self.next().and_then(|delimiter| {
+            Some((self.until(delimiter, true)?, self.until(delimiter, false)?))
+        });
+        let Some((written, by)) = both else {
+            return self.wrong("unterminated `s' command");
+        };
         let (mut first, mut all, mut prints, mut ignores_case) = (None, false, false, false);
         loop {
             match self.peek() {
@@ -396,7 +434,9 @@ impl Reader {
                     continue;
                 }
                 Some(other @ ('e' | 'm' | 'M' | 'w')) => {
-                    return Err(Mistake::Unsupported(format!("the {other} flag of sed's s command")));
+                    return Err(Mistake::Unsupported(format!(
+                        "the {other} flag of sed's s command"
+                    )));
                 }
                 None | Some('#' | '}' | ';' | '\n' | ' ') => break,
                 Some(_) => {
@@ -416,12 +456,22 @@ impl Reader {
         }) {
             return self.wrong(format!("invalid reference \\{group} on `s' command's RHS"));
         }
-        Ok(Substitution { regex, by, first: first.unwrap_or(1), all, prints })
+        Ok(Substitution {
+            regex,
+            by,
+            first: first.unwrap_or(1),
+            all,
+            prints,
+        })
     }
 
     fn translation(&mut self) -> Read<Vec<(char, char)>> {
-        let both = self.next().and_then(|delimiter| Some((self.until(delimiter, true)?, self.until(delimiter, true)?)));
-        let Some((from, to)) = both else { return self.wrong("unterminated `y' command") };
+        let both = self.next().and_then(|delimiter| {
+            Some((self.until(delimiter, true)?, self.until(delimiter, true)?))
+        });
+        let Some((from, to)) = both else {
+            return self.wrong("unterminated `y' command");
+        };
         let [from, to] = [from, to].map(|text| text.replace(r"\\", r"\"));
         if from.chars().count() != to.chars().count() {
             return self.wrong("strings for `y' command are different lengths");
@@ -439,7 +489,9 @@ fn parts(written: &str) -> Read<Vec<Part>> {
             '\\' => match rest.next() {
                 Some(digit @ '0'..='9') => digit as usize - '0' as usize,
                 Some(letter @ ('L' | 'U' | 'l' | 'u' | 'E')) => {
-                    return Err(Mistake::Unsupported(format!("the \\{letter} escape in sed")));
+                    return Err(Mistake::Unsupported(format!(
+                        "the \\{letter} escape in sed"
+                    )));
                 }
                 Some('n') => {
                     text.push('\n');

@@ -18,25 +18,47 @@ pub struct Certutil;
 /// Why a command has failed: the number, its name and its sentence.
 type Failure = (u32, &'static str, &'static str);
 
-const EXISTS: Failure = (0x8007_0050, "WIN32: 80 ERROR_FILE_EXISTS", "The file exists.");
-const NO_DATA: Failure = (0x8007_000d, "WIN32: 13 ERROR_INVALID_DATA", "The data is invalid.");
+const EXISTS: Failure = (
+    0x8007_0050,
+    "WIN32: 80 ERROR_FILE_EXISTS",
+    "The file exists.",
+);
+const NO_DATA: Failure = (
+    0x8007_000d,
+    "WIN32: 13 ERROR_INVALID_DATA",
+    "The data is invalid.",
+);
 
 impl SimpleProgram for Certutil {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let (options, words): (Vec<&String>, Vec<&String>) =
-            arguments.iter().partition(|argument| argument.starts_with(['-', '/']));
-        let options: Vec<String> = options.iter().map(|option| option[1..].to_ascii_lowercase()).collect();
+        let (options, words): (Vec<&String>, Vec<&String>) = arguments
+            .iter()
+            .partition(|argument| argument.starts_with(['-', '/']));
+        let options: Vec<String> = options
+            .iter()
+            .map(|option| option[1..].to_ascii_lowercase())
+            .collect();
         let replaces = options.iter().any(|option| option == "f");
-        let command = options.iter().find(|option| *option != "f").map_or("", |option| option);
+        let command = options
+            .iter()
+            .find(|option| *option != "f")
+            .map_or("", |option| option);
         let outcome = match (command, words.as_slice()) {
             ("hashfile", [file]) => print_digest(file, "SHA1", context),
-            ("hashfile", [file, algorithm]) => print_digest(file, &algorithm.to_ascii_uppercase(), context),
+            ("hashfile", [file, algorithm]) => {
+                print_digest(file, &algorithm.to_ascii_uppercase(), context)
+            }
             ("encode" | "decode", [from, to]) => translate(command, from, to, replaces, context),
-            _ => return context.report_unsupported(&format!("certutil -{command} with these arguments")),
+            _ => {
+                return context
+                    .report_unsupported(&format!("certutil -{command} with these arguments"));
+            }
         };
         match outcome {
             Some(Ok(())) => {
-                context.line(&format!("CertUtil: -{command} command completed successfully."));
+                context.line(&format!(
+                    "CertUtil: -{command} command completed successfully."
+                ));
                 0
             }
             Some(Err((number, name, words))) => {
@@ -53,10 +75,24 @@ impl SimpleProgram for Certutil {
 
 fn failure(error: FileError) -> Failure {
     match error {
-        FileError::Missing => (0x8007_0002, "WIN32: 2 ERROR_FILE_NOT_FOUND", wording::NO_FILE),
-        FileError::NotAFolder => (0x8007_0003, "WIN32: 3 ERROR_PATH_NOT_FOUND", wording::NO_PATH),
-        FileError::Full => (0x8007_0070, "WIN32: 112 ERROR_DISK_FULL", wording::windows(error)),
-        FileError::IsAFolder | FileError::Denied => (0x8007_0005, "WIN32: 5 ERROR_ACCESS_DENIED", wording::DENIED),
+        FileError::Missing => (
+            0x8007_0002,
+            "WIN32: 2 ERROR_FILE_NOT_FOUND",
+            wording::NO_FILE,
+        ),
+        FileError::NotAFolder => (
+            0x8007_0003,
+            "WIN32: 3 ERROR_PATH_NOT_FOUND",
+            wording::NO_PATH,
+        ),
+        FileError::Full => (
+            0x8007_0070,
+            "WIN32: 112 ERROR_DISK_FULL",
+            wording::windows(error),
+        ),
+        FileError::IsAFolder | FileError::Denied => {
+            (0x8007_0005, "WIN32: 5 ERROR_ACCESS_DENIED", wording::DENIED)
+        }
     }
 }
 
@@ -72,13 +108,19 @@ pub(super) fn digest(algorithm: &str, bytes: &[u8]) -> Option<String> {
 }
 
 /// Prints the digest of a file; `None` where the simulator does not have the algorithm.
-fn print_digest(file: &str, algorithm: &str, context: &mut ProgramContext) -> Option<Result<(), Failure>> {
+fn print_digest(
+    file: &str,
+    algorithm: &str,
+    context: &mut ProgramContext,
+) -> Option<Result<(), Failure>> {
     let digest = match context.read(file) {
         Err(error) => return Some(Err(failure(error))),
         Ok(bytes) => digest(algorithm, bytes),
     };
     let Some(digest) = digest else {
-        context.report_unsupported(&format!("certutil -hashfile with {algorithm} (use SHA256 instead)"));
+        context.report_unsupported(&format!(
+            "certutil -hashfile with {algorithm} (use SHA256 instead)"
+        ));
         return None;
     };
     context.line(&format!("{algorithm} hash of {file}:\n{digest}"));
@@ -97,34 +139,55 @@ fn translate(
         Ok(bytes) => bytes.to_vec(),
         Err(error) => return Some(Err(failure(error))),
     };
-    let Some(translated) = (if command == "encode" { Some(encode(&bytes)) } else { decode(&bytes) }) else {
+    let Some(translated) = (if command == "encode" {
+        Some(encode(&bytes))
+    } else {
+        decode(&bytes)
+    }) else {
         return Some(Err(NO_DATA));
     };
     let path = context.resolve(to);
     if !replaces && context.files().find(&path, &context.user).is_ok() {
         return Some(Err(EXISTS));
     }
-    let lengths = format!("Input Length = {}\nOutput Length = {}", bytes.len(), translated.len());
+    let lengths = format!(
+        "Input Length = {}\nOutput Length = {}",
+        bytes.len(),
+        translated.len()
+    );
     let (user, now) = (context.user.clone(), context.now());
-    Some(match context.files_mut().write_as(&path, translated, &user, now) {
-        Ok(()) => {
-            context.line(&lengths);
-            Ok(())
-        }
-        Err(error) => Err(failure(error)),
-    })
+    Some(
+        match context.files_mut().write_as(&path, translated, &user, now) {
+            Ok(()) => {
+                context.line(&lengths);
+                Ok(())
+            }
+            Err(error) => Err(failure(error)),
+        },
+    )
 }
 
 /// Returns bytes in base64, between the lines that `certutil` writes around them.
 fn encode(bytes: &[u8]) -> Vec<u8> {
     let lines = base64::encode(bytes, 64);
-    [b"-----BEGIN CERTIFICATE-----\n", &lines[..], b"-----END CERTIFICATE-----\n"].concat()
+    [
+        b"-----BEGIN CERTIFICATE-----\n",
+        &lines[..],
+        b"-----END CERTIFICATE-----\n",
+    ]
+    .concat()
 }
 
 /// Returns the bytes of a text in base64, with or without such lines around it; `None` where it is none.
 fn decode(text: &[u8]) -> Option<Vec<u8>> {
-    let lines = text.split(|byte| *byte == b'\n').filter(|line| !line.starts_with(b"-----"));
-    let letters: Vec<u8> = lines.flatten().copied().filter(|byte| !byte.is_ascii_whitespace()).collect();
+    let lines = text
+        .split(|byte| *byte == b'\n')
+        .filter(|line| !line.starts_with(b"-----"));
+    let letters: Vec<u8> = lines
+        .flatten()
+        .copied()
+        .filter(|byte| !byte.is_ascii_whitespace())
+        .collect();
     let (bytes, is_whole) = base64::decode(&letters, false);
     is_whole.then_some(bytes)
 }

@@ -37,21 +37,34 @@ impl Interactive for Time {
 
 impl Run for Date {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        show("date", event, context, |now| (wording::windows_date(now) + " ", wording::windows_date(now)))
+        show("date", event, context, |now| {
+            (wording::windows_date(now) + " ", wording::windows_date(now))
+        })
     }
 }
 
 impl Run for Time {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        show("time", event, context, |now| (wording::windows_minute(now), wording::windows_time(now)))
+        show("time", event, context, |now| {
+            (wording::windows_minute(now), wording::windows_time(now))
+        })
     }
 }
 
 /// Shows the short form for `/t`, or else the long one.
-fn show(what: &str, event: Event, context: &mut ProgramContext, forms: fn(LabTime) -> (String, String)) -> Outcome {
+fn show(
+    what: &str,
+    event: Event,
+    context: &mut ProgramContext,
+    forms: fn(LabTime) -> (String, String),
+) -> Outcome {
     let (short, long) = forms(context.now());
     match event {
-        Event::Started(arguments) if arguments.first().is_some_and(|first| first.eq_ignore_ascii_case("/t")) => {
+        Event::Started(arguments)
+            if arguments
+                .first()
+                .is_some_and(|first| first.eq_ignore_ascii_case("/t")) =>
+        {
             context.line(&short);
             Outcome::Ended(0)
         }
@@ -61,7 +74,9 @@ fn show(what: &str, event: Event, context: &mut ProgramContext, forms: fn(LabTim
         }
         Event::Line(line) if line.trim().is_empty() => Outcome::Ended(0),
         Event::Started(_) | Event::Line(_) => {
-            context.console.not_simulated("You can't change the date or time in a lab.");
+            context
+                .console
+                .not_simulated("You can't change the date or time in a lab.");
             context.refuse(what, "not-yet");
             Outcome::Ended(1)
         }

@@ -32,13 +32,24 @@ impl FileWork for Copy {
     const NAME: &'static str = "copy";
     const REFUSAL: &'static str = "not-copied";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let arguments =
-            Arguments::read("copy", arguments, &["/a", "/b", "/v", "/y", "/-y"], &["/d", "/l", "/n", "/z"], context)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let arguments = Arguments::read(
+            "copy",
+            arguments,
+            &["/a", "/b", "/v", "/y", "/-y"],
+            &["/d", "/l", "/n", "/z"],
+            context,
+        )?;
         self.is_binary = arguments.has("/b");
         let mut operands = joined(&arguments.operands);
         let target = match operands.len() {
-            1 if operands[0].contains('+') => operands[0].split('+').next().unwrap_or_default().to_owned(),
+            1 if operands[0].contains('+') => {
+                operands[0].split('+').next().unwrap_or_default().to_owned()
+            }
             1 => ".".to_owned(),
             2 => operands.remove(1),
             _ => {
@@ -55,17 +66,35 @@ impl FileWork for Copy {
         if source.contains('+') {
             return Ok(vec![source]);
         }
-        let is_folder = context.files().enter(&context.resolve(&source), &context.user).is_ok();
-        let pattern = if is_folder { format!(r"{source}\*") } else { source.clone() };
+        let is_folder = context
+            .files()
+            .enter(&context.resolve(&source), &context.user)
+            .is_ok();
+        let pattern = if is_folder {
+            format!(r"{source}\*")
+        } else {
+            source.clone()
+        };
         self.lists = pattern.contains(['*', '?']);
         let found = context.matching(&pattern);
-        Ok(if found.is_empty() { vec![source] } else { found })
+        Ok(if found.is_empty() {
+            vec![source]
+        } else {
+            found
+        })
     }
 
-    fn question(&self, file: &str, _is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
+    fn question(
+        &self,
+        file: &str,
+        _is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
         let first = file.split('+').next().unwrap_or_default();
         let is_there = context.read(first).is_ok();
-        self.target.question(&self.target.of(first), first, context).filter(|_| is_there)
+        self.target
+            .question(&self.target.of(first), first, context)
+            .filter(|_| is_there)
     }
 
     fn may_work(&mut self, answer: &str) -> bool {
@@ -73,7 +102,11 @@ impl FileWork for Copy {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let outcome = if file.contains('+') { self.join(file, context) } else { self.copy(file, context) };
+        let outcome = if file.contains('+') {
+            self.join(file, context)
+        } else {
+            self.copy(file, context)
+        };
         let Err(words) = outcome else { return Ok(()) };
         self.is_explained = words != DENIED;
         context.error_line(words);
@@ -93,10 +126,16 @@ impl Copy {
         if self.lists {
             context.line(file);
         }
-        let (source, target) = (context.resolve(file), context.resolve(&self.target.of(file)));
+        let (source, target) = (
+            context.resolve(file),
+            context.resolve(&self.target.of(file)),
+        );
         let (user, now) = (context.user.clone(), context.now());
         if file.eq_ignore_ascii_case("nul") {
-            context.files_mut().write_as(&target, Vec::new(), &user, now).map_err(wording::windows)?;
+            context
+                .files_mut()
+                .write_as(&target, Vec::new(), &user, now)
+                .map_err(wording::windows)?;
             self.copied += 1;
             return Ok(());
         }
@@ -104,11 +143,14 @@ impl Copy {
             context.error_line("The file cannot be copied onto itself.");
             return Ok(());
         }
-        context.files_mut().copy(&source, &target, &user, now).map_err(|error| match error {
-            CopyError::Source(FileError::Missing | FileError::NotAFolder) => NO_FILE,
-            CopyError::Target(_, FileError::Missing | FileError::NotAFolder) => NO_PATH,
-            CopyError::Source(error) | CopyError::Target(_, error) => wording::windows(error),
-        })?;
+        context
+            .files_mut()
+            .copy(&source, &target, &user, now)
+            .map_err(|error| match error {
+                CopyError::Source(FileError::Missing | FileError::NotAFolder) => NO_FILE,
+                CopyError::Target(_, FileError::Missing | FileError::NotAFolder) => NO_PATH,
+                CopyError::Source(error) | CopyError::Target(_, error) => wording::windows(error),
+            })?;
         self.copied += 1;
         Ok(())
     }
@@ -125,7 +167,10 @@ impl Copy {
         }
         let target = context.resolve(&self.target.of(files.split('+').next().unwrap_or_default()));
         let (user, now) = (context.user.clone(), context.now());
-        context.files_mut().write_as(&target, bytes, &user, now).map_err(wording::windows)?;
+        context
+            .files_mut()
+            .write_as(&target, bytes, &user, now)
+            .map_err(wording::windows)?;
         self.copied = 1;
         Ok(())
     }

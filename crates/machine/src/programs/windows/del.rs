@@ -21,8 +21,18 @@ pub struct Del {
 impl FileWork for Del {
     const NAME: &'static str = "del";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read("del", arguments, &["/q", "/f", "/p", "/s"], &["/a"], context)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let arguments = Arguments::read(
+            "del",
+            arguments,
+            &["/q", "/f", "/p", "/s"],
+            &["/a"],
+            context,
+        )?;
         (self.is_quiet, self.asks_always) = (arguments.has("/q"), arguments.has("/p"));
         self.is_deep = arguments.has("/s");
         if arguments.operands.is_empty() {
@@ -32,7 +42,12 @@ impl FileWork for Del {
         Ok(arguments.operands)
     }
 
-    fn question(&self, file: &str, _is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
+    fn question(
+        &self,
+        file: &str,
+        _is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
         let path = context.resolve(file);
         let shown = context.files().style().display(&path);
         if self.asks_always {
@@ -40,15 +55,27 @@ impl FileWork for Del {
         }
         let is_folder = context.files().enter(&path, &context.user).is_ok();
         let is_all = is_folder || matches!(path.name(), Some("*" | "*.*"));
-        let shown = if is_folder { format!(r"{shown}\*") } else { shown };
+        let shown = if is_folder {
+            format!(r"{shown}\*")
+        } else {
+            shown
+        };
         (is_all && !self.is_quiet).then(|| format!("{shown}, Are you sure (Y/N)? "))
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
         let (path, user) = (context.resolve(file), context.user.clone());
         let is_folder = context.files().enter(&path, &user).is_ok();
-        let written = if is_folder { format!(r"{file}\*") } else { file.to_owned() };
-        let found = if self.is_deep { below(&written, context) } else { context.matching(&written) };
+        let written = if is_folder {
+            format!(r"{file}\*")
+        } else {
+            file.to_owned()
+        };
+        let found = if self.is_deep {
+            below(&written, context)
+        } else {
+            context.matching(&written)
+        };
         if found.is_empty() && !is_folder {
             let shown = context.files().style().display(&path);
             context.error_line(&format!("Could Not Find {shown}"));

@@ -20,13 +20,19 @@ pub struct Dir;
 const BYTES_FREE: u64 = 14_842_474_496;
 
 const KNOWN: &[&str] = &["/a", "/b", "/c", "/n", "/o", "/p", "/s"];
-const OTHERS: &[&str] = &["/w", "/q", "/x", "/4", "/d", "/l", "/r", "/t", "/tc", "/ta", "/tw"];
+const OTHERS: &[&str] = &[
+    "/w", "/q", "/x", "/4", "/d", "/l", "/r", "/t", "/tc", "/ta", "/tw",
+];
 
 /// Divides joined switches, and puts a colon behind `/a` and `/o`, where it may be left out.
 fn divided(argument: &str) -> Vec<String> {
-    let Some(switches) = argument.strip_prefix('/') else { return vec![argument.to_owned()] };
+    let Some(switches) = argument.strip_prefix('/') else {
+        return vec![argument.to_owned()];
+    };
     let with_colon = |switch: &str| match switch.chars().next() {
-        Some(letter @ ('a' | 'A' | 'o' | 'O')) => format!("/{letter}:{}", switch[1..].trim_start_matches(':')),
+        Some(letter @ ('a' | 'A' | 'o' | 'O')) => {
+            format!("/{letter}:{}", switch[1..].trim_start_matches(':'))
+        }
         _ => format!("/{switch}"),
     };
     switches.split('/').map(with_colon).collect()
@@ -34,18 +40,28 @@ fn divided(argument: &str) -> Vec<String> {
 
 /// Divides letters such as `g-d`. Those behind a `-` mean the opposite.
 fn signed(letters: &str) -> impl Iterator<Item = (char, bool)> {
-    let with_sign = |(at, letter): (usize, char)| (letter.to_ascii_lowercase(), letters[..at].ends_with('-'));
-    letters.char_indices().map(with_sign).filter(|(letter, _)| *letter != '-')
+    let with_sign =
+        |(at, letter): (usize, char)| (letter.to_ascii_lowercase(), letters[..at].ends_with('-'));
+    letters
+        .char_indices()
+        .map(with_sign)
+        .filter(|(letter, _)| *letter != '-')
 }
 
 /// Returns true for what has the attributes of `/a`. Nothing here is hidden or a part of the system.
 fn has_attributes(is_folder: bool, letters: &str) -> bool {
-    signed(letters).all(|(letter, is_negated)| is_negated != (letter == if is_folder { 'd' } else { 'a' }))
+    signed(letters)
+        .all(|(letter, is_negated)| is_negated != (letter == if is_folder { 'd' } else { 'a' }))
 }
 
 /// Compares two entries in the order of `/o`.
 fn order(one: &Entry, other: &Entry, letters: &str) -> Ordering {
-    let ending = |entry: &Entry| entry.name.rsplit_once('.').map(|(_, ending)| ending.to_lowercase());
+    let ending = |entry: &Entry| {
+        entry
+            .name
+            .rsplit_once('.')
+            .map(|(_, ending)| ending.to_lowercase())
+    };
     signed(letters).fold(Ordering::Equal, |order, (letter, is_reversed)| {
         let next = match letter {
             'd' => one.modified.cmp(&other.modified),
@@ -70,21 +86,44 @@ struct Listing<'a, 'b> {
 
 impl SimpleProgram for Dir {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        let arguments: Vec<String> = arguments.iter().flat_map(|argument| divided(argument)).collect();
+        let arguments: Vec<String> = arguments
+            .iter()
+            .flat_map(|argument| divided(argument))
+            .collect();
         let mut arguments = match Arguments::read("dir", &arguments, KNOWN, OTHERS, context) {
             Ok(arguments) => arguments,
             Err(status) => return status,
         };
         let targets = std::mem::take(&mut arguments.operands);
-        let targets = if targets.is_empty() { vec![".".to_owned()] } else { targets };
+        let targets = if targets.is_empty() {
+            vec![".".to_owned()]
+        } else {
+            targets
+        };
         let (is_bare, is_deep) = (arguments.has("/b"), arguments.has("/s"));
-        let mut listing = Listing { context, arguments, files: 0, bytes: 0, folders: 0 };
-        let texts: Vec<Option<String>> = targets.iter().map(|target| listing.target(target)).collect();
+        let mut listing = Listing {
+            context,
+            arguments,
+            files: 0,
+            bytes: 0,
+            folders: 0,
+        };
+        let texts: Vec<Option<String>> = targets
+            .iter()
+            .map(|target| listing.target(target))
+            .collect();
         let total = match is_deep {
-            true => format!("\n     Total Files Listed:\n{}", files_row(listing.files, listing.bytes)),
+            true => format!(
+                "\n     Total Files Listed:\n{}",
+                files_row(listing.files, listing.bytes)
+            ),
             false => String::new(),
         };
-        let free = format!("{total}{:>16} Dir(s) {:>15} bytes free\n", listing.folders, grouped(BYTES_FREE));
+        let free = format!(
+            "{total}{:>16} Dir(s) {:>15} bytes free\n",
+            listing.folders,
+            grouped(BYTES_FREE)
+        );
         let has_found = texts.iter().any(Option::is_some);
         if !is_bare {
             context.print(&format!("{VOLUME}\n"));
@@ -108,17 +147,30 @@ impl Listing<'_, '_> {
     fn target(&mut self, written: &str) -> Option<String> {
         let files = self.context.files();
         // A drive alone means the present folder.
-        let written = if written.eq_ignore_ascii_case("c:") { "." } else { written };
+        let written = if written.eq_ignore_ascii_case("c:") {
+            "."
+        } else {
+            written
+        };
         let path = files.spelled(&self.context.resolve(written));
         let is_folder = files.enter(&path, &self.context.user).is_ok();
         let (folder, pattern) = match is_folder {
             true => (path, "*".to_owned()),
             false => (path.parent(), path.name().unwrap_or_default().to_owned()),
         };
-        let below = if self.arguments.has("/s") { files.below(&folder) } else { Vec::new() };
-        let below = below.into_iter().filter(|path| files.enter(path, &self.context.user).is_ok());
+        let below = if self.arguments.has("/s") {
+            files.below(&folder)
+        } else {
+            Vec::new()
+        };
+        let below = below
+            .into_iter()
+            .filter(|path| files.enter(path, &self.context.user).is_ok());
         let folders: Vec<Path> = [folder].into_iter().chain(below).collect();
-        let listed: Vec<String> = folders.iter().filter_map(|folder| self.folder(folder, &pattern)).collect();
+        let listed: Vec<String> = folders
+            .iter()
+            .filter_map(|folder| self.folder(folder, &pattern))
+            .collect();
         (!listed.is_empty()).then(|| listed.join(if self.arguments.has("/b") { "" } else { "\n" }))
     }
 
@@ -127,23 +179,41 @@ impl Listing<'_, '_> {
         let letters = |switch| self.arguments.values(switch).pop();
         let attributes = letters("/a").unwrap_or_default();
         let mut entries = files.list(folder, &self.context.user).ok()?;
-        entries.retain(|entry| matches(pattern, &entry.name) && has_attributes(entry.is_folder(), attributes));
+        entries.retain(|entry| {
+            matches(pattern, &entry.name) && has_attributes(entry.is_folder(), attributes)
+        });
         if let Some(letters) = letters("/o") {
-            entries.sort_by(|one, other| order(one, other, if letters.is_empty() { "gn" } else { letters }));
+            entries.sort_by(|one, other| {
+                order(one, other, if letters.is_empty() { "gn" } else { letters })
+            });
         }
-        let has_dots = pattern == "*" && folder.parts().len() > 1 && has_attributes(true, attributes);
+        let has_dots =
+            pattern == "*" && folder.parts().len() > 1 && has_attributes(true, attributes);
         if entries.is_empty() && (!has_dots || is_bare) {
             return None;
         }
         let shown = files.style().display(folder);
         if is_bare {
-            let above = if self.arguments.has("/s") { format!("{shown}\\") } else { String::new() };
-            return Some(entries.iter().map(|entry| format!("{above}{}\n", entry.name)).collect());
+            let above = if self.arguments.has("/s") {
+                format!("{shown}\\")
+            } else {
+                String::new()
+            };
+            return Some(
+                entries
+                    .iter()
+                    .map(|entry| format!("{above}{}\n", entry.name))
+                    .collect(),
+            );
         }
         let dots: &[&str] = if has_dots { &[".", ".."] } else { &[] };
         let mut lines = vec![format!(" Directory of {shown}\n")];
         lines.extend(dots.iter().map(|name| row(name, None, LabTime::default())));
-        lines.extend(entries.iter().map(|entry| row(&entry.name, size(entry), entry.modified)));
+        lines.extend(
+            entries
+                .iter()
+                .map(|entry| row(&entry.name, size(entry), entry.modified)),
+        );
         let sizes: Vec<u64> = entries.iter().filter_map(|entry| size(entry)).collect();
         self.folders += entries.len() - sizes.len() + dots.len();
         self.files += sizes.len();
@@ -162,8 +232,15 @@ fn size(entry: &Entry) -> Option<u64> {
 }
 
 fn row(name: &str, size: Option<u64>, modified: LabTime) -> String {
-    let what = size.map_or_else(|| "   <DIR>         ".to_owned(), |size| format!("{:>17}", grouped(size)));
-    format!("{}  {} {what} {name}", wording::windows_day(modified), wording::windows_minute(modified))
+    let what = size.map_or_else(
+        || "   <DIR>         ".to_owned(),
+        |size| format!("{:>17}", grouped(size)),
+    );
+    format!(
+        "{}  {} {what} {name}",
+        wording::windows_day(modified),
+        wording::windows_minute(modified)
+    )
 }
 
 /// Returns a number with a comma before every three digits.

@@ -26,7 +26,10 @@ impl SimpleProgram for Fc {
             match context.read(file).map(<[u8]>::to_vec) {
                 Ok(bytes) => texts.push(bytes),
                 Err(_) => {
-                    context.error_line(&format!("FC: cannot open {} - No such file or folder\n", file.to_uppercase()));
+                    context.error_line(&format!(
+                        "FC: cannot open {} - No such file or folder\n",
+                        file.to_uppercase()
+                    ));
                     return 2;
                 }
             }
@@ -46,11 +49,19 @@ impl SimpleProgram for Fc {
 
 /// Returns the bytes that differ, each with its place.
 fn bytes_apart(one: &[u8], other: &[u8], one_name: &str, other_name: &str) -> String {
-    let pairs = one.iter().zip(other).enumerate().filter(|(_, (one, other))| one != other);
-    let mut rows: Vec<String> = pairs.map(|(at, (one, other))| format!("{at:08X}: {one:02X} {other:02X}")).collect();
+    let pairs = one
+        .iter()
+        .zip(other)
+        .enumerate()
+        .filter(|(_, (one, other))| one != other);
+    let mut rows: Vec<String> = pairs
+        .map(|(at, (one, other))| format!("{at:08X}: {one:02X} {other:02X}"))
+        .collect();
     match one.len().cmp(&other.len()) {
         std::cmp::Ordering::Less => rows.push(format!("FC: {other_name} longer than {one_name}\n")),
-        std::cmp::Ordering::Greater => rows.push(format!("FC: {one_name} longer than {other_name}\n")),
+        std::cmp::Ordering::Greater => {
+            rows.push(format!("FC: {one_name} longer than {other_name}\n"))
+        }
         std::cmp::Ordering::Equal => rows.push(String::new()),
     }
     rows.join("\n")
@@ -59,10 +70,25 @@ fn bytes_apart(one: &[u8], other: &[u8], one_name: &str, other_name: &str) -> St
 /// Returns everything between the first and the last line that differ, with a line around it that both files have.
 fn lines_apart(one: &[u8], other: &[u8], one_name: &str, other_name: &str) -> String {
     let (one, other): (Vec<String>, Vec<String>) = (lines(one).collect(), lines(other).collect());
-    let same = one.iter().zip(&other).take_while(|(one, other)| one == other).count();
+    let same = one
+        .iter()
+        .zip(&other)
+        .take_while(|(one, other)| one == other)
+        .count();
     let left = one.len().min(other.len()) - same;
-    let same_end = one.iter().rev().zip(other.iter().rev()).take(left).take_while(|(one, other)| one == other).count();
-    let part =
-        |lines: &[String]| lines[same.saturating_sub(1)..(lines.len() - same_end + 1).min(lines.len())].join("\n");
-    format!("***** {one_name}\n{}\n***** {other_name}\n{}\n*****\n", part(&one), part(&other))
+    let same_end = one
+        .iter()
+        .rev()
+        .zip(other.iter().rev())
+        .take(left)
+        .take_while(|(one, other)| one == other)
+        .count();
+    let part = |lines: &[String]| {
+        lines[same.saturating_sub(1)..(lines.len() - same_end + 1).min(lines.len())].join("\n")
+    };
+    format!(
+        "***** {one_name}\n{}\n***** {other_name}\n{}\n*****\n",
+        part(&one),
+        part(&other)
+    )
 }

@@ -25,8 +25,18 @@ pub struct Find {
 impl Filter for Find {
     const NAME: &'static str = "FIND";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let arguments = Arguments::read("find", arguments, &["/i", "/v", "/c", "/n"], &["/off", "/offline"], context)?;
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let arguments = Arguments::read(
+            "find",
+            arguments,
+            &["/i", "/v", "/c", "/n"],
+            &["/off", "/offline"],
+            context,
+        )?;
         let Some((text, files)) = arguments.operands.split_first() else {
             context.error_line("FIND: Parameter format not correct");
             return Err(2);
@@ -34,7 +44,9 @@ impl Filter for Find {
         self.text = text.as_str().into();
         (self.ignores_case, self.is_reversed) = (arguments.has("/i"), arguments.has("/v"));
         (self.counts, self.has_numbers) = (arguments.has("/c"), arguments.has("/n"));
-        readable(files, context, |file| format!("File not found - {}", file.to_uppercase()))
+        readable(files, context, |file| {
+            format!("File not found - {}", file.to_uppercase())
+        })
     }
 
     fn begin(&mut self, file: Option<&str>, context: &mut ProgramContext) {

@@ -26,7 +26,9 @@ pub struct Findstr {
     has_found: bool,
 }
 
-const KNOWN: &[&str] = &["/i", "/v", "/n", "/m", "/r", "/l", "/x", "/b", "/e", "/c", "/s", "/p"];
+const KNOWN: &[&str] = &[
+    "/i", "/v", "/n", "/m", "/r", "/l", "/x", "/b", "/e", "/c", "/s", "/p",
+];
 const OTHERS: &[&str] = &["/o", "/f", "/g", "/d", "/a"];
 
 /// Divides joined switches: `/ni` means `/n /i`.
@@ -34,9 +36,11 @@ fn divided(argument: &str) -> Vec<String> {
     let (letters, value) = argument.split_at(argument.find(':').unwrap_or(argument.len()));
     let is_switch = |letter: char| "/bcefgilmnoprsvxad".contains(letter.to_ascii_lowercase());
     let mut switches: Vec<String> = match letters.strip_prefix(['/', '-']) {
-        Some(letters) if letters.chars().all(is_switch) => {
-            letters.chars().filter(|letter| *letter != '/').map(|letter| format!("/{letter}")).collect()
-        }
+        Some(letters) if letters.chars().all(is_switch) => letters
+            .chars()
+            .filter(|letter| *letter != '/')
+            .map(|letter| format!("/{letter}"))
+            .collect(),
         _ => Vec::new(),
     };
     match switches.last_mut() {
@@ -49,8 +53,15 @@ fn divided(argument: &str) -> Vec<String> {
 impl Filter for Findstr {
     const NAME: &'static str = "FINDSTR";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-        let arguments: Vec<String> = arguments.iter().flat_map(|argument| divided(argument)).collect();
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
+        let arguments: Vec<String> = arguments
+            .iter()
+            .flat_map(|argument| divided(argument))
+            .collect();
         let arguments = Arguments::read("findstr", &arguments, KNOWN, OTHERS, context)?;
         let whole = arguments.values("/c");
         let is_plain = arguments.has("/l") || !whole.is_empty() && !arguments.has("/r");
@@ -59,28 +70,47 @@ impl Filter for Findstr {
             _ if !whole.is_empty() => whole,
             Some((patterns, rest)) => {
                 files = rest;
-                patterns.split(' ').filter(|pattern| !pattern.is_empty()).collect()
+                patterns
+                    .split(' ')
+                    .filter(|pattern| !pattern.is_empty())
+                    .collect()
             }
             None => {
                 context.error_line("FINDSTR: Bad command line");
                 return Err(2);
             }
         };
-        let expressions: Vec<String> =
-            patterns.into_iter().map(|text| if is_plain { escape(text) } else { expression(text) }).collect();
-        let (start, end) = (arguments.has("/b") || arguments.has("/x"), arguments.has("/e") || arguments.has("/x"));
+        let expressions: Vec<String> = patterns
+            .into_iter()
+            .map(|text| {
+                if is_plain {
+                    escape(text)
+                } else {
+                    expression(text)
+                }
+            })
+            .collect();
+        let (start, end) = (
+            arguments.has("/b") || arguments.has("/x"),
+            arguments.has("/e") || arguments.has("/x"),
+        );
         let (start, end) = (if start { "^" } else { "" }, if end { "$" } else { "" });
         self.pattern = format!("{start}(?:{}){end}", expressions.join("|"));
         (self.ignores_case, self.is_reversed) = (arguments.has("/i"), arguments.has("/v"));
         (self.has_numbers, self.names_only) = (arguments.has("/n"), arguments.has("/m"));
         self.has_names = files.len() > 1 || files.iter().any(|file| file.contains(['*', '?']));
-        let deep: Vec<String> =
-            files.iter().filter(|_| arguments.has("/s")).flat_map(|file| below(file, context)).collect();
+        let deep: Vec<String> = files
+            .iter()
+            .filter(|_| arguments.has("/s"))
+            .flat_map(|file| below(file, context))
+            .collect();
         if !deep.is_empty() {
             self.has_names = true;
             files = &deep;
         }
-        readable(files, context, |file| format!("FINDSTR: Cannot open {file}"))
+        readable(files, context, |file| {
+            format!("FINDSTR: Cannot open {file}")
+        })
     }
 
     fn begin(&mut self, file: Option<&str>, _context: &mut ProgramContext) {
@@ -88,7 +118,9 @@ impl Filter for Findstr {
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {
-        let Some(regex) = self.regex() else { return Wants::Nothing };
+        let Some(regex) = self.regex() else {
+            return Wants::Nothing;
+        };
         for line in lines(bytes) {
             self.line += 1;
             if regex.is_match(&line) == self.is_reversed {
@@ -99,8 +131,16 @@ impl Filter for Findstr {
                 context.line(&self.file);
                 return Wants::Next;
             }
-            let name = if self.has_names { format!("{}:", self.file) } else { String::new() };
-            let number = if self.has_numbers { format!("{}:", self.line) } else { String::new() };
+            let name = if self.has_names {
+                format!("{}:", self.file)
+            } else {
+                String::new()
+            };
+            let number = if self.has_numbers {
+                format!("{}:", self.line)
+            } else {
+                String::new()
+            };
             context.line(&format!("{name}{number}{line}"));
         }
         Wants::More
@@ -114,7 +154,10 @@ impl Filter for Findstr {
 impl Findstr {
     /// Returns the regular expression; `None` where the pattern has no meaning, and nothing matches.
     fn regex(&self) -> Option<Regex> {
-        RegexBuilder::new(&self.pattern).case_insensitive(self.ignores_case).build().ok()
+        RegexBuilder::new(&self.pattern)
+            .case_insensitive(self.ignores_case)
+            .build()
+            .ok()
     }
 }
 
@@ -125,9 +168,16 @@ fn expression(pattern: &str) -> String {
         match letter {
             '.' | '*' | '^' | '$' => expression.push(letter),
             '[' => {
-                let class: String = letters.by_ref().take_while(|letter| *letter != ']').collect();
+                let class: String = letters
+                    .by_ref()
+                    .take_while(|letter| *letter != ']')
+                    .collect();
                 let negated = if class.starts_with('^') { "^" } else { "" };
-                let class = class.trim_start_matches('^').replace('\\', r"\\").replace('[', r"\[").replace('&', r"\&");
+                let class = class
+                    .trim_start_matches('^')
+                    .replace('\\', r"\\")
+                    .replace('[', r"\[")
+                    .replace('&', r"\&");
                 expression += &format!("[{negated}{class}]");
             }
             '\\' => match letters.next() {
@@ -155,7 +205,11 @@ mod tests {
             ("a+b", "aab", false),
             (r"10\.0", "1000", false),
         ] {
-            assert_eq!(Regex::new(&expression(pattern)).unwrap().is_match(line), expected, "{pattern}");
+            assert_eq!(
+                Regex::new(&expression(pattern)).unwrap().is_match(line),
+                expected,
+                "{pattern}"
+            );
         }
     }
 }

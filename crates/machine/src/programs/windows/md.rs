@@ -17,12 +17,20 @@ impl SimpleProgram for Md {
             context.error_line(wording::SYNTAX);
             return 1;
         }
-        arguments.iter().map(|written| create(written, context)).max().unwrap_or(0)
+        arguments
+            .iter()
+            .map(|written| create(written, context))
+            .max()
+            .unwrap_or(0)
     }
 }
 
 fn create(written: &str, context: &mut ProgramContext) -> i32 {
-    let (path, user, now) = (context.resolve(written), context.user.clone(), context.now());
+    let (path, user, now) = (
+        context.resolve(written),
+        context.user.clone(),
+        context.now(),
+    );
     if context.files().find(&path, &user).is_ok() {
         context.error_line(&format!("A subdirectory or file {written} already exists."));
         context.refuse("md", "not-done");

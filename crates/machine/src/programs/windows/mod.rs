@@ -53,7 +53,11 @@ impl Arguments {
                 continue;
             };
             // `/s/q` are two switches; a value may have a slash.
-            let switches = if switches.contains(':') { vec![switches] } else { switches.split('/').collect() };
+            let switches = if switches.contains(':') {
+                vec![switches]
+            } else {
+                switches.split('/').collect()
+            };
             for switch in switches {
                 let (name, value) = switch.split_at(switch.find(':').unwrap_or(switch.len()));
                 let name = format!("/{}", name.to_ascii_lowercase());
@@ -77,7 +81,10 @@ impl Arguments {
 
     /// Returns what follows the colon of a switch, which may be there more than once.
     fn values(&self, switch: &str) -> Vec<&str> {
-        self.switches.iter().filter_map(|given| given.strip_prefix(switch)?.strip_prefix(':')).collect()
+        self.switches
+            .iter()
+            .filter_map(|given| given.strip_prefix(switch)?.strip_prefix(':'))
+            .collect()
     }
 }
 
@@ -85,11 +92,17 @@ impl Arguments {
 pub fn below(written: &str, context: &ProgramContext) -> Vec<String> {
     let above = &written[..written.rfind(['\\', '/', ':']).map_or(0, |index| index + 1)];
     let (folder, files) = (context.resolve(above), context.files());
-    let is_file = |path: &&Path| files.find(path, &context.user).is_ok_and(|entry| !entry.is_folder());
+    let is_file = |path: &&Path| {
+        files
+            .find(path, &context.user)
+            .is_ok_and(|entry| !entry.is_folder())
+    };
     let is_meant = |path: &&Path| matches(&written[above.len()..], path.name().unwrap_or_default());
     let found = files.below(&folder);
     let found = found.iter().filter(is_meant).filter(is_file);
-    found.map(|path| above.to_owned() + &path.parts()[folder.parts().len()..].join("\\")).collect()
+    found
+        .map(|path| above.to_owned() + &path.parts()[folder.parts().len()..].join("\\"))
+        .collect()
 }
 
 /// Returns the files that a filter reads, with patterns replaced by the files that match. It says of each other one
@@ -105,17 +118,28 @@ fn readable(
     let mut files = Vec::new();
     for operand in operands {
         let found = context.matching(operand);
-        let found: Vec<String> = found.into_iter().filter(|file| context.read(file).is_ok()).collect();
+        let found: Vec<String> = found
+            .into_iter()
+            .filter(|file| context.read(file).is_ok())
+            .collect();
         if found.is_empty() {
             context.error_line(&complaint(operand));
         }
         files.extend(found);
     }
-    if files.is_empty() && !operands.is_empty() { Err(1) } else { Ok(files) }
+    if files.is_empty() && !operands.is_empty() {
+        Err(1)
+    } else {
+        Ok(files)
+    }
 }
 
 /// Returns the lines of a piece of input, without their ends.
 fn lines(bytes: &[u8]) -> impl Iterator<Item = String> {
     let whole = bytes.strip_suffix(b"\n").unwrap_or(bytes);
-    whole.split(|byte| *byte == b'\n').map(|line| String::from_utf8_lossy(line).trim_end_matches('\r').to_owned())
+    whole.split(|byte| *byte == b'\n').map(|line| {
+        String::from_utf8_lossy(line)
+            .trim_end_matches('\r')
+            .to_owned()
+    })
 }

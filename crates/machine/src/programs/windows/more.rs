@@ -22,9 +22,15 @@ pub struct More {
 impl Filter for More {
     const NAME: &'static str = "more";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let arguments = Arguments::read("more", arguments, &["/c", "/s"], &["/e", "/p"], context)?;
-        readable(&arguments.operands, context, |file| format!("Cannot access file {file}"))
+        readable(&arguments.operands, context, |file| {
+            format!("Cannot access file {file}")
+        })
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

@@ -25,8 +25,15 @@ pub(super) struct Target {
 
 impl Target {
     pub fn new(written: &str, replaces: bool, context: &ProgramContext) -> Self {
-        let is_folder = context.files().enter(&context.resolve(written), &context.user).is_ok();
-        Self { written: written.into(), is_folder, replaces }
+        let is_folder = context
+            .files()
+            .enter(&context.resolve(written), &context.user)
+            .is_ok();
+        Self {
+            written: written.into(),
+            is_folder,
+            replaces,
+        }
     }
 
     /// Returns where a file goes, as messages write it.
@@ -42,9 +49,13 @@ impl Target {
     /// Returns what a command asks before it replaces a file, which it names in this way.
     pub fn question(&self, shown: &str, file: &str, context: &ProgramContext) -> Option<String> {
         let to = context.resolve(&self.of(file));
-        let replaces = context.files().find(&to, &context.user).is_ok_and(|entry| !entry.is_folder());
+        let replaces = context
+            .files()
+            .find(&to, &context.user)
+            .is_ok_and(|entry| !entry.is_folder());
         let is_same = to == context.resolve(file);
-        (replaces && !is_same && !self.replaces).then(|| format!("Overwrite {shown}? (Yes/No/All): "))
+        (replaces && !is_same && !self.replaces)
+            .then(|| format!("Overwrite {shown}? (Yes/No/All): "))
     }
 
     /// Takes the answer, and returns true if the file may be replaced.
@@ -66,7 +77,11 @@ pub struct Move {
 impl FileWork for Move {
     const NAME: &'static str = "move";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let arguments = Arguments::read("move", arguments, &["/y", "/-y"], &[], context)?;
         let (source, target) = match arguments.operands.as_slice() {
             [source] => (source.clone(), "."),
@@ -79,13 +94,30 @@ impl FileWork for Move {
         };
         self.target = Target::new(target, arguments.has("/y"), context);
         let found = context.matching(&source);
-        Ok(if found.is_empty() { vec![source] } else { found })
+        Ok(if found.is_empty() {
+            vec![source]
+        } else {
+            found
+        })
     }
 
-    fn question(&self, file: &str, _is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
-        let shown = context.files().style().display(&context.resolve(&self.target.of(file)));
-        let is_there = context.files().find(&context.resolve(file), &context.user).is_ok();
-        self.target.question(&shown, file, context).filter(|_| is_there)
+    fn question(
+        &self,
+        file: &str,
+        _is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
+        let shown = context
+            .files()
+            .style()
+            .display(&context.resolve(&self.target.of(file)));
+        let is_there = context
+            .files()
+            .find(&context.resolve(file), &context.user)
+            .is_ok();
+        self.target
+            .question(&shown, file, context)
+            .filter(|_| is_there)
     }
 
     fn may_work(&mut self, answer: &str) -> bool {
@@ -93,18 +125,28 @@ impl FileWork for Move {
     }
 
     fn work(&mut self, file: &str, context: &mut ProgramContext) -> Result<(), String> {
-        let (from, to) = (context.resolve(file), context.resolve(&self.target.of(file)));
+        let (from, to) = (
+            context.resolve(file),
+            context.resolve(&self.target.of(file)),
+        );
         let user = context.user.clone();
         let is_folder = context.files().enter(&from, &user).is_ok();
         let moved = match context.files().find(&from, &user) {
             Err(_) => Err(NO_FILE),
-            Ok(_) if is_folder && to.parts().starts_with(from.parts()) => {
-                Err("The process cannot access the file because it is being used by another process.")
-            }
-            Ok(_) => context.files_mut().rename(&from, &to, &user).map_err(wording::windows),
+            Ok(_) if is_folder && to.parts().starts_with(from.parts()) => Err(
+                "The process cannot access the file because it is being used by another process.",
+            ),
+            Ok(_) => context
+                .files_mut()
+                .rename(&from, &to, &user)
+                .map_err(wording::windows),
         };
         let Err(words) = moved else {
-            *if is_folder { &mut self.folders } else { &mut self.files } += 1;
+            *if is_folder {
+                &mut self.folders
+            } else {
+                &mut self.files
+            } += 1;
             return Ok(());
         };
         self.is_explained = true;

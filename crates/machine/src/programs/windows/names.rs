@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::{context::ProgramContext, run::SimpleProgram};
 
 /// What the machine says of its drive.
-pub(super) const VOLUME: &str = " Volume in drive C has no label.\n Volume Serial Number is 4CA1-F3B2\n";
+pub(super) const VOLUME: &str =
+    " Volume in drive C has no label.\n Volume Serial Number is 4CA1-F3B2\n";
 
 /// `whoami`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -20,7 +20,11 @@ pub struct Rd {
 impl FileWork for Rd {
     const NAME: &'static str = "rd";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let arguments = Arguments::read("rd", arguments, &["/s", "/q"], &[], context)?;
         (self.is_deep, self.is_quiet) = (arguments.has("/s"), arguments.has("/q"));
         if arguments.operands.is_empty() {
@@ -30,8 +34,16 @@ impl FileWork for Rd {
         Ok(arguments.operands)
     }
 
-    fn question(&self, file: &str, _is_at_terminal: bool, context: &ProgramContext) -> Option<String> {
-        let exists = context.files().enter(&context.resolve(file), &context.user).is_ok();
+    fn question(
+        &self,
+        file: &str,
+        _is_at_terminal: bool,
+        context: &ProgramContext,
+    ) -> Option<String> {
+        let exists = context
+            .files()
+            .enter(&context.resolve(file), &context.user)
+            .is_ok();
         (exists && self.is_deep && !self.is_quiet).then(|| format!("{file}, Are you sure (Y/N)? "))
     }
 
@@ -42,10 +54,18 @@ impl FileWork for Rd {
                 "The process cannot access the file because it is being used by another process."
             }
             Ok(()) => {
-                let inside = if self.is_deep { context.files().below(&path) } else { Vec::new() };
+                let inside = if self.is_deep {
+                    context.files().below(&path)
+                } else {
+                    Vec::new()
+                };
                 let files = context.files_mut();
                 // What is below comes first.
-                let removed = inside.iter().rev().chain([&path]).try_for_each(|path| files.remove_as(path, &user));
+                let removed = inside
+                    .iter()
+                    .rev()
+                    .chain([&path])
+                    .try_for_each(|path| files.remove_as(path, &user));
                 match removed {
                     Ok(()) => return Ok(()),
                     Err(FileError::IsAFolder) => "The directory is not empty.",

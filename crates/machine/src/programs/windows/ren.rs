@@ -29,18 +29,30 @@ fn rename(from: &str, to: &str, context: &mut ProgramContext) -> Result<(), &'st
     let (path, user) = (context.resolve(from), context.user.clone());
     let sources = match context.files().find(&path, &user) {
         Ok(_) => vec![path],
-        Err(_) => context.matching(from).iter().map(|file| context.resolve(file)).collect(),
+        Err(_) => context
+            .matching(from)
+            .iter()
+            .map(|file| context.resolve(file))
+            .collect(),
     };
     if sources.is_empty() {
         return Err(wording::NO_FILE);
     }
     for source in sources {
-        let target = source.parent().join(&new_name(source.name().unwrap_or_default(), to));
-        let is_same = target.name().unwrap_or_default().eq_ignore_ascii_case(source.name().unwrap_or_default());
+        let target = source
+            .parent()
+            .join(&new_name(source.name().unwrap_or_default(), to));
+        let is_same = target
+            .name()
+            .unwrap_or_default()
+            .eq_ignore_ascii_case(source.name().unwrap_or_default());
         if !is_same && context.files().find(&target, &user).is_ok() {
             return Err("A duplicate file name exists, or the file\ncannot be found.");
         }
-        context.files_mut().rename(&source, &target, &user).map_err(wording::windows)?;
+        context
+            .files_mut()
+            .rename(&source, &target, &user)
+            .map_err(wording::windows)?;
     }
     Ok(())
 }

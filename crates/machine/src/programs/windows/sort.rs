@@ -25,11 +25,17 @@ pub struct Sort {
 impl Filter for Sort {
     const NAME: &'static str = "sort";
 
-    fn start(&mut self, arguments: &[String], context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    fn start(
+        &mut self,
+        arguments: &[String],
+        context: &mut ProgramContext,
+    ) -> Result<Vec<String>, i32> {
         let others = ["/+1", "/m", "/l", "/rec", "/t", "/o", "/unique"];
         let arguments = Arguments::read("sort", arguments, &["/r"], &others, context)?;
         self.is_reversed = arguments.has("/r");
-        readable(&arguments.operands, context, |file| format!("{file}The system cannot find the file specified."))
+        readable(&arguments.operands, context, |file| {
+            format!("{file}The system cannot find the file specified.")
+        })
     }
 
     fn take(&mut self, bytes: &[u8], context: &mut ProgramContext) -> Wants {

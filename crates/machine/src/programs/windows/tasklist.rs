@@ -41,7 +41,9 @@ impl SimpleProgram for Tasklist {
             },
             _ => return context.report_unsupported("tasklist with these options"),
         };
-        let daemons = context.daemons().map(|daemon| (daemon.command, daemon.pid, "Services", 9_848));
+        let daemons = context
+            .daemons()
+            .map(|daemon| (daemon.command, daemon.pid, "Services", 9_848));
         let rows: Vec<String> = ALWAYS
             .iter()
             .copied()
@@ -67,7 +69,9 @@ impl SimpleProgram for Tasklist {
 /// Returns the name in a filter such as `imagename eq cmd.exe`.
 fn image(filter: &str) -> Option<String> {
     match filter.split_whitespace().collect::<Vec<_>>()[..] {
-        [field, operator, name] if field.eq_ignore_ascii_case("imagename") && operator.eq_ignore_ascii_case("eq") => {
+        [field, operator, name]
+            if field.eq_ignore_ascii_case("imagename") && operator.eq_ignore_ascii_case("eq") =>
+        {
             Some(name.to_owned())
         }
         _ => None,

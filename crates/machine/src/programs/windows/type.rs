@@ -21,7 +21,8 @@ impl SimpleProgram for Type {
             context.error_line(SYNTAX);
             return 1;
         }
-        let matching = |argument: &String| Some(context.matching(argument)).filter(|found| !found.is_empty());
+        let matching =
+            |argument: &String| Some(context.matching(argument)).filter(|found| !found.is_empty());
         let files: Vec<String> = arguments
             .iter()
             .flat_map(|argument| matching(argument).unwrap_or_else(|| vec![argument.clone()]))

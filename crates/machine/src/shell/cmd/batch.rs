@@ -35,7 +35,13 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    fn enter_batch(&mut self, name: &str, lines: Rc<[String]>, next: usize, arguments: Vec<String>) {
+    fn enter_batch(
+        &mut self,
+        name: &str,
+        lines: Rc<[String]>,
+        next: usize,
+        arguments: Vec<String>,
+    ) {
         let is_batch = |task: &&Task| matches!(task, Task::Batch(_));
         if self.shell.cmd.tasks.iter().filter(is_batch).count() < CALLS_MAX {
             let (was_quiet, was_delayed) = (self.shell.cmd.is_quiet, self.shell.cmd.is_delayed);
@@ -107,7 +113,9 @@ impl Interpreter<'_, '_> {
 
     /// `goto`: goes on at a label. The search begins behind the present line. At the prompt it does nothing.
     pub fn go_to(&mut self, label: &str) {
-        let Some(mut batch) = self.leave_commands() else { return };
+        let Some(mut batch) = self.leave_commands() else {
+            return;
+        };
         if label.eq_ignore_ascii_case(":eof") {
             return self.end_batch(batch);
         }
@@ -119,7 +127,12 @@ impl Interpreter<'_, '_> {
             None => {
                 let label = label.trim_start_matches(':');
                 self.end_batch(batch);
-                self.fail("goto", "usage", 1, &format!("The system cannot find the batch label specified - {label}"));
+                self.fail(
+                    "goto",
+                    "usage",
+                    1,
+                    &format!("The system cannot find the batch label specified - {label}"),
+                );
             }
         }
     }
@@ -127,7 +140,12 @@ impl Interpreter<'_, '_> {
     /// `call :label`: carries out the lines behind a label, and comes back.
     pub fn call_label(&mut self, label: &str, tail: &str) {
         let Some(batch) = self.shell.cmd.batch() else {
-            return self.fail("call", "usage", 1, "Invalid attempt to call batch label outside of batch script.");
+            return self.fail(
+                "call",
+                "usage",
+                1,
+                "Invalid attempt to call batch label outside of batch script.",
+            );
         };
         let path = batch.arguments.first().cloned();
         let arguments = path.into_iter().chain(words::written(tail)).collect();
@@ -138,7 +156,12 @@ impl Interpreter<'_, '_> {
             }
             None => {
                 let label = label.trim_start_matches(':');
-                self.fail("call", "usage", 1, &format!("The system cannot find the batch label specified - {label}"));
+                self.fail(
+                    "call",
+                    "usage",
+                    1,
+                    &format!("The system cannot find the batch label specified - {label}"),
+                );
             }
         }
     }
@@ -154,5 +177,8 @@ fn place(batch: &Batch, label: &str) -> Option<usize> {
     };
     let count = batch.lines.len();
     let order = (batch.next..count).chain(0..batch.next.min(count));
-    order.into_iter().find(|line| is_label(&batch.lines[*line]).is_some()).map(|line| line + 1)
+    order
+        .into_iter()
+        .find(|line| is_label(&batch.lines[*line]).is_some())
+        .map(|line| line + 1)
 }

@@ -23,7 +23,11 @@ impl Interpreter<'_, '_> {
             return self.report(Problem::TooLong);
         }
         let line = CmdLine::new(&text);
-        let name = if line.quoted { String::new() } else { line.command.to_ascii_lowercase() };
+        let name = if line.quoted {
+            String::new()
+        } else {
+            line.command.to_ascii_lowercase()
+        };
         let tail = line.tail.trim_matches([' ', '\t']);
         // A command that fails says so again.
         self.shell.cmd.has_failed = false;
@@ -31,11 +35,16 @@ impl Interpreter<'_, '_> {
             "" if !line.quoted => {}
             "c:" => {}
             drive if drive.len() == 2 && drive.ends_with(':') => {
-                self.fail(drive, "no-such-file", 1, "The system cannot find the drive specified.");
+                self.fail(
+                    drive,
+                    "no-such-file",
+                    1,
+                    "The system cannot find the drive specified.",
+                );
             }
-            own if tail == "/?" && self.context.is_built_in(own) => {
-                self.shell.report_unsupported(&format!("{name} /?"), self.context)
-            }
+            own if tail == "/?" && self.context.is_built_in(own) => self
+                .shell
+                .report_unsupported(&format!("{name} /?"), self.context),
             "cd" | "chdir" => self.change_folder(tail),
             "pushd" => {
                 let before = self.shell.folder.clone();
@@ -55,19 +64,32 @@ impl Interpreter<'_, '_> {
                 let path = value(self.shell, "path", self.context).unwrap_or_default();
                 self.context.line(&format!("PATH={path}"));
             }
-            "path" => set(self.shell, "Path", tail.trim_start_matches('='), self.context),
+            "path" => set(
+                self.shell,
+                "Path",
+                tail.trim_start_matches('='),
+                self.context,
+            ),
             "rem" | "title" | "color" => {}
             "pause" => self.shell.cmd.question = Some(Question::Key),
             "goto" => self.go_to(tail),
             "shift" => {
-                if let Some(batch) = self.shell.cmd.batch().filter(|batch| batch.arguments.len() > 1) {
+                if let Some(batch) = self
+                    .shell
+                    .cmd
+                    .batch()
+                    .filter(|batch| batch.arguments.len() > 1)
+                {
                     batch.arguments.remove(1);
                 }
             }
             "setlocal" => self.set_local(tail),
             "endlocal" => {
-                let before =
-                    self.shell.cmd.batch().and_then(|batch| Some((batch.variables.take()?, batch.was_delayed)));
+                let before = self
+                    .shell
+                    .cmd
+                    .batch()
+                    .and_then(|batch| Some((batch.variables.take()?, batch.was_delayed)));
                 if let Some(before) = before {
                     (self.shell.cmd.variables, self.shell.cmd.is_delayed) = before;
                 }
@@ -80,13 +102,21 @@ impl Interpreter<'_, '_> {
 
     /// Changes the folder: the rest of the line, quotes or not. Without anything it prints the present one.
     fn change_folder(&mut self, tail: &str) {
-        let target = tail.strip_prefix("/d ").or_else(|| tail.strip_prefix("/D ")).unwrap_or(tail).replace('"', "");
+        let target = tail
+            .strip_prefix("/d ")
+            .or_else(|| tail.strip_prefix("/D "))
+            .unwrap_or(tail)
+            .replace('"', "");
         let target = target.trim();
         if target.is_empty() || target.eq_ignore_ascii_case("c:") {
             let folder = self.context.files().style().display(&self.shell.folder);
             return self.context.line(&folder);
         }
-        let folder = self.context.files().style().resolve(&self.shell.folder, target);
+        let folder = self
+            .context
+            .files()
+            .style()
+            .resolve(&self.shell.folder, target);
         if let Err(error) = self.shell.enter(&folder, self.context) {
             let words = match error {
                 FileError::NotAFolder => "The directory name is invalid.",
@@ -132,11 +162,16 @@ impl Interpreter<'_, '_> {
         names.extend(self.shell.cmd.variables.keys().cloned());
         names.sort_by_key(|name| name.to_ascii_lowercase());
         names.dedup_by(|one, other| one.eq_ignore_ascii_case(other));
-        let is_meant = |name: &String| name.get(..start.len()).is_some_and(|found| found.eq_ignore_ascii_case(start));
+        let is_meant = |name: &String| {
+            name.get(..start.len())
+                .is_some_and(|found| found.eq_ignore_ascii_case(start))
+        };
         let found: Vec<String> = names
             .into_iter()
             .filter(is_meant)
-            .filter_map(|name| value(self.shell, &name, self.context).map(|value| format!("{name}={value}")))
+            .filter_map(|name| {
+                value(self.shell, &name, self.context).map(|value| format!("{name}={value}"))
+            })
             .collect();
         if found.is_empty() {
             let what = "Environment variable";
@@ -149,7 +184,10 @@ impl Interpreter<'_, '_> {
     fn ask(&mut self, tail: &str) {
         match within_quotes(tail.trim_start()).split_once('=') {
             Some((name, prompt)) if !name.is_empty() => {
-                self.shell.cmd.question = Some(Question::Variable(name.to_owned(), within_quotes(prompt).into()));
+                self.shell.cmd.question = Some(Question::Variable(
+                    name.to_owned(),
+                    within_quotes(prompt).into(),
+                ));
             }
             _ => self.fail("set", "usage", 1, SYNTAX),
         }
@@ -159,7 +197,9 @@ impl Interpreter<'_, '_> {
     fn calculate(&mut self, tail: &str) {
         let text = tail.replace('"', "");
         match arithmetic::calculate(&text, &mut self.shell.expansion(self.context)) {
-            Ok(number) if self.shell.cmd.batch().is_none() => self.context.print(&number.to_string()),
+            Ok(number) if self.shell.cmd.batch().is_none() => {
+                self.context.print(&number.to_string())
+            }
             Ok(_) => {}
             Err(Halt::Refused(words)) if words.contains("division by 0") => {
                 self.fail("set", "usage", 1073750993, "Divide by zero error.");
@@ -180,16 +220,28 @@ impl Interpreter<'_, '_> {
 
     /// Carries out a command, a batch file or the lines behind a label, and comes back.
     fn call(&mut self, tail: &str) {
-        let batch = self.shell.cmd.batch().map(|batch| (batch.name.clone(), batch.arguments.clone()));
-        let arguments = batch.as_ref().map(|(name, arguments)| (&**name, arguments.as_slice()));
-        let text = words::percent(tail, arguments, |name| value(self.shell, name, self.context));
+        let batch = self
+            .shell
+            .cmd
+            .batch()
+            .map(|batch| (batch.name.clone(), batch.arguments.clone()));
+        let arguments = batch
+            .as_ref()
+            .map(|(name, arguments)| (&**name, arguments.as_slice()));
+        let text = words::percent(tail, arguments, |name| {
+            value(self.shell, name, self.context)
+        });
         if text.starts_with(':') {
             let (label, tail) = text.split_at(text.find([' ', '\t']).unwrap_or(text.len()));
             return self.call_label(label, tail);
         }
         // Each `call` in front of another one would need more of the stack.
         let mut text = text.trim_start();
-        while let Some(rest) = text.get(..5).filter(|word| word.eq_ignore_ascii_case("call ")).map(|_| &text[5..]) {
+        while let Some(rest) = text
+            .get(..5)
+            .filter(|word| word.eq_ignore_ascii_case("call "))
+            .map(|_| &text[5..])
+        {
             text = rest.trim_start();
         }
         self.is_called = true;
@@ -204,15 +256,24 @@ impl Interpreter<'_, '_> {
             _ => (false, tail),
         };
         let status = number.trim().parse().ok();
-        match if is_batch { self.leave_commands() } else { None } {
+        match if is_batch {
+            self.leave_commands()
+        } else {
+            None
+        } {
             Some(batch) => {
                 self.end_batch(batch);
                 self.shell.status = status.unwrap_or(self.shell.status);
                 self.shell.cmd.has_failed = self.shell.status != 0;
             }
             None => {
-                self.ends =
-                    Some(status.unwrap_or(if self.shell.cmd.purpose == Purpose::Tasks { self.shell.status } else { 0 }))
+                self.ends = Some(
+                    status.unwrap_or(if self.shell.cmd.purpose == Purpose::Tasks {
+                        self.shell.status
+                    } else {
+                        0
+                    }),
+                )
             }
         }
     }
@@ -229,5 +290,7 @@ fn delays(option: &str) -> Option<bool> {
 
 /// Returns what stands between the first and the last quote of a text that begins with one; else the text.
 fn within_quotes(text: &str) -> &str {
-    text.strip_prefix('"').map_or(text, |rest| rest.rsplit_once('"').map_or(rest, |(quoted, _)| quoted))
+    text.strip_prefix('"').map_or(text, |rest| {
+        rest.rsplit_once('"').map_or(rest, |(quoted, _)| quoted)
+    })
 }

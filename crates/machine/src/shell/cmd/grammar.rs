@@ -24,34 +24,62 @@ pub enum Node {
     /// A command with other streams.
     Redirected(Box<Node>, Vec<Redirection>),
     /// `if`
-    If { condition: Condition, then: Box<Node>, otherwise: Option<Box<Node>> },
+    If {
+        condition: Condition,
+        then: Box<Node>,
+        otherwise: Option<Box<Node>>,
+    },
     /// `for`
-    For { over: Over, variable: char, set: String, body: Box<Node> },
+    For {
+        over: Over,
+        variable: char,
+        set: String,
+        body: Box<Node>,
+    },
 }
 
 impl Node {
     /// Returns a command as cmd shows it before a loop carries it out; `None` where it is not shown.
     pub fn shown(&self) -> Option<String> {
         Some(match self {
-            Self::Command(text) => format!("{} ", Some(text).filter(|text| !text.starts_with('@'))?),
-            Self::List(Join::Always, group) if group.len() == 1 => format!("({}) ", group[0].shown()?),
+            Self::Command(text) => {
+                format!("{} ", Some(text).filter(|text| !text.starts_with('@'))?)
+            }
+            Self::List(Join::Always, group) if group.len() == 1 => {
+                format!("({}) ", group[0].shown()?)
+            }
             Self::List(join, commands) => {
                 let operator = match join {
                     Join::Always => " & ",
                     Join::Succeeding => " && ",
                     Join::Failing => " || ",
                 };
-                commands.iter().map(Self::shown).collect::<Option<Vec<_>>>()?.join(operator)
+                commands
+                    .iter()
+                    .map(Self::shown)
+                    .collect::<Option<Vec<_>>>()?
+                    .join(operator)
             }
             Self::Redirected(command, redirections) => {
-                redirections.iter().fold(command.shown()?, |text, next| match next {
-                    Redirection::Read(file) => format!("{text}0<{} ", file),
-                    Redirection::Write { streams, file, appends } => {
-                        format!("{text}{}{}{} ", streams[0], if *appends { ">>" } else { ">" }, file)
-                    }
-                    Redirection::Same { stream, of } => format!("{text}{stream}>&{of} "),
-                    _ => text,
-                })
+                redirections
+                    .iter()
+                    .fold(command.shown()?, |text, next| match next {
+                        Redirection::Read(file) => format!("{text}0<{} ", file),
+                        Redirection::Write {
+                            streams,
+                            file,
+                            appends,
+                        } => {
+                            format!(
+                                "{text}{}{}{} ",
+                                streams[0],
+                                if *appends { ">>" } else { ">" },
+                                file
+                            )
+                        }
+                        Redirection::Same { stream, of } => format!("{text}{stream}>&{of} "),
+                        _ => text,
+                    })
             }
             _ => return None,
         })
@@ -128,7 +156,12 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
     if text.lines().any(|line| line.len() > LINE_MAX) {
         return Err(Problem::TooLong);
     }
-    let mut reader = Reader { text: text.chars().collect(), at: 0, depth: 0, groups: 0 };
+    let mut reader = Reader {
+        text: text.chars().collect(),
+        at: 0,
+        depth: 0,
+        groups: 0,
+    };
     let node = reader.line()?;
     reader.check_end()?;
     Ok(node)
@@ -149,7 +182,10 @@ impl Reader {
     }
 
     fn starts_with(&self, start: &str) -> bool {
-        start.chars().enumerate().all(|(index, character)| self.text.get(self.at + index) == Some(&character))
+        start
+            .chars()
+            .enumerate()
+            .all(|(index, character)| self.text.get(self.at + index) == Some(&character))
     }
 
     fn skip_blanks(&mut self) {
@@ -170,8 +206,16 @@ impl Reader {
     fn takes_word(&mut self, word: &str) -> bool {
         self.skip_blanks();
         let end = self.at + word.len();
-        let found: String = self.text.get(self.at..end).unwrap_or_default().iter().collect();
-        let is_whole = self.text.get(end).is_none_or(|next| !next.is_alphanumeric() && !"\\.:_-".contains(*next));
+        let found: String = self
+            .text
+            .get(self.at..end)
+            .unwrap_or_default()
+            .iter()
+            .collect();
+        let is_whole = self
+            .text
+            .get(end)
+            .is_none_or(|next| !next.is_alphanumeric() && !"\\.:_-".contains(*next));
         let is_there = found.eq_ignore_ascii_case(word) && is_whole;
         self.at = if is_there { end } else { self.at };
         is_there
@@ -180,7 +224,9 @@ impl Reader {
     /// Commands up to the end of the line or of the group.
     fn line(&mut self) -> Result<Node, Problem> {
         self.list(Join::Always, "&", |reader| {
-            reader.list(Join::Failing, "||", |reader| reader.list(Join::Succeeding, "&&", Self::pipe))
+            reader.list(Join::Failing, "||", |reader| {
+                reader.list(Join::Succeeding, "&&", Self::pipe)
+            })
         })
     }
 
@@ -199,7 +245,11 @@ impl Reader {
             }
             items.push(item(self)?);
         }
-        Ok(if items.len() == 1 { items.remove(0) } else { Node::List(join, items) })
+        Ok(if items.len() == 1 {
+            items.remove(0)
+        } else {
+            Node::List(join, items)
+        })
     }
 
     fn is_at_end(&self) -> bool {
@@ -209,14 +259,24 @@ impl Reader {
     /// Checks that nothing follows a finished command.
     fn check_end(&mut self) -> Result<(), Problem> {
         self.skip_blanks();
-        if self.is_at_end() { Ok(()) } else { Err(self.unexpected()) }
+        if self.is_at_end() {
+            Ok(())
+        } else {
+            Err(self.unexpected())
+        }
     }
 
     /// Returns the problem that the next word is.
     fn unexpected(&mut self) -> Problem {
-        let operator = ["&&", "||", "&", "|", "(", ")"].into_iter().find(|operator| self.starts_with(operator));
+        let operator = ["&&", "||", "&", "|", "(", ")"]
+            .into_iter()
+            .find(|operator| self.starts_with(operator));
         let word = operator.map_or_else(|| self.word(false).unwrap_or_default(), str::to_owned);
-        if word.is_empty() { Problem::Syntax } else { Problem::Unexpected(word) }
+        if word.is_empty() {
+            Problem::Syntax
+        } else {
+            Problem::Unexpected(word)
+        }
     }
 
     fn pipe(&mut self) -> Result<Node, Problem> {
@@ -228,7 +288,11 @@ impl Reader {
             }
             commands.push(self.command()?);
         }
-        Ok(if commands.len() == 1 { commands.remove(0) } else { Node::Pipe(commands) })
+        Ok(if commands.len() == 1 {
+            commands.remove(0)
+        } else {
+            Node::Pipe(commands)
+        })
     }
 
     fn command(&mut self) -> Result<Node, Problem> {
@@ -246,7 +310,11 @@ impl Reader {
             () if self.starts_with("&") || self.starts_with("|") => Err(self.unexpected()),
             () if self.peek() == Some('(') => {
                 let group = self.group()?;
-                Ok(if is_hidden { Node::List(Join::Always, vec![Node::Command("@".into()), group]) } else { group })
+                Ok(if is_hidden {
+                    Node::List(Join::Always, vec![Node::Command("@".into()), group])
+                } else {
+                    group
+                })
             }
             () if self.takes_word("if") => self.condition(),
             () if self.takes_word("for") => self.repetition(),
@@ -308,17 +376,32 @@ impl Reader {
         self.at += 1;
         let appends = !is_input && self.takes(">");
         if !is_input && self.starts_with("&") {
-            let of = self.text.get(self.at + 1).and_then(|digit| digit.to_digit(10)).ok_or(Problem::Syntax)?;
+            let of = self
+                .text
+                .get(self.at + 1)
+                .and_then(|digit| digit.to_digit(10))
+                .ok_or(Problem::Syntax)?;
             self.at += 2;
-            return Ok(Redirection::Same { stream: stream.unwrap_or(1), of: of as u8 });
+            return Ok(Redirection::Same {
+                stream: stream.unwrap_or(1),
+                of: of as u8,
+            });
         }
         let file = self.word(false)?;
         if file.is_empty() {
-            return Err(if self.is_at_end() { Problem::Syntax } else { self.unexpected() });
+            return Err(if self.is_at_end() {
+                Problem::Syntax
+            } else {
+                self.unexpected()
+            });
         }
         Ok(match is_input {
             true => Redirection::Read(file),
-            false => Redirection::Write { streams: vec![stream.unwrap_or(1)], file, appends },
+            false => Redirection::Write {
+                streams: vec![stream.unwrap_or(1)],
+                file,
+                appends,
+            },
         })
     }
 
@@ -372,7 +455,10 @@ impl Reader {
         let mut redirections = Vec::new();
         loop {
             self.skip_blanks();
-            let digit = self.peek().and_then(|digit| digit.to_digit(10)).map(|digit| digit as u8);
+            let digit = self
+                .peek()
+                .and_then(|digit| digit.to_digit(10))
+                .map(|digit| digit as u8);
             let operator = self.text.get(self.at + usize::from(digit.is_some()));
             if !matches!(operator, Some('<' | '>')) {
                 break;
@@ -395,22 +481,46 @@ impl Reader {
             () if self.takes_word("defined") => Test::Defined(self.operand()?),
             () => {
                 let left = self.word(true)?;
-                let operator = if self.takes("==") { "==".to_owned() } else { self.word(false)?.to_ascii_lowercase() };
+                let operator = if self.takes("==") {
+                    "==".to_owned()
+                } else {
+                    self.word(false)?.to_ascii_lowercase()
+                };
                 if !["==", "equ", "neq", "lss", "leq", "gtr", "geq"].contains(&&*operator) {
-                    return Err(if operator.is_empty() { Problem::Syntax } else { Problem::Unexpected(operator) });
+                    return Err(if operator.is_empty() {
+                        Problem::Syntax
+                    } else {
+                        Problem::Unexpected(operator)
+                    });
                 }
                 Test::Compare(left, operator, self.operand()?)
             }
         };
         let then = Box::new(self.line()?);
-        let otherwise = if self.takes_word("else") { Some(Box::new(self.line()?)) } else { None };
-        Ok(Node::If { condition: Condition { is_negated, ignores_case, test }, then, otherwise })
+        let otherwise = if self.takes_word("else") {
+            Some(Box::new(self.line()?))
+        } else {
+            None
+        };
+        Ok(Node::If {
+            condition: Condition {
+                is_negated,
+                ignores_case,
+                test,
+            },
+            then,
+            otherwise,
+        })
     }
 
     /// Reads a word that has to be there.
     fn operand(&mut self) -> Result<String, Problem> {
         let word = self.word(false)?;
-        if word.is_empty() { Err(Problem::Syntax) } else { Ok(word) }
+        if word.is_empty() {
+            Err(Problem::Syntax)
+        } else {
+            Ok(word)
+        }
     }
 
     fn repetition(&mut self) -> Result<Node, Problem> {
@@ -419,13 +529,21 @@ impl Reader {
             "/l" => Over::Numbers,
             "/f" => {
                 self.skip_blanks();
-                let options = if self.peek() == Some('"') { self.word(false)? } else { String::new() };
+                let options = if self.peek() == Some('"') {
+                    self.word(false)?
+                } else {
+                    String::new()
+                };
                 Over::Lines(options.replace('"', ""))
             }
             "/d" => Over::Folders,
             "/r" => {
                 self.skip_blanks();
-                Over::Below(if self.peek() == Some('%') { String::new() } else { self.word(false)? })
+                Over::Below(if self.peek() == Some('%') {
+                    String::new()
+                } else {
+                    self.word(false)?
+                })
             }
             word => {
                 self.at -= word.chars().count();
@@ -434,8 +552,13 @@ impl Reader {
         };
         let written = self.word(false)?;
         let mut letters = written.chars();
-        let (Some('%'), Some(variable), None) = (letters.next(), letters.next(), letters.next()) else {
-            return Err(if written.is_empty() { Problem::Syntax } else { Problem::Unexpected(written) });
+        let (Some('%'), Some(variable), None) = (letters.next(), letters.next(), letters.next())
+        else {
+            return Err(if written.is_empty() {
+                Problem::Syntax
+            } else {
+                Problem::Unexpected(written)
+            });
         };
         if !self.takes_word("in") || !self.takes("(") {
             return Err(self.unexpected());
@@ -444,7 +567,12 @@ impl Reader {
         if !self.takes_word("do") {
             return Err(self.unexpected());
         }
-        Ok(Node::For { over, variable, set, body: Box::new(self.line()?) })
+        Ok(Node::For {
+            over,
+            variable,
+            set,
+            body: Box::new(self.line()?),
+        })
     }
 
     /// Reads what stands between the brackets of a `for`.
@@ -483,7 +611,11 @@ fn own_stream(text: &mut String) -> Option<u8> {
 }
 
 fn redirected(node: Node, redirections: Vec<Redirection>) -> Node {
-    if redirections.is_empty() { node } else { Node::Redirected(Box::new(node), redirections) }
+    if redirections.is_empty() {
+        node
+    } else {
+        Node::Redirected(Box::new(node), redirections)
+    }
 }
 
 #[cfg(test)]
@@ -499,16 +631,35 @@ mod tests {
         let tree = parse("a && b || c & d|e").unwrap();
         let both = Node::List(Join::Succeeding, vec![command("a "), command("b ")]);
         let either = Node::List(Join::Failing, vec![both, command("c ")]);
-        assert_eq!(tree, Node::List(Join::Always, vec![either, Node::Pipe(vec![command("d"), command("e")])]));
+        assert_eq!(
+            tree,
+            Node::List(
+                Join::Always,
+                vec![either, Node::Pipe(vec![command("d"), command("e")])]
+            )
+        );
     }
 
     #[test]
     fn a_number_is_a_stream_only_where_it_stands_alone() {
-        let to = |stream, file: &str| Redirection::Write { streams: vec![stream], file: file.into(), appends: false };
-        assert_eq!(parse("echo x2>f").unwrap(), redirected(command("echo x2"), vec![to(1, "f")]));
-        assert_eq!(parse("echo x 2>f").unwrap(), redirected(command("echo x "), vec![to(2, "f")]));
+        let to = |stream, file: &str| Redirection::Write {
+            streams: vec![stream],
+            file: file.into(),
+            appends: false,
+        };
+        assert_eq!(
+            parse("echo x2>f").unwrap(),
+            redirected(command("echo x2"), vec![to(1, "f")])
+        );
+        assert_eq!(
+            parse("echo x 2>f").unwrap(),
+            redirected(command("echo x "), vec![to(2, "f")])
+        );
         let same = Redirection::Same { stream: 2, of: 1 };
-        assert_eq!(parse("x > \"a b\" 2>&1").unwrap(), redirected(command("x  "), vec![to(1, "\"a b\""), same]));
+        assert_eq!(
+            parse("x > \"a b\" 2>&1").unwrap(),
+            redirected(command("x  "), vec![to(1, "\"a b\""), same])
+        );
     }
 
     #[test]
@@ -522,8 +673,17 @@ mod tests {
 
     #[test]
     fn what_cmd_does_not_expect_is_named() {
-        for (text, word) in [("| more", "|"), ("if a b c", "b"), ("for %%i in (a) do b", "%%i"), ("(a) b", "b")] {
-            assert_eq!(parse(text), Err(Problem::Unexpected(word.to_owned())), "{text}");
+        for (text, word) in [
+            ("| more", "|"),
+            ("if a b c", "b"),
+            ("for %%i in (a) do b", "%%i"),
+            ("(a) b", "b"),
+        ] {
+            assert_eq!(
+                parse(text),
+                Err(Problem::Unexpected(word.to_owned())),
+                "{text}"
+            );
         }
         assert_eq!(parse("a |"), Err(Problem::Syntax));
         let deep = "(".repeat(5000);

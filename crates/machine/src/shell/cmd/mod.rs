@@ -43,7 +43,12 @@ const TASKS: usize = 500;
 
 /// Handles an event.
 pub(super) fn handle(shell: &mut Shell, event: Event, context: &mut ProgramContext) -> Outcome {
-    let mut interpreter = Interpreter { shell, context, ends: None, is_called: false };
+    let mut interpreter = Interpreter {
+        shell,
+        context,
+        ends: None,
+        is_called: false,
+    };
     match event {
         Event::Line(line) => match interpreter.shell.cmd.question.take() {
             Some(question) => interpreter.take_answer(question, Some(&line)),
@@ -108,7 +113,9 @@ impl Interpreter<'_, '_> {
             }
             match self.shell.cmd.tasks.pop() {
                 Some(task) => self.carry_out(task),
-                None if self.shell.cmd.purpose == Purpose::Tasks => return Outcome::Ended(self.shell.status),
+                None if self.shell.cmd.purpose == Purpose::Tasks => {
+                    return Outcome::Ended(self.shell.status);
+                }
                 None => return Outcome::Running,
             }
         }
@@ -136,7 +143,12 @@ impl Interpreter<'_, '_> {
             }
             Task::Streams(streams) => self.context.streams = streams,
             Task::Repeat(repetition) => self.next_round(repetition),
-            Task::Lines { pipe, division, variable, body } => {
+            Task::Lines {
+                pipe,
+                division,
+                variable,
+                body,
+            } => {
                 let output = self.context.pipes.take(pipe);
                 self.repeat_for_lines(&String::from_utf8_lossy(&output), &division, variable, body);
             }
@@ -147,7 +159,9 @@ impl Interpreter<'_, '_> {
 
     fn run(&mut self, node: Node) {
         match node {
-            Node::Command(text) if self.shell.cmd.powershell.is_some() => self.powershell_command(&text),
+            Node::Command(text) if self.shell.cmd.powershell.is_some() => {
+                self.powershell_command(&text)
+            }
             Node::Command(text) => self.command(&text),
             Node::List(join, mut commands) => {
                 commands.reverse();
@@ -164,13 +178,26 @@ impl Interpreter<'_, '_> {
                     self.push(Task::Run(*node));
                 }
             }
-            Node::If { condition, then, otherwise } => {
-                let chosen = if self.holds(&condition) { Some(then) } else { otherwise };
+            Node::If {
+                condition,
+                then,
+                otherwise,
+            } => {
+                let chosen = if self.holds(&condition) {
+                    Some(then)
+                } else {
+                    otherwise
+                };
                 if let Some(node) = chosen {
                     self.push(Task::Run(*node));
                 }
             }
-            Node::For { over, variable, set, body } => self.begin_loop(over, variable, &set, *body),
+            Node::For {
+                over,
+                variable,
+                set,
+                body,
+            } => self.begin_loop(over, variable, &set, *body),
         }
     }
 
@@ -178,14 +205,23 @@ impl Interpreter<'_, '_> {
     fn part(&self, node: Node, streams: Streams) -> Stage {
         let mut shell = self.shell.clone();
         (shell.cmd.purpose, shell.cmd.tasks) = (Purpose::Tasks, vec![Task::Run(node)]);
-        Stage { program: Program::Shell(shell), arguments: Vec::new(), user: None, streams, variables: Vec::new() }
+        Stage {
+            program: Program::Shell(shell),
+            arguments: Vec::new(),
+            user: None,
+            streams,
+            variables: Vec::new(),
+        }
     }
 
     fn pipe(&mut self, commands: Vec<Node>) {
         let (mut input, count) = (self.context.streams.input, commands.len());
         let mut stages = Vec::with_capacity(count);
         for (index, command) in commands.into_iter().enumerate() {
-            let mut streams = Streams { input, ..self.context.streams.clone() };
+            let mut streams = Streams {
+                input,
+                ..self.context.streams.clone()
+            };
             if index + 1 < count {
                 let pipe = self.context.pipes.open(Vec::new());
                 (streams.output, input) = (Sink::Pipe(pipe), Source::Pipe(pipe));
@@ -200,18 +236,26 @@ impl Interpreter<'_, '_> {
         let mut streams = self.context.streams.clone();
         for redirection in redirections {
             let failure = match redirection {
-                Redirection::Read(file) => match self.context.read(&self.plain(file)).map(<[u8]>::to_vec) {
-                    Ok(bytes) => {
-                        streams.input = Source::Pipe(self.context.pipes.open(bytes));
-                        continue;
+                Redirection::Read(file) => {
+                    match self.context.read(&self.plain(file)).map(<[u8]>::to_vec) {
+                        Ok(bytes) => {
+                            streams.input = Source::Pipe(self.context.pipes.open(bytes));
+                            continue;
+                        }
+                        Err(error) => wording::windows(error),
                     }
-                    Err(error) => wording::windows(error),
-                },
-                Redirection::Write { streams: which, file, appends } => {
+                }
+                Redirection::Write {
+                    streams: which,
+                    file,
+                    appends,
+                } => {
                     let file = self.plain(file);
                     match self.context.open(&file, *appends) {
                         Ok(sink) => {
-                            which.iter().for_each(|stream| *steps::output(&mut streams, *stream) = sink.clone());
+                            which.iter().for_each(|stream| {
+                                *steps::output(&mut streams, *stream) = sink.clone()
+                            });
                             continue;
                         }
                         Err(FileError::Missing) => NO_PATH,
@@ -253,12 +297,19 @@ impl Interpreter<'_, '_> {
     fn holds(&self, condition: &Condition) -> bool {
         let holds = match &condition.test {
             Test::Exist(path) => self.exists(&self.plain(path)),
-            Test::ErrorLevel(level) => self.plain(level).parse().is_ok_and(|level| self.shell.status >= level),
+            Test::ErrorLevel(level) => self
+                .plain(level)
+                .parse()
+                .is_ok_and(|level| self.shell.status >= level),
             Test::Defined(name) => value(self.shell, &self.plain(name), self.context).is_some(),
             Test::Compare(left, operator, right) => {
                 let text = |word: &str| {
                     let word = self.replaced(word);
-                    if condition.ignores_case { word.to_lowercase() } else { word }
+                    if condition.ignores_case {
+                        word.to_lowercase()
+                    } else {
+                        word
+                    }
                 };
                 let (left, right) = (text(left), text(right));
                 let order = match (left.parse::<i64>(), right.parse::<i64>()) {
@@ -281,7 +332,11 @@ impl Interpreter<'_, '_> {
     /// Returns true if there is a file or folder at a path, which may have `*` and `?` in its last part.
     fn exists(&self, written: &str) -> bool {
         let path = self.context.resolve(written);
-        self.context.files().enter(&path, &self.context.user).is_ok() || !self.context.matching(written).is_empty()
+        self.context
+            .files()
+            .enter(&path, &self.context.user)
+            .is_ok()
+            || !self.context.matching(written).is_empty()
     }
 
     /// Takes a line that was typed at the prompt.
@@ -307,12 +362,19 @@ impl Interpreter<'_, '_> {
     fn report(&mut self, problem: Problem) {
         match problem {
             Problem::Unexpected(word) => {
-                self.fail("", "syntax", 255, &format!("{word} was unexpected at this time."));
+                self.fail(
+                    "",
+                    "syntax",
+                    255,
+                    &format!("{word} was unexpected at this time."),
+                );
             }
             Problem::Unfinished | Problem::Syntax => self.fail("", "syntax", 255, SYNTAX),
             Problem::TooLong => self.fail("", "syntax", 1, "The input line is too long."),
             Problem::Unsupported(what) => {
-                let words = format!("{SIMULATOR} doesn't simulate {what} in Command Prompt. Nothing was run.");
+                let words = format!(
+                    "{SIMULATOR} doesn't simulate {what} in Command Prompt. Nothing was run."
+                );
                 self.context.console.not_simulated(words);
                 self.shell.refuse("", "not-yet", 1, self.context);
                 self.shell.cmd.has_failed = true;
@@ -337,8 +399,13 @@ impl Interpreter<'_, '_> {
 
     /// Gives up what is carried out. In a batch file cmd asks whether that is meant.
     fn interrupt(&mut self) {
-        let asks = self.shell.cmd.question != Some(Question::Terminate) && self.shell.cmd.batch().is_some();
-        (self.shell.status, self.shell.cmd.unfinished, self.shell.cmd.has_turn) = (INTERRUPTED, None, false);
+        let asks = self.shell.cmd.question != Some(Question::Terminate)
+            && self.shell.cmd.batch().is_some();
+        (
+            self.shell.status,
+            self.shell.cmd.unfinished,
+            self.shell.cmd.has_turn,
+        ) = (INTERRUPTED, None, false);
         self.shell.cmd.question = None;
         if asks {
             self.shell.cmd.question = Some(Question::Terminate);
@@ -358,7 +425,11 @@ impl Interpreter<'_, '_> {
                 None => (self.shell.status, self.shell.cmd.has_failed) = (1, true),
             },
             Question::Key => {}
-            Question::Terminate if line.is_none_or(|line| line.trim_start().starts_with(['y', 'Y'])) => self.stop(),
+            Question::Terminate
+                if line.is_none_or(|line| line.trim_start().starts_with(['y', 'Y'])) =>
+            {
+                self.stop()
+            }
             Question::Terminate => {}
         }
     }

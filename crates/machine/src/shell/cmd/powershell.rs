@@ -118,13 +118,22 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
             (None, '&' | '|') if letters.peek() == Some(&letter) => {
                 return Err(Problem::Unexpected(format!("{letter}{letter}")));
             }
-            (None, '|') if command.trim().is_empty() => return Err(Problem::Unexpected("|".to_owned())),
+            (None, '|') if command.trim().is_empty() => {
+                return Err(Problem::Unexpected("|".to_owned()));
+            }
             (None, '|') => stages.push(std::mem::take(&mut command)),
             (None, ';' | '\n') => {
-                end_statement(&mut command, &mut stages, &mut redirections, &mut statements)?;
+                end_statement(
+                    &mut command,
+                    &mut stages,
+                    &mut redirections,
+                    &mut statements,
+                )?;
             }
             (None, '>') => {
-                let stream = command.strip_suffix('2').filter(|before| before.is_empty() || before.ends_with(' '));
+                let stream = command
+                    .strip_suffix('2')
+                    .filter(|before| before.is_empty() || before.ends_with(' '));
                 let is_errors = stream.is_some();
                 command.truncate(stream.map_or(command.len(), str::len));
                 let appends = letters.next_if_eq(&'>').is_some();
@@ -135,7 +144,9 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
                 }
                 while letters.next_if(|letter| *letter == ' ').is_some() {}
                 let (mut file, mut is_quoted) = (String::new(), false);
-                while let Some(letter) = letters.next_if(|letter| is_quoted || !" ;|\n>".contains(*letter)) {
+                while let Some(letter) =
+                    letters.next_if(|letter| is_quoted || !" ;|\n>".contains(*letter))
+                {
                     is_quoted ^= letter == '"' || letter == '\'';
                     file.push(letter);
                 }
@@ -143,11 +154,18 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
                 if is_errors || is_nothing {
                     let streams = vec![if is_errors { 2 } else { 1 }];
                     let file = if is_nothing { "nul".into() } else { file };
-                    redirections.push(Redirection::Write { streams, file, appends });
+                    redirections.push(Redirection::Write {
+                        streams,
+                        file,
+                        appends,
+                    });
                 } else {
                     // Output goes through the command that writes files, and so gets its encoding.
                     stages.push(std::mem::take(&mut command));
-                    command = format!("Out-File {}-FilePath {file}", if appends { "-Append " } else { "" });
+                    command = format!(
+                        "Out-File {}-FilePath {file}",
+                        if appends { "-Append " } else { "" }
+                    );
                 }
             }
             (None, _) => command.push(letter),
@@ -156,7 +174,12 @@ pub fn parse(text: &str) -> Result<Node, Problem> {
     if quote.is_some() {
         return Err(Problem::Unfinished);
     }
-    end_statement(&mut command, &mut stages, &mut redirections, &mut statements)?;
+    end_statement(
+        &mut command,
+        &mut stages,
+        &mut redirections,
+        &mut statements,
+    )?;
     Ok(Node::List(Join::Always, statements))
 }
 
@@ -175,12 +198,19 @@ fn end_statement(
         return Err(Problem::Unfinished);
     }
     stages.push(command);
-    let mut commands: Vec<Node> = stages.drain(..).map(|stage| Node::Command(stage.trim().into())).collect();
+    let mut commands: Vec<Node> = stages
+        .drain(..)
+        .map(|stage| Node::Command(stage.trim().into()))
+        .collect();
     let redirections = std::mem::take(redirections);
     if let Some(first) = commands.first_mut().filter(|_| !redirections.is_empty()) {
         *first = Node::Redirected(Box::new(first.clone()), redirections);
     }
-    statements.push(if commands.len() == 1 { commands.remove(0) } else { Node::Pipe(commands) });
+    statements.push(if commands.len() == 1 {
+        commands.remove(0)
+    } else {
+        Node::Pipe(commands)
+    });
     Ok(())
 }
 
@@ -214,13 +244,22 @@ impl Interpreter<'_, '_> {
     }
 
     fn say_unexpected(&mut self, token: &str) {
-        let line = self.shell.cmd.powershell.as_ref().map_or("", |powershell| &powershell.line);
+        let line = self
+            .shell
+            .cmd
+            .powershell
+            .as_ref()
+            .map_or("", |powershell| &powershell.line);
         let at = line.find(token).unwrap_or(0);
         let words = match token {
             "|" => "An empty pipe element is not allowed.".to_owned(),
             _ => format!("The token '{token}' is not a valid statement separator in this version."),
         };
-        let id = if token == "|" { "EmptyPipeElement" } else { "InvalidEndOfLine" };
+        let id = if token == "|" {
+            "EmptyPipeElement"
+        } else {
+            "InvalidEndOfLine"
+        };
         let words = format!(
             "At line:1 char:{}\n+ {line}\n+ {}{}\n{words}\n    + CategoryInfo          : ParserError: (:) [], ParentContainsErrorRecordException\n    + FullyQualifiedErrorId : {id}\n",
             at + 1,
@@ -242,11 +281,17 @@ impl Interpreter<'_, '_> {
                 Err(what) => self.report_unsupported(what),
             };
         }
-        if let Some(operands) = text.get(..REPLACE.len()).filter(|start| start.eq_ignore_ascii_case(REPLACE)) {
+        if let Some(operands) = text
+            .get(..REPLACE.len())
+            .filter(|start| start.eq_ignore_ascii_case(REPLACE))
+        {
             return match self.value(&text[operands.len()..]) {
                 Ok(values) => {
                     let (pattern, text) = values.split_once('\n').unwrap_or((&values, ""));
-                    let words = [pattern, text].map(|word| Word { text: word.to_owned(), is_quoted: true });
+                    let words = [pattern, text].map(|word| Word {
+                        text: word.to_owned(),
+                        is_quoted: true,
+                    });
                     self.start_from_powershell(operands, operands.trim_end(), &words);
                 }
                 Err(what) => self.report_unsupported(what),
@@ -257,7 +302,9 @@ impl Interpreter<'_, '_> {
             Ok(words) => words,
             Err(what) => return self.report_unsupported(what),
         };
-        let Some((command, arguments)) = words.split_first() else { return };
+        let Some((command, arguments)) = words.split_first() else {
+            return;
+        };
         self.start_from_powershell(text, &command.text, arguments);
     }
 
@@ -292,11 +339,17 @@ impl Interpreter<'_, '_> {
 
     /// Sets a variable to a text, or to what a command prints.
     fn assign(&mut self, name: &str, appends: bool, expression: &str) {
-        let before = if appends { self.powershell_variable(name) } else { String::new() };
+        let before = if appends {
+            self.powershell_variable(name)
+        } else {
+            String::new()
+        };
         if is_value(expression) {
             return match self.value(expression) {
                 Ok(value) => match (before.parse::<i64>(), value.parse::<i64>()) {
-                    (Ok(before), Ok(value)) => self.set_powershell(name, &before.saturating_add(value).to_string()),
+                    (Ok(before), Ok(value)) => {
+                        self.set_powershell(name, &before.saturating_add(value).to_string())
+                    }
                     _ => self.set_powershell(name, &(before + &value)),
                 },
                 Err(what) => self.report_unsupported(what),
@@ -306,15 +359,23 @@ impl Interpreter<'_, '_> {
             return self.report_unsupported("expressions with operators");
         }
         let pipe = self.context.pipes.open(Vec::new());
-        let streams = Streams { output: Sink::Pipe(pipe), ..self.context.streams.clone() };
+        let streams = Streams {
+            output: Sink::Pipe(pipe),
+            ..self.context.streams.clone()
+        };
         self.push(Task::Assign(name.to_owned(), pipe));
-        self.context.launch = Some(Launch::Programs(vec![self.part(Node::Command(expression.into()), streams)]));
+        self.context.launch = Some(Launch::Programs(vec![
+            self.part(Node::Command(expression.into()), streams),
+        ]));
     }
 
     /// Takes what a command has printed as the value of a variable.
     pub fn take_output(&mut self, name: &str, pipe: PipeId) {
         let output = self.context.pipes.take(pipe);
-        self.set_powershell(name, String::from_utf8_lossy(&output).trim_end_matches('\n'));
+        self.set_powershell(
+            name,
+            String::from_utf8_lossy(&output).trim_end_matches('\n'),
+        );
     }
 
     fn set_powershell(&mut self, name: &str, text: &str) {
@@ -324,7 +385,9 @@ impl Interpreter<'_, '_> {
             return set(self.shell, name, text, self.context);
         }
         if let Some(powershell) = &mut self.shell.cmd.powershell {
-            powershell.variables.insert(name.to_ascii_lowercase(), text.into());
+            powershell
+                .variables
+                .insert(name.to_ascii_lowercase(), text.into());
         }
     }
 
@@ -334,13 +397,23 @@ impl Interpreter<'_, '_> {
         if let Some(name) = name.strip_prefix("env:") {
             return value(self.shell, name, self.context).unwrap_or_default();
         }
-        let own = self.shell.cmd.powershell.as_ref().and_then(|powershell| powershell.variables.get(&name));
+        let own = self
+            .shell
+            .cmd
+            .powershell
+            .as_ref()
+            .and_then(|powershell| powershell.variables.get(&name));
         match (own, &*name) {
             (Some(own), _) => own.clone(),
             (None, "pwd") => self.context.files().style().display(&self.shell.folder),
             (None, "home") => self.context.variable("userprofile").unwrap_or_default(),
             (None, "lastexitcode") => self.shell.status.to_string(),
-            (None, "?") => if self.shell.cmd.has_failed { "False" } else { "True" }.to_owned(),
+            (None, "?") => if self.shell.cmd.has_failed {
+                "False"
+            } else {
+                "True"
+            }
+            .to_owned(),
             (None, "psversiontable") => VERSIONS.to_owned(),
             (None, "true") => "True".to_owned(),
             (None, "false") => "False".to_owned(),
@@ -365,11 +438,16 @@ impl Interpreter<'_, '_> {
                 (Some(open), _) if letter == open => quote = None,
                 (None, '"' | '\'') => {
                     quote = Some(letter);
-                    word.get_or_insert(Word { is_quoted: true, ..Word::default() });
+                    word.get_or_insert(Word {
+                        is_quoted: true,
+                        ..Word::default()
+                    });
                 }
                 (None, ' ' | '\t' | '\n') => words.extend(word.take()),
                 (None | Some('"'), '`') => {
-                    let Some(escaped) = rest.chars().next() else { break };
+                    let Some(escaped) = rest.chars().next() else {
+                        break;
+                    };
                     rest = &rest[escaped.len_utf8()..];
                     match escaped {
                         'n' => word.get_or_insert_default().text.push('\n'),
@@ -380,12 +458,17 @@ impl Interpreter<'_, '_> {
                 }
                 (None | Some('"'), '$') => {
                     let (name, behind) = variable_name(rest);
-                    let has_property = quote.is_none() && behind.starts_with('.') && !behind.starts_with(".\\");
+                    let has_property =
+                        quote.is_none() && behind.starts_with('.') && !behind.starts_with(".\\");
                     if has_property || rest.starts_with('(') {
                         return Err("object properties");
                     }
                     rest = behind;
-                    let value = if name.is_empty() { "$".to_owned() } else { self.powershell_variable(name) };
+                    let value = if name.is_empty() {
+                        "$".to_owned()
+                    } else {
+                        self.powershell_variable(name)
+                    };
                     let text = &mut word.get_or_insert_default().text;
                     *text += &value;
                     if text.len() > WORD_MAX {
@@ -401,7 +484,11 @@ impl Interpreter<'_, '_> {
 
     /// Returns the only word of a text.
     pub fn powershell_word(&self, text: &str) -> String {
-        self.words(text).ok().and_then(|words| words.into_iter().next()).map(|word| word.text).unwrap_or_default()
+        self.words(text)
+            .ok()
+            .and_then(|words| words.into_iter().next())
+            .map(|word| word.text)
+            .unwrap_or_default()
     }
 
     /// Starts what a command names.
@@ -411,11 +498,22 @@ impl Interpreter<'_, '_> {
         self.shell.cmd.has_failed = false;
         match &*name {
             "exit" => {
-                self.ends = Some(plain.first().and_then(|status| status.parse().ok()).unwrap_or(0));
+                self.ends = Some(
+                    plain
+                        .first()
+                        .and_then(|status| status.parse().ok())
+                        .unwrap_or(0),
+                );
                 return;
             }
             "cmd" | "cmd.exe" | "powershell" | "powershell.exe" => {
-                let quoted = |word: &String| if word.contains(' ') { format!("\"{word}\"") } else { word.clone() };
+                let quoted = |word: &String| {
+                    if word.contains(' ') {
+                        format!("\"{word}\"")
+                    } else {
+                        word.clone()
+                    }
+                };
                 let tail = plain.iter().map(quoted).collect::<Vec<_>>().join(" ");
                 return match name.starts_with("cmd") {
                     true => self.start_cmd(&tail),
@@ -424,30 +522,56 @@ impl Interpreter<'_, '_> {
             }
             "c:" => return,
             "start-sleep" | "sleep" => {
-                let seconds = plain.iter().filter(|word| !word.starts_with('-')).cloned().collect();
+                let seconds = plain
+                    .iter()
+                    .filter(|word| !word.starts_with('-'))
+                    .cloned()
+                    .collect();
                 return self.launch(Program::new(registry::by_id("sleep")), seconds);
             }
             _ => {}
         }
-        let line = self.shell.cmd.powershell.as_ref().map_or_else(String::new, |powershell| powershell.line.clone());
-        let words = arguments.iter().map(|word| (word.text.clone(), word.is_quoted)).collect();
+        let line = self
+            .shell
+            .cmd
+            .powershell
+            .as_ref()
+            .map_or_else(String::new, |powershell| powershell.line.clone());
+        let words = arguments
+            .iter()
+            .map(|word| (word.text.clone(), word.is_quoted))
+            .collect();
         let call = Call::new(command, line, text, words);
         if matches!(&*name, "cd" | "chdir" | "sl" | "set-location") {
-            return self.set_location(&call, plain.iter().find(|word| *word == "-" || !word.starts_with('-')));
+            return self.set_location(
+                &call,
+                plain
+                    .iter()
+                    .find(|word| *word == "-" || !word.starts_with('-')),
+            );
         }
         if let Some(cmdlet) = Cmdlet::find(call.clone()) {
-            return self.launch(Program::Other(registry::by_id("cmdlet"), Some(Box::new(cmdlet))), Vec::new());
+            return self.launch(
+                Program::Other(registry::by_id("cmdlet"), Some(Box::new(cmdlet))),
+                Vec::new(),
+            );
         }
         if installed::is_missing_cmdlet(command) {
             return self.report_unsupported(command);
         }
         let (flavour, machine) = (self.context.flavour(), self.context.machine);
         let bare = name.strip_suffix(".exe").unwrap_or(&name);
-        if let Some(found) = installed::find(self.context.world.extension(), bare, flavour, machine, true) {
+        if let Some(found) =
+            installed::find(self.context.world.extension(), bare, flavour, machine, true)
+        {
             // PowerShell takes the quotes away that this program wants: '"text"' keeps them.
             if found.id == "windows-find" {
                 let tail = plain.join(" ");
-                return self.start(&CmdLine { command: name, quoted: true, tail });
+                return self.start(&CmdLine {
+                    command: name,
+                    quoted: true,
+                    tail,
+                });
             }
             return self.launch(Program::new(found), plain);
         }
@@ -460,7 +584,11 @@ impl Interpreter<'_, '_> {
             Some(rest) => home + rest,
             None => target.clone(),
         });
-        let folder = self.context.files().style().resolve(&self.shell.folder, &target);
+        let folder = self
+            .context
+            .files()
+            .style()
+            .resolve(&self.shell.folder, &target);
         if self.shell.enter(&folder, self.context).is_err() {
             let shown = self.context.files().style().display(&folder);
             call.complain(&Failure::no_path(&shown), "Set-Location", self.context);
@@ -473,11 +601,14 @@ impl Interpreter<'_, '_> {
     fn start_powershell_file(&mut self, call: &Call, command: &str, arguments: Vec<String>) {
         let found = self.find_file(command);
         let is_path = command.contains(['\\', '/', ':']);
-        let is_here = found.as_ref().is_some_and(|(path, _)| path.parent() == self.shell.folder);
+        let is_here = found
+            .as_ref()
+            .is_some_and(|(path, _)| path.parent() == self.shell.folder);
         if let Some((path, contents)) = found.filter(|_| is_path || !is_here) {
             let shown = self.context.files().style().display(&path);
             return match (program_in(&contents), &contents) {
-                (Some(name), _) => match installed::find_file(self.context.world.extension(), name) {
+                (Some(name), _) => match installed::find_file(self.context.world.extension(), name)
+                {
                     Some(found) => self.launch(Program::new(found), arguments),
                     None => self.shell.report_unsupported(name, self.context),
                 },
@@ -487,7 +618,10 @@ impl Interpreter<'_, '_> {
                 _ => self.start_cmd(&format!("/c \"\"{shown}\" {}\"", arguments.join(" "))),
             };
         }
-        if self.shell.is_real(command.to_ascii_lowercase().trim_end_matches(".exe")) {
+        if self
+            .shell
+            .is_real(command.to_ascii_lowercase().trim_end_matches(".exe"))
+        {
             return self.report_unsupported(command);
         }
         call.complain(&Failure::unknown(command), "", self.context);
@@ -496,7 +630,8 @@ impl Interpreter<'_, '_> {
                 "\nSuggestion [3,General]: The command {command} was not found, but does exist in the current location. Windows PowerShell does not load commands from the current location by default. If you trust this command, instead type: \".\\{command}\". See \"get-help about_Command_Precedence\" for more details."
             ));
         }
-        self.shell.refuse(command, "command-not-found", 1, self.context);
+        self.shell
+            .refuse(command, "command-not-found", 1, self.context);
         self.shell.cmd.has_failed = true;
     }
 }
@@ -522,7 +657,10 @@ fn variable_name(text: &str) -> (&str, &str) {
     if text.starts_with('?') {
         return text.split_at(1);
     }
-    let length = |text: &str| text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
+    let length = |text: &str| {
+        text.find(|c: char| !c.is_alphanumeric() && c != '_')
+            .unwrap_or(text.len())
+    };
     let end = match text.get(..4) {
         Some(start) if start.eq_ignore_ascii_case("env:") => 4 + length(&text[4..]),
         _ => length(text),
@@ -544,7 +682,10 @@ mod tests {
         let same = Redirection::Same { stream: 2, of: 1 };
         let first = Node::Redirected(Box::new(command("\"a;b\"")), vec![same]);
         let pipe = Node::Pipe(vec![first, command("Out-File -FilePath 'x y.txt'")]);
-        assert_eq!(statements, Node::List(Join::Always, vec![command("dir"), pipe]));
+        assert_eq!(
+            statements,
+            Node::List(Join::Always, vec![command("dir"), pipe])
+        );
     }
 
     #[test]
@@ -553,14 +694,23 @@ mod tests {
             assert_eq!(parse(text), Err(Problem::Unfinished), "{text}");
         }
         assert_eq!(parse("a && b"), Err(Problem::Unexpected("&&".to_owned())));
-        assert!(matches!(parse("if ($x) { y }"), Err(Problem::Unsupported(_))));
+        assert!(matches!(
+            parse("if ($x) { y }"),
+            Err(Problem::Unsupported(_))
+        ));
     }
 
     #[test]
     fn variables_have_names_with_and_without_braces() {
-        assert_eq!(assignment("$env:X = \"a\""), Some(("env:X", false, "\"a\"")));
+        assert_eq!(
+            assignment("$env:X = \"a\""),
+            Some(("env:X", false, "\"a\""))
+        );
         assert_eq!(assignment("$x += 1"), Some(("x", true, "1")));
         assert_eq!(assignment("$x"), None);
-        assert_eq!(variable_name("{env:ProgramFiles(x86)}\\a"), ("env:ProgramFiles(x86)", "\\a"));
+        assert_eq!(
+            variable_name("{env:ProgramFiles(x86)}\\a"),
+            ("env:ProgramFiles(x86)", "\\a")
+        );
     }
 }

@@ -26,11 +26,11 @@ const ENDINGS: [&str; 5] = ["", ".com", ".exe", ".bat", ".cmd"];
 const UNKNOWN: i32 = 9009;
 
 /// The first lines of a cmd that another program has started.
-const BANNER: &str =
-    "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n";
+const BANNER: &str = "Microsoft Windows [Version 10.0.17763.4252]\n(c) 2018 Microsoft Corporation. All rights reserved.\n";
 
 /// The first lines of PowerShell.
-const POWERSHELL_BANNER: &str = "Windows PowerShell\nCopyright (C) Microsoft Corporation. All rights reserved.\n";
+const POWERSHELL_BANNER: &str =
+    "Windows PowerShell\nCopyright (C) Microsoft Corporation. All rights reserved.\n";
 
 impl Interpreter<'_, '_> {
     /// Starts a program, or says why not.
@@ -44,10 +44,20 @@ impl Interpreter<'_, '_> {
             _ => {}
         }
         let (flavour, machine) = (self.context.flavour(), self.context.machine);
-        let find = |name: &str, quoted| installed::find(self.context.world.extension(), name, flavour, machine, quoted);
+        let find = |name: &str, quoted| {
+            installed::find(
+                self.context.world.extension(),
+                name,
+                flavour,
+                machine,
+                quoted,
+            )
+        };
         let found = find(&name, line.quoted).or_else(|| find(name.strip_suffix(".exe")?, true));
         match found {
-            Some(_) if line.tail.trim() == "/?" => self.shell.report_unsupported(&format!("{name} /?"), self.context),
+            Some(_) if line.tail.trim() == "/?" => self
+                .shell
+                .report_unsupported(&format!("{name} /?"), self.context),
             Some(found) => {
                 let is_find = found.id == "windows-find";
                 let mut arguments = line.arguments(!found.is_built_in() && !is_find);
@@ -66,7 +76,13 @@ impl Interpreter<'_, '_> {
 
     pub fn launch(&mut self, program: Program, arguments: Vec<String>) {
         let streams = self.context.streams.clone();
-        let stage = Stage { program, arguments, user: None, streams, variables: Vec::new() };
+        let stage = Stage {
+            program,
+            arguments,
+            user: None,
+            streams,
+            variables: Vec::new(),
+        };
         self.context.launch = Some(Launch::Programs(vec![stage]));
     }
 
@@ -74,17 +90,31 @@ impl Interpreter<'_, '_> {
     fn wait(&mut self, arguments: &[String]) {
         let number = arguments.iter().find(|word| word.parse::<u32>().is_ok());
         let Some(number) = number else {
-            return self.fail("timeout", "usage", 1, "ERROR: Invalid syntax.\nType \"TIMEOUT /?\" for usage.");
+            return self.fail(
+                "timeout",
+                "usage",
+                1,
+                "ERROR: Invalid syntax.\nType \"TIMEOUT /?\" for usage.",
+            );
         };
-        let has_keys = !arguments.iter().any(|word| word.eq_ignore_ascii_case("/nobreak"));
-        let how = if has_keys { "press a key to continue ..." } else { "press CTRL+C to quit ..." };
-        self.context.line(&format!("\nWaiting for {number} seconds, {how}"));
+        let has_keys = !arguments
+            .iter()
+            .any(|word| word.eq_ignore_ascii_case("/nobreak"));
+        let how = if has_keys {
+            "press a key to continue ..."
+        } else {
+            "press CTRL+C to quit ..."
+        };
+        self.context
+            .line(&format!("\nWaiting for {number} seconds, {how}"));
         self.launch(Program::new(registry::by_id("sleep")), vec![number.clone()]);
     }
 
     /// Starts a program or a batch file by its path, or from the folders of `%PATH%`.
     fn start_file(&mut self, line: &CmdLine) {
-        let Some((path, contents)) = self.find_file(&line.command) else { return self.say_unknown(line) };
+        let Some((path, contents)) = self.find_file(&line.command) else {
+            return self.say_unknown(line);
+        };
         if let Some(name) = program_in(&contents) {
             return match installed::find_file(self.context.world.extension(), name) {
                 Some(found) => self.launch(Program::new(found), line.arguments(true)),
@@ -93,10 +123,17 @@ impl Interpreter<'_, '_> {
         }
         let path = self.context.files().style().display(&path);
         let text = String::from_utf8_lossy(contents.bytes()).into_owned();
-        match path.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase()).as_deref() {
+        match path
+            .rsplit_once('.')
+            .map(|(_, ending)| ending.to_ascii_lowercase())
+            .as_deref()
+        {
             Some("bat" | "cmd") => self.begin_batch(&line.command, path, &text, &line.tail),
             // Windows opens any other file with the program for its kind.
-            _ => self.shell.report_unsupported(&format!("opening {} in its default app", line.command), self.context),
+            _ => self.shell.report_unsupported(
+                &format!("opening {} in its default app", line.command),
+                self.context,
+            ),
         }
     }
 
@@ -105,12 +142,21 @@ impl Interpreter<'_, '_> {
         let mut folders = vec![self.shell.folder.clone()];
         if !command.contains(['\\', '/', ':']) {
             let path = value(self.shell, "path", self.context).unwrap_or_default();
-            folders.extend(path.split(';').filter(|folder| !folder.is_empty()).map(|folder| style.path(folder)));
+            folders.extend(
+                path.split(';')
+                    .filter(|folder| !folder.is_empty())
+                    .map(|folder| style.path(folder)),
+            );
         }
         let in_folder = |folder: &Path| {
             ENDINGS.iter().find_map(|ending| {
                 let path = style.resolve(folder, &format!("{command}{ending}"));
-                let entry = self.context.files().find(&path, user).ok().filter(|entry| !entry.is_folder())?;
+                let entry = self
+                    .context
+                    .files()
+                    .find(&path, user)
+                    .ok()
+                    .filter(|entry| !entry.is_folder())?;
                 Some((path, entry.contents.clone()))
             })
         };
@@ -121,14 +167,23 @@ impl Interpreter<'_, '_> {
     fn say_unknown(&mut self, line: &CmdLine) {
         let (command, name) = (&line.command, line.command.to_ascii_lowercase());
         self.shell.cmd.has_failed = true;
-        if self.shell.is_real(name.strip_suffix(".exe").unwrap_or(&name)) {
+        if self
+            .shell
+            .is_real(name.strip_suffix(".exe").unwrap_or(&name))
+        {
             return self.shell.report_unsupported(command, self.context);
         }
         if self.context.is_on_other_machine(&name) {
             return self.shell.report_other_machine(command, self.context);
         }
         let folder = self.context.resolve(command).parent();
-        if command.contains('\\') && self.context.files().enter(&folder, &self.context.user).is_err() {
+        if command.contains('\\')
+            && self
+                .context
+                .files()
+                .enter(&folder, &self.context.user)
+                .is_err()
+        {
             return self.fail(command, "command-not-found", 1, NO_PATH);
         }
         let quote = if line.quoted { "\"" } else { "" };
@@ -177,10 +232,19 @@ impl Interpreter<'_, '_> {
             match option.to_ascii_lowercase().as_str() {
                 "" => break None,
                 "-command" | "-c" | "/c" => break Some(behind.trim()),
-                "-noprofile" | "-nologo" | "-noninteractive" | "-noexit" => rest = behind.trim_start(),
-                "-executionpolicy" | "-ep" => rest = behind.trim_start().split_once(' ').map_or("", |(_, rest)| rest),
+                "-noprofile" | "-nologo" | "-noninteractive" | "-noexit" => {
+                    rest = behind.trim_start()
+                }
+                "-executionpolicy" | "-ep" => {
+                    rest = behind
+                        .trim_start()
+                        .split_once(' ')
+                        .map_or("", |(_, rest)| rest)
+                }
                 option if option.starts_with('-') => {
-                    return self.shell.report_unsupported(&format!("powershell {option}"), self.context);
+                    return self
+                        .shell
+                        .report_unsupported(&format!("powershell {option}"), self.context);
                 }
                 _ => break Some(rest),
             }
@@ -189,9 +253,16 @@ impl Interpreter<'_, '_> {
             None => self.context.line(POWERSHELL_BANNER),
             Some(command) => {
                 shell.cmd.purpose = Purpose::Tasks;
-                let inner = command.strip_prefix('"').and_then(|command| command.strip_suffix('"'));
+                let inner = command
+                    .strip_prefix('"')
+                    .and_then(|command| command.strip_suffix('"'));
                 let command = inner.unwrap_or(command).replace("\\\"", "\"");
-                let mut below = Interpreter { shell: &mut shell, context: self.context, ends: None, is_called: false };
+                let mut below = Interpreter {
+                    shell: &mut shell,
+                    context: self.context,
+                    ends: None,
+                    is_called: false,
+                };
                 below.run_powershell(command, true);
             }
         }
@@ -200,7 +271,9 @@ impl Interpreter<'_, '_> {
 
     /// Returns the command behind `/c`: without its outer quotes, unless these only hold the path of a program.
     fn command_behind<'a>(&self, text: &'a str) -> &'a str {
-        let inner = text.strip_prefix('"').and_then(|text| text.strip_suffix('"'));
+        let inner = text
+            .strip_prefix('"')
+            .and_then(|text| text.strip_suffix('"'));
         match inner {
             Some(inner) if inner.contains('"') || self.find_file(inner).is_none() => inner,
             _ => text,
@@ -211,7 +284,11 @@ impl Interpreter<'_, '_> {
     fn below(&self) -> Shell {
         let mut shell = self.shell.clone();
         let variables = std::mem::take(&mut shell.cmd.variables);
-        *shell.cmd = Cmd { purpose: Purpose::Lines, variables, ..Cmd::default() };
+        *shell.cmd = Cmd {
+            purpose: Purpose::Lines,
+            variables,
+            ..Cmd::default()
+        };
         shell.newline_pending = false;
         shell
     }
@@ -223,11 +300,16 @@ impl Interpreter<'_, '_> {
              current terminal instead.",
         );
         let mut rest = tail;
-        if let Some((_, behind)) = rest.strip_prefix('"').and_then(|title| title.split_once('"')) {
+        if let Some((_, behind)) = rest
+            .strip_prefix('"')
+            .and_then(|title| title.split_once('"'))
+        {
             rest = behind.trim_start();
         }
         while rest.starts_with('/') {
-            rest = rest.split_once([' ', '\t']).map_or("", |(_, behind)| behind.trim_start());
+            rest = rest
+                .split_once([' ', '\t'])
+                .map_or("", |(_, behind)| behind.trim_start());
         }
         if !rest.is_empty() {
             self.push(Task::Run(Node::Command(rest.into())));

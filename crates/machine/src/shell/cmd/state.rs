@@ -46,7 +46,12 @@ pub enum Task {
     /// The next round of a loop.
     Repeat(Repetition),
     /// A loop over the lines that a command writes to a pipe.
-    Lines { pipe: PipeId, division: Division, variable: char, body: Node },
+    Lines {
+        pipe: PipeId,
+        division: Division,
+        variable: char,
+        body: Node,
+    },
     /// A variable of PowerShell takes what a command writes to a pipe.
     Assign(String, PipeId),
     /// The rest of a batch file.
@@ -136,7 +141,10 @@ impl Cmd {
 
     /// Returns the variables that programs see.
     pub fn exported(&self) -> Variables {
-        self.variables.iter().map(|(name, value)| (name.clone(), value.clone())).collect()
+        self.variables
+            .iter()
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect()
     }
 
     /// Takes variables of the program that has started it.
@@ -167,10 +175,16 @@ impl Cmd {
             Some(Question::Terminate) => asks("Terminate batch job (Y/N)? "),
             None if self.has_turn => Waiting::Turn,
             None if self.unfinished.is_some() => {
-                let prompt = if self.powershell.is_some() { ">> " } else { "More? " };
+                let prompt = if self.powershell.is_some() {
+                    ">> "
+                } else {
+                    "More? "
+                };
                 Waiting::Line(Prompt::command(prompt))
             }
-            None if self.powershell.is_some() => Waiting::Line(Prompt::command(format!("PS {folder}> "))),
+            None if self.powershell.is_some() => {
+                Waiting::Line(Prompt::command(format!("PS {folder}> ")))
+            }
             None if self.is_quiet => Waiting::Line(Prompt::command("")),
             None => Waiting::Line(Prompt::command(format!("{folder}>"))),
         }
@@ -178,11 +192,17 @@ impl Cmd {
 
     /// Returns the value of a variable that was set: an empty one if it was removed.
     pub fn own(&self, name: &str) -> Option<&String> {
-        self.variables.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
+        self.variables
+            .iter()
+            .find(|(known, _)| known.eq_ignore_ascii_case(name))
+            .map(|(_, value)| value)
     }
 
     pub fn set(&mut self, name: &str, value: &str) {
-        let known = self.variables.keys().find(|known| known.eq_ignore_ascii_case(name));
+        let known = self
+            .variables
+            .keys()
+            .find(|known| known.eq_ignore_ascii_case(name));
         let name = known.cloned().unwrap_or_else(|| name.to_owned());
         self.variables.insert(name, value.into());
     }

@@ -24,7 +24,11 @@ impl CmdLine {
     pub fn new(text: &str) -> Self {
         let text = text.trim_start_matches([' ', '\t']);
         let (command, tail) = text.split_at(command_end(text));
-        Self { command: command.replace('"', ""), quoted: command.contains('"'), tail: tail.to_owned() }
+        Self {
+            command: command.replace('"', ""),
+            quoted: command.contains('"'),
+            tail: tail.to_owned(),
+        }
     }
 
     /// Returns the words after the command, without their quotes. A program also takes `\"` for a quote.
@@ -36,8 +40,12 @@ impl CmdLine {
 /// Returns where the command ends: at a blank, or at the `/` of a switch; after a command of cmd itself also at a dot
 /// or backslash, as in `cd..`.
 fn command_end(text: &str) -> usize {
-    let name_end = text.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(text.len());
-    let is_own = ["cd", "echo", "md", "rd"].iter().any(|own| text[..name_end].eq_ignore_ascii_case(own));
+    let name_end = text
+        .find(|c: char| !c.is_ascii_alphabetic())
+        .unwrap_or(text.len());
+    let is_own = ["cd", "echo", "md", "rd"]
+        .iter()
+        .any(|own| text[..name_end].eq_ignore_ascii_case(own));
     if is_own && text[name_end..].starts_with(['.', '\\', ':', '(', ',', ';', '=']) {
         return name_end;
     }
@@ -59,7 +67,9 @@ pub fn words(text: &str, has_escapes: bool) -> Vec<String> {
     let mut rest = text.chars().peekable();
     while let Some(character) = rest.next() {
         match character {
-            '\\' if has_escapes && rest.peek() == Some(&'"') => word.get_or_insert_default().extend(rest.next()),
+            '\\' if has_escapes && rest.peek() == Some(&'"') => {
+                word.get_or_insert_default().extend(rest.next())
+            }
             '"' => {
                 is_quoted = !is_quoted;
                 word.get_or_insert_default();
@@ -80,16 +90,25 @@ pub fn written(text: &str) -> Vec<String> {
         is_quoted ^= character == '"';
         !is_quoted && character.is_whitespace()
     };
-    text.split(is_divider).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    text.split(is_divider)
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Replaces each variable of a line: `%NAME%`, with `%NAME:a=b%` and `%NAME:~0,3%`. In a batch file, which has
 /// a name and `arguments`, also `%0`, `%1` and `%*`, and `%%` is a percent sign. It stops where a line is too long.
-pub fn percent(line: &str, arguments: Option<(&str, &[String])>, variable: impl Fn(&str) -> Option<String>) -> String {
+pub fn percent(
+    line: &str,
+    arguments: Option<(&str, &[String])>,
+    variable: impl Fn(&str) -> Option<String>,
+) -> String {
     let (mut expanded, mut rest) = (String::new(), line);
     while let Some((before, after)) = rest.split_once('%').filter(|_| expanded.len() <= LINE_MAX) {
         expanded.push_str(before);
-        if let Some((value, tail)) = arguments.and_then(|(name, arguments)| argument(after, name, arguments)) {
+        if let Some((value, tail)) =
+            arguments.and_then(|(name, arguments)| argument(after, name, arguments))
+        {
             expanded.push_str(&value);
             rest = tail;
             continue;
@@ -130,15 +149,23 @@ fn argument<'a>(after: &'a str, name: &str, arguments: &[String]) -> Option<(Str
         return Some(("%".to_owned(), rest));
     }
     if let Some(rest) = after.strip_prefix('*') {
-        let all: Vec<&str> = arguments.iter().skip(1).map(|argument| &**argument).collect();
+        let all: Vec<&str> = arguments
+            .iter()
+            .skip(1)
+            .map(|argument| &**argument)
+            .collect();
         return Some((all.join(" "), rest));
     }
-    let letters = after
-        .strip_prefix('~')
-        .map_or("", |rest| &rest[..rest.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(rest.len())]);
+    let letters = after.strip_prefix('~').map_or("", |rest| {
+        &rest[..rest
+            .find(|c: char| !c.is_ascii_alphabetic())
+            .unwrap_or(rest.len())]
+    });
     let rest = &after[letters.len() + usize::from(after.starts_with('~'))..];
     let digit = rest.chars().next()?.to_digit(10)?;
-    let value = arguments.get(digit as usize).map_or("", |argument| &**argument);
+    let value = arguments
+        .get(digit as usize)
+        .map_or("", |argument| &**argument);
     let value = match after.starts_with('~') {
         true => part_of_path(value, letters),
         false if digit == 0 => name.to_owned(),
@@ -149,20 +176,28 @@ fn argument<'a>(after: &'a str, name: &str, arguments: &[String]) -> Option<(Str
 
 /// Returns the value of `NAME`, `NAME:a=b` or `NAME:~0,3`.
 fn value_of(name: &str, variable: impl Fn(&str) -> Option<String>) -> Option<String> {
-    let Some((name, change)) = name.split_once(':') else { return variable(name) };
+    let Some((name, change)) = name.split_once(':') else {
+        return variable(name);
+    };
     let value = variable(name)?;
     if let Some(part) = change.strip_prefix('~') {
         return Some(cut(&value, part));
     }
     let (from, to) = change.split_once('=')?;
-    Some(if from.is_empty() { value } else { replace(&value, from, to) })
+    Some(if from.is_empty() {
+        value
+    } else {
+        replace(&value, from, to)
+    })
 }
 
 /// Replaces a text, in any capitals. Behind a `*` it also stands for everything before it.
 fn replace(value: &str, from: &str, to: &str) -> String {
     let (lower, wanted) = (value.to_ascii_lowercase(), from.to_ascii_lowercase());
     if let Some(wanted) = wanted.strip_prefix('*') {
-        return lower.find(wanted).map_or(value.to_owned(), |at| to.to_owned() + &value[at + wanted.len()..]);
+        return lower.find(wanted).map_or(value.to_owned(), |at| {
+            to.to_owned() + &value[at + wanted.len()..]
+        });
     }
     let (mut replaced, mut end) = (String::new(), 0);
     for (at, _) in lower.match_indices(&wanted) {
@@ -180,10 +215,15 @@ fn cut(value: &str, part: &str) -> String {
     let place = |number: &str, from: usize| {
         let number: i64 = number.trim().parse().unwrap_or(0);
         let base = if number < 0 { letters.len() } else { from };
-        base.saturating_add_signed(isize::try_from(number).unwrap_or(0)).min(letters.len())
+        base.saturating_add_signed(isize::try_from(number).unwrap_or(0))
+            .min(letters.len())
     };
     let start = place(start, 0);
-    let end = if length.is_empty() { letters.len() } else { place(length, start) };
+    let end = if length.is_empty() {
+        letters.len()
+    } else {
+        place(length, start)
+    };
     letters[start..end.max(start)].iter().collect()
 }
 
@@ -195,13 +235,21 @@ pub fn letters(text: &str, letters: &Letters) -> String {
     let (mut expanded, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once('%').filter(|_| expanded.len() <= LINE_MAX) {
         expanded.push_str(before);
-        let plain = after.chars().next().and_then(|letter| Some((letters.get(&letter)?, letter)));
+        let plain = after
+            .chars()
+            .next()
+            .and_then(|letter| Some((letters.get(&letter)?, letter)));
         let parts = after.strip_prefix('~').and_then(|after| {
             // The last letter that is a variable is meant; those before it say what is taken of it.
-            let run = after.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(after.len());
+            let run = after
+                .find(|c: char| !c.is_ascii_alphabetic())
+                .unwrap_or(after.len());
             let at = after[..run].rfind(|letter| letters.contains_key(&letter))?;
             let letter = after[at..].chars().next()?;
-            Some((part_of_path(letters.get(&letter)?, &after[..at]), &after[at + letter.len_utf8()..]))
+            Some((
+                part_of_path(letters.get(&letter)?, &after[..at]),
+                &after[at + letter.len_utf8()..],
+            ))
         });
         match (plain, parts) {
             (Some((value, letter)), _) => {
@@ -235,7 +283,13 @@ fn part_of_path(value: &str, letters: &str) -> String {
     for letter in letters.chars() {
         match letter {
             'd' => part += path.parts().first().map_or("", |drive| drive),
-            'p' => part += &above.parts().iter().skip(1).fold("\\".to_owned(), |path, name| path + name + "\\"),
+            'p' => {
+                part += &above
+                    .parts()
+                    .iter()
+                    .skip(1)
+                    .fold("\\".to_owned(), |path, name| path + name + "\\")
+            }
             'n' => part += &name[..dot],
             'x' => part += &name[dot..],
             _ => {}
@@ -249,17 +303,28 @@ mod tests {
     use super::*;
 
     fn variable(name: &str) -> Option<String> {
-        [("programdata", r"C:\ProgramData"), ("date", "Fri 05/12/2023")]
-            .into_iter()
-            .find(|(known, _)| known.eq_ignore_ascii_case(name))
-            .map(|(_, value)| value.to_owned())
+        [
+            ("programdata", r"C:\ProgramData"),
+            ("date", "Fri 05/12/2023"),
+        ]
+        .into_iter()
+        .find(|(known, _)| known.eq_ignore_ascii_case(name))
+        .map(|(_, value)| value.to_owned())
     }
 
     #[test]
     fn a_command_is_divided_from_the_rest() {
         for (text, command, arguments) in [
-            (r#""C:\Program Files\a.exe" "c d" x"#, r"C:\Program Files\a.exe", &["c d", "x"][..]),
-            (r"C:\Program Files\a.exe x", r"C:\Program", &[r"Files\a.exe", "x"]),
+            (
+                r#""C:\Program Files\a.exe" "c d" x"#,
+                r"C:\Program Files\a.exe",
+                &["c d", "x"][..],
+            ),
+            (
+                r"C:\Program Files\a.exe x",
+                r"C:\Program",
+                &[r"Files\a.exe", "x"],
+            ),
             ("cd..", "cd", &[".."]),
             (r"CD\Users", "CD", &[r"\Users"]),
             ("dir/b", "dir", &["/b"]),
@@ -269,17 +334,26 @@ mod tests {
             let line = CmdLine::new(text);
             assert_eq!(
                 (&*line.command, line.arguments(false)),
-                (command, arguments.iter().map(|word| (*word).to_owned()).collect())
+                (
+                    command,
+                    arguments.iter().map(|word| (*word).to_owned()).collect()
+                )
             );
         }
-        assert_eq!(words(r#"--query "a[?b==\"c d\"]""#, true), ["--query", r#"a[?b=="c d"]"#]);
+        assert_eq!(
+            words(r#"--query "a[?b==\"c d\"]""#, true),
+            ["--query", r#"a[?b=="c d"]"#]
+        );
     }
 
     #[test]
     fn variables_are_replaced_with_their_parts() {
         for (text, shown) in [
             (r"%ProgramData%\x 100%", r"C:\ProgramData\x 100%"),
-            ("%nope% %date:~4,2%-%date:~-4%-%date:~0,-11%", "%nope% 05-2023-Fri"),
+            (
+                "%nope% %date:~4,2%-%date:~-4%-%date:~0,-11%",
+                "%nope% 05-2023-Fri",
+            ),
             ("%date:/=-%", "Fri 05-12-2023"),
             ("%date:FRI=Mon% %date:* =%", "Mon 05/12/2023 05/12/2023"),
             ("%date:~99,5%%", "%"),
@@ -302,13 +376,20 @@ mod tests {
             ("%* %~dp0x %~nx0", r#"one "t w" C:\a b\x run.bat"#),
             ("%%i %nope%%0 100%", "%i run 100"),
         ] {
-            assert_eq!(percent(text, Some(("run", &arguments)), variable), shown, "{text}");
+            assert_eq!(
+                percent(text, Some(("run", &arguments)), variable),
+                shown,
+                "{text}"
+            );
         }
     }
 
     #[test]
     fn variables_of_for_have_one_letter() {
         let values = Letters::from([('i', r"C:\x\a.crt".into()), ('n', "2".into())]);
-        assert_eq!(letters("copy %i %~ni-%n %~nxi %j 5%", &values), r"copy C:\x\a.crt a-2 a.crt %j 5%");
+        assert_eq!(
+            letters("copy %i %~ni-%n %~nxi %j 5%", &values),
+            r"copy C:\x\a.crt a-2 a.crt %j 5%"
+        );
     }
 }

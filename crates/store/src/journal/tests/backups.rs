@@ -14,29 +14,45 @@ use proptest::{prelude::*, test_runner::RngSeed};
 
 use super::*;
 
-const CLI: &str = "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 /opt/cloudhsm/bin/cloudhsm-cli";
+const CLI: &str =
+    "CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=alice:password1 /opt/cloudhsm/bin/cloudhsm-cli";
 
 fn lab_in(world: &World) -> Lab {
-    let mut lab = Lab::new(Start::sandbox(Preset::ActiveCluster, Flavour::Linux, 1), None);
+    let mut lab = Lab::new(
+        Start::sandbox(Preset::ActiveCluster, Flavour::Linux, 1),
+        None,
+    );
     lab.set_world(world.clone());
     lab
 }
 
 fn world_with_keys(count: u32) -> World {
     let mut world = Preset::ActiveCluster.world(Flavour::Linux, 1);
-    shell(&mut world, &format!("{CLI} key generate-symmetric aes --key-length-bytes 32 --label first"));
+    shell(
+        &mut world,
+        &format!("{CLI} key generate-symmetric aes --key-length-bytes 32 --label first"),
+    );
     add_keys(&mut world, count);
     world
 }
 
 /// Gives every HSM of the current cluster more keys, without the time that generating them would take.
 fn add_keys(world: &mut World, count: u32) {
-    let Some(template) = world.cluster.nodes().first().and_then(|node| node.hsm().keys().first().cloned()) else {
+    let Some(template) = world
+        .cluster
+        .nodes()
+        .first()
+        .and_then(|node| node.hsm().keys().first().cloned())
+    else {
         return;
     };
     let first = world.cluster.next_key();
     for handle in first..first + count {
-        let key = Rc::new(Key { handle, label: format!("key-{handle}"), ..Key::clone(&template) });
+        let key = Rc::new(Key {
+            handle,
+            label: format!("key-{handle}"),
+            ..Key::clone(&template)
+        });
         for hsm in world.cluster.devices_mut() {
             hsm.put_key(&key);
         }
@@ -54,14 +70,22 @@ fn shell(world: &mut World, line: &str) -> String {
     *world = lab.world().clone();
     effects
         .iter()
-        .filter_map(|effect| if let Effect::Print(text) = effect { Some(text.plain()) } else { None })
+        .filter_map(|effect| {
+            if let Effect::Print(text) = effect {
+                Some(text.plain())
+            } else {
+                None
+            }
+        })
         .collect()
 }
 
 /// A shell substitution that picks one item, such as a `BackupId` from `Backups`, by its position.
 fn pick(list: &str, field: &str, position: i8) -> String {
     let operation = list.to_lowercase();
-    format!("$(aws cloudhsmv2 describe-{operation} --query '{list}[{position}].{field}' --output text)")
+    format!(
+        "$(aws cloudhsmv2 describe-{operation} --query '{list}[{position}].{field}' --output text)"
+    )
 }
 
 fn create_hsm(cluster: i8) -> String {
@@ -71,7 +95,10 @@ fn create_hsm(cluster: i8) -> String {
 
 fn delete_hsm(cluster: i8) -> String {
     let id = pick("Clusters", "ClusterId", cluster);
-    format!("aws cloudhsmv2 delete-hsm --cluster-id {id} --hsm-id {}", pick("Clusters", "Hsms[-1].HsmId", cluster))
+    format!(
+        "aws cloudhsmv2 delete-hsm --cluster-id {id} --hsm-id {}",
+        pick("Clusters", "Hsms[-1].HsmId", cluster)
+    )
 }
 
 fn restore(backup: i8) -> String {
@@ -84,7 +111,10 @@ fn restore(backup: i8) -> String {
 
 /// Adds an HSM and deletes it again, which makes two backups.
 fn back_up_twice(world: &mut World) {
-    shell(world, &format!("{}; sleep 900; {}; sleep 900", create_hsm(0), delete_hsm(0)));
+    shell(
+        world,
+        &format!("{}; sleep 900; {}; sleep 900", create_hsm(0), delete_hsm(0)),
+    );
 }
 
 /// Saves a large file in the world until the journal is compacted, and then saves the world as it was.
@@ -92,7 +122,9 @@ fn compact(file: &StateFile) {
     let original = File::open(file.path()).unwrap();
     let world = read(file);
     let mut padded = world.clone();
-    padded.put_file(MachineId::Instance, "large", Some("x".repeat(600_000))).unwrap();
+    padded
+        .put_file(MachineId::Instance, "large", Some("x".repeat(600_000)))
+        .unwrap();
     let is_replaced = (0..10).any(|_| {
         save(file, &padded);
         original.metadata().unwrap().nlink() == 0
@@ -106,16 +138,28 @@ fn backup_count(world: &World) -> usize {
 }
 
 fn has_parsed_keys(world: &World) -> bool {
-    world.cluster.nodes().iter().any(|node| node.hsm().key_list().contents().parsed().is_some())
+    world
+        .cluster
+        .nodes()
+        .iter()
+        .any(|node| node.hsm().key_list().contents().parsed().is_some())
 }
 
 fn has_parsed_backup_list(world: &World) -> bool {
-    world.account().unwrap().backups.contents().parsed().is_some()
+    world
+        .account()
+        .unwrap()
+        .backups
+        .contents()
+        .parsed()
+        .is_some()
 }
 
 fn has_parsed_backup_contents(world: &World) -> bool {
     let mut backups = world.account().unwrap().backups.to_vec();
-    backups.iter_mut().any(|backup| backup.image_mut().detach().parsed().is_some())
+    backups
+        .iter_mut()
+        .any(|backup| backup.image_mut().detach().parsed().is_some())
 }
 
 #[test]
@@ -126,11 +170,20 @@ fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
     save(&folder.file(), &world);
     // Whether each command parses the keys, the list of backups, and the contents of a backup.
     let cases = [
-        ("aws cloudhsmv2 describe-clusters".to_owned(), [false, false, false]),
+        (
+            "aws cloudhsmv2 describe-clusters".to_owned(),
+            [false, false, false],
+        ),
         (format!("{CLI} user list"), [false, false, false]),
         (format!("{CLI} key list"), [true, false, false]),
-        ("aws cloudhsmv2 describe-backups".to_owned(), [false, true, false]),
-        (format!("{}; sleep 900", create_hsm(0)), [false, true, false]),
+        (
+            "aws cloudhsmv2 describe-backups".to_owned(),
+            [false, true, false],
+        ),
+        (
+            format!("{}; sleep 900", create_hsm(0)),
+            [false, true, false],
+        ),
         (restore(-1), [false, true, true]),
     ];
     for (line, expected) in cases {
@@ -140,7 +193,11 @@ fn a_command_parses_only_the_keys_and_backups_that_it_uses() {
         let output = shell(&mut after, &line);
         assert!(output.starts_with('{'), "{line}: {output}");
         save(&file, &after);
-        let parsed = [has_parsed_keys(&before), has_parsed_backup_list(&before), has_parsed_backup_contents(&before)];
+        let parsed = [
+            has_parsed_keys(&before),
+            has_parsed_backup_list(&before),
+            has_parsed_backup_contents(&before),
+        ];
         assert_eq!(parsed, expected, "{line}");
     }
 }
@@ -153,19 +210,44 @@ fn backups_share_pages_with_the_live_keys_and_are_not_read_unless_needed() {
         fs::remove_file(&folder.path).ok();
         save(&folder.file(), world);
         let mut journal = Journal::default();
-        journal.read(&File::open(&folder.path).unwrap(), Scope { old_records: false, backup_contents: false }).unwrap();
+        journal
+            .read(
+                &File::open(&folder.path).unwrap(),
+                Scope {
+                    old_records: false,
+                    backup_contents: false,
+                },
+            )
+            .unwrap();
         let last = journal.last.unwrap();
-        last.lines.len() as u64 + last.footer.spans.iter().map(|(_, length)| length).sum::<u64>()
+        last.lines.len() as u64
+            + last
+                .footer
+                .spans
+                .iter()
+                .map(|(_, length)| length)
+                .sum::<u64>()
     };
     let read_without = bytes_read(&world);
     let size_without = folder.size();
     for _ in 0..26 {
         back_up_twice(&mut world);
     }
-    assert_eq!(backup_count(&world), 53, "no backup is dropped to make room");
+    assert_eq!(
+        backup_count(&world),
+        53,
+        "no backup is dropped to make room"
+    );
     let read_with = bytes_read(&world);
-    assert!(read_with < read_without * 6 / 5, "{read_without} bytes without backups, {read_with} with them");
-    assert!(folder.size() < 2 * size_without, "{size_without} bytes without backups, {} with them", folder.size());
+    assert!(
+        read_with < read_without * 6 / 5,
+        "{read_without} bytes without backups, {read_with} with them"
+    );
+    assert!(
+        folder.size() < 2 * size_without,
+        "{size_without} bytes without backups, {} with them",
+        folder.size()
+    );
 }
 
 #[test]
@@ -192,8 +274,20 @@ fn a_change_that_does_not_fit_is_rejected_and_the_file_still_works() {
 
         let mut too_large = read(&file);
         add_keys(&mut too_large, 40);
-        let rejected = file.lock().unwrap().save(&State::World(Box::new(SharedWorld::new(too_large, None))));
-        assert!(matches!(rejected, Err(FileError { error: StateError::WouldBeTooLarge, .. })), "{rejected:?}");
+        let rejected = file
+            .lock()
+            .unwrap()
+            .save(&State::World(Box::new(SharedWorld::new(too_large, None))));
+        assert!(
+            matches!(
+                rejected,
+                Err(FileError {
+                    error: StateError::WouldBeTooLarge,
+                    ..
+                })
+            ),
+            "{rejected:?}"
+        );
         assert!(fs::read(&folder.path).unwrap() == bytes);
 
         // This fits only by compacting instead of appending.
@@ -247,7 +341,10 @@ fn step() -> impl Strategy<Value = Step> {
     let backup = -2..=1_i8;
     let on_backup = |operation: &'static str| {
         backup.clone().prop_map(move |position| {
-            format!("aws cloudhsmv2 {operation} --backup-id {}", pick("Backups", "BackupId", position))
+            format!(
+                "aws cloudhsmv2 {operation} --backup-id {}",
+                pick("Backups", "BackupId", position)
+            )
         })
     };
     let line = prop_oneof![

@@ -90,12 +90,19 @@ enum Path {
 
 impl Item {
     fn plain(value: Value) -> Self {
-        Self { value, path: Path::Unasked }
+        Self {
+            value,
+            path: Path::Unasked,
+        }
     }
 
     /// Returns the item that was made from this one.
     fn made(&self, value: Value) -> Self {
-        let path = if matches!(self.path, Path::Unasked) { Path::Unasked } else { Path::Made };
+        let path = if matches!(self.path, Path::Unasked) {
+            Path::Unasked
+        } else {
+            Path::Made
+        };
         Self { value, path }
     }
 
@@ -105,7 +112,11 @@ impl Item {
             Path::Unasked => Path::Unasked,
             Path::Keys(keys) => Path::Keys(keys.iter().chain([key]).cloned().collect()),
             Path::Made => {
-                return Err(format!("Invalid path expression with result {}", functions::text(&value)).into());
+                return Err(format!(
+                    "Invalid path expression with result {}",
+                    functions::text(&value)
+                )
+                .into());
             }
         };
         Ok(Self { value, path })
@@ -131,7 +142,11 @@ enum Meaning<'t> {
 }
 
 fn with<'t>(name: &'t str, means: Meaning<'t>, outer: &Scope<'t>) -> Scope<'t> {
-    Some(Rc::new(Named { name, means, outer: outer.clone() }))
+    Some(Rc::new(Named {
+        name,
+        means,
+        outer: outer.clone(),
+    }))
 }
 
 /// Reads a filter and gives it to a function.
@@ -148,25 +163,46 @@ pub fn read<T>(written: &str, run: impl FnOnce(&Filter) -> T) -> Result<T, Stop>
         Some(*depth)
     });
     let others = ["-", "as", "def", "if", "label", "reduce", "try"];
-    let open = brackets.max().unwrap_or(0) + others.iter().map(|opener| written.matches(opener).count()).sum::<usize>();
+    let open = brackets.max().unwrap_or(0)
+        + others
+            .iter()
+            .map(|opener| written.matches(opener).count())
+            .sum::<usize>();
     if written.len() > LENGTH_MAX || open > OPEN_MAX {
-        return Err(Stop::Unsupported("jq filters this long or complex".to_owned()));
+        return Err(Stop::Unsupported(
+            "jq filters this long or complex".to_owned(),
+        ));
     }
     let prelude = jaq_core::load::parse(PRELUDE, |parser| parser.defs()).unwrap_or_default();
     if written.trim().is_empty() {
-        return Ok(run(&Filter { term: &Term::Id, prelude: &prelude }));
+        return Ok(run(&Filter {
+            term: &Term::Id,
+            prelude: &prelude,
+        }));
     }
     let wrong = |found: &str| Stop::Error(format!("syntax error, unexpected {found}").into());
     let tokens = Lexer::new(written).lex().map_err(|mistakes| {
         let rest = mistakes.first().map_or("", |(_, rest)| rest);
-        wrong(if rest.is_empty() { "$end" } else { "INVALID_CHARACTER" })
+        wrong(if rest.is_empty() {
+            "$end"
+        } else {
+            "INVALID_CHARACTER"
+        })
     })?;
-    let term = Parser::new(&tokens).parse(|parser| parser.term()).map_err(|mistakes| match mistakes.first() {
-        Some((Expect::Nothing, found)) => wrong(&format!("{}, expecting $end", name_of(*found))),
-        Some((_, found)) => wrong(&name_of(*found)),
-        None => wrong("$end"),
-    })?;
-    Ok(run(&Filter { term: &term, prelude: &prelude }))
+    let term =
+        Parser::new(&tokens)
+            .parse(|parser| parser.term())
+            .map_err(|mistakes| match mistakes.first() {
+                Some((Expect::Nothing, found)) => {
+                    wrong(&format!("{}, expecting $end", name_of(*found)))
+                }
+                Some((_, found)) => wrong(&name_of(*found)),
+                None => wrong("$end"),
+            })?;
+    Ok(run(&Filter {
+        term: &term,
+        prelude: &prelude,
+    }))
 }
 
 /// Returns what messages call a token.
@@ -174,14 +210,17 @@ fn name_of(token: Option<&Token<&str>>) -> String {
     match token {
         None => "$end".to_owned(),
         Some(Token(
-            "and" | "or" | "if" | "then" | "else" | "elif" | "end" | "as" | "def" | "reduce" | "try",
+            "and" | "or" | "if" | "then" | "else" | "elif" | "end" | "as" | "def" | "reduce"
+            | "try",
             Tok::Word,
         )) => token.map_or("", |token| token.0).to_owned(),
         Some(Token(_, Tok::Word)) => "IDENT".to_owned(),
         Some(Token(_, Tok::Num)) => "LITERAL".to_owned(),
         Some(Token(_, Tok::Str(_))) => "QQSTRING_START".to_owned(),
         Some(Token(_, Tok::Fmt)) => "FORMAT".to_owned(),
-        Some(Token(written, Tok::Sym)) if written.len() > 1 && written.starts_with('.') => "FIELD".to_owned(),
+        Some(Token(written, Tok::Sym)) if written.len() > 1 && written.starts_with('.') => {
+            "FIELD".to_owned()
+        }
         Some(Token(written, _)) => format!("'{}'", written.chars().next().unwrap_or(' ')),
     }
 }
@@ -204,7 +243,12 @@ impl Filter<'_> {
         variables: &Variables,
         out: &mut dyn FnMut(Value),
     ) -> Result<(), Stop> {
-        let run = Run { variables, steps: Cell::default(), depth: Cell::default(), labels: Cell::default() };
+        let run = Run {
+            variables,
+            steps: Cell::default(),
+            depth: Cell::default(),
+            labels: Cell::default(),
+        };
         let mut scope = None;
         for function in self.prelude {
             scope = with(function.name, Meaning::Function(function), &scope);
@@ -230,7 +274,11 @@ struct Run<'r> {
 impl Run<'_> {
     fn spend(&self, steps: usize) -> Flow {
         self.steps.set(self.steps.get().saturating_add(steps));
-        if self.steps.get() > STEPS_MAX { Err(Stop::Memory) } else { Ok(()) }
+        if self.steps.get() > STEPS_MAX {
+            Err(Stop::Memory)
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns a copy, and counts how large it is.
@@ -269,20 +317,29 @@ impl Run<'_> {
             Term::Id => out(input),
             Term::Recurse => self.recurse(input, out),
             Term::Num(digits) => out(input.made(number(digits.parse().unwrap_or_default()))),
-            Term::Str(format, parts) => {
-                self.string(format.unwrap_or("@text"), parts, String::new(), &input, scope, out)
-            }
+            Term::Str(format, parts) => self.string(
+                format.unwrap_or("@text"),
+                parts,
+                String::new(),
+                &input,
+                scope,
+                out,
+            ),
             Term::Arr(term) => self.array(term.as_deref(), input, scope, out),
             Term::Obj(entries) => self.object(entries, Map::new(), &input, scope, out),
             Term::Neg(term) => self.negate(term, input, scope, out),
             Term::BinOp(left, BinaryOp::Pipe(None), right) => {
-                self.run(left, input, scope, &mut |item| self.run(right, item, scope, out))
+                self.run(left, input, scope, &mut |item| {
+                    self.run(right, item, scope, out)
+                })
             }
             Term::BinOp(left, BinaryOp::Comma, right) => {
                 self.run(left, self.copy(&input)?, scope, out)?;
                 self.run(right, input, scope, out)
             }
-            Term::BinOp(left, operator, right) => self.operation(left, operator, right, input, scope, out),
+            Term::BinOp(left, operator, right) => {
+                self.operation(left, operator, right, input, scope, out)
+            }
             Term::Label(name, term) => self.label(name, term, input, scope, out),
             Term::Break(name) => match self.variable(name, scope)?.as_u64() {
                 Some(label) => Err(Stop::Break(label as usize)),
@@ -292,11 +349,22 @@ impl Run<'_> {
                 self.reduce(source, pattern, arguments, input, scope, out)
             }
             Term::Fold(name, ..) => Err(Stop::Unsupported(format!("{name} in jq"))),
-            Term::TryCatch(term, catch) => self.try_catch(term, catch.as_deref(), input, scope, out),
-            Term::IfThenElse(branches, otherwise) => self.branch(branches, otherwise.as_deref(), input, scope, out),
+            Term::TryCatch(term, catch) => {
+                self.try_catch(term, catch.as_deref(), input, scope, out)
+            }
+            Term::IfThenElse(branches, otherwise) => {
+                self.branch(branches, otherwise.as_deref(), input, scope, out)
+            }
             Term::Def(functions, term) => {
-                let name = |scope, function: &'t Def<_>| with(function.name, Meaning::Function(function), &scope);
-                self.run(term, input, &functions.iter().fold(scope.clone(), name), out)
+                let name = |scope, function: &'t Def<_>| {
+                    with(function.name, Meaning::Function(function), &scope)
+                };
+                self.run(
+                    term,
+                    input,
+                    &functions.iter().fold(scope.clone(), name),
+                    out,
+                )
             }
             Term::Call(name, arguments) => self.call(name, arguments, input, scope, out),
             Term::Var(name) => out(input.made(self.variable(name, scope)?)),
@@ -304,7 +372,13 @@ impl Run<'_> {
         }
     }
 
-    fn array<'t>(&self, term: Option<&'t Term<'t>>, input: Item, scope: &Scope<'t>, out: Out) -> Flow {
+    fn array<'t>(
+        &self,
+        term: Option<&'t Term<'t>>,
+        input: Item,
+        scope: &Scope<'t>,
+        out: Out,
+    ) -> Flow {
         let made = input.made(Value::Null);
         let values = match term {
             None => Vec::new(),
@@ -321,10 +395,22 @@ impl Run<'_> {
         })
     }
 
-    fn label<'t>(&self, name: &'t str, term: &'t Term<'t>, input: Item, scope: &Scope<'t>, out: Out) -> Flow {
+    fn label<'t>(
+        &self,
+        name: &'t str,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        out: Out,
+    ) -> Flow {
         self.labels.set(self.labels.get() + 1);
         let label = self.labels.get();
-        match self.run(term, input, &with(name, Meaning::Value(label.into()), scope), out) {
+        match self.run(
+            term,
+            input,
+            &with(name, Meaning::Value(label.into()), scope),
+            out,
+        ) {
             Err(Stop::Break(to)) if to == label => Ok(()),
             other => other,
         }
@@ -341,15 +427,23 @@ impl Run<'_> {
     ) -> Flow {
         let source = self.values(source, Item::plain(self.copy(&input)?.value), scope)?;
         let made = input.made(Value::Null);
-        self.run(&arguments[0], Item::plain(input.value), scope, &mut |start| {
-            let mut state = start.value;
-            for value in &source {
-                let scope = self.bind(pattern, value, scope)?;
-                state = self.values(&arguments[1], Item::plain(state), &scope)?.pop().unwrap_or_default();
-                check_depth(&state)?;
-            }
-            out(made.made(state))
-        })
+        self.run(
+            &arguments[0],
+            Item::plain(input.value),
+            scope,
+            &mut |start| {
+                let mut state = start.value;
+                for value in &source {
+                    let scope = self.bind(pattern, value, scope)?;
+                    state = self
+                        .values(&arguments[1], Item::plain(state), &scope)?
+                        .pop()
+                        .unwrap_or_default();
+                    check_depth(&state)?;
+                }
+                out(made.made(state))
+            },
+        )
     }
 
     fn try_catch<'t>(
@@ -379,12 +473,23 @@ impl Run<'_> {
             Part::Index(key) => is_constant(key),
             Part::Range(start, end) => start.iter().chain(end).all(is_constant),
         });
-        let origin = if is_plain { Item::default() } else { Item::plain(self.copy(&input)?.value) };
-        self.run(term, input, scope, &mut |item| self.path(parts, item, &origin, scope, out))
+        let origin = if is_plain {
+            Item::default()
+        } else {
+            Item::plain(self.copy(&input)?.value)
+        };
+        self.run(term, input, scope, &mut |item| {
+            self.path(parts, item, &origin, scope, out)
+        })
     }
 
     /// Returns all results of a filter.
-    fn values<'t>(&self, term: &'t Term<'t>, input: Item, scope: &Scope<'t>) -> Result<Vec<Value>, Stop> {
+    fn values<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+    ) -> Result<Vec<Value>, Stop> {
         let mut values = Vec::new();
         self.run(term, input, scope, &mut |item| {
             values.push(item.value);
@@ -394,7 +499,13 @@ impl Run<'_> {
     }
 
     /// Runs a filter up to its first error, which it returns. An error of what comes after it is none of its own.
-    fn try_to<'t>(&self, term: &'t Term<'t>, input: Item, scope: &Scope<'t>, out: Out) -> Result<Option<Value>, Stop> {
+    fn try_to<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Item,
+        scope: &Scope<'t>,
+        out: Out,
+    ) -> Result<Option<Value>, Stop> {
         let later = OnceCell::new();
         let flow = self.run(term, input, scope, &mut |item| {
             out(item).map_err(|stop| {
@@ -424,7 +535,10 @@ impl Run<'_> {
     }
 
     fn environment(&self) -> Value {
-        self.variables.iter().map(|(name, value)| (name.clone(), Value::from(&**value))).collect()
+        self.variables
+            .iter()
+            .map(|(name, value)| (name.clone(), Value::from(&**value)))
+            .collect()
     }
 
     fn recurse(&self, item: Item, out: Out) -> Flow {
@@ -449,15 +563,32 @@ impl Run<'_> {
             Some((StrPart::Str(text), rest)) => {
                 self.deeper(|| self.string(format, rest, before + text, input, scope, out))
             }
-            Some((StrPart::Char(character), rest)) => {
-                self.deeper(|| self.string(format, rest, format!("{before}{character}"), input, scope, out))
-            }
-            Some((StrPart::Term(term), rest)) => {
-                self.run(term, Item::plain(self.copy(input)?.value), scope, &mut |item| {
+            Some((StrPart::Char(character), rest)) => self.deeper(|| {
+                self.string(
+                    format,
+                    rest,
+                    format!("{before}{character}"),
+                    input,
+                    scope,
+                    out,
+                )
+            }),
+            Some((StrPart::Term(term), rest)) => self.run(
+                term,
+                Item::plain(self.copy(input)?.value),
+                scope,
+                &mut |item| {
                     let text = plain(format, item.value, &[])?;
-                    self.string(format, rest, before.clone() + &functions::text(&text), input, scope, out)
-                })
-            }
+                    self.string(
+                        format,
+                        rest,
+                        before.clone() + &functions::text(&text),
+                        input,
+                        scope,
+                        out,
+                    )
+                },
+            ),
         }
     }
 
@@ -469,7 +600,9 @@ impl Run<'_> {
         scope: &Scope<'t>,
         out: Out,
     ) -> Flow {
-        let Some(((key, value), rest)) = entries.split_first() else { return out(input.made(before.into())) };
+        let Some(((key, value), rest)) = entries.split_first() else {
+            return out(input.made(before.into()));
+        };
         let plain_input = |term| Ok::<_, Stop>(Item::plain(self.input_of(term, input)?.value));
         self.run(key, plain_input(key)?, scope, &mut |found| {
             let (name, of_variable) = match (key, value) {
@@ -490,7 +623,9 @@ impl Run<'_> {
             };
             match (of_variable, value) {
                 (Some(value), _) => add(value),
-                (None, Some(term)) => self.run(term, plain_input(term)?, scope, &mut |item| add(item.value)),
+                (None, Some(term)) => {
+                    self.run(term, plain_input(term)?, scope, &mut |item| add(item.value))
+                }
                 (None, None) => add(index(self.copy(input)?.value, &name.as_str().into())?),
             }
         })
@@ -518,28 +653,46 @@ impl Run<'_> {
             }
             BinaryOp::Alt => {
                 let mut has_found = false;
-                self.try_to(left, self.copy(&input)?, scope, &mut |item| match is_true(&item.value) {
-                    true => {
-                        has_found = true;
-                        out(item)
-                    }
-                    false => Ok(()),
-                })?;
-                if has_found { Ok(()) } else { self.run(right, input, scope, out) }
+                self.try_to(
+                    left,
+                    self.copy(&input)?,
+                    scope,
+                    &mut |item| match is_true(&item.value) {
+                        true => {
+                            has_found = true;
+                            out(item)
+                        }
+                        false => Ok(()),
+                    },
+                )?;
+                if has_found {
+                    Ok(())
+                } else {
+                    self.run(right, input, scope, out)
+                }
             }
             BinaryOp::Or | BinaryOp::And => {
                 let decides = matches!(operator, BinaryOp::Or);
-                self.run(left, Item::plain(self.copy(&input)?.value), scope, &mut |item| {
-                    if is_true(&item.value) == decides {
-                        return out(made.made(decides.into()));
-                    }
-                    let input = Item::plain(self.input_of(right, &input)?.value);
-                    self.run(right, input, scope, &mut |item| out(made.made(is_true(&item.value).into())))
+                self.run(
+                    left,
+                    Item::plain(self.copy(&input)?.value),
+                    scope,
+                    &mut |item| {
+                        if is_true(&item.value) == decides {
+                            return out(made.made(decides.into()));
+                        }
+                        let input = Item::plain(self.input_of(right, &input)?.value);
+                        self.run(right, input, scope, &mut |item| {
+                            out(made.made(is_true(&item.value).into()))
+                        })
+                    },
+                )
+            }
+            BinaryOp::Math(operator) => {
+                self.both(left, right, &input, scope, &mut |left, right| {
+                    out(made.made(calculate(left, sign(*operator), right)?))
                 })
             }
-            BinaryOp::Math(operator) => self.both(left, right, &input, scope, &mut |left, right| {
-                out(made.made(calculate(left, sign(*operator), right)?))
-            }),
             BinaryOp::Cmp(operator) => self.both(left, right, &input, scope, &mut |left, right| {
                 let order = compare(&left, &right);
                 let is_so = match operator {
@@ -559,7 +712,11 @@ impl Run<'_> {
                         new = Some(item.value);
                         Err(Stop::Passed)
                     });
-                    if new.is_none() { flow.map(|()| None) } else { Ok(new) }
+                    if new.is_none() {
+                        flow.map(|()| None)
+                    } else {
+                        Ok(new)
+                    }
                 };
                 out(made.made(self.update(left, &input, scope, &change)?))
             }
@@ -588,10 +745,17 @@ impl Run<'_> {
         scope: &Scope<'t>,
         out: &mut dyn FnMut(Value, Value) -> Flow,
     ) -> Flow {
-        self.run(right, Item::plain(self.input_of(right, input)?.value), scope, &mut |other| {
-            let input = Item::plain(self.input_of(left, input)?.value);
-            self.run(left, input, scope, &mut |item| out(item.value, self.copy(&other)?.value))
-        })
+        self.run(
+            right,
+            Item::plain(self.input_of(right, input)?.value),
+            scope,
+            &mut |other| {
+                let input = Item::plain(self.input_of(left, input)?.value);
+                self.run(left, input, scope, &mut |item| {
+                    out(item.value, self.copy(&other)?.value)
+                })
+            },
+        )
     }
 
     /// Changes what a filter points to. What becomes nothing is deleted.
@@ -616,15 +780,32 @@ impl Run<'_> {
     }
 
     /// Returns the paths of the results of a filter.
-    fn paths<'t>(&self, term: &'t Term<'t>, input: Value, scope: &Scope<'t>) -> Result<Vec<Value>, Stop> {
+    fn paths<'t>(
+        &self,
+        term: &'t Term<'t>,
+        input: Value,
+        scope: &Scope<'t>,
+    ) -> Result<Vec<Value>, Stop> {
         let mut paths = Vec::new();
-        self.run(term, Item { value: input, path: Path::Keys(Vec::new()) }, scope, &mut |item| match item.path {
-            Path::Keys(keys) => {
-                paths.push(keys.into());
-                self.spend(1)
-            }
-            _ => Err(format!("Invalid path expression with result {}", functions::text(&item.value)).into()),
-        })?;
+        self.run(
+            term,
+            Item {
+                value: input,
+                path: Path::Keys(Vec::new()),
+            },
+            scope,
+            &mut |item| match item.path {
+                Path::Keys(keys) => {
+                    paths.push(keys.into());
+                    self.spend(1)
+                }
+                _ => Err(format!(
+                    "Invalid path expression with result {}",
+                    functions::text(&item.value)
+                )
+                .into()),
+            },
+        )?;
         Ok(paths)
     }
 
@@ -642,10 +823,15 @@ impl Run<'_> {
                 None => out(input),
             };
         };
-        self.run(condition, Item::plain(self.copy(&input)?.value), scope, &mut |item| match is_true(&item.value) {
-            true => self.run(then, self.copy(&input)?, scope, out),
-            false => self.branch(rest, otherwise, self.copy(&input)?, scope, out),
-        })
+        self.run(
+            condition,
+            Item::plain(self.copy(&input)?.value),
+            scope,
+            &mut |item| match is_true(&item.value) {
+                true => self.run(then, self.copy(&input)?, scope, out),
+                false => self.branch(rest, otherwise, self.copy(&input)?, scope, out),
+            },
+        )
     }
 }
 
@@ -665,12 +851,20 @@ fn plain(name: &str, input: Value, arguments: &[Value]) -> Result<Value, Stop> {
 fn check_depth(value: &Value) -> Flow {
     fn is_deeper(value: &Value, levels: usize) -> bool {
         match value {
-            Value::Array(array) => levels == 0 || array.iter().any(|value| is_deeper(value, levels - 1)),
-            Value::Object(object) => levels == 0 || object.values().any(|value| is_deeper(value, levels - 1)),
+            Value::Array(array) => {
+                levels == 0 || array.iter().any(|value| is_deeper(value, levels - 1))
+            }
+            Value::Object(object) => {
+                levels == 0 || object.values().any(|value| is_deeper(value, levels - 1))
+            }
             _ => false,
         }
     }
-    if is_deeper(value, json::DEPTH_MAX) { Err(Stop::Memory) } else { Ok(()) }
+    if is_deeper(value, json::DEPTH_MAX) {
+        Err(Stop::Memory)
+    } else {
+        Ok(())
+    }
 }
 
 /// Hands on every element of an array or object.
@@ -681,9 +875,9 @@ fn each(item: Item, out: Out) -> Flow {
             .into_iter()
             .enumerate()
             .try_for_each(|(place, value)| out(Item::child(&path, &number(place as f64), value)?)),
-        Value::Object(object) => {
-            object.into_iter().try_for_each(|(key, value)| out(Item::child(&path, &key.into(), value)?))
-        }
+        Value::Object(object) => object
+            .into_iter()
+            .try_for_each(|(key, value)| out(Item::child(&path, &key.into(), value)?)),
         other => Err(format!("Cannot iterate over {}", shown(&other)).into()),
     }
 }
@@ -722,7 +916,9 @@ mod tests {
     use super::*;
 
     fn run(written: &str) -> Result<(), Stop> {
-        read(written, |filter| filter.run(Value::Null, &[], &Variables::new(), &mut |_| {}))?
+        read(written, |filter| {
+            filter.run(Value::Null, &[], &Variables::new(), &mut |_| {})
+        })?
     }
 
     #[test]
@@ -769,7 +965,10 @@ mod tests {
             format!("{{a{}}}", ",a".repeat(490)),
         ] {
             let ended = run(&written);
-            assert!(matches!(ended, Ok(()) | Err(Stop::Memory | Stop::Error(_))), "{ended:?} {written}");
+            assert!(
+                matches!(ended, Ok(()) | Err(Stop::Memory | Stop::Error(_))),
+                "{ended:?} {written}"
+            );
         }
     }
 }

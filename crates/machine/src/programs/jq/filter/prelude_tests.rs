@@ -6,14 +6,22 @@ use super::*;
 
 fn results(filter: &str, input: &Value) -> Result<Vec<Value>, Stop> {
     let mut results = Vec::new();
-    read(filter, |filter| filter.run(input.clone(), &[], &Variables::new(), &mut |value| results.push(value)))??;
+    read(filter, |filter| {
+        filter.run(input.clone(), &[], &Variables::new(), &mut |value| {
+            results.push(value)
+        })
+    })??;
     Ok(results)
 }
 
 #[test]
 fn test_takes_a_pattern_with_or_without_flags() {
-    let filter = r#"test("^adm"), test("^ADM"), test("^ADM"; "i"), test(["^ADM", "i"]), test(["^ADM"])"#;
-    assert_eq!(results(filter, &json!("admin")), Ok([true, false, true, true, false].map(Value::from).to_vec()));
+    let filter =
+        r#"test("^adm"), test("^ADM"), test("^ADM"; "i"), test(["^ADM", "i"]), test(["^ADM"])"#;
+    assert_eq!(
+        results(filter, &json!("admin")),
+        Ok([true, false, true, true, false].map(Value::from).to_vec())
+    );
 }
 
 /// A function sees only itself and the ones above it, so a definition in the wrong place fails only when it's called.
@@ -24,11 +32,17 @@ fn no_function_calls_one_that_is_defined_later() {
     for function in &prelude {
         for argument in [r#""g""#, "1", "empty"] {
             let arguments = vec![argument; function.args.len()].join("; ");
-            let call =
-                if arguments.is_empty() { function.name.to_owned() } else { format!("{}({arguments})", function.name) };
+            let call = if arguments.is_empty() {
+                function.name.to_owned()
+            } else {
+                format!("{}({arguments})", function.name)
+            };
             for input in &inputs {
                 let outcome = results(&format!("limit(3; {call})"), input);
-                assert!(!matches!(outcome, Err(Stop::Undefined(_) | Stop::Unsupported(_))), "{call}: {outcome:?}");
+                assert!(
+                    !matches!(outcome, Err(Stop::Undefined(_) | Stop::Unsupported(_))),
+                    "{call}: {outcome:?}"
+                );
             }
         }
     }

@@ -77,7 +77,10 @@ impl From<Failure> for Refusal {
 impl Given {
     /// Replaces `~` in paths.
     pub fn at_home(mut self, context: &ProgramContext) -> Self {
-        let paths = self.values.iter_mut().filter(|(name, _)| matches!(*name, "Path" | "FilePath" | "Destination"));
+        let paths = self
+            .values
+            .iter_mut()
+            .filter(|(name, _)| matches!(*name, "Path" | "FilePath" | "Destination"));
         for (_, path) in paths {
             if path == "~" || path.starts_with("~\\") || path.starts_with("~/") {
                 path.replace_range(..1, &context.variable("userprofile").unwrap_or_default());
@@ -87,7 +90,10 @@ impl Given {
     }
 
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.values.iter().find(|(given, _)| *given == name).map(|(_, value)| value.as_str())
+        self.values
+            .iter()
+            .find(|(given, _)| *given == name)
+            .map(|(_, value)| value.as_str())
     }
 
     pub fn has(&self, switch: &str) -> bool {
@@ -96,7 +102,12 @@ impl Given {
 
     /// Returns a value that has to be there.
     pub fn needs(&self, name: &str) -> Result<&str, Refusal> {
-        let asks = || Refusal::Unsupported(format!("prompting for the missing -{name} parameter of {}", self.name));
+        let asks = || {
+            Refusal::Unsupported(format!(
+                "prompting for the missing -{name} parameter of {}",
+                self.name
+            ))
+        };
         self.get(name).ok_or_else(asks)
     }
 
@@ -104,12 +115,22 @@ impl Given {
     pub fn paths(&self, parameter: &str, context: &ProgramContext) -> Result<Vec<String>, Refusal> {
         let mut paths = Vec::new();
         for written in self.needs(parameter)?.split(',').map(str::trim) {
-            let exists = context.files().find(&context.resolve(written), &context.user).is_ok()
-                || context.files().enter(&context.resolve(written), &context.user).is_ok();
+            let exists = context
+                .files()
+                .find(&context.resolve(written), &context.user)
+                .is_ok()
+                || context
+                    .files()
+                    .enter(&context.resolve(written), &context.user)
+                    .is_ok();
             if written.contains(['*', '?']) {
                 let above = &written[..written.rfind(['\\', '/']).map_or(0, |index| index + 1)];
                 let found = context.entries_matching(written);
-                paths.extend(found.into_iter().map(|entry| format!("{above}{}", entry.name)));
+                paths.extend(
+                    found
+                        .into_iter()
+                        .map(|entry| format!("{above}{}", entry.name)),
+                );
             } else if exists {
                 paths.push(written.to_owned());
             } else {
@@ -131,20 +152,44 @@ pub struct Failure {
 }
 
 impl Failure {
-    pub fn new(words: String, category: &'static str, target: &str, exception: &'static str, id: &'static str) -> Self {
-        Self { words, category, target: target.to_owned(), exception, id }
+    pub fn new(
+        words: String,
+        category: &'static str,
+        target: &str,
+        exception: &'static str,
+        id: &'static str,
+    ) -> Self {
+        Self {
+            words,
+            category,
+            target: target.to_owned(),
+            exception,
+            id,
+        }
     }
 
     pub fn no_path(path: &str) -> Self {
         let words = format!("Cannot find path '{path}' because it does not exist.");
-        Self::new(words, "ObjectNotFound", path, "ItemNotFoundException", "PathNotFound")
+        Self::new(
+            words,
+            "ObjectNotFound",
+            path,
+            "ItemNotFoundException",
+            "PathNotFound",
+        )
     }
 
     pub fn unknown(command: &str) -> Self {
         let words = format!(
             "The term '{command}' is not recognized as the name of a cmdlet, function, script file, or operable program. Check the spelling of the name, or if a path was included, verify that the path is correct and try again."
         );
-        Self::new(words, "ObjectNotFound", command, "CommandNotFoundException", "")
+        Self::new(
+            words,
+            "ObjectNotFound",
+            command,
+            "CommandNotFoundException",
+            "",
+        )
     }
 
     /// Returns the failure for a file.
@@ -162,11 +207,23 @@ impl Failure {
             }
             FileError::Full => {
                 let words = "There is not enough space on the disk.".to_owned();
-                Self::new(words, "WriteError", path, "IOException", "GetContentWriterIOError")
+                Self::new(
+                    words,
+                    "WriteError",
+                    path,
+                    "IOException",
+                    "GetContentWriterIOError",
+                )
             }
             _ => {
                 let words = format!("Access to the path '{path}' is denied.");
-                Self::new(words, "PermissionDenied", path, "UnauthorizedAccessException", "UnauthorizedAccessError")
+                Self::new(
+                    words,
+                    "PermissionDenied",
+                    path,
+                    "UnauthorizedAccessException",
+                    "UnauthorizedAccessError",
+                )
             }
         }
     }
@@ -185,12 +242,23 @@ pub struct Call {
 
 impl Call {
     pub fn new(name: &str, line: String, text: &str, words: Vec<(String, bool)>) -> Self {
-        Self { name: name.to_owned(), line, text: text.into(), words }
+        Self {
+            name: name.to_owned(),
+            line,
+            text: text.into(),
+            words,
+        }
     }
 
     /// Says what has failed, and where in the line. `command` is the real name of the command, if it has one.
     pub fn complain(&self, failure: &Failure, command: &str, context: &mut ProgramContext) {
-        let Failure { words, category, exception, id, .. } = failure;
+        let Failure {
+            words,
+            category,
+            exception,
+            id,
+            ..
+        } = failure;
         let target = match shortened(&failure.target) {
             target if target.is_empty() || *id == UNKNOWN_PARAMETER => ":".to_owned(),
             target => target + ":String",
@@ -222,8 +290,12 @@ impl Call {
     /// Returns true if nobody wants to hear of a failure.
     pub fn is_silent(&self) -> bool {
         self.words.windows(2).any(|pair| {
-            ["-ea", "-erroraction"].iter().any(|name| pair[0].0.eq_ignore_ascii_case(name))
-                && ["silentlycontinue", "ignore", "0"].iter().any(|value| pair[1].0.eq_ignore_ascii_case(value))
+            ["-ea", "-erroraction"]
+                .iter()
+                .any(|name| pair[0].0.eq_ignore_ascii_case(name))
+                && ["silentlycontinue", "ignore", "0"]
+                    .iter()
+                    .any(|value| pair[1].0.eq_ignore_ascii_case(value))
         })
     }
 }
@@ -255,12 +327,16 @@ pub fn wrapped(text: &str) -> String {
 impl Call {
     /// Gives each parameter its value.
     pub fn bind(&self, definition: &'static Definition) -> Result<Given, Refusal> {
-        let mut given = Given { name: definition.name, ..Given::default() };
+        let mut given = Given {
+            name: definition.name,
+            ..Given::default()
+        };
         let mut words = self.words.iter();
         let mut positional: Vec<String> = Vec::new();
         while let Some((word, is_quoted)) = words.next() {
-            let Some(written) =
-                word.strip_prefix('-').filter(|name| !is_quoted && name.starts_with(char::is_alphabetic))
+            let Some(written) = word
+                .strip_prefix('-')
+                .filter(|name| !is_quoted && name.starts_with(char::is_alphabetic))
             else {
                 match positional.last_mut() {
                     // `a, b` is one value.
@@ -269,38 +345,68 @@ impl Call {
                 }
                 continue;
             };
-            let (name, value) = written.split_once(':').map_or((written, None), |(name, value)| (name, Some(value)));
+            let (name, value) = written
+                .split_once(':')
+                .map_or((written, None), |(name, value)| (name, Some(value)));
             // The beginning of a name is enough.
             let find = |names: &'static [&'static str]| {
-                names.iter().find(|known| matches(&format!("{name}*"), known)).copied()
+                names
+                    .iter()
+                    .find(|known| matches(&format!("{name}*"), known))
+                    .copied()
             };
             match (find(definition.values), find(definition.switches)) {
                 (Some(known), _) => {
-                    let value = value.map(str::to_owned).or_else(|| words.next().map(|(word, _)| word.clone()));
+                    let value = value
+                        .map(str::to_owned)
+                        .or_else(|| words.next().map(|(word, _)| word.clone()));
                     given.values.push((known, value.unwrap_or_default()));
                 }
                 (None, Some(known)) if value != Some("False") => given.switches.push(known),
                 (None, Some(_)) => {}
-                (None, None) if matches("erroraction", name) || matches("ea", name) => _ = words.next(),
+                (None, None) if matches("erroraction", name) || matches("ea", name) => {
+                    _ = words.next()
+                }
                 (None, None) if find(OTHERS).is_some() => {
                     return Err(Refusal::Unsupported(format!("{} -{name}", definition.name)));
                 }
                 (None, None) => {
-                    let words = format!("A parameter cannot be found that matches parameter name '{name}'.");
+                    let words = format!(
+                        "A parameter cannot be found that matches parameter name '{name}'."
+                    );
                     let exception = "ParameterBindingException";
-                    return Err(Failure::new(words, "InvalidArgument", word, exception, UNKNOWN_PARAMETER).into());
+                    return Err(Failure::new(
+                        words,
+                        "InvalidArgument",
+                        word,
+                        exception,
+                        UNKNOWN_PARAMETER,
+                    )
+                    .into());
                 }
             }
         }
-        let free = definition.values[..definition.positions].iter().filter(|name| given.get(name).is_none());
+        let free = definition.values[..definition.positions]
+            .iter()
+            .filter(|name| given.get(name).is_none());
         let free: Vec<&'static str> = free.copied().collect();
         let mut positional = positional.into_iter();
-        given.values.extend(free.into_iter().zip(positional.by_ref()));
+        given
+            .values
+            .extend(free.into_iter().zip(positional.by_ref()));
         given.rest = positional.collect();
         if definition.positions > 0 && !given.rest.is_empty() {
-            let words = format!("A positional parameter cannot be found that accepts argument '{}'.", given.rest[0]);
-            let failure =
-                Failure::new(words, "InvalidArgument", "", "ParameterBindingException", "PositionalParameterNotFound");
+            let words = format!(
+                "A positional parameter cannot be found that accepts argument '{}'.",
+                given.rest[0]
+            );
+            let failure = Failure::new(
+                words,
+                "InvalidArgument",
+                "",
+                "ParameterBindingException",
+                "PositionalParameterNotFound",
+            );
             return Err(failure.into());
         }
         Ok(given)

@@ -13,7 +13,15 @@ pub(super) const TABLE: &[Definition] = &[
     Definition {
         name: "Get-Content",
         aliases: &["gc", "cat", "type"],
-        values: &["Path", "TotalCount", "Head", "First", "Tail", "Last", "Encoding"],
+        values: &[
+            "Path",
+            "TotalCount",
+            "Head",
+            "First",
+            "Tail",
+            "Last",
+            "Encoding",
+        ],
         positions: 1,
         switches: &["Raw"],
         reads: false,
@@ -85,7 +93,10 @@ pub(super) const TABLE: &[Definition] = &[
         run: |given, context| {
             let lines = texts(given)?;
             let kept = &lines[number(given, "Skip").unwrap_or(0).min(lines.len())..];
-            print(part(kept, number(given, "First"), number(given, "Last")), context);
+            print(
+                part(kept, number(given, "First"), number(given, "Last")),
+                context,
+            );
             Ok(())
         },
     },
@@ -101,7 +112,13 @@ pub(super) const TABLE: &[Definition] = &[
                 .map_err(|_| Refusal::Unsupported("this kind of regular expression".to_owned()))?;
             let by = given.needs("Value")?;
             let lines = texts(given)?;
-            print(&lines.iter().map(|line| regex.replace_all(line, by).into_owned()).collect::<Vec<_>>(), context);
+            print(
+                &lines
+                    .iter()
+                    .map(|line| regex.replace_all(line, by).into_owned())
+                    .collect::<Vec<_>>(),
+                context,
+            );
             Ok(())
         },
     },
@@ -129,7 +146,9 @@ pub(super) const TABLE: &[Definition] = &[
             let table = match given.has("Line") {
                 true => {
                     let count = lines.iter().filter(|line| !line.trim().is_empty()).count();
-                    format!("\nLines Words Characters Property\n----- ----- ---------- --------\n{count:>5}\n\n")
+                    format!(
+                        "\nLines Words Characters Property\n----- ----- ---------- --------\n{count:>5}\n\n"
+                    )
                 }
                 false => format!(
                     "\n\nCount    : {}\nAverage  : \nSum      : \nMaximum  : \nMinimum  : \nProperty : \n\n",
@@ -150,7 +169,13 @@ pub(super) const TABLE: &[Definition] = &[
         run: |given, context| {
             let texts = given.get("InputObject").map(|text| vec![text.to_owned()]);
             print(
-                &texts.unwrap_or_else(|| if given.rest.is_empty() { lines(given) } else { given.rest.clone() }),
+                &texts.unwrap_or_else(|| {
+                    if given.rest.is_empty() {
+                        lines(given)
+                    } else {
+                        given.rest.clone()
+                    }
+                }),
                 context,
             );
             Ok(())
@@ -196,7 +221,8 @@ pub(super) const TABLE: &[Definition] = &[
 /// objects in a real PowerShell.
 fn texts(given: &Given) -> Result<Vec<String>, Refusal> {
     let lines = lines(given);
-    let is_table = lines.first().is_some_and(String::is_empty) && lines.iter().any(|line| line.starts_with("----"));
+    let is_table = lines.first().is_some_and(String::is_empty)
+        && lines.iter().any(|line| line.starts_with("----"));
     match is_table || !given.rest.is_empty() {
         true => Err(Refusal::Unsupported("object properties".to_owned())),
         false => Ok(lines),
@@ -205,7 +231,13 @@ fn texts(given: &Given) -> Result<Vec<String>, Refusal> {
 
 /// Returns the lines that the command before has given.
 fn lines(given: &Given) -> Vec<String> {
-    given.input.as_deref().unwrap_or_default().lines().map(str::to_owned).collect()
+    given
+        .input
+        .as_deref()
+        .unwrap_or_default()
+        .lines()
+        .map(str::to_owned)
+        .collect()
 }
 
 fn print(lines: &[String], context: &mut ProgramContext) {
@@ -231,9 +263,14 @@ fn part(lines: &[String], first: Option<usize>, last: Option<usize>) -> &[String
 fn get_content(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
     for path in given.paths("Path", context)? {
         let shown = context.files().style().display(&context.resolve(&path));
-        let text = context.read(&path).map(encoding::decode).map_err(|error| Failure::of_file(&shown, error))?;
+        let text = context
+            .read(&path)
+            .map(encoding::decode)
+            .map_err(|error| Failure::of_file(&shown, error))?;
         let lines: Vec<String> = text.lines().map(str::to_owned).collect();
-        let first = ["TotalCount", "Head", "First"].iter().find_map(|name| number(given, name));
+        let first = ["TotalCount", "Head", "First"]
+            .iter()
+            .find_map(|name| number(given, name));
         let last = ["Tail", "Last"].iter().find_map(|name| number(given, name));
         print(part(&lines, first, last), context);
     }
@@ -249,7 +286,11 @@ fn write(
     context: &mut ProgramContext,
 ) -> Result<(), Refusal> {
     let path = context.resolve(given.needs(parameter)?);
-    let mut text = given.get("Value").or(given.input.as_deref()).unwrap_or_default().to_owned();
+    let mut text = given
+        .get("Value")
+        .or(given.input.as_deref())
+        .unwrap_or_default()
+        .to_owned();
     let is_open = !text.is_empty() && !text.ends_with('\n');
     match given.has("NoNewline") {
         true => text.truncate(text.trim_end_matches('\n').len()),
@@ -257,38 +298,70 @@ fn write(
     }
     let (user, now) = (context.user.clone(), context.now());
     let before = match appends {
-        true => context.files().read(&path, &user).map(<[u8]>::to_vec).unwrap_or_default(),
+        true => context
+            .files()
+            .read(&path, &user)
+            .map(<[u8]>::to_vec)
+            .unwrap_or_default(),
         false => Vec::new(),
     };
-    let bytes = match given.get("Encoding").unwrap_or(usual).to_ascii_lowercase().as_str() {
+    let bytes = match given
+        .get("Encoding")
+        .unwrap_or(usual)
+        .to_ascii_lowercase()
+        .as_str()
+    {
         "unicode" => encoding::utf_16(&text, before.is_empty()),
         "utf8" if before.is_empty() => [encoding::UTF_8, text.as_bytes()].concat(),
         "ascii" | "default" | "oem" | "utf8" | "string" => text.into_bytes(),
-        other => return Err(Refusal::Unsupported(format!("{} -Encoding {other}", given.name))),
+        other => {
+            return Err(Refusal::Unsupported(format!(
+                "{} -Encoding {other}",
+                given.name
+            )));
+        }
     };
     let shown = context.files().style().display(&path);
-    let written = context.files_mut().write_as(&path, [before, bytes].concat(), &user, now);
+    let written = context
+        .files_mut()
+        .write_as(&path, [before, bytes].concat(), &user, now);
     written.map_err(|error| Failure::of_file(&shown, error).into())
 }
 
 /// Returns a regular expression, in which capitals do not matter unless the command says so.
 fn regex(given: &Given, pattern: &str) -> Result<Regex, Failure> {
-    RegexBuilder::new(pattern).case_insensitive(!given.has("CaseSensitive")).build().map_err(|_| {
-        let words = format!("The string {pattern} is not a valid regular expression.");
-        Failure::new(words, "InvalidArgument", "", "ArgumentException", "InvalidRegex")
-    })
+    RegexBuilder::new(pattern)
+        .case_insensitive(!given.has("CaseSensitive"))
+        .build()
+        .map_err(|_| {
+            let words = format!("The string {pattern} is not a valid regular expression.");
+            Failure::new(
+                words,
+                "InvalidArgument",
+                "",
+                "ArgumentException",
+                "InvalidRegex",
+            )
+        })
 }
 
 fn select_string(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
     let pattern = given.needs("Pattern")?;
-    let escaped = if given.has("SimpleMatch") { regex_lite::escape(pattern) } else { pattern.to_owned() };
+    let escaped = if given.has("SimpleMatch") {
+        regex_lite::escape(pattern)
+    } else {
+        pattern.to_owned()
+    };
     let regex = regex(given, &escaped)?;
     let is_found = |line: &str| regex.is_match(line) != given.has("NotMatch");
     let mut found = texts(given)?;
     found.retain(|line| is_found(line));
     if given.input.is_none() {
         for path in given.paths("Path", context)? {
-            let text = context.read(&path).map(encoding::decode).unwrap_or_default();
+            let text = context
+                .read(&path)
+                .map(encoding::decode)
+                .unwrap_or_default();
             let rows = text.lines().enumerate().filter(|(_, line)| is_found(line));
             found.extend(rows.map(|(index, line)| format!("{path}:{}:{line}", index + 1)));
         }

@@ -87,7 +87,10 @@ pub(super) const TABLE: &[Definition] = &[
         switches: &["Force"],
         reads: false,
         run: |given, context| {
-            let kind = given.get("ItemType").or(given.get("Type")).unwrap_or("File");
+            let kind = given
+                .get("ItemType")
+                .or(given.get("Type"))
+                .unwrap_or("File");
             create(given, kind.eq_ignore_ascii_case("directory"), context)
         },
     },
@@ -109,7 +112,9 @@ pub(super) const TABLE: &[Definition] = &[
         reads: false,
         run: |given, context| {
             given.needs("Path")?;
-            let exists = given.paths("Path", context).is_ok_and(|found| !found.is_empty());
+            let exists = given
+                .paths("Path", context)
+                .is_ok_and(|found| !found.is_empty());
             context.line(if exists { "True" } else { "False" });
             Ok(())
         },
@@ -152,11 +157,19 @@ fn row(entry: &Entry) -> String {
         true => ("d-----", String::new()),
         false => ("-a----", entry.size().to_string()),
     };
-    format!("{mode:<7} {:>25} {size:>14} {}\n", moment(entry.modified), entry.name)
+    format!(
+        "{mode:<7} {:>25} {size:>14} {}\n",
+        moment(entry.modified),
+        entry.name
+    )
 }
 
 fn moment(at: LabTime) -> String {
-    format!("{:>10}  {:>8}", at.format("%-m/%-d/%Y"), at.format("%-I:%M %p"))
+    format!(
+        "{:>10}  {:>8}",
+        at.format("%-m/%-d/%Y"),
+        at.format("%-I:%M %p")
+    )
 }
 
 /// Lists the environment variables whose names match.
@@ -165,8 +178,14 @@ fn list_variables(pattern: &str, context: &mut ProgramContext) {
     let mut found: Vec<(String, String)> = context.all_variables().into_iter().collect();
     found.retain(|(name, _)| matches(pattern, name));
     found.sort_by_key(|(name, _)| name.to_lowercase());
-    let rows: String = found.iter().map(|(name, value)| format!("{name:<30} {value}\n")).collect();
-    context.line(&format!("\n{:<30} Value\n{:<30} -----\n{rows}\n", "Name", "----"));
+    let rows: String = found
+        .iter()
+        .map(|(name, value)| format!("{name:<30} {value}\n"))
+        .collect();
+    context.line(&format!(
+        "\n{:<30} Value\n{:<30} -----\n{rows}\n",
+        "Name", "----"
+    ));
 }
 
 fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
@@ -176,7 +195,11 @@ fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Ref
         list_variables(pattern.trim_start_matches('\\'), context);
         return Ok(());
     }
-    let targets = if given.get("Path").is_some() { given.paths("Path", context)? } else { vec![".".to_owned()] };
+    let targets = if given.get("Path").is_some() {
+        given.paths("Path", context)?
+    } else {
+        vec![".".to_owned()]
+    };
     let (files, user) = (context.files(), &context.user);
     let mut lists: Vec<(Path, Vec<&Entry>)> = Vec::new();
     for target in targets {
@@ -188,8 +211,14 @@ fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Ref
             }
             continue;
         }
-        let below = if given.has("Recurse") { files.below(&path) } else { Vec::new() };
-        let below = below.into_iter().filter(|path| files.enter(path, user).is_ok());
+        let below = if given.has("Recurse") {
+            files.below(&path)
+        } else {
+            Vec::new()
+        };
+        let below = below
+            .into_iter()
+            .filter(|path| files.enter(path, user).is_ok());
         for folder in [path].into_iter().chain(below) {
             let listed = files.list(&folder, user).unwrap_or_default();
             lists.push((folder, listed));
@@ -197,11 +226,14 @@ fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Ref
     }
     let filter = given.get("Filter").or(given.get("Include"));
     if given.get("Include").is_some() && !given.has("Recurse") {
-        return Err(Refusal::Unsupported("Get-ChildItem -Include without -Recurse".to_owned()));
+        return Err(Refusal::Unsupported(
+            "Get-ChildItem -Include without -Recurse".to_owned(),
+        ));
     }
     let is_meant = |entry: &&Entry| {
         filter.is_none_or(|filter| filter.split(',').any(|filter| matches(filter, &entry.name)))
-            && !(given.has("File") && entry.is_folder() || given.has("Directory") && !entry.is_folder())
+            && !(given.has("File") && entry.is_folder()
+                || given.has("Directory") && !entry.is_folder())
     };
     let mut text = String::new();
     for (folder, mut entries) in lists {
@@ -214,7 +246,11 @@ fn get_child_item(given: &Given, context: &mut ProgramContext) -> Result<(), Ref
             false => text += &list(&folder, &entries, context),
         }
     }
-    let end = if text.is_empty() || given.has("Name") { "" } else { "\n\n" };
+    let end = if text.is_empty() || given.has("Name") {
+        ""
+    } else {
+        "\n\n"
+    };
     context.print(&(text + end));
     Ok(())
 }
@@ -233,23 +269,33 @@ fn copy_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal>
     for path in given.paths("Path", context)? {
         let from = context.resolve(&path);
         let to = target(&from, &destination, context);
-        let below = if given.has("Recurse") { context.files().below(&from) } else { Vec::new() };
+        let below = if given.has("Recurse") {
+            context.files().below(&from)
+        } else {
+            Vec::new()
+        };
         if to.parts().starts_with(from.parts()) {
             let words = format!("Cannot overwrite the item {path} with itself.");
-            return Err(Failure::new(words, "WriteError", &path, "IOException", "CopyError").into());
+            return Err(
+                Failure::new(words, "WriteError", &path, "IOException", "CopyError").into(),
+            );
         }
         for source in [from.clone()].into_iter().chain(below) {
             let rest = &source.parts()[from.parts().len()..];
-            let into = rest.iter().fold(to.clone(), |folder, name| folder.join(name));
+            let into = rest
+                .iter()
+                .fold(to.clone(), |folder, name| folder.join(name));
             let shown = context.files().style().display(&into);
             let is_folder = context.files().enter(&source, &user).is_ok();
             let files = context.files_mut();
             let copied = match is_folder {
                 true if files.enter(&into, &user).is_ok() => Ok(()),
                 true => files.create_folder(&into, 0o755, &user, now),
-                false => files.copy(&source, &into, &user, now).map_err(|error| match error {
-                    CopyError::Source(error) | CopyError::Target(_, error) => error,
-                }),
+                false => files
+                    .copy(&source, &into, &user, now)
+                    .map_err(|error| match error {
+                        CopyError::Source(error) | CopyError::Target(_, error) => error,
+                    }),
             };
             copied.map_err(|error| Failure::of_file(&shown, error))?;
         }
@@ -267,14 +313,31 @@ fn move_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal>
     Ok(())
 }
 
-fn rename(from: &Path, to: &Path, given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
+fn rename(
+    from: &Path,
+    to: &Path,
+    given: &Given,
+    context: &mut ProgramContext,
+) -> Result<(), Refusal> {
     let user = context.user.clone();
     let shown = context.files().style().display(to);
-    if !given.has("Force") && context.files().find(to, &user).is_ok() || to.parts().starts_with(from.parts()) {
+    if !given.has("Force") && context.files().find(to, &user).is_ok()
+        || to.parts().starts_with(from.parts())
+    {
         let words = "Cannot create a file when that file already exists.".to_owned();
-        return Err(Failure::new(words, "WriteError", &shown, "IOException", "MoveFileInfoItemIOError").into());
+        return Err(Failure::new(
+            words,
+            "WriteError",
+            &shown,
+            "IOException",
+            "MoveFileInfoItemIOError",
+        )
+        .into());
     }
-    context.files_mut().rename(from, to, &user).map_err(|error| Failure::of_file(&shown, error).into())
+    context
+        .files_mut()
+        .rename(from, to, &user)
+        .map_err(|error| Failure::of_file(&shown, error).into())
 }
 
 fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
@@ -286,17 +349,27 @@ fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusa
         let is_folder = context.files().enter(&path, &user).is_ok();
         if is_folder && !below.is_empty() && !given.has("Recurse") {
             return Err(Refusal::Unsupported(
-                "the confirmation prompt for deleting a non-empty folder without -Recurse".to_owned(),
+                "the confirmation prompt for deleting a non-empty folder without -Recurse"
+                    .to_owned(),
             ));
         }
         if is_folder && context.folder.parts().starts_with(path.parts()) {
             let words = format!("Cannot remove the item at '{shown}' because it is in use.");
-            return Err(
-                Failure::new(words, "InvalidOperation", "", "PSInvalidOperationException", "InvalidOperation").into()
-            );
+            return Err(Failure::new(
+                words,
+                "InvalidOperation",
+                "",
+                "PSInvalidOperationException",
+                "InvalidOperation",
+            )
+            .into());
         }
         let files = context.files_mut();
-        let removed = below.iter().rev().chain([&path]).try_for_each(|path| files.remove_as(path, &user));
+        let removed = below
+            .iter()
+            .rev()
+            .chain([&path])
+            .try_for_each(|path| files.remove_as(path, &user));
         removed.map_err(|error| Failure::of_file(&shown, error))?;
     }
     Ok(())
@@ -305,29 +378,44 @@ fn remove_item(given: &Given, context: &mut ProgramContext) -> Result<(), Refusa
 /// Creates a file or a folder, with the folders above it, and lists it.
 fn create(given: &Given, is_folder: bool, context: &mut ProgramContext) -> Result<(), Refusal> {
     let path = context.resolve(given.get("Path").unwrap_or("."));
-    let path = given.get("Name").map_or(path.clone(), |name| path.join(name));
+    let path = given
+        .get("Name")
+        .map_or(path.clone(), |name| path.join(name));
     let (user, now) = (context.user.clone(), context.now());
     let shown = context.files().style().display(&path);
     if context.files().find(&path, &user).is_ok() && !given.has("Force") {
         let (words, id) = match is_folder {
-            true => (format!("An item with the specified name {shown} already exists."), "DirectoryExist"),
-            false => (format!("The file '{shown}' already exists."), "NewItemIOError"),
+            true => (
+                format!("An item with the specified name {shown} already exists."),
+                "DirectoryExist",
+            ),
+            false => (
+                format!("The file '{shown}' already exists."),
+                "NewItemIOError",
+            ),
         };
         return Err(Failure::new(words, "ResourceExists", &shown, "IOException", id).into());
     }
     let files = context.files_mut();
     let depth = path.parts().len();
-    let folders = (2..=if is_folder { depth } else { depth - 1 })
-        .map(|depth| path.parts()[..depth].iter().fold(files.style().path(""), |folder, name| folder.join(name)));
+    let folders = (2..=if is_folder { depth } else { depth - 1 }).map(|depth| {
+        path.parts()[..depth]
+            .iter()
+            .fold(files.style().path(""), |folder, name| folder.join(name))
+    });
     let failure = |error: FileError| Refusal::from(Failure::of_file(&shown, error));
     for folder in folders.collect::<Vec<_>>() {
         if files.enter(&folder, &user).is_err() {
-            files.create_folder(&folder, 0o755, &user, now).map_err(failure)?;
+            files
+                .create_folder(&folder, 0o755, &user, now)
+                .map_err(failure)?;
         }
     }
     if !is_folder {
         let text = given.get("Value").unwrap_or_default().to_owned();
-        files.write_as(&path, text.into_bytes(), &user, now).map_err(failure)?;
+        files
+            .write_as(&path, text.into_bytes(), &user, now)
+            .map_err(failure)?;
     }
     if let Ok(entry) = context.files().find(&path, &user) {
         let text = list(&path.parent(), &[entry], context) + "\n\n";
@@ -337,13 +425,20 @@ fn create(given: &Given, is_folder: bool, context: &mut ProgramContext) -> Resul
 }
 
 fn get_file_hash(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
-    let algorithm = given.get("Algorithm").unwrap_or("SHA256").to_ascii_uppercase();
+    let algorithm = given
+        .get("Algorithm")
+        .unwrap_or("SHA256")
+        .to_ascii_uppercase();
     let mut rows = String::new();
     for path in given.paths("Path", context)? {
         let shown = context.files().style().display(&context.resolve(&path));
-        let bytes = context.read(&path).map_err(|error| Failure::of_file(&shown, error))?;
+        let bytes = context
+            .read(&path)
+            .map_err(|error| Failure::of_file(&shown, error))?;
         let Some(digest) = digest(&algorithm, bytes) else {
-            return Err(Refusal::Unsupported(format!("Get-FileHash -Algorithm {algorithm}")));
+            return Err(Refusal::Unsupported(format!(
+                "Get-FileHash -Algorithm {algorithm}"
+            )));
         };
         rows += &format!("{algorithm:<15} {:<70} {shown}\n", digest.to_uppercase());
     }

@@ -39,7 +39,9 @@ impl Interactive for Cmdlet {}
 
 impl Run for Cmdlet {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        let Some(definition) = definition(&self.call.name) else { return Outcome::Ended(1) };
+        let Some(definition) = definition(&self.call.name) else {
+            return Outcome::Ended(1);
+        };
         let has_input = definition.reads && context.streams.input != Source::Terminal;
         match event {
             Event::Started(_) if has_input => return Outcome::Running,
@@ -54,8 +56,12 @@ impl Run for Cmdlet {
             Event::Started(_) | Event::EndOfInput => {}
             _ => return Outcome::Ended(INTERRUPTED),
         }
-        let input = has_input.then(|| String::from_utf8_lossy(&std::mem::take(&mut self.input.0)).into_owned());
-        let given = self.call.bind(definition).map(|given| Given { input, ..given }.at_home(context));
+        let input = has_input
+            .then(|| String::from_utf8_lossy(&std::mem::take(&mut self.input.0)).into_owned());
+        let given = self
+            .call
+            .bind(definition)
+            .map(|given| Given { input, ..given }.at_home(context));
         match given.and_then(|given| (definition.run)(&given, context)) {
             Ok(()) => Outcome::Ended(0),
             Err(Refusal::Unsupported(what)) => Outcome::Ended(report_unsupported(&what, context)),
@@ -72,7 +78,9 @@ impl Run for Cmdlet {
 
 /// Says that a real PowerShell has this and the simulated one does not. Returns the exit status.
 pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
-    context.console.not_simulated(format!("{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."));
+    context.console.not_simulated(format!(
+        "{SIMULATOR} doesn't simulate {what} in PowerShell. Nothing was run."
+    ));
     context.refuse(what, "not-yet");
     1
 }
@@ -80,14 +88,18 @@ pub fn report_unsupported(what: &str, context: &mut ProgramContext) -> i32 {
 impl Cmdlet {
     /// Returns the command that a call means; `None` where PowerShell has none of this name.
     pub fn find(call: Call) -> Option<Self> {
-        definition(&call.name).map(|_| Self { call, input: Bytes::default() })
+        definition(&call.name).map(|_| Self {
+            call,
+            input: Bytes::default(),
+        })
     }
 }
 
 fn definition(name: &str) -> Option<&'static Definition> {
     let name = name.to_ascii_lowercase();
-    let is_meant =
-        |definition: &&Definition| definition.name.eq_ignore_ascii_case(&name) || definition.aliases.contains(&&*name);
+    let is_meant = |definition: &&Definition| {
+        definition.name.eq_ignore_ascii_case(&name) || definition.aliases.contains(&&*name)
+    };
     TABLES.into_iter().flatten().find(is_meant)
 }
 
@@ -98,6 +110,10 @@ mod tests {
     #[test]
     fn messages_are_as_wide_as_the_window() {
         let words = call::wrapped(&format!("foo : {}", Failure::unknown("foo").words));
-        assert_eq!(words.lines().next().unwrap().split(' ').next_back(), Some("the"), "docs/reference/host.md 14.4");
+        assert_eq!(
+            words.lines().next().unwrap().split(' ').next_back(),
+            Some("the"),
+            "docs/reference/host.md 14.4"
+        );
     }
 }

@@ -1,7 +1,9 @@
 //! Commands of PowerShell for services and the clock (`docs/reference/host.md` 14.3).
 
 use super::call::{Definition, Failure, Given, Refusal};
-use crate::{kernel::context::ProgramContext, support::wildcards::matches, system::services::Service};
+use crate::{
+    kernel::context::ProgramContext, support::wildcards::matches, system::services::Service,
+};
 
 const fn service(
     name: &'static str,
@@ -9,14 +11,28 @@ const fn service(
     run: fn(&Given, &mut ProgramContext) -> Result<(), Refusal>,
 ) -> Definition {
     let values = &["Name", "DisplayName"];
-    Definition { name, aliases, values, positions: 1, switches: &["Force", "PassThru"], reads: true, run }
+    Definition {
+        name,
+        aliases,
+        values,
+        positions: 1,
+        switches: &["Force", "PassThru"],
+        reads: true,
+        run,
+    }
 }
 
 pub(super) const TABLE: &[Definition] = &[
     service("Get-Service", &["gsv"], get_service),
-    service("Start-Service", &["sasv"], |given, context| change(given, &[true], context)),
-    service("Stop-Service", &["spsv"], |given, context| change(given, &[false], context)),
-    service("Restart-Service", &[], |given, context| change(given, &[false, true], context)),
+    service("Start-Service", &["sasv"], |given, context| {
+        change(given, &[true], context)
+    }),
+    service("Stop-Service", &["spsv"], |given, context| {
+        change(given, &[false], context)
+    }),
+    service("Restart-Service", &[], |given, context| {
+        change(given, &[false, true], context)
+    }),
     Definition {
         name: ".Status",
         aliases: &[],
@@ -42,9 +58,17 @@ pub(super) const TABLE: &[Definition] = &[
         run: |given, context| {
             let now = context.now();
             if let Some(format) = given.get("Format") {
-                let parts = [("yyyy", "%Y"), ("MM", "%m"), ("dd", "%d"), ("HH", "%H"), ("mm", "%M"), ("ss", "%S")];
-                let text =
-                    parts.iter().fold(format.to_owned(), |text, (name, part)| text.replace(name, &now.format(part)));
+                let parts = [
+                    ("yyyy", "%Y"),
+                    ("MM", "%m"),
+                    ("dd", "%d"),
+                    ("HH", "%H"),
+                    ("mm", "%M"),
+                    ("ss", "%S"),
+                ];
+                let text = parts.iter().fold(format.to_owned(), |text, (name, part)| {
+                    text.replace(name, &now.format(part))
+                });
                 if text.contains(char::is_alphabetic) {
                     return Err(Refusal::Unsupported(format!("Get-Date -Format {format}")));
                 }
@@ -60,13 +84,18 @@ pub(super) const TABLE: &[Definition] = &[
 /// Returns the services that the parameter names.
 fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service>, Refusal> {
     if let Some(title) = given.get("DisplayName") {
-        return Ok(context.services().filter(|service| matches(title, service.title)).collect());
+        return Ok(context
+            .services()
+            .filter(|service| matches(title, service.title))
+            .collect());
     }
     let names = match (given.get("Name"), &given.input) {
         (Some(names), _) => names,
         // In the list of a command before it, the name is the second word.
         (None, Some(list)) => {
-            let names = list.lines().filter_map(|line| line.split_whitespace().nth(1));
+            let names = list
+                .lines()
+                .filter_map(|line| line.split_whitespace().nth(1));
             return Ok(names.filter_map(|name| context.service(name)).collect());
         }
         (None, None) => return Ok(context.services().collect()),
@@ -74,12 +103,22 @@ fn named(given: &Given, context: &ProgramContext) -> Result<Vec<&'static Service
     let mut found = Vec::new();
     for name in names.split(',').map(str::trim) {
         if name.contains(['*', '?']) {
-            found.extend(context.services().filter(|service| matches(name, service.name)));
+            found.extend(
+                context
+                    .services()
+                    .filter(|service| matches(name, service.name)),
+            );
             continue;
         }
         found.push(context.service(name).ok_or_else(|| {
             let words = format!("Cannot find any service with service name '{name}'.");
-            Failure::new(words, "ObjectNotFound", name, "ServiceCommandException", "NoServiceFoundForGivenName")
+            Failure::new(
+                words,
+                "ObjectNotFound",
+                name,
+                "ServiceCommandException",
+                "NoServiceFoundForGivenName",
+            )
         })?);
     }
     Ok(found)
@@ -91,14 +130,21 @@ fn status(runs: bool) -> &'static str {
 
 fn get_service(given: &Given, context: &mut ProgramContext) -> Result<(), Refusal> {
     let machine = context.machine();
-    let row = |status: &str, name: &str, title: &str| format!("{status:<8} {name:<18} {title:<38}\n");
+    let row =
+        |status: &str, name: &str, title: &str| format!("{status:<8} {name:<18} {title:<38}\n");
     let services = named(given, context)?;
     if services.is_empty() {
         return Ok(());
     }
     let rows: String = services
         .into_iter()
-        .map(|service| row(status(machine.runs_since(service).is_some()), service.name, service.title))
+        .map(|service| {
+            row(
+                status(machine.runs_since(service).is_some()),
+                service.name,
+                service.title,
+            )
+        })
         .collect();
     context.print(&format!(
         "\n{}{}{rows}\n\n",
