@@ -7,12 +7,13 @@ use super::command::{CommandSpec, Opt, Page, Value};
 /// Whether usage lines start with the tool's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Name {
-    /// They start with the command, as at the tool's own prompt.
+    /// Usage lines start with the command, as they do at the tool's own prompt.
     Hidden,
-    /// They start with the tool's name, as in a shell.
+    /// Usage lines start with the tool's name, as they do in a shell.
     Shown,
 }
 
+/// Builds the top-level clap command for the tool that `root` describes.
 pub(super) fn tool(root: &'static CommandSpec, name: Name) -> Command {
     let tool = command(root)
         .display_name(root.name)
@@ -20,7 +21,7 @@ pub(super) fn tool(root: &'static CommandSpec, name: Name) -> Command {
         .propagate_version(true)
         .subcommand_required(false)
         .no_binary_name(true)
-        // `command` adds its own, because some published help pages leave out `--version`.
+        // `command` adds its own flags, because some published help pages leave out `--version`.
         .disable_help_flag(true)
         .disable_version_flag(true);
     match name {
@@ -43,7 +44,7 @@ fn command(spec: &'static CommandSpec) -> Command {
     }
     match (spec.help, spec.page) {
         (Some(text), _) => command.override_help(text),
-        (None, Some(page)) => command.help_template(template(page)),
+        (None, Some(layout)) => command.help_template(help_template(layout)),
         (None, None) => command,
     }
 }
@@ -53,7 +54,7 @@ fn help_flag(spec: &CommandSpec) -> Arg {
     let flag = Arg::new("help")
         .short('h')
         .long("help")
-        .next_line_help(spec.page.is_some_and(|page| page.in_lines));
+        .next_line_help(spec.page.is_some_and(|layout| layout.in_lines));
     if spec.options.iter().any(Opt::has_long_help) {
         flag.action(ArgAction::HelpLong)
             .help("Print help (see a summary with '-h')")
@@ -70,6 +71,7 @@ fn version_flag() -> Arg {
         .help("Print version")
 }
 
+/// Builds a required group for each set of mutually exclusive options.
 fn groups(spec: &CommandSpec) -> impl Iterator<Item = ArgGroup> {
     let mut names: Vec<_> = spec
         .options
@@ -88,14 +90,14 @@ fn groups(spec: &CommandSpec) -> impl Iterator<Item = ArgGroup> {
     })
 }
 
-fn template(page: Page) -> String {
-    let about = if page.is_bare {
+fn help_template(layout: Page) -> String {
+    let about = if layout.is_bare {
         ""
     } else {
         "{about-with-newline}\n"
     };
-    let usage = page.usage.unwrap_or("{usage}");
-    let gap = if page.is_tight { "\n" } else { "\n\n" };
+    let usage = layout.usage.unwrap_or("{usage}");
+    let gap = if layout.is_tight { "\n" } else { "\n\n" };
     format!("{about}Usage: {usage}{gap}{{all-args}}")
 }
 
@@ -107,17 +109,19 @@ fn option(option: &'static Opt) -> Arg {
         1 => arg.short(option.name.chars().next()),
         _ => arg.long(option.name).short(option.short),
     };
+
     if option.has_long_help() {
         arg = arg.long_help(option.help).hide_possible_values(true);
     }
-    if let Some(other) = option.needs {
-        arg = arg.requires(other);
+    if let Some(required) = option.needs {
+        arg = arg.requires(required);
     }
     if !option.possible.is_empty() {
         arg = arg.value_parser(PossibleValuesParser::new(option.possible));
-    } else if let Some(check) = option.check {
-        arg = arg.value_parser(move |text: &str| check(text).map(|()| text.to_owned()));
+    } else if let Some(validate) = option.check {
+        arg = arg.value_parser(move |text: &str| validate(text).map(|()| text.to_owned()));
     }
+
     match option.value {
         Value::None => arg.action(ArgAction::SetTrue),
         Value::One(name) => arg.value_name(name),

@@ -1,80 +1,83 @@
-//! What a table says of a command and its options.
+//! The types that a tool uses to declare its commands and options.
 
 use std::fmt;
 
-/// A command of a tool, or the tool itself.
+/// The definition of a command. The root of a tool's table is a `CommandSpec` for the tool itself.
 #[derive(Debug)]
 pub struct CommandSpec {
-    /// The word that is typed for it.
+    /// The name that the user types, such as `login`.
     pub name: &'static str,
-    /// What it does, in one line; may be empty for the tool itself.
+    /// A one-line description for the help. It can be empty for the root.
     pub about: &'static str,
-    /// Its subcommands; `help` is added to them. Without options of its own, a command needs one of them.
+    /// The subcommands, not including `help`. A subcommand is required unless the command has
+    /// options of its own.
     pub commands: &'static [CommandSpec],
-    /// Its options; `--help` and `--version` are added to them.
+    /// The options, not including `--help` and `--version`.
     pub options: &'static [Opt],
-    /// A published help text, printed as it is in place of the derived one.
+    /// The real tool's published help text, which is printed verbatim instead of generated help.
     pub help: Option<&'static str>,
-    /// How a published help differs from the derived one. With it the help does not list `--version`.
+    /// Adjustments that make the generated help match the published help. Setting this also hides
+    /// `--version` from the help.
     pub page: Option<Page>,
-    /// The version of the tool, in the tool itself.
+    /// The version that `--version` prints. Only the root needs one.
     pub version: &'static str,
 }
 
-/// How a published help differs from the one that follows from the table.
+/// The ways in which a command's published help differs from what clap generates by default.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Page {
-    /// Its usage line, without `Usage: `.
+    /// A replacement for the generated usage line, without the `Usage: ` prefix.
     pub usage: Option<&'static str>,
-    /// The texts of its options are below their names, though they would fit beside them.
+    /// Puts each option's description below its name, even if it would fit on the same line.
     pub in_lines: bool,
-    /// It does not say what the command does.
+    /// Leaves out the command's description.
     pub is_bare: bool,
-    /// No empty line follows its usage.
+    /// Leaves out the blank line after the usage line.
     pub is_tight: bool,
 }
 
-/// Says why a text is no value of an option.
+/// Validates an option's value, returning the reason if it's invalid.
 pub type Check = fn(&str) -> Result<(), String>;
 
-/// An option of a command.
+/// The definition of a command-line option.
 #[derive(Debug)]
 pub struct Opt {
-    /// Its name without hyphens. A name of one letter has one hyphen: `-a`.
+    /// The name, without hyphens. A single-character name is a short option, such as `-a`.
     pub name: &'static str,
-    /// What is typed after it.
+    /// How many values the option takes.
     pub value: Value,
-    /// The only values that it takes; empty if it takes any.
+    /// The allowed values, or an empty list to allow any value.
     pub possible: &'static [&'static str],
-    /// The command needs it.
+    /// Whether it's an error to leave the option out.
     pub required: bool,
-    /// The command needs exactly one of the two options that have this name here.
+    /// The name of a group of mutually exclusive options, exactly one of which is required.
     pub either: Option<&'static str>,
-    /// Another option, without which it cannot be given.
+    /// The name of another option that must be present whenever this one is.
     pub needs: Option<&'static str>,
-    /// A letter that stands for a long name.
+    /// A single-character alias for a long option.
     pub short: Option<char>,
-    /// What judges its values.
+    /// Validates each value. It's ignored if the option has a list of allowed values.
     pub check: Option<Check>,
-    /// One sentence for the derived help; empty where the command has a published one. Possible values may be
-    /// explained after an empty line.
+    /// A one-sentence description for the generated help, optionally followed by a blank line and
+    /// an explanation of the allowed values. It's empty if the command has published help text.
     pub help: &'static str,
 }
 
-/// What is typed after an option, with its name as the help shows it in angle brackets.
+/// How many values an option takes. The string is the placeholder that help shows in angle
+/// brackets, such as `ROLE`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// Nothing.
+    /// The option is a flag and takes no value.
     None,
-    /// One word.
+    /// The option takes exactly one value.
     One(&'static str),
-    /// One or more words.
+    /// The option takes at least one value.
     Several(&'static str),
-    /// Any number of words. The option may be repeated.
+    /// The option takes any number of values and can be repeated.
     Any(&'static str),
 }
 
-/// The subcommand that clap adds to the others.
+/// The `help` subcommand that clap adds to every command that has subcommands.
 static HELP: CommandSpec = CommandSpec {
     name: "help",
     about: "Print this message or the help of the given subcommand(s)",
@@ -82,7 +85,7 @@ static HELP: CommandSpec = CommandSpec {
 };
 
 impl CommandSpec {
-    /// What most commands have in common.
+    /// Default field values, for use with struct update syntax in static tables.
     pub const PLAIN: Self = Self {
         name: "",
         about: "",
@@ -93,32 +96,32 @@ impl CommandSpec {
         version: "",
     };
 
-    /// Returns its subcommands, with `help`.
+    /// Returns the subcommands, followed by the implicit `help` if there are any.
     pub fn all_commands(&self) -> Vec<&'static Self> {
         let help = (!self.commands.is_empty()).then_some(&HELP);
         self.commands.iter().chain(help).collect()
     }
 
-    /// Returns the subcommand of this name.
+    /// Looks up a direct subcommand by name, including the implicit `help`.
     pub fn find(&self, name: &str) -> Option<&'static Self> {
         self.all_commands()
             .into_iter()
             .find(|command| command.name == name)
     }
 
-    /// Returns true for the subcommand `help`.
+    /// Returns `true` if this is the `help` subcommand.
     pub fn is_help(&self) -> bool {
         self.name == HELP.name
     }
 
-    /// Returns true if it does nothing without a subcommand.
+    /// Returns `true` if the command only groups its subcommands and can't run by itself.
     pub fn is_group(&self) -> bool {
         !self.commands.is_empty() && self.options.is_empty()
     }
 }
 
 impl Opt {
-    /// What most options have in common.
+    /// Default field values, for use with struct update syntax in static tables.
     pub const PLAIN: Self = Self {
         name: "",
         value: Value::None,
@@ -131,26 +134,22 @@ impl Opt {
         help: "",
     };
 
-    /// Returns `true` if the description has several paragraphs, which gives the whole help page clap's long layout.
+    /// Returns `true` if the description has several paragraphs, which gives the whole help page
+    /// clap's long layout.
     pub(super) fn has_long_help(&self) -> bool {
         self.help.contains("\n\n")
     }
 
-    /// Returns true if its name has two hyphens.
     fn is_long(&self) -> bool {
         self.name.len() > 1
     }
 }
 
-/// Writes the option as help and errors name it, such as `--role <ROLE>`.
+/// Formats the option as it appears in help and error messages, such as `--role <ROLE>`.
 impl fmt::Display for Opt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{}{}",
-            if self.is_long() { "--" } else { "-" },
-            self.name
-        )?;
+        let hyphens = if self.is_long() { "--" } else { "-" };
+        write!(f, "{hyphens}{}", self.name)?;
         match self.value {
             Value::None => Ok(()),
             Value::One(name) => write!(f, " <{name}>"),

@@ -1,7 +1,8 @@
-//! Command lines for the simulated tools whose real counterparts are built with clap.
+//! Command-line parsing for the simulated tools whose real counterparts are built with clap.
 //!
-//! Each tool describes its commands and options in a static table of [`CommandSpec`]s. [`parse`] turns the table into a
-//! clap command, so help and error messages come from clap itself. Completion and password masking read the same table.
+//! Each tool describes its commands and options in a static table of [`CommandSpec`]s. [`parse()`]
+//! turns the table into a clap command, so help and error messages come from clap itself.
+//! Completion and password masking read the same table.
 
 mod build;
 mod command;

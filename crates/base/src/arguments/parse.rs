@@ -12,21 +12,23 @@ use super::{
 pub struct EarlyExit {
     /// The complete text, including its final line break.
     pub text: String,
-    /// The exit status: 0 for help and version, which go to standard output; 2 for errors, which go to standard error.
+    /// The exit status: 0 for help and version text, which goes to standard output, or 2 for an
+    /// error, which goes to standard error.
     pub status: i32,
 }
 
-/// What a line says. It has no `Debug`, because a value may be a password.
+/// A parsed command line. It doesn't implement `Debug`, because a value might be a password.
 #[derive(Default)]
 pub struct Matches {
-    /// The command and its subcommands, without the tool itself.
+    /// The selected command and subcommands, outermost first. The tool itself isn't included.
     pub path: Vec<&'static CommandSpec>,
-    /// The options and their values in the order typed, except that a subcommand's options precede its parent's.
+    /// The options and their values in the order typed, except that a subcommand's options precede
+    /// its parent's.
     options: Vec<(&'static Opt, Vec<String>)>,
 }
 
 impl Matches {
-    /// Returns the words of the command, without the name of the tool.
+    /// Returns the full command name without the tool's name, such as `user create`.
     pub fn command(&self) -> String {
         self.path
             .iter()
@@ -35,22 +37,22 @@ impl Matches {
             .join(" ")
     }
 
-    /// Returns the names of the options that have been given.
+    /// Returns the names of the options on the command line.
     pub fn given(&self) -> impl Iterator<Item = &'static str> {
         self.options.iter().map(|(option, _)| option.name)
     }
 
-    /// Returns true if the option has been given.
+    /// Returns `true` if the option `name` is on the command line.
     pub fn has(&self, name: &str) -> bool {
         self.options.iter().any(|(option, _)| option.name == name)
     }
 
-    /// Returns the value of an option; the first one if it has several.
+    /// Returns the first value of the option `name`, or `None` if it's absent or has no value.
     pub fn get(&self, name: &str) -> Option<&str> {
         self.all(name).first().map(String::as_str)
     }
 
-    /// Returns all values of an option.
+    /// Returns every value of the option `name`. The slice is empty if the option is absent.
     pub fn all(&self, name: &str) -> &[String] {
         self.options
             .iter()
@@ -58,21 +60,25 @@ impl Matches {
             .map_or(&[], |(_, values)| values)
     }
 
-    fn collect(&mut self, command: &'static CommandSpec, found: &ArgMatches) {
-        if let Some((name, below)) = found.subcommand()
+    /// Copies clap's results for `command` and its selected subcommands into `self`.
+    fn collect(&mut self, command: &'static CommandSpec, parsed: &ArgMatches) {
+        if let Some((name, subcommand_matches)) = parsed.subcommand()
             && let Some(subcommand) = command.find(name)
         {
             self.path.push(subcommand);
-            self.collect(subcommand, below);
+            self.collect(subcommand, subcommand_matches);
         }
-        let typed = found
-            .ids()
-            .filter(|id| found.value_source(id.as_str()) == Some(ValueSource::CommandLine));
-        for option in typed.filter_map(|id| command.options.iter().find(|option| id == option.name))
-        {
+
+        for id in parsed.ids() {
+            if parsed.value_source(id.as_str()) != Some(ValueSource::CommandLine) {
+                continue;
+            }
+            let Some(option) = command.options.iter().find(|option| id == option.name) else {
+                continue;
+            };
             let values = match option.value {
                 Value::None => Vec::new(),
-                _ => found
+                _ => parsed
                     .get_many::<String>(option.name)
                     .into_iter()
                     .flatten()
@@ -84,25 +90,27 @@ impl Matches {
     }
 }
 
-/// Parses `words`, which don't include the tool's name.
+/// Parses `args`, which don't include the tool's name.
 ///
 /// # Errors
-/// The help, version or error message to print instead of running a command.
+/// Returns the text to print if the arguments are invalid or request the help or version.
 pub fn parse(
     root: &'static CommandSpec,
-    words: &[String],
+    args: &[String],
     name: Name,
 ) -> Result<Matches, EarlyExit> {
-    let found = build::tool(root, name)
-        .try_get_matches_from(words)
+    let parsed = build::tool(root, name)
+        .try_get_matches_from(args)
         .map_err(|error| EarlyExit {
-            // clap indents the blank lines in an option's description, but the published help pages don't.
+            // clap indents the blank lines in an option's description, but the published help pages
+            // don't.
             text: error
                 .to_string()
                 .replace("\n          \n          ", "\n\n          "),
             status: error.exit_code(),
         })?;
+
     let mut matches = Matches::default();
-    matches.collect(root, &found);
+    matches.collect(root, &parsed);
     Ok(matches)
 }
