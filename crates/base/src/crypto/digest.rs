@@ -42,7 +42,8 @@ impl Hash {
         hasher.finish()
     }
 
-    /// Wraps a digest in the DER `DigestInfo` structure that PKCS #1 v1.5 signs (RFC 8017, section 9.2).
+    /// Wraps a digest in the DER `DigestInfo` structure that PKCS #1 v1.5 signs (RFC 8017, section
+    /// 9.2).
     pub fn digest_info(self, digest: &[u8]) -> Vec<u8> {
         let prefix: &[u8] = match self {
             Self::Sha1 => b"\x30\x21\x30\x09\x06\x05\x2b\x0e\x03\x02\x1a\x05\x00\x04\x14",
@@ -69,7 +70,7 @@ mod tests {
     use crate::bytes::to_hex;
 
     #[test]
-    fn data_in_pieces_has_the_published_digest() {
+    fn incremental_hashing_matches_nist_examples() {
         // The first bytes of the digests of "abc" in NIST's examples for FIPS 180.
         for (hash, start, length) in [
             (Hash::Sha1, "a9993e36", 20),

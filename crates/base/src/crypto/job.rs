@@ -1,119 +1,119 @@
-//! What can be computed, and what comes of it.
+//! Cryptographic jobs and their results.
 
 use serde::{Deserialize, Serialize};
 
 use super::{keys, search::Search, x509};
 use crate::{bytes::Bytes, saved::embedded};
 
-/// Something to compute.
+/// A deterministic cryptographic computation that a program asks the front end to run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Job {
-    /// A part of the search for an RSA key, short enough to be heard in between.
+    /// Runs the next step of RSA key generation. Each step is short so that the user can interrupt.
     Search(Search),
-    /// A new key from a seed: on the curve P-256 for 32 bytes, and on P-384 for 48.
+    /// Generates an EC key from a seed. A 32-byte seed selects P-256, and a 48-byte seed P-384.
     NewEcKey(Bytes),
-    /// What the file of a key holds.
+    /// Parses a key file, decrypting it if necessary.
     Read {
-        /// The file: PEM, or DER.
+        /// The contents of the key file, in PEM or DER format.
         key: Bytes,
-        /// What protects it.
+        /// The passphrase, if the key is encrypted.
         passphrase: Option<String>,
-        /// It is a public key, or else a private one.
+        /// Whether to expect a public key instead of a private key.
         is_public: bool,
     },
-    /// A key in another form. A public key has no form but that.
+    /// Converts a key to another format. A public key can only be written as [`Form::Public`].
     Write {
-        /// The file of the key: PEM, or DER.
+        /// The contents of the key file, in PEM or DER format.
         key: Bytes,
-        /// The form.
+        /// The format to convert the key to.
         form: Form,
     },
-    /// The signature over a digest of SHA-2: PKCS#1 v1.5 with an RSA key, ECDSA with an EC key.
+    /// Signs a SHA-2 digest, using PKCS #1 v1.5 for an RSA key or ECDSA for an EC key.
     Sign {
-        /// The file of the private key.
+        /// The contents of the private key file.
         key: Bytes,
-        /// 32 bytes for SHA-256.
+        /// The digest to sign. Its length identifies the hash function.
         digest: Bytes,
     },
-    /// The signature over a few bytes that are not marked as a digest: what `pkeyutl` makes when nobody names one. A
-    /// device refuses it.
+    /// Signs raw bytes without marking them as a digest, as `openssl pkeyutl` does when no digest
+    /// algorithm is specified. An HSM rejects such a signature.
     SignBytes {
-        /// The file of the private key.
+        /// The contents of the private key file.
         key: Bytes,
-        /// The bytes.
+        /// The data to sign, which must be short enough for the key size.
         bytes: Bytes,
     },
-    /// Whether a signature over a digest of SHA-2 is that of a key.
+    /// Verifies a signature over a SHA-2 digest.
     Verify {
-        /// The file of the public key.
+        /// The contents of the public key file.
         key: Bytes,
-        /// 32 bytes for SHA-256.
+        /// The digest that was signed. Its length identifies the hash function.
         digest: Bytes,
-        /// The signature.
+        /// The signature to check, in binary form.
         signature: Bytes,
     },
-    /// The same for a signature over bytes that are not marked as a digest.
+    /// Verifies a signature over raw bytes, such as one from [`Job::SignBytes`].
     VerifyBytes {
-        /// The file of the public key.
+        /// The contents of the public key file.
         key: Bytes,
-        /// The bytes.
+        /// The data that was signed.
         bytes: Bytes,
-        /// The signature.
+        /// The signature to check, in binary form.
         signature: Bytes,
     },
-    /// Reads, signs or checks a certificate.
+    /// Parses, signs, or verifies a certificate.
     X509(#[serde(with = "embedded")] Box<x509::Task>),
-    /// An operation that an HSM performs with a key.
+    /// Performs one of an HSM's key operations.
     Key(#[serde(with = "embedded")] Box<keys::Task>),
 }
 
-/// What a job has given.
+/// The result of a [`Job`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum JobOutput {
-    /// The search goes on.
+    /// A step of RSA key generation finished, and the key isn't complete yet.
     Searched {
-        /// The number of candidates that were tested.
+        /// The number of prime candidates that this step tested.
         tested: u32,
-        /// The next part.
+        /// The state to pass to the next [`Job::Search`].
         next: Search,
     },
-    /// The search has ended.
+    /// RSA key generation is complete.
     Found {
-        /// The number of candidates that were tested.
+        /// The number of prime candidates that the last step tested.
         tested: u32,
-        /// The key, in DER as PKCS#8 has it.
+        /// The new private key, in PKCS #8 DER format.
         key: Bytes,
     },
-    /// The file holds a key.
+    /// The key that a [`Job::Read`] parsed.
     Read {
-        /// The kind of the key.
+        /// The key's algorithm and size.
         kind: KeyKind,
-        /// The key in DER: a private one as PKCS#8 has it.
+        /// The key in DER format. A private key is unencrypted PKCS #8.
         key: Bytes,
-        /// The modulus of an RSA key.
+        /// The modulus, if it's an RSA key.
         modulus: Bytes,
     },
-    /// A new key, a file or a signature.
+    /// A new EC key, a converted key file, or a signature.
     Made(Bytes),
-    /// The signature was compared.
+    /// The result of a [`Job::Verify`] or [`Job::VerifyBytes`].
     Verified {
-        /// The kind of the key.
+        /// The algorithm and size of the public key.
         kind: KeyKind,
-        /// It is the key's signature over the digest.
+        /// Whether the signature matches the key and the data.
         is_valid: bool,
     },
     /// The result of a [`Job::X509`].
     X509(#[serde(with = "embedded")] x509::Answer),
     /// The result of a [`Job::Key`].
     Key(#[serde(with = "embedded")] keys::Answer),
-    /// It cannot be done.
+    /// The job failed because its input was invalid.
     Refused(Refusal),
 }
 
 impl JobOutput {
-    /// Returns the job with which a search goes on.
+    /// Returns the job that continues RSA key generation, or `None` if this output is final.
     pub fn next_job(&self) -> Option<Job> {
         if let Self::Searched { next, .. } = self {
             Some(Job::Search(next.clone()))
@@ -123,65 +123,66 @@ impl JobOutput {
     }
 }
 
-/// What a key is for, and how large it is.
+/// The algorithm and size of a key in a file or certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyKind {
-    /// RSA, with the bits of its modulus.
+    /// RSA with a modulus of this many bits.
     Rsa(u32),
-    /// ECDSA on the curve P-256.
+    /// ECDSA on the P-256 curve.
     P256,
-    /// ECDSA on the curve P-384.
+    /// ECDSA on the P-384 curve.
     P384,
 }
 
-/// Why a job cannot be done.
+/// The reason that a [`Job`] failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Refusal {
-    /// The file holds no key of that kind.
+    /// The file doesn't contain the expected kind of key.
     NotAKey,
-    /// The key is protected, and this is not its passphrase.
+    /// The key is encrypted, and the passphrase doesn't decrypt it.
     WrongPassphrase,
-    /// No digest of SHA-2 has so many bytes.
+    /// The digest's length doesn't match any SHA-2 function.
     NotADigest,
-    /// The key is too small to sign so many bytes.
+    /// The data is too long to sign with a key of this size.
     TooLong,
 }
 
-/// The form of a key in a file.
+/// The format of a key file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Form {
-    /// The private key as PKCS#1 or SEC 1 has it: what OpenSSL 1.0.2 writes.
+    /// A private key in PKCS #1 (RSA) or SEC 1 (EC) format, as OpenSSL 1.0.2 writes it.
     Traditional {
-        /// PEM, or else DER.
+        /// Whether to write PEM instead of DER.
         pem: bool,
-        /// How it is protected; for PEM only.
+        /// How to encrypt the key, if at all. Only PEM supports encryption.
         encryption: Option<Encryption>,
     },
-    /// The private key as PKCS#8 has it: what `genpkey` and OpenSSL 3 write.
+    /// An unencrypted private key in PKCS #8 format, as `genpkey` and OpenSSL 3 write it.
     Pkcs8 {
-        /// PEM, or else DER.
+        /// Whether to write PEM instead of DER.
         pem: bool,
     },
-    /// The same in PEM, protected: what OpenSSL 3 writes.
+    /// An encrypted private key in PKCS #8 PEM format, as OpenSSL 3 writes it.
     Protected(Encryption),
-    /// The same with HMAC-SHA-1 for the passphrase: what `genpkey -aes256` of OpenSSL 1.0.2 writes.
+    /// Like [`Self::Protected`], but derives the encryption key with HMAC-SHA-1, as
+    /// `genpkey -aes256` does in OpenSSL 1.0.2.
     ProtectedWithSha1(Encryption),
-    /// The public key.
+    /// Only the public key, even if the input is a private key.
     Public {
-        /// PEM, or else DER.
+        /// Whether to write PEM instead of DER.
         pem: bool,
     },
 }
 
-/// AES-256 in CBC mode, as the option `-aes256` of OpenSSL protects a key.
+/// The parameters for encrypting a private key with AES-256-CBC, as OpenSSL's `-aes256` does.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Encryption {
-    /// The passphrase.
+    /// The passphrase that the encryption key is derived from.
     pub passphrase: String,
-    /// The initialization vector: 16 bytes of chance.
+    /// The initialization vector, which is 16 random bytes.
     pub vector: Bytes,
 }
 

@@ -1,70 +1,70 @@
-//! What an HSM computes with its keys: it makes them, signs, verifies, wraps and unwraps.
+//! The operations that an HSM performs with keys: generating, signing, verifying, and wrapping.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Job, JobOutput};
 use crate::{bytes::Bytes, saved};
 
-/// The algorithm of a key.
+/// The algorithm that a key is used with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
-    /// AES.
+    /// A symmetric AES key of 128, 192, or 256 bits.
     Aes,
-    /// Triple DES.
+    /// A symmetric Triple DES key.
     Des3,
-    /// Bytes for any purpose, such as HMAC.
+    /// A secret that isn't tied to a cipher, such as an HMAC key.
     GenericSecret,
-    /// RSA.
+    /// An RSA key pair of any size.
     Rsa,
-    /// An elliptic curve.
+    /// An elliptic curve key pair on the given curve.
     Ec(Curve),
-    /// ML-DSA with this set of parameters: 44, 65 or 87.
+    /// An ML-DSA key pair with the given parameter set: 44, 65, or 87.
     MlDsa(u8),
 }
 
-/// An elliptic curve.
+/// An elliptic curve that the simulated HSMs support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Curve {
-    /// P-224.
+    /// NIST P-224, also known as `secp224r1`.
     P224,
-    /// P-256.
+    /// NIST P-256, also known as `secp256r1` or `prime256v1`.
     P256,
-    /// P-384.
+    /// NIST P-384, also known as `secp384r1`.
     P384,
-    /// P-521.
+    /// NIST P-521, also known as `secp521r1`.
     P521,
-    /// secp256k1.
+    /// The Koblitz curve `secp256k1`.
     K256,
-    /// Ed25519.
+    /// The Edwards curve for Ed25519 signatures. It can't be used with ECDSA.
     Ed25519,
 }
 
-/// The numbers of a key. What a key does not have is empty.
+/// The cryptographic contents of a key. Fields that don't apply to the key are empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Material {
-    /// Its algorithm.
+    /// Determines which of the other fields are set and how they're encoded.
     pub algorithm: Algorithm,
-    /// The bytes of a secret key, a private key in DER as PKCS#8 has it, or the seed of ML-DSA.
+    /// The raw bytes of a secret key, a private key in PKCS #8 DER format, or an ML-DSA seed.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub secret: Bytes,
-    /// The public key in DER, as a certificate has it.
+    /// The public key as a DER `SubjectPublicKeyInfo`, the format used in certificates.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub public: Bytes,
-    /// The modulus of RSA, or the point on a curve.
+    /// The modulus of an RSA key, or the public point of an EC key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub number: Bytes,
-    /// The public exponent of RSA.
+    /// The public exponent of an RSA key.
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub exponent: Bytes,
-    /// The check value: three bytes (`docs/reference/hsm-model.md` 6.3).
+    /// The three-byte key check value (`docs/reference/hsm-model.md` 6.3).
     #[serde(default, skip_serializing_if = "saved::is_default")]
     pub check: Bytes,
 }
 
 impl Material {
-    /// Returns the public half of a pair.
+    /// Returns a copy without the secret, which leaves the public key of a key pair.
     #[must_use]
     pub fn public_half(&self) -> Self {
         Self {
@@ -74,43 +74,43 @@ impl Material {
     }
 }
 
-/// A hash function. A later one is stronger.
+/// A hash function. Stronger functions compare as greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Hash {
-    /// SHA-1.
+    /// SHA-1, which has a 20-byte digest.
     Sha1,
-    /// SHA-224.
+    /// SHA-224, which has a 28-byte digest.
     Sha224,
-    /// SHA-256.
+    /// SHA-256, which has a 32-byte digest.
     Sha256,
-    /// SHA-384.
+    /// SHA-384, which has a 48-byte digest.
     Sha384,
-    /// SHA-512.
+    /// SHA-512, which has a 64-byte digest.
     Sha512,
 }
 
-/// How a signature is made.
+/// A signature algorithm and its parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scheme {
-    /// ECDSA. The signature is r and s, one after the other.
+    /// ECDSA. The signature is the concatenation of `r` and `s`.
     Ecdsa(Hash),
-    /// RSA with PKCS#1 v1.5. Data that is hashed already is a `DigestInfo`.
+    /// RSA with PKCS #1 v1.5 padding. Prehashed data must be a `DigestInfo` structure.
     RsaPkcs(Hash),
-    /// RSA with PSS, and the bytes of its salt.
+    /// RSA with PSS padding. The second field is the salt length in bytes.
     RsaPss(Hash, usize),
-    /// Ed25519.
+    /// Pure Ed25519, which signs the whole message.
     Ed25519,
-    /// Ed25519 over a digest of SHA-512.
+    /// Prehashed Ed25519, which signs the message's SHA-512 digest.
     Ed25519ph,
-    /// ML-DSA. Data that is hashed already is its value mu.
+    /// ML-DSA. Prehashed data must be the message representative, `mu`.
     MlDsa,
 }
 
 impl Scheme {
-    /// Returns the hash function that reduces a message to a digest before it's signed, or `None` if the scheme needs
-    /// the whole message.
+    /// Returns the hash function that reduces a message to a digest before it's signed, or `None`
+    /// if the scheme needs the whole message.
     pub fn prehash(self) -> Option<Hash> {
         match self {
             Self::Ecdsa(hash) | Self::RsaPkcs(hash) | Self::RsaPss(hash, _) => Some(hash),
@@ -120,19 +120,20 @@ impl Scheme {
     }
 }
 
-/// What is signed, and how.
+/// The data to sign or verify, along with the signature scheme.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// The scheme.
+    /// The signature algorithm to apply to the data.
     pub scheme: Scheme,
-    /// The data.
+    /// The message itself, or its prehashed form if `is_digest` is set.
     pub data: Bytes,
-    /// The data is hashed already.
+    /// Whether `data` has already been hashed.
     pub is_digest: bool,
 }
 
 impl Message {
-    /// Creates a message from a digest that was computed with the scheme's [`Scheme::prehash`] function.
+    /// Creates a message from a digest that was computed with the scheme's [`Scheme::prehash`]
+    /// function.
     pub fn from_digest(scheme: Scheme, digest: Vec<u8>) -> Self {
         let data = match scheme {
             Scheme::RsaPkcs(hash) => hash.digest_info(&digest),
@@ -146,92 +147,94 @@ impl Message {
     }
 }
 
-/// How a key is encrypted under another one.
+/// A mechanism for encrypting one key with another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Wrapping {
-    /// AES-GCM. The tag follows the ciphertext.
+    /// AES-GCM, with the authentication tag appended to the ciphertext.
     Gcm {
-        /// The initialization vector: 12 bytes.
+        /// The 12-byte initialization vector.
         iv: Bytes,
-        /// The additional data that the tag covers.
+        /// Additional data that's authenticated but not encrypted.
         aad: Bytes,
-        /// The bytes of the tag.
+        /// The length of the authentication tag, in bytes.
         tag: usize,
     },
-    /// AES key wrap (RFC 3394).
+    /// AES key wrap (RFC 3394) without padding.
     NoPad,
-    /// The same after the padding of PKCS#5.
+    /// AES key wrap (RFC 3394) with PKCS #5 padding.
     Pkcs5Pad,
-    /// AES key wrap with padding (RFC 5649).
+    /// AES key wrap with zero padding (RFC 5649).
     ZeroPad,
-    /// RSA with PKCS#1 v1.5.
+    /// RSA encryption with PKCS #1 v1.5 padding.
     RsaPkcs,
-    /// RSA with OAEP.
+    /// RSA encryption with OAEP padding.
     RsaOaep(Hash),
-    /// A new AES key under OAEP, followed by the payload under that key (RFC 5649).
+    /// A temporary AES key encrypted with RSA-OAEP, followed by the payload wrapped with that AES
+    /// key (RFC 5649).
     RsaAes(Hash),
 }
 
-/// What the bytes of a key are taken for.
+/// How to interpret the bytes of a key that's being imported or unwrapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reading {
-    /// A secret key of this algorithm.
+    /// The raw bytes of a secret key for this algorithm.
     Secret(Algorithm),
-    /// A private RSA key.
+    /// An RSA private key in PKCS #8 DER format.
     RsaPrivate,
-    /// A private key on any curve.
+    /// An EC private key on any supported curve, in PKCS #8 DER format.
     EcPrivate,
-    /// A public RSA key in PEM.
+    /// An RSA public key in PEM format.
     RsaPublic,
-    /// A public key on any curve in PEM.
+    /// An EC public key on any supported curve, in PEM format.
     EcPublic,
 }
 
-/// The form of a file that tells of a key, without its secret.
+/// A kind of PEM file that represents a key without revealing its secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum KeyFile {
-    /// The public key.
+    /// A standard `PUBLIC KEY` file.
     Public,
-    /// A private key of PKCS#8 that has this handle in the place of its secret.
+    /// A PKCS #8 `PRIVATE KEY` file in which this key handle replaces the secret values.
     Reference(u32),
-    /// This handle, and the public key.
+    /// A `CLOUDHSM KEY REFERENCE` file that contains this key handle and the public key.
     OwnReference(u32),
 }
 
-/// Something to compute. A seed is 32 bytes of chance.
+/// A key operation to run as a [`Job`]. Each seed is 32 random bytes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Task {
-    /// A new key, from its algorithm, the bytes of a secret key, and a seed. RSA needs a [search](super::Search).
+    /// Generates a key, given `(algorithm, length, seed)`. The length is in bytes and applies only
+    /// to secret keys. RSA keys need a [`Search`](super::Search) instead.
     Generate(Algorithm, usize, Bytes),
-    /// The key that these bytes are.
+    /// Parses the bytes of a key that's being imported.
     Read(Reading, Bytes),
-    /// A file in PEM.
+    /// Encodes a key as a PEM file that doesn't contain its secret.
     Write(Material, KeyFile),
-    /// A signature, with a seed.
+    /// Creates a signature, given `(key, message, seed)`.
     Sign(Material, Message, Bytes),
-    /// Whether a signature is right.
+    /// Checks a signature, given `(key, message, signature)`.
     Verify(Material, Message, Bytes),
-    /// A payload under a key, with a seed.
+    /// Encrypts a key, given `(wrapping key, mechanism, payload, seed)`.
     Wrap(Material, Wrapping, Bytes, Bytes),
-    /// The key that is in wrapped bytes.
+    /// Decrypts and parses a key, given `(unwrapping key, mechanism, wrapped bytes, key type)`.
     Unwrap(Material, Wrapping, Bytes, Reading),
 }
 
-/// What a task has given.
+/// The result of a key [`Task`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Answer {
-    /// A key.
+    /// The key that was generated, parsed, or unwrapped.
     Key(Material),
-    /// A signature, a wrapped key, or a file.
+    /// A signature, a wrapped key, or the contents of a key file.
     Made(Bytes),
-    /// Whether the signature is right.
+    /// Whether the signature is valid.
     Verified(bool),
-    /// The key or the data does not fit the task.
+    /// The key or the data isn't valid for the operation.
     Refused,
 }
 
@@ -244,7 +247,7 @@ impl From<&Task> for Job {
 impl From<&JobOutput> for Answer {
     fn from(output: &JobOutput) -> Self {
         match output {
-            JobOutput::Key(answer) => answer.clone(),
+            JobOutput::Key(result) => result.clone(),
             _ => Self::Refused,
         }
     }

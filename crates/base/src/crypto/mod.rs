@@ -1,8 +1,12 @@
-//! Cryptographic jobs: make a key, write it in another form, sign, verify; certificates are in [`x509`], and the
-//! keys of an HSM in [`keys`].
+//! Descriptions of cryptographic work, such as generating keys, signing, and verifying.
 //!
-//! A [`Job`] is a plain value, and its [`JobOutput`] depends on nothing else: chance comes with it as a seed. A program
-//! waits for a job as it waits for a file. The crate `dojo-jobs` runs it, so the page has only these types.
+//! A [`Job`] is a plain value that includes any random seed it needs, so the same job always
+//! produces the same [`JobOutput`]. A program waits for a job the same way it waits for a file.
+//! The `dojo-jobs` crate does the actual computation, which keeps that code out of the web app's
+//! main download.
+//!
+//! Certificate operations are in [`x509`], and the operations that an HSM performs with its keys
+//! are in [`keys`].
 
 mod digest;
 mod job;
@@ -14,7 +18,7 @@ pub use digest::Hasher;
 pub use job::{Encryption, Form, Job, JobOutput, KeyKind, Refusal};
 pub use search::Search;
 
-/// Returns true if a passphrase protects the private key in a file.
+/// Returns `true` if `file` contains a PEM private key that's encrypted with a passphrase.
 pub fn is_protected(file: &[u8]) -> bool {
     let text = String::from_utf8_lossy(file);
     text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----")

@@ -1,35 +1,38 @@
-//! The state of the search for an RSA key, between two of its short jobs.
+//! The state of RSA key generation, which runs as a series of short jobs.
 
 use serde::{Deserialize, Serialize};
 
 use crate::bytes::Bytes;
 
-/// How far the search for a key has come.
+/// An in-progress search for the two primes of an RSA key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Search {
-    /// Bits of the modulus.
+    /// The size of the modulus, in bits.
     pub bits: u32,
-    /// 32 bytes of chance.
+    /// The 32 random bytes that determine which key is generated.
     pub seed: Bytes,
-    /// The first prime, once it is found.
+    /// The first prime, or `None` if it hasn't been found yet.
     pub first: Option<Bytes>,
-    /// The candidate that is tested next; none before the search for a prime begins.
+    /// The next number to test, or `None` if the search for the current prime hasn't started.
     pub next: Option<Bytes>,
-    /// The public exponent, where that is not 65,537.
+    /// The public exponent, or `None` for the default of 65,537.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exponent: Option<u32>,
 }
 
 impl Search {
-    /// The bits that a key may have. OpenSSL makes smaller ones, which nobody takes, and larger ones, in minutes.
+    /// The smallest and largest supported modulus sizes, in bits. OpenSSL can go beyond both, but
+    /// smaller keys aren't accepted anywhere and larger ones take minutes to generate.
     pub const BITS: [u32; 2] = [1_024, 4_096];
 
-    /// Returns true for a size of the modulus, in bits, that can be searched.
+    /// Returns `true` if `bits` is an even number in the supported range, [`Self::BITS`].
     pub fn is_offered(bits: u32) -> bool {
-        bits.is_multiple_of(2) && (Self::BITS[0]..=Self::BITS[1]).contains(&bits)
+        let [min, max] = Self::BITS;
+        bits.is_multiple_of(2) && (min..=max).contains(&bits)
     }
 
-    /// Begins the search for a key whose modulus has this many bits. The size must be one that is offered.
+    /// Starts a search for a key with a modulus of `bits` bits, which must be a
+    /// [supported size](Self::is_offered).
     pub fn new(bits: u32, seed: [u8; 32]) -> Self {
         Self {
             bits,
@@ -40,7 +43,7 @@ impl Search {
         }
     }
 
-    /// Returns true once the first prime is found.
+    /// Returns `true` if the search has moved on to the second prime.
     pub fn has_first(&self) -> bool {
         self.first.is_some()
     }

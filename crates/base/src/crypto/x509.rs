@@ -1,60 +1,62 @@
-//! Certificates and certificate requests as plain data, and the jobs that read, sign and check them.
+//! X.509 certificates and certificate signing requests (CSRs) as plain data, and the jobs that
+//! parse, sign, and verify them.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Job, JobOutput, KeyKind};
 use crate::bytes::Bytes;
 
-/// The most certificates that are read from one file. Each one costs a signature check.
+/// The maximum number of certificates in one file. Parsing each one requires a signature check.
 pub const CERTIFICATES_MAX: usize = 200;
 
-/// Something to compute with certificates.
+/// A certificate operation to run as a [`Job`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Task {
-    /// Gives [`Answer::Read`] for all blocks of a kind in a file.
+    /// Parses every certificate or CSR in a file. The result is [`Answer::Read`].
     Read {
-        /// The file.
+        /// The contents of the file to parse.
         file: Bytes,
-        /// What is looked for.
+        /// What to look for. PEM blocks of other types are skipped.
         kind: Kind,
-        /// The file is PEM, or else DER.
+        /// Whether the file is in PEM format instead of DER.
         is_pem: bool,
     },
-    /// Gives [`Answer::Read`] for a new certificate or request.
+    /// Creates and signs a certificate or CSR. The result is [`Answer::Read`].
     Sign(Box<Template>),
-    /// Gives [`Answer::Checked`] for the chain from a certificate to a root.
+    /// Builds and verifies the chain from a certificate to a root. The result is
+    /// [`Answer::Checked`].
     Check {
-        /// The certificate.
+        /// The certificate at the start of the chain.
         certificate: Box<Certificate>,
-        /// The certificates that are trusted.
+        /// The trust anchors, like those in OpenSSL's `-CAfile`.
         trusted: Vec<Certificate>,
-        /// Further certificates that the chain may use.
+        /// Intermediate certificates that the chain can use.
         untrusted: Vec<Certificate>,
-        /// The present Unix time in seconds.
+        /// The Unix time, in seconds, at which the certificates must be valid.
         now: u64,
     },
 }
 
-/// What a [`Task`] has given.
+/// The result of a certificate [`Task`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Answer {
-    /// Certificates or requests; none where one of them is damaged.
+    /// The certificates or CSRs that were parsed or signed. The list is empty if any is malformed.
     Read(Vec<Certificate>),
-    /// A chain.
+    /// The chain that [`Task::Check`] built, including any verification errors.
     Checked(Chain),
 }
 
 impl Task {
-    /// Returns the job that computes it.
+    /// Wraps the task in a [`Job`] that a program can wait for.
     pub fn job(self) -> Job {
         Job::X509(Box::new(self))
     }
 }
 
 impl Answer {
-    /// Returns the certificates that a job has read or signed.
+    /// Extracts the certificates that a job parsed or signed. Any other output gives an empty list.
     pub fn certificates(output: &JobOutput) -> Vec<Certificate> {
         if let JobOutput::X509(Self::Read(certificates)) = output {
             certificates.clone()
@@ -63,7 +65,8 @@ impl Answer {
         }
     }
 
-    /// Returns the chain that a job has checked. Any other output is a chain without a root.
+    /// Extracts the chain that a job verified. Any other output gives a chain that fails with
+    /// [`Flaw::NoLocalIssuer`].
     pub fn chain(output: &JobOutput) -> Chain {
         match output {
             JobOutput::X509(Self::Checked(chain)) => chain.clone(),
@@ -76,18 +79,18 @@ impl Answer {
     }
 }
 
-/// A certificate, or the request for one.
+/// Distinguishes certificates from certificate signing requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// X.509.
+    /// An X.509 certificate.
     Certificate,
-    /// PKCS#10.
+    /// A PKCS #10 certificate signing request (CSR).
     Request,
 }
 
 impl Kind {
-    /// Returns the label of its PEM block.
+    /// Returns the label that follows `BEGIN` in a PEM file of this kind.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Certificate => "CERTIFICATE",
@@ -96,7 +99,7 @@ impl Kind {
     }
 }
 
-/// The attributes of a name that have a short name, with their object identifiers.
+/// The distinguished name attributes that have a short name, as `(short name, OID)` pairs.
 pub const ATTRIBUTES: [(&str, &str); 10] = [
     ("C", "2.5.4.6"),
     ("ST", "2.5.4.8"),
@@ -110,19 +113,19 @@ pub const ATTRIBUTES: [(&str, &str); 10] = [
     ("DC", "0.9.2342.19200300.100.1.25"),
 ];
 
-/// A distinguished name.
+/// A distinguished name, which identifies a certificate's subject or issuer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Name {
-    /// Its relative names. Each has one attribute or more, with short name and value.
+    /// The relative distinguished names. Each is a list of one or more `(short name, value)` pairs.
     pub parts: Vec<Vec<(String, String)>>,
-    /// Its DER; empty for a new name.
+    /// The original DER encoding. It's empty if the name wasn't parsed from a certificate or CSR.
     pub der: Bytes,
-    /// The number by which OpenSSL finds it in a folder.
+    /// The name hash that OpenSSL uses to look up a certificate in a directory.
     pub hash: u32,
 }
 
 impl Name {
-    /// Returns the common name; empty if there is none.
+    /// Returns the first `CN` attribute, or an empty string if there isn't one.
     pub fn common(&self) -> &str {
         self.parts
             .iter()
@@ -132,7 +135,8 @@ impl Name {
     }
 }
 
-/// The uses of a key in the order of their bits, as a configuration names them and as OpenSSL prints them.
+/// The key usage flags in bit order. Each pair is the name in an OpenSSL configuration file and the
+/// name that OpenSSL prints.
 pub const KEY_USAGES: [(&str, &str); 9] = [
     ("digitalSignature", "Digital Signature"),
     ("nonRepudiation", "Non Repudiation"),
@@ -145,145 +149,151 @@ pub const KEY_USAGES: [(&str, &str); 9] = [
     ("decipherOnly", "Decipher Only"),
 ];
 
-/// An extension of a certificate.
+/// The `keyCertSign` bit of [`Extension::KeyUsage`].
+const KEY_CERT_SIGN: u16 = 1 << 5;
+
+/// An X.509 v3 certificate extension.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Extension {
-    /// The identifier of the subject's key. An empty one is computed.
+    /// The subject key identifier. In a [`Template`], leave it empty to have it computed.
     SubjectKey(Bytes),
-    /// The identifier of the issuer's key. An empty one is computed.
+    /// The authority key identifier. In a [`Template`], leave it empty to have it computed.
     AuthorityKey(Bytes),
-    /// Basic constraints.
+    /// The basic constraints extension, which identifies CA certificates.
     Constraints {
-        /// The subject may sign certificates.
+        /// Whether the subject is a CA that can sign certificates.
         is_ca: bool,
-        /// The number of CAs that may follow it.
+        /// The maximum number of intermediate CAs below this one, or `None` for no limit.
         path_length: Option<u8>,
     },
-    /// The bits of [`KEY_USAGES`].
+    /// The key usage extension, as a bit mask in the order of [`KEY_USAGES`].
     KeyUsage(u16),
-    /// Another one, by its object identifier. It can only be read.
+    /// Any other extension, identified by its OID. It can be parsed but not written.
     Other(String),
 }
 
-/// What a certificate has and a request does not.
+/// The fields that a certificate has but a CSR doesn't.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Issuance {
-    /// The issuer.
+    /// The name of the CA that signs the certificate.
     pub issuer: Name,
     /// The serial number, without leading zeros.
     pub serial: Bytes,
-    /// Unix time, in seconds, at which it becomes valid.
+    /// The start of the validity period, as a Unix time in seconds.
     pub not_before: u64,
-    /// The same for its end.
+    /// The end of the validity period, as a Unix time in seconds.
     pub not_after: u64,
 }
 
-/// A certificate or a request that was read.
+/// A parsed certificate or CSR.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Certificate {
-    /// All of it in DER.
+    /// The complete DER encoding, including the signature.
     pub der: Bytes,
-    /// SHA-1 of that.
+    /// The SHA-1 digest of the DER encoding.
     pub fingerprint: Bytes,
-    /// 1 to 3.
+    /// The version as OpenSSL displays it, from 1 to 3.
     pub version: u8,
-    /// The subject.
+    /// The name of the public key's owner.
     pub subject: Name,
-    /// `None` for a request.
+    /// The issuer, serial number, and validity period, or `None` for a CSR.
     pub issuance: Option<Issuance>,
-    /// The public key in DER.
+    /// The subject's public key, in DER format.
     pub public_key: Bytes,
-    /// The kind of the key; `None` for one that is not simulated.
+    /// The public key's algorithm and size, or `None` if that kind of key isn't simulated.
     pub kind: Option<KeyKind>,
-    /// The modulus of an RSA key, or the point of an EC key.
+    /// The modulus of an RSA key, or the public point of an EC key.
     pub number: Bytes,
-    /// The exponent of an RSA key.
+    /// The public exponent of an RSA key.
     pub exponent: u64,
-    /// The extensions, each after whether it is critical.
+    /// The extensions, as `(is_critical, extension)` pairs.
     pub extensions: Vec<(bool, Extension)>,
-    /// The algorithm of the signature, as OpenSSL names it.
+    /// OpenSSL's name for the signature algorithm, such as `sha256WithRSAEncryption`.
     pub algorithm: String,
-    /// The signature.
+    /// The signature of the issuer, or of the subject in a CSR.
     pub signature: Bytes,
-    /// The digest that was signed; empty for an algorithm that is not simulated.
+    /// The digest that was signed. It's empty if the signature algorithm isn't simulated.
     pub digest: Bytes,
-    /// Its own key has made the signature.
+    /// Whether the certificate's own public key verifies its signature.
     pub is_self_signed: bool,
 }
 
 impl Certificate {
-    /// Returns true if it may sign certificates. A root of version 1 may.
+    /// Returns `true` if this certificate can sign other certificates. A self-signed version 1
+    /// certificate can, even though it has no extensions.
     pub fn is_ca(&self) -> bool {
-        let has = |test: fn(&Extension) -> bool| {
-            self.extensions.iter().any(|(_, extension)| test(extension))
-        };
-        let is_ca =
-            has(|extension| matches!(extension, Extension::Constraints { is_ca: true, .. }));
-        let may_not_sign =
-            has(|extension| matches!(extension, Extension::KeyUsage(bits) if bits & 1 << 5 == 0));
-        (is_ca || self.version == 1 && self.is_self_signed) && !may_not_sign
+        let mut is_ca = self.version == 1 && self.is_self_signed;
+        for (_, extension) in &self.extensions {
+            match extension {
+                Extension::Constraints { is_ca: true, .. } => is_ca = true,
+                Extension::KeyUsage(bits) if bits & KEY_CERT_SIGN == 0 => return false,
+                _ => {}
+            }
+        }
+        is_ca
     }
 
-    /// Returns the identifier of its key, if it has one.
+    /// Returns the subject key identifier, if the certificate has that extension.
     pub fn subject_key(&self) -> Option<&Bytes> {
-        self.extensions.iter().find_map(|(_, one)| {
-            if let Extension::SubjectKey(id) = one {
-                Some(id)
-            } else {
-                None
-            }
-        })
+        self.extensions
+            .iter()
+            .find_map(|(_, extension)| match extension {
+                Extension::SubjectKey(id) => Some(id),
+                _ => None,
+            })
     }
 }
 
-/// A certificate or a request that is to be signed.
+/// The contents of a certificate or CSR that hasn't been signed yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Template {
-    /// The private key that signs, in DER.
+    /// The private key to sign with, in DER format.
     pub key: Bytes,
-    /// Bits of the digest: 256, 384 or 512.
+    /// The size in bits of the SHA-2 digest to sign: 256, 384, or 512.
     pub digest_bits: u16,
-    /// The subject.
+    /// The name of the public key's owner.
     pub subject: Name,
-    /// The subject's public key in DER; `None` for that of the key that signs.
+    /// The subject's public key in DER format, or `None` to use the signing key's public key.
     pub public_key: Option<Bytes>,
-    /// `None` for a request.
+    /// The issuer, serial number, and validity period, or `None` to create a CSR.
     pub issuance: Option<Issuance>,
-    /// The extensions of a certificate. Without any it has version 1.
+    /// The certificate's extensions, as `(is_critical, extension)` pairs. Without any, the result
+    /// is a version 1 certificate.
     pub extensions: Vec<(bool, Extension)>,
 }
 
-/// The way from a certificate to a root, as far as it was found.
+/// The result of verifying a certificate chain. The chain is incomplete if an issuer is missing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chain {
-    /// The subjects, from the certificate up.
+    /// The subject of each certificate, starting with the one being verified.
     pub subjects: Vec<Name>,
-    /// What is wrong, each after its depth, in the order in which OpenSSL finds it.
+    /// The verification errors as `(depth, error)` pairs, in the order that OpenSSL reports them.
     pub flaws: Vec<(usize, Flaw)>,
-    /// The algorithm of a signature that couldn't be checked because it isn't simulated. `flaws` means nothing then.
+    /// A signature algorithm in the chain that isn't simulated. If this is set, the chain couldn't
+    /// be verified and the list of errors is meaningless.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsupported_algorithm: Option<String>,
 }
 
-/// What is wrong with a chain, with the numbers of OpenSSL.
+/// A certificate verification error. Each discriminant is OpenSSL's code for that error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Flaw {
-    /// A trusted certificate is no root, and its issuer is missing.
+    /// A trusted certificate isn't a root, and its issuer wasn't found.
     NoIssuer = 2,
-    /// The issuer's key has not made the signature.
+    /// The signature doesn't match the issuer's key.
     Signature = 7,
-    /// The certificate is not valid yet.
+    /// The certificate's validity period hasn't started.
     NotYetValid = 9,
-    /// The certificate has expired.
+    /// The certificate's validity period has ended.
     Expired = 10,
-    /// The certificate is its own root, and not trusted.
+    /// The certificate being verified is self-signed and isn't trusted.
     SelfSigned = 18,
-    /// The root is not trusted.
+    /// The chain ends in a root that isn't trusted.
     UntrustedRoot = 19,
-    /// The issuer is missing.
+    /// The issuer of an untrusted certificate wasn't found.
     NoLocalIssuer = 20,
-    /// The issuer may not sign certificates.
+    /// The issuer isn't allowed to sign certificates.
     NoCa = 79,
 }
