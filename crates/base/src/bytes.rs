@@ -1,16 +1,15 @@
-//! Bytes that need not be text, their saved form, and hexadecimal digits.
+//! Serializable byte strings and hex encoding.
 
 use std::{borrow::Cow, fmt::Write};
 
 use serde::{Deserialize, Serialize, Serializer};
 
-/// Bytes on their way from one program to the next. They are saved as text where they are text, and in hexadecimal
-/// digits otherwise.
+/// A byte string that serializes as text if it's valid UTF-8, and as hex otherwise.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "SavedBytes")]
 pub struct Bytes(pub Vec<u8>);
 
-/// The saved form of bytes.
+/// The serialized form of [`Bytes`]: `{"text": "..."}` or `{"hex": "..."}`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum SavedBytes<'a> {
@@ -47,26 +46,29 @@ impl TryFrom<SavedBytes<'_>> for Bytes {
     }
 }
 
-/// Returns bytes in hexadecimal digits.
+/// Encodes `bytes` as lowercase hex, with no separators.
 pub fn to_hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(
-        String::with_capacity(bytes.len() * 2),
-        |mut digits, byte| {
-            // Writing to a string does not fail.
-            let _ = write!(digits, "{byte:02x}");
-            digits
-        },
-    )
+    let mut digits = String::with_capacity(bytes.len() * 2);
+    for byte in bytes {
+        // Writing to a `String` can't fail.
+        let _ = write!(digits, "{byte:02x}");
+    }
+    digits
 }
 
-/// Reads hexadecimal digits; `None` where there are others, or half a byte.
+/// Decodes hex in either case. Returns `None` if `digits` has an odd length or contains anything
+/// but hex digits.
 pub fn from_hex(digits: &str) -> Option<Vec<u8>> {
-    let value = |digit: &u8| char::from(*digit).to_digit(16);
-    let byte = |pair: &[u8]| match pair {
-        [high, low] => u8::try_from(value(high)? << 4 | value(low)?).ok(),
-        _ => None,
+    digits.as_bytes().chunks(2).map(decode_hex_pair).collect()
+}
+
+fn decode_hex_pair(pair: &[u8]) -> Option<u8> {
+    let &[high, low] = pair else {
+        return None;
     };
-    digits.as_bytes().chunks(2).map(byte).collect()
+    let high = char::from(high).to_digit(16)?;
+    let low = char::from(low).to_digit(16)?;
+    u8::try_from((high << 4) | low).ok()
 }
 
 #[cfg(test)]
@@ -75,7 +77,7 @@ mod tests {
     use crate::saved;
 
     #[test]
-    fn bytes_that_are_no_text_come_back() {
+    fn binary_data_round_trips_as_hex() {
         let bytes = Bytes(vec![0xff, 0, 0x1f]);
         assert_eq!(saved::read::<Bytes>(&saved::write(&bytes)).unwrap(), bytes);
         assert!(saved::read::<Bytes>(r#"{"hex":"f"}"#).is_err());

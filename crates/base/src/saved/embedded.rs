@@ -1,4 +1,5 @@
-//! A serde adapter for a value that's saved as a string containing its JSON. Use it with `#[serde(with = "...")]`.
+//! A serde adapter for a value that's saved as a string containing its JSON. Use it with
+//! `#[serde(with = "...")]`.
 
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,

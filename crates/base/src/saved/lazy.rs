@@ -4,11 +4,11 @@ use std::{cell::OnceCell, fmt, rc::Rc};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// A large, rarely changing part of the saved state, such as an HSM's keys or the contents of a backup.
+/// A large, rarely changing part of the saved state, such as an HSM's keys or a backup's contents.
 ///
-/// Clones share the value until one of them changes it. A value that came from storage remembers the content digest it
-/// was stored under, so it can be compared and saved again without ever being parsed. Plain serde serialization writes
-/// the value inline.
+/// Clones share the value until one of them changes it. A value that came from storage remembers
+/// the content digest it was stored under, so it can be compared and saved again without ever being
+/// parsed. Plain serde serialization writes the value inline.
 pub struct Lazy<T>(Rc<Shared<T>>);
 
 struct Shared<T> {
@@ -43,14 +43,16 @@ impl<T> Lazy<T> {
     /// Returns the value, parsing it if this is its first use.
     pub fn get(&self) -> &T {
         self.0.value.get_or_init(|| {
-            self.0
+            let parse = self
+                .0
                 .parse
                 .as_ref()
-                .expect("an unparsed value has a parser")()
+                .expect("an unparsed value has a parser");
+            parse()
         })
     }
 
-    /// Returns the value only if that takes no parsing.
+    /// Returns the value if it's already available, without triggering parsing.
     pub fn parsed(&self) -> Option<&T> {
         self.0.value.get()
     }
@@ -65,14 +67,15 @@ impl<T> Lazy<T> {
         self.0.digest.get_or_init(|| digest.to_owned());
     }
 
-    /// Returns `true` if both share one allocation.
+    /// Returns `true` if `self` and `other` share the same allocation.
     pub fn ptr_eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
 impl<T: Clone> Lazy<T> {
-    /// Returns the value for modification. Clones keep the old value, and this one loses its digest.
+    /// Returns the value for modification. Clones keep the old value, and this one loses its
+    /// digest.
     pub fn make_mut(&mut self) -> &mut T {
         if Rc::strong_count(&self.0) > 1 || self.parsed().is_none() {
             *self = Self::new(self.get().clone());
@@ -156,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn clones_parse_once_between_them() {
+    fn clones_share_one_parse() {
         let parses = Rc::default();
         let value = counted("a", &parses);
         let clone = value.clone();
@@ -166,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_drops_the_digest_and_leaves_clones_alone() {
+    fn mutation_clears_digest_and_does_not_affect_clones() {
         let original = counted("a", &Rc::default());
         let mut changed = original.clone();
         changed.make_mut().push(3);

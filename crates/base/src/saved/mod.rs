@@ -1,16 +1,16 @@
 //! Writes saved state as JSON and reads it back from untrusted text.
 //!
-//! A record can come from browser storage, a file or a text editor, so reading checks its size first, then its depth
-//! and syntax, and only then its types. Reading never modifies the record, and an error gives the path to the invalid
-//! value. If a field appears twice, the last value wins.
+//! A record can come from browser storage, a file, or a text editor, so reading checks its size
+//! first, then its depth and syntax, and only then its types. Reading never modifies the record,
+//! and an error gives the path to the invalid value. If a field appears twice, the last value wins.
 //!
 //! # When to change a format version
 //!
-//! A reader supports every format version up to its own and rejects newer ones, so saved work opens in every later
-//! release. **Increase a record's version only if an older release would misread the new form.** Adding a field with
-//! `#[serde(default)]` normally doesn't qualify, because an older release ignores the unknown field and drops it the
-//! next time it saves. Where a record has both a single-document format and a chunked one, write the single document
-//! whenever it's sufficient.
+//! A reader supports every format version up to its own and rejects newer ones, so saved work opens
+//! in every later release. **Increase a record's version only if an older release would misread the
+//! new form.** Adding a field with `#[serde(default)]` normally doesn't qualify, because an older
+//! release ignores the unknown field and drops it the next time it saves. If a record has both a
+//! single-document format and a chunked one, write the single document whenever it's sufficient.
 //!
 //! `docs/saving.md` lists the current versions.
 
@@ -25,23 +25,23 @@ use serde_path_to_error::Segment;
 
 pub use self::lazy::Lazy;
 
-/// Maximum size of a text in bytes. The audit log of a world grows with every operation, so there is room for many
-/// thousands of them.
+/// The maximum size of a JSON document, in bytes. Audit logs grow with every operation, so this
+/// leaves room for many thousands of operations.
 pub const BYTES_MAX: usize = 32 << 20;
 
-/// Levels to which a text may be nested. `serde_json` has the same limit of its own.
+/// The maximum nesting depth of arrays and objects. It matches `serde_json`'s recursion limit.
 const DEPTH_MAX: u32 = 127;
 
-/// Why a text could not be read.
+/// The reason that a JSON document couldn't be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// It has more than [`BYTES_MAX`] bytes.
+    /// The document is larger than [`BYTES_MAX`].
     TooLarge,
-    /// It is nested more than 127 levels deep.
+    /// The document is nested more than 127 levels deep.
     TooDeep,
-    /// It is not JSON, with the position of the mistake.
+    /// The text isn't valid JSON. The message includes the line and column of the syntax error.
     NotJson(String),
-    /// It is JSON of another form than was asked for, with the path to the mistake.
+    /// The JSON doesn't match the requested type. The message includes the path to the bad value.
     Unexpected(String),
 }
 
@@ -54,48 +54,47 @@ impl fmt::Display for Error {
                 BYTES_MAX >> 20
             ),
             Self::TooDeep => f.write_str("the JSON is nested deeper than HSM Dojo allows"),
-            Self::NotJson(why) | Self::Unexpected(why) => f.write_str(why),
+            Self::NotJson(message) | Self::Unexpected(message) => f.write_str(message),
         }
     }
 }
 
 impl std::error::Error for Error {}
 
-/// Returns true for a value that is left out of a record.
+/// Returns `true` if `value` is its type's default. Use this with serde's `skip_serializing_if`.
 pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// Returns the JSON of a value.
+/// Serializes `value` as compact JSON.
 ///
 /// # Panics
-/// Where the keys of a map are neither texts nor numbers, which no saved type has.
+/// Panics if serialization fails, such as for a map whose keys aren't strings or numbers. That
+/// can't happen with any of the saved types.
 pub fn write<T: Serialize + ?Sized>(value: &T) -> String {
-    serde_json::to_string(value).expect(
-        "a saved type has texts and numbers as keys, and no serializer of its own that fails",
-    )
+    serde_json::to_string(value).expect("the value should be representable as JSON")
 }
 
-/// Returns the JSON of a value with a line for each member, two blanks a level, as a person reads it.
+/// Serializes `value` as human-readable JSON, indented by two spaces per level.
 ///
 /// # Panics
-/// As [`write`].
+/// Panics in the same cases as [`write()`].
 pub fn write_indented<T: Serialize + ?Sized>(value: &T) -> String {
-    serde_json::to_string_pretty(value).expect("the value has texts and numbers as keys")
+    serde_json::to_string_pretty(value).expect("the value should be representable as JSON")
 }
 
-/// Returns the tree of a value.
+/// Converts `value` to an untyped JSON [`Value`].
 ///
 /// # Panics
-/// As [`write`].
+/// Panics in the same cases as [`write()`].
 pub fn write_tree<T: Serialize + ?Sized>(value: &T) -> Value {
-    serde_json::to_value(value).expect("the value has texts and numbers as keys")
+    serde_json::to_value(value).expect("the value should be representable as JSON")
 }
 
-/// Reads the tree of a text. Of several fields with one name, the last counts.
+/// Parses `text` as an untyped JSON [`Value`]. If a field appears twice, the last value wins.
 ///
 /// # Errors
-/// Where the text is too large, is nested too deep, or is not JSON.
+/// Fails if the text is too large, is nested too deeply, or isn't valid JSON.
 pub fn parse(text: &str) -> Result<Value, Error> {
     if text.len() > BYTES_MAX {
         return Err(Error::TooLarge);
@@ -106,7 +105,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
 /// Like [`parse`], for a caller that enforces its own size limit.
 ///
 /// # Errors
-/// The text is nested too deeply or isn't JSON.
+/// Fails if the text is nested too deeply or isn't valid JSON.
 pub fn parse_any_size(text: &str) -> Result<Value, Error> {
     if text.trim_ascii_start().starts_with(['{', '[']) && is_too_deep(text) {
         return Err(Error::TooDeep);
@@ -116,35 +115,42 @@ pub fn parse_any_size(text: &str) -> Result<Value, Error> {
 
 /// Returns `true` if JSON text is nested more deeply than [`parse`] accepts.
 pub fn is_too_deep(text: &str) -> bool {
-    let (mut depth, mut in_string, mut escaped) = (0_u32, false, false);
-    text.bytes().any(|byte| {
+    let mut depth = 0_u32;
+    let mut in_string = false;
+    let mut escaped = false;
+    for byte in text.bytes() {
+        if escaped {
+            escaped = false;
+            continue;
+        }
         match byte {
-            _ if escaped => escaped = false,
             b'\\' if in_string => escaped = true,
             b'"' => in_string = !in_string,
-            _ if in_string => {}
-            b'[' | b'{' => depth += 1,
-            b']' | b'}' => depth = depth.saturating_sub(1),
+            b'[' | b'{' if !in_string => depth += 1,
+            b']' | b'}' if !in_string => depth = depth.saturating_sub(1),
             _ => {}
         }
-        depth > DEPTH_MAX
-    })
+        if depth > DEPTH_MAX {
+            return true;
+        }
+    }
+    false
 }
 
-/// Reads a value.
+/// Deserializes a `T` from untrusted JSON text.
 ///
 /// # Errors
-/// As [`parse`], and where the text does not fit the type.
+/// Fails if [`parse`] rejects the text or if the JSON doesn't match `T`.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
     read_tree(&parse(text)?)
 }
 
-/// Reads a value from its tree.
+/// Deserializes a `T` from JSON that has already been parsed.
 ///
 /// # Errors
-/// Where the tree does not fit the type.
-pub fn read_tree<T: DeserializeOwned>(tree: &Value) -> Result<T, Error> {
-    serde_path_to_error::deserialize(tree).map_err(|error| {
+/// Returns [`Error::Unexpected`] if the JSON doesn't match `T`.
+pub fn read_tree<T: DeserializeOwned>(value: &Value) -> Result<T, Error> {
+    serde_path_to_error::deserialize(value).map_err(|error| {
         let path: Vec<_> = error.path().iter().filter_map(segment_name).collect();
         let message = error.into_inner().to_string();
         Error::Unexpected(if path.is_empty() {
@@ -186,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read_again() {
+    fn values_round_trip() {
         let record = Record {
             forms: vec![Form::Plain, Form::With(7)],
             late: true,
@@ -197,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_of_two_fields_counts_and_unknown_fields_are_ignored() {
+    fn last_duplicate_field_wins_and_unknown_fields_are_ignored() {
         let text = r#"{"future":{"a":[1]},"forms":1,"forms":["plain"]}"#;
         assert_eq!(
             read(text),
@@ -208,7 +214,7 @@ mod tests {
         );
     }
 
-    /// Fields that serde fills in, names that differ, and a field that is not saved between others.
+    /// Combines optional, skipped, renamed, and defaulted fields.
     #[derive(Debug, PartialEq, Deserialize)]
     struct Fields {
         first: Option<u8>,
@@ -226,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_found_by_their_names_and_missing_ones_filled_in() {
+    fn matches_fields_by_name_and_fills_in_defaults() {
         let fields = |first, renamed, defaulted, last| Fields {
             first,
             unsaved: 0,
@@ -247,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_the_path_to_the_mistake() {
+    fn errors_include_path_to_invalid_value() {
         for (text, error) in [
             ("{}", "missing field `forms`"),
             (
@@ -295,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn maps_have_numbers_as_names_and_lists_have_their_length() {
+    fn checks_numeric_map_keys_and_tuple_lengths() {
         let map = BTreeMap::from([(7_u32, Some("x".to_owned())), (10, None)]);
         let text = write(&map);
         assert_eq!(text, r#"{"7":"x","10":null}"#);
@@ -330,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn the_depth_is_bounded() {
+    fn rejects_deep_nesting() {
         let nested = |depth: usize| "[".repeat(depth) + &"]".repeat(depth);
         assert!(parse(&nested(127)).is_ok());
         assert_eq!(parse(&nested(128)), Err(Error::TooDeep));
@@ -339,20 +345,20 @@ mod tests {
         assert_eq!(
             parse(&format!(r#"["\"]",{}"#, nested(127))),
             Err(Error::TooDeep),
-            "a bracket in a string closes nothing"
+            "a closing bracket in a string shouldn't reduce the depth"
         );
         assert!(
             parse(&format!(r#"["{}\"{0}"]"#, "[".repeat(200))).is_ok(),
-            "nor does it open anything"
+            "opening brackets in a string shouldn't increase the depth"
         );
         assert!(
             parse(&format!("[{}[]]", "[],".repeat(1_000))).is_ok(),
-            "many in a row are not deep"
+            "sibling arrays shouldn't increase the depth"
         );
     }
 
     #[test]
-    fn what_is_no_json_is_not_called_deep() {
+    fn invalid_json_is_not_reported_as_too_deep() {
         for text in [
             "?".to_owned() + &"[".repeat(200),
             "\"".to_owned() + &"[".repeat(200),
@@ -363,14 +369,14 @@ mod tests {
     }
 
     #[test]
-    fn the_limit_of_serde_json_is_the_same() {
+    fn depth_limit_matches_serde_json() {
         let nested = |depth: usize| "[".repeat(depth) + &"]".repeat(depth);
         assert!(serde_json::from_str::<Value>(&nested(127)).is_ok());
         assert!(serde_json::from_str::<Value>(&nested(128)).is_err());
     }
 
     #[test]
-    fn the_size_is_bounded() {
+    fn rejects_oversized_text() {
         let text = " ".repeat(BYTES_MAX - 2) + "[]";
         assert!(parse(&text).is_ok());
         assert_eq!(parse(&(text + " ")), Err(Error::TooLarge));
