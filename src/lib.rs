@@ -1,12 +1,13 @@
 //! HSM Dojo, a training simulator for AWS CloudHSM clusters.
 //!
-//! The library is deterministic and does no I/O. It never reads a clock, the network, a file or a source of randomness.
-//! Instead, a front end passes in each input with a timestamp and performs the effects it gets back. The simulated
-//! environment and its terminals are plain values, which keeps saving, undo and testing simple.
+//! The library is deterministic and does no I/O. It never reads a clock, the network, a file, or a
+//! source of randomness. Instead, a front end passes in each input with a timestamp and performs
+//! the effects it gets back. The simulated environment and its terminals are plain values, which
+//! keeps saving, undo, and testing simple.
 //!
-//! To drive the simulator, create a [`lab::Lab`] from a [`lab::Start`], render the effects from [`lab::Lab::resume`],
-//! and then call [`lab::Lab::apply`] for each input. When an effect requests a wake-up, apply a tick at that time. This
-//! example activates a cluster:
+//! To drive the simulator, create a [`lab::Lab`] from a [`lab::Start`], render the effects from
+//! [`lab::Lab::resume`], and then call [`lab::Lab::apply`] for each input. When an effect requests
+//! a wake-up, apply a tick at that time. This example activates a cluster:
 //!
 //! ```
 //! use hsm_dojo::{
@@ -33,7 +34,8 @@
 //! assert!(!lab.save().contains("Kiyomizu7"));
 //! ```
 //!
-//! The API used in this example is stable across versions. See `ARCHITECTURE.md` for a guide to the rest of the code.
+//! The API used in this example is stable across versions. See `ARCHITECTURE.md` for a guide to the
+//! rest of the code.
 
 pub use dojo_base::{arguments, bytes, clock, console, crypto, event, program, saved, text};
 pub use dojo_cluster::{

@@ -1,22 +1,30 @@
-//! Lab time: a number that comes with every input.
+//! Simulated time.
 //!
-//! The core has no system clock, so that the same inputs at the same times give the same bytes. A front end counts
-//! microseconds since the lab began and passes them on. This module turns them into the dates that tools print.
+//! The simulator never reads the system clock, which keeps it deterministic. Instead, the front end
+//! passes a [`LabTime`] with every input. This module converts those timestamps to the dates that
+//! tools print.
 
 use serde::{Deserialize, Serialize};
 use time::{OffsetDateTime, format_description::parse_strftime_borrowed};
 
-/// Unix time, in seconds, at which lab time begins: 2023-05-12T14:02:11Z (`docs/reference/README.md`, "Data").
-const LAB_BEGINS_UNIX_SECONDS: u64 = 1_683_900_131;
+/// The Unix time of the lab epoch, 2023-05-12T14:02:11Z (`docs/reference/README.md`, "Data").
+const EPOCH_UNIX_SECONDS: u64 = 1_683_900_131;
 
-/// A moment of lab time, in microseconds since the lab began.
+const MICROS_PER_SECOND: u64 = 1_000_000;
+const SECONDS_PER_DAY: u64 = 86_400;
+
+/// The number of days from the lab epoch to 2026-09-14.
+const DAYS_UNTIL_2026_ERA: u64 = 1_221;
+
+/// A point in simulated time, in microseconds since the lab epoch (2023-05-12T14:02:11Z).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LabTime(u64);
 
-/// When a lab takes place. [`Era::versions`] lists what depends on it. Later eras compare as greater.
+/// When a lab takes place. [`Era::versions`] lists what depends on it. Later eras compare as
+/// greater.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Era {
-    /// May 2023: Amazon Linux 2, `hsm1.medium`, and both generations of the client.
+    /// May 2023: Amazon Linux 2, `hsm1.medium`, and both Client SDK 3 and Client SDK 5.
     #[default]
     #[serde(rename = "2023")]
     Y2023,
@@ -26,36 +34,36 @@ pub enum Era {
 }
 
 impl Era {
-    /// Returns the earliest time at which a lab of this era begins.
+    /// Returns the earliest time at which a lab in this era can start.
     pub const fn beginning(self) -> LabTime {
         match self {
             Self::Y2023 => LabTime(0),
-            Self::Y2026 => LabTime(1_221 * 86_400 * 1_000_000),
+            Self::Y2026 => LabTime(DAYS_UNTIL_2026_ERA * SECONDS_PER_DAY * MICROS_PER_SECOND),
         }
     }
 }
 
 impl LabTime {
-    /// Returns the moment of a Unix time in seconds. An earlier time gives the first moment.
+    /// Converts a Unix time in seconds. Times before the lab epoch are clamped to the epoch.
     pub const fn from_unix_seconds(seconds: u64) -> Self {
         Self(
             seconds
-                .saturating_sub(LAB_BEGINS_UNIX_SECONDS)
-                .saturating_mul(1_000_000),
+                .saturating_sub(EPOCH_UNIX_SECONDS)
+                .saturating_mul(MICROS_PER_SECOND),
         )
     }
 
-    /// Returns the moment `micros` microseconds after the lab began.
+    /// Creates the time that's `micros` microseconds after the lab epoch.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
     }
 
-    /// Returns the microseconds since the lab began.
+    /// Returns the number of microseconds since the lab epoch.
     pub const fn micros(self) -> u64 {
         self.0
     }
 
-    /// Returns the moment `micros` microseconds later, or the last moment that a number can hold.
+    /// Adds `micros` microseconds, saturating instead of overflowing.
     #[must_use]
     pub const fn plus_micros(self, micros: u64) -> Self {
         Self(self.0.saturating_add(micros))
@@ -63,43 +71,47 @@ impl LabTime {
 
     /// Returns the Unix time in microseconds.
     pub const fn unix_micros(self) -> u64 {
-        (LAB_BEGINS_UNIX_SECONDS * 1_000_000).saturating_add(self.0)
+        (EPOCH_UNIX_SECONDS * MICROS_PER_SECOND).saturating_add(self.0)
     }
 
-    /// Returns the date and time of day in UTC, to the second. A time beyond the calendar gives the last date.
+    /// Returns the UTC date and time, truncated to whole seconds. A time that's out of range is
+    /// clamped to the latest supported date.
     pub fn utc(self) -> OffsetDateTime {
-        i64::try_from(self.unix_micros() / 1_000_000)
-            .ok()
-            .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok())
+        unix_datetime(self.unix_micros() / MICROS_PER_SECOND)
             .unwrap_or(time::PrimitiveDateTime::MAX.assume_utc())
     }
 
-    /// Returns the microseconds within the second.
+    /// Returns the fractional part of the current second, in microseconds.
     pub const fn subsecond_micros(self) -> u64 {
-        self.unix_micros() % 1_000_000
+        self.unix_micros() % MICROS_PER_SECOND
     }
 
-    /// Returns date and time of day in a format of `strftime`, such as `%F %T`.
+    /// Formats the time in UTC with a `strftime` format string, such as `%F %T`.
     ///
     /// # Panics
-    /// Where the format is none. It is a constant of the program.
+    /// Panics if `format` is invalid. Use [`strftime`] for a format that comes from the user.
     pub fn format(self, format: &'static str) -> String {
-        strftime(self.utc(), format).expect("a format of strftime")
+        strftime(self.utc(), format).expect("the strftime format should be valid")
     }
 }
 
-/// Returns a date in a format of `strftime`; `None` where the format is none.
+/// Formats `date` with a `strftime` format string. Returns `None` if the format is invalid.
 pub fn strftime(date: OffsetDateTime, format: &str) -> Option<String> {
-    date.format(&parse_strftime_borrowed(format).ok()?).ok()
+    let items = parse_strftime_borrowed(format).ok()?;
+    date.format(&items).ok()
 }
 
-/// Formats a Unix time as a UTC date, such as `2026-09-14`. Unlike [`LabTime`], it may be before any lab begins.
+/// Formats a Unix time as a UTC date, such as `2026-09-14`. Unlike a [`LabTime`], the time can be
+/// before the lab epoch.
 pub fn unix_date(seconds: u64) -> String {
-    let time = i64::try_from(seconds)
-        .ok()
-        .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
-    time.map_or(time::Date::MAX, OffsetDateTime::date)
+    unix_datetime(seconds)
+        .map_or(time::Date::MAX, OffsetDateTime::date)
         .to_string()
+}
+
+fn unix_datetime(seconds: u64) -> Option<OffsetDateTime> {
+    let seconds = i64::try_from(seconds).ok()?;
+    OffsetDateTime::from_unix_timestamp(seconds).ok()
 }
 
 #[cfg(test)]
@@ -107,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lab_begins_on_the_documented_second() {
+    fn eras_start_at_documented_times() {
         assert_eq!(
             LabTime::default().format("%a %b %e %T %Y"),
             "Fri May 12 14:02:11 2023"

@@ -1,7 +1,7 @@
-//! Where programs write: output for the terminal, requests to the front end, and events for the lesson.
+//! Collects a program's output, its requests to the front end, and its events for the lesson.
 //!
-//! A program receives a [`Console`] with every event. It does not know where its output goes, or whether a person
-//! types.
+//! A program gets a [`Console`] along with each event that it handles. It writes the same way
+//! regardless of where its output ends up or where its input comes from.
 
 use crate::{
     clock::LabTime,
@@ -10,99 +10,102 @@ use crate::{
     text::{Meaning, Text, visible},
 };
 
-/// What a front end is to do, in order.
+/// An instruction for the front end. Effects must be carried out in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// What the learner typed at the prompt, as the terminal echoes it. A front end whose terminal driver echoes by
-    /// itself ignores it. `newline` is false where the entry was hidden or ended without Enter.
+    /// Echoes the learner's input. A front end ignores this if its terminal driver already echoes.
     Typed {
-        /// The echoed characters, secrets marked.
+        /// The text to echo, with any passwords marked as [`Meaning::Secret`].
         text: Text,
-        /// The terminal moves to a new line after it.
+        /// Whether to start a new line afterward. This is `false` if the input was hidden or didn't
+        /// end with Enter.
         newline: bool,
     },
-    /// Output of a program, with its own line breaks.
+    /// Prints a program's output. The front end doesn't add a line break.
     Print(Text),
-    /// What a program without a shell writes to its standard error. In a shell both streams lead to the terminal.
+    /// Prints to the standard error of a standalone tool. In a shell, both output streams go to the
+    /// terminal.
     PrintError(Text),
-    /// A notice of the simulator itself, to be shown apart from the output of the tools.
+    /// Shows a message from the simulator itself, set apart from program output.
     Notice(String),
-    /// A notice that something of the real tools is not simulated: the command was not run.
+    /// Shows a notice that a command didn't run because it uses a feature that isn't simulated.
     NotSimulated(String),
-    /// The screen is cleared.
+    /// Clears the screen.
     Clear,
-    /// The program waits for a line at this prompt.
+    /// Shows a prompt and waits for the learner's input.
     Prompt(Prompt),
-    /// The program runs and wants a tick at this time.
+    /// Asks the front end to send a tick at this time so that the running program can continue.
     WakeAt(LabTime),
-    /// A program without a shell asks for the bytes of a file, at a path as typed. The result is an input.
+    /// Reads a file for a standalone tool, given the path that the user typed. The front end sends
+    /// the contents back as an input.
     ReadFile(String),
-    /// A program without a shell asks for the digest of a file. The front end answers with a file input that holds the
+    /// Hashes a file for a standalone tool. The front end sends back a file input that contains the
     /// digest instead of the contents.
     DigestFile {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The hash function.
+        /// The hash function to apply to the file's contents.
         hash: Hash,
     },
-    /// A program without a shell asks for a file to be written. The result is an input.
+    /// Writes a file for a standalone tool. The front end sends the result back as an input.
     WriteFile {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The bytes.
+        /// The file's complete new contents.
         bytes: Vec<u8>,
     },
-    /// The program waits for a cryptographic job. Its answer is an input.
+    /// Runs a cryptographic job. The front end sends the job's output back as an input.
     RunJob(Job),
-    /// The program hasn't been downloaded yet. Only the web app's trial copy of a lab gets this, and is then discarded.
+    /// Signals that the program's code hasn't been downloaded yet. This only happens in the
+    /// throwaway copy of a lab that the web app uses to try out an input.
     AwaitCode,
-    /// The learner edits a text. The result is an input: the text that was saved, or a failure where the learner has
-    /// left without saving.
+    /// Opens a file in the front end's editor. The front end sends back an input with the saved
+    /// text, or a failure if the learner quit without saving.
     Edit(Editing),
-    /// The lesson's progress has changed.
+    /// Signals that the learner's progress through the lesson has changed.
     Progress,
-    /// A coach's note, by its id in the lesson.
+    /// Shows the lesson's coach note with this ID.
     Coach(String),
-    /// The last program of the terminal has ended with this status.
+    /// Signals that the terminal's last program exited with this status.
     Exit(i32),
 }
 
-/// A file that the learner edits.
+/// A file for the front end to open in its editor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Editing {
-    /// Its path.
+    /// The file's path on the emulated machine.
     pub path: String,
-    /// Its text; empty for a new file.
+    /// The file's current contents, or an empty string for a new file.
     pub text: String,
-    /// The text in the editor, once the learner has typed there.
+    /// The unsaved text in the editor, or `None` if the learner hasn't changed anything yet.
     pub draft: Option<String>,
 }
 
-/// A prompt that waits for a line.
+/// A request for terminal input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prompt {
-    /// The characters in front of the entry.
+    /// The text to show before the cursor, such as `aws-cloudhsm>`.
     pub text: String,
-    /// What is asked for.
+    /// How the front end should read and echo the input.
     pub kind: PromptKind,
 }
 
-/// What a prompt asks for.
+/// How a front end treats the input at a [`Prompt`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PromptKind {
-    /// A command; it opens a new block on the screen and joins the history.
+    /// A command, which starts a new block on the screen and is added to the history.
     Command,
-    /// An answer to a question of the running command.
+    /// An answer to a question from the running command.
     Answer,
-    /// An answer that is not echoed.
+    /// An answer that isn't echoed, such as a password.
     Hidden,
-    /// One key, which acts without Enter, as at the end of a page. `/` and `:` begin a line that ends with Enter. The
-    /// prompt goes when it is answered.
+    /// A single keypress that takes effect without Enter, as in a pager. The exceptions are `/` and
+    /// `:`, which start a line that ends with Enter. The prompt is erased once it's answered.
     Key,
 }
 
 impl Prompt {
-    /// Returns a prompt for a command.
+    /// Creates a prompt for a new command, such as a shell prompt.
     pub fn command(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -110,7 +113,7 @@ impl Prompt {
         }
     }
 
-    /// Returns a prompt for an answer.
+    /// Creates a prompt for a question that a running command asks.
     pub fn answer(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -118,7 +121,7 @@ impl Prompt {
         }
     }
 
-    /// Returns a prompt for an answer that is not echoed.
+    /// Creates a prompt whose input isn't echoed, such as a password prompt.
     pub fn hidden(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -126,7 +129,7 @@ impl Prompt {
         }
     }
 
-    /// Returns a prompt for one key.
+    /// Creates a prompt that reads a single keypress. See [`PromptKind::Key`].
     pub fn key(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -134,13 +137,13 @@ impl Prompt {
         }
     }
 
-    /// Returns true when the terminal echoes the entry.
+    /// Returns `true` if the terminal should show what the learner types.
     pub fn echoes(&self) -> bool {
         self.kind != PromptKind::Hidden
     }
 }
 
-/// Collects what programs print, ask and report during one input.
+/// Collects the [`Effect`]s and [`ToolEvent`]s that programs produce while handling one input.
 #[derive(Debug, Default)]
 pub struct Console {
     effects: Vec<Effect>,
@@ -148,23 +151,24 @@ pub struct Console {
 }
 
 impl Console {
-    /// Prints text. Control characters become visible; line breaks are the caller's.
+    /// Prints `text` without adding a line break. Control characters other than tabs and newlines
+    /// are escaped.
     pub fn print(&mut self, text: &str) {
         self.ask(Effect::Print(output(text)));
     }
 
-    /// Writes text to standard error, in the same way.
+    /// Like [`Self::print`], but writes to standard error.
     pub fn error(&mut self, text: &str) {
         self.ask(Effect::PrintError(output(text)));
     }
 
-    /// Prints text and a line break.
+    /// Prints `text` followed by a line break.
     pub fn line(&mut self, text: &str) {
         self.print(text);
         self.print("\n");
     }
 
-    /// Shows a notice of the simulator itself.
+    /// Shows a message from the simulator itself, set apart from program output.
     pub fn notice(&mut self, text: impl Into<String>) {
         self.effects.push(Effect::Notice(text.into()));
     }
@@ -174,59 +178,58 @@ impl Console {
         self.effects.extend(cause.map(Effect::Notice));
     }
 
-    /// Says that something of the real tools is not simulated.
+    /// Tells the learner that a feature of the real tools isn't simulated.
     pub fn not_simulated(&mut self, text: impl Into<String>) {
         self.effects.push(Effect::NotSimulated(text.into()));
     }
 
-    /// Asks the front end for something. Output joins the output before it.
+    /// Queues an effect for the front end. Consecutive [`Effect::Print`]s are merged into one.
     pub fn ask(&mut self, effect: Effect) {
         match (self.effects.last_mut(), effect) {
             (Some(Effect::Print(last)), Effect::Print(text)) => {
-                text.0
-                    .into_iter()
-                    .for_each(|span| last.push(span.meaning, span.text));
+                for span in text.0 {
+                    last.push(span.meaning, span.text);
+                }
             }
             (_, effect) => self.effects.push(effect),
         }
     }
 
-    /// Returns true if the last effect cleared the screen.
+    /// Returns `true` if the last effect cleared the screen.
     pub fn is_cleared(&self) -> bool {
         matches!(self.effects.last(), Some(Effect::Clear))
     }
 
-    /// Reports what happened.
+    /// Records an event that the lesson's goals and coach notes can match.
     pub fn report(&mut self, event: ToolEvent) {
         self.events.push(event);
     }
 
-    /// Returns the events that were reported.
+    /// Returns the events reported so far, oldest first.
     pub fn events(&self) -> &[ToolEvent] {
         &self.events
     }
 
-    /// Returns the events that were reported since the last call.
+    /// Removes and returns the events reported so far.
     pub fn take_events(&mut self) -> Vec<ToolEvent> {
         std::mem::take(&mut self.events)
     }
 
-    /// Reports what was printed during this input, if anything was.
+    /// Reports all of the standard output so far as one [`ToolEvent::Printed`]. Does nothing if
+    /// there was no output.
     pub fn report_printed(&mut self) {
-        let printed = |effect: &Effect| {
+        let mut printed = String::new();
+        for effect in &self.effects {
             if let Effect::Print(text) = effect {
-                text.plain()
-            } else {
-                String::new()
+                printed.push_str(&text.plain());
             }
-        };
-        let printed: String = self.effects.iter().map(printed).collect();
+        }
         if !printed.is_empty() {
             self.report(ToolEvent::Printed { text: printed });
         }
     }
 
-    /// Returns the effects in order.
+    /// Returns the effects in order, discarding the events.
     pub fn into_effects(self) -> Vec<Effect> {
         self.effects
     }
@@ -237,26 +240,31 @@ impl Console {
     }
 }
 
-/// Returns output with its control characters made visible, except tabs and line breaks.
 fn output(text: &str) -> Text {
-    Text::of(Meaning::Output, shown(text))
+    Text::of(Meaning::Output, escape_output(text))
 }
 
-/// Returns the same for an error of a tool, which may repeat a password of the line that it is about.
+/// Converts `text` to terminal output, marking each of the `passwords` in it as a secret.
+///
+/// Use this for error messages that quote a command line, so that the passwords are masked when the
+/// screen is saved. Control characters are escaped as in [`Console::print`].
 pub fn output_hiding<'a>(text: &str, passwords: impl IntoIterator<Item = &'a str>) -> Text {
-    passwords
-        .into_iter()
-        .fold(output(text), |text, password| text.hiding(&shown(password)))
+    let mut text = output(text);
+    for password in passwords {
+        text = text.hiding(&escape_output(password));
+    }
+    text
 }
 
-fn shown(text: &str) -> String {
-    let mut shown = String::with_capacity(text.len());
-    for part in text.split_inclusive(['\n', '\t']) {
-        let body = part.strip_suffix(['\n', '\t']).unwrap_or(part);
-        shown.push_str(&visible(body));
-        shown.push_str(&part[body.len()..]);
+/// Escapes all control characters except tabs and newlines.
+fn escape_output(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for segment in text.split_inclusive(['\n', '\t']) {
+        let body = segment.strip_suffix(['\n', '\t']).unwrap_or(segment);
+        escaped.push_str(&visible(body));
+        escaped.push_str(&segment[body.len()..]);
     }
-    shown
+    escaped
 }
 
 #[cfg(test)]
@@ -264,7 +272,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn output_is_joined_and_escape_codes_become_visible() {
+    fn merges_output_and_escapes_control_characters() {
         let mut console = Console::default();
         console.print("a\x1b[2J");
         console.line("\tb");
@@ -275,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn output_that_repeats_a_password_marks_it() {
+    fn marks_passwords_in_output_as_secrets() {
         let text =
             Text::of(Meaning::Secret, "hunter2^[").with(Meaning::Output, ": no such command\n");
         assert_eq!(

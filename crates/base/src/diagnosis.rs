@@ -1,14 +1,14 @@
 //! Explains why a tool rejected a file.
 //!
-//! The real tools report a file in the wrong encoding or format with a generic error. A simulated tool prints that same
-//! error and then adds a notice from this module. Call it only after a file has been rejected: it names the likely
-//! cause, and doesn't decide what a tool accepts.
+//! The real tools report a file in the wrong encoding or format with a generic error. A simulated
+//! tool prints that same error and then adds a notice from this module. Call it only after a file
+//! has been rejected: it names the likely cause and doesn't decide what a tool accepts.
 
 use std::fmt;
 
 use crate::saved;
 
-const UTF_8_MARK: &[u8] = b"\xef\xbb\xbf";
+const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
 /// The longest PEM label that's repeated in a notice. Real labels are much shorter.
 const LABEL_MAX: usize = 64;
@@ -57,46 +57,60 @@ pub enum Cause {
 
 /// The reason a file isn't what a tool expected.
 ///
-/// It displays as the rest of a sentence that starts with the file's name, followed by the fix: "is in UTF-16. Save it
-/// as UTF-8 without a byte-order mark."
+/// It displays as the rest of a sentence that starts with the file's name, followed by the fix: "is
+/// in UTF-16. Save it as UTF-8 without a byte-order mark."
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnosis {
     /// What the file should have been.
     pub expected: Expected,
-    /// What's wrong with it.
+    /// What's wrong with the file.
     pub cause: Cause,
 }
 
 /// Finds the reason a file was rejected, or returns `None` if its encoding and format look right.
 pub fn diagnose(bytes: &[u8], expected: Expected) -> Option<Diagnosis> {
-    let cause = match expected {
-        _ if bytes.trim_ascii().is_empty() => Cause::Empty,
-        _ if matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => Cause::Utf16,
-        _ if expected != Expected::Binary && is_unmarked_utf_16(bytes) => Cause::Utf16,
-        // The readers of keys skip a byte-order mark, as OpenSSL does, so it's never why a key was rejected.
-        Expected::PublicKey | Expected::PrivateKey => {
-            pem_cause(bytes.strip_prefix(UTF_8_MARK).unwrap_or(bytes), expected)?
-        }
-        _ if bytes.starts_with(UTF_8_MARK) => Cause::ByteOrderMark,
-        Expected::Certificate => pem_cause(bytes, expected)?,
-        Expected::Json => Cause::JsonSyntax(
-            saved::parse(&String::from_utf8_lossy(bytes))
-                .err()?
-                .to_string(),
-        ),
-        Expected::Text | Expected::Binary => return None,
-    };
+    let cause = find_cause(bytes, expected)?;
     Some(Diagnosis { expected, cause })
 }
 
-/// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`], with `name` in the
-/// commands that it suggests.
+/// Returns the notice for a rejected file: `name` followed by the result of [`diagnose`], with
+/// `name` in the commands that it suggests.
 pub fn explain(name: &str, bytes: &[u8], expected: Expected) -> Option<String> {
-    diagnose(bytes, expected)
-        .map(|diagnosis| format!("{name} {}", diagnosis.to_string().replace("FILE", name)))
+    let explanation = diagnose(bytes, expected)?.to_string().replace("FILE", name);
+    Some(format!("{name} {explanation}"))
 }
 
-/// Recognizes UTF-16 text without a byte-order mark by the zero bytes in its first two ASCII characters.
+fn find_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
+    if bytes.trim_ascii().is_empty() {
+        return Some(Cause::Empty);
+    }
+    let has_utf_16_bom = matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
+    if has_utf_16_bom || (expected != Expected::Binary && is_unmarked_utf_16(bytes)) {
+        return Some(Cause::Utf16);
+    }
+
+    // The key parsers skip a byte-order mark, as OpenSSL does, so it's never why a key was
+    // rejected.
+    let is_key = matches!(expected, Expected::PublicKey | Expected::PrivateKey);
+    if !is_key && bytes.starts_with(UTF_8_BOM) {
+        return Some(Cause::ByteOrderMark);
+    }
+    let bytes = bytes.strip_prefix(UTF_8_BOM).unwrap_or(bytes);
+
+    match expected {
+        Expected::Certificate | Expected::PublicKey | Expected::PrivateKey => {
+            pem_cause(bytes, expected)
+        }
+        Expected::Json => {
+            let error = saved::parse(&String::from_utf8_lossy(bytes)).err()?;
+            Some(Cause::JsonSyntax(error.to_string()))
+        }
+        Expected::Text | Expected::Binary => None,
+    }
+}
+
+/// Recognizes UTF-16 text without a byte-order mark by the zero bytes in its first two ASCII
+/// characters.
 fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     matches!(
         bytes,
@@ -104,7 +118,7 @@ fn is_unmarked_utf_16(bytes: &[u8]) -> bool {
     )
 }
 
-/// Returns true if the bytes are exactly one DER `SEQUENCE`, as every key and certificate is.
+/// Returns `true` if the bytes are exactly one DER `SEQUENCE`, as every key and certificate is.
 fn is_der(bytes: &[u8]) -> bool {
     match bytes {
         [0x30, 0x82, high, low, content @ ..] => {
@@ -121,6 +135,7 @@ fn pem_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
     if is_der(bytes) {
         return Some(Cause::Der);
     }
+
     let text = String::from_utf8_lossy(bytes);
     if ["ssh-", "ecdsa-sha2-", "---- BEGIN SSH2"]
         .iter()
@@ -128,6 +143,7 @@ fn pem_cause(bytes: &[u8], expected: Expected) -> Option<Cause> {
     {
         return Some(Cause::OpenSsh);
     }
+
     let blocks = pem::parse_many(bytes).unwrap_or_default();
     let Some(first) = blocks.first() else {
         return Some(if text.contains("-----BEGIN ") {
@@ -180,43 +196,58 @@ impl fmt::Display for Diagnosis {
         let noun = self.expected.noun();
         match &self.cause {
             Cause::Empty => f.write_str("is empty. Check the command that created it."),
-            Cause::ByteOrderMark | Cause::Utf16 if self.expected == Expected::Binary => f.write_str(
-                "was saved as text, which corrupts binary data. Create it again with OpenSSL's -out option or a binary \
-                 copy, not with PowerShell's > or an editor.",
-            ),
+            Cause::ByteOrderMark | Cause::Utf16 if self.expected == Expected::Binary => f
+                .write_str(
+                    "was saved as text, which corrupts binary data. Create it again with OpenSSL's \
+                 -out option or a binary copy, not with PowerShell's > or an editor.",
+                ),
             Cause::ByteOrderMark => write!(f, "begins with a byte-order mark. {SAVE_AS_UTF_8}"),
             Cause::Utf16 => write!(f, "is in UTF-16. {SAVE_AS_UTF_8}"),
             Cause::Der => write!(
                 f,
-                "is in DER format, not PEM. Convert the {noun} with: openssl {} -inform DER -in FILE -out FILE.pem",
+                "is in DER format, not PEM. Convert the {noun} with: \
+                 openssl {} -inform DER -in FILE -out FILE.pem",
                 self.expected.openssl_command()
             ),
-            Cause::OpenSsh if self.expected == Expected::PublicKey => {
-                f.write_str("is in OpenSSH format, not PEM. Convert it with: ssh-keygen -e -m PKCS8 -f FILE")
-            }
-            Cause::OpenSsh => write!(f, "is an OpenSSH public key. Use a {noun} in PEM format instead."),
+            Cause::OpenSsh if self.expected == Expected::PublicKey => f.write_str(
+                "is in OpenSSH format, not PEM. Convert it with: \
+                 ssh-keygen -e -m PKCS8 -f FILE",
+            ),
+            Cause::OpenSsh => write!(
+                f,
+                "is an OpenSSH public key. Use a {noun} in PEM format instead."
+            ),
             Cause::PemType(label) => {
                 write!(f, "is {} (BEGIN {label}). ", describe(label))?;
                 match conversion(label, self.expected) {
-                    Some(command) => write!(f, "Get the {noun} in the expected format with: {command}"),
+                    Some(command) => {
+                        write!(f, "Get the {noun} in the expected format with: {command}")
+                    }
                     None => write!(f, "Use the {noun} instead."),
                 }
             }
-            Cause::Encrypted => {
-                f.write_str("is protected by a passphrase. Decrypt it with: openssl pkey -in FILE -out FILE.pem")
-            }
+            Cause::Encrypted => f.write_str(
+                "is protected by a passphrase. Decrypt it with: \
+                 openssl pkey -in FILE -out FILE.pem",
+            ),
             Cause::DamagedPem => write!(
                 f,
-                "doesn't contain a complete {noun}: the PEM block is truncated or corrupt. Copy it again, including \
-                 the BEGIN and END lines."
+                "doesn't contain a complete {noun}: the PEM block is truncated or corrupt. Copy it \
+                 again, including the BEGIN and END lines."
             ),
-            Cause::NotPem => write!(f, "isn't a {noun} in PEM format: it has no -----BEGIN line."),
-            Cause::JsonSyntax(error) => write!(f, "isn't valid JSON: {error}. Fix the syntax and try again."),
+            Cause::NotPem => write!(
+                f,
+                "isn't a {noun} in PEM format: it has no -----BEGIN line."
+            ),
+            Cause::JsonSyntax(error) => write!(
+                f,
+                "isn't valid JSON: {error}. Fix the syntax and try again."
+            ),
         }
     }
 }
 
-/// Says in plain words what a PEM block with this label holds.
+/// Returns a plain-English description of a PEM block with this label.
 fn describe(label: &str) -> &'static str {
     match label {
         "CERTIFICATE" => "a certificate",
@@ -230,7 +261,7 @@ fn describe(label: &str) -> &'static str {
     }
 }
 
-/// Returns the command that extracts what's expected from a PEM block with this label, if there is one.
+/// Returns a command that extracts the expected data from a PEM block with this label, if any can.
 fn conversion(label: &str, expected: Expected) -> Option<&'static str> {
     Some(match (expected, label) {
         (_, "OPENSSH PRIVATE KEY") => return None,
@@ -328,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn a_notice_names_the_file_the_cause_and_the_fix() {
+    fn notice_includes_file_name_cause_and_fix() {
         assert_eq!(
             explain(
                 "a.pem",
@@ -336,12 +367,13 @@ mod tests {
                 Expected::PublicKey
             )
             .unwrap(),
-            "a.pem is a public key in PKCS #1 format (BEGIN RSA PUBLIC KEY). Get the public key in the expected format \
-             with: openssl rsa -RSAPublicKey_in -in a.pem -pubout"
+            "a.pem is a public key in PKCS #1 format (BEGIN RSA PUBLIC KEY). Get the public key in \
+             the expected format with: openssl rsa -RSAPublicKey_in -in a.pem -pubout"
         );
         assert_eq!(
             explain("token", b"{\n\"a\": 1,\n}", Expected::Json).unwrap(),
-            "token isn't valid JSON: trailing comma at line 3 column 1. Fix the syntax and try again."
+            "token isn't valid JSON: trailing comma at line 3 column 1. Fix the syntax and try \
+             again."
         );
     }
 }

@@ -1,7 +1,8 @@
 //! What programs report while they run, so that lessons can react to it.
 //!
-//! Events aren't saved, and they never contain the password of a command that was understood. Lessons refer to events
-//! and their fields by the kebab-case forms of the names here, which `crates/lesson/src/events.rs` lists.
+//! Events aren't saved, and they never contain the password from a command that parsed
+//! successfully. Lessons refer to events and their fields by their serialized, kebab-case names,
+//! which `crates/lesson/src/events.rs` lists.
 
 use serde::Serialize;
 use strum::{EnumIter, IntoStaticStr};
@@ -25,7 +26,7 @@ pub enum ToolEvent {
     ProgramStarted { program: &'static str },
     /// An HSM tool exited.
     ProgramEnded { program: &'static str, status: i32 },
-    /// A program that was reading a file, a pipe or a here-document exited.
+    /// A program that was reading a file, pipe, or here-document exited.
     ScriptEnded { program: &'static str },
     /// Everything that one input printed to standard output.
     Printed { text: String },
@@ -41,9 +42,11 @@ pub enum ToolEvent {
     PublicKeyShown { of: String },
     /// `diff` or `cmp` found that two public key files are identical.
     PublicKeysEqual,
-    /// `openssl verify` accepted a chain of `length` certificates. `root` is the common name of the last one.
+    /// `openssl verify` accepted a chain of `length` certificates. `root` is the common name of the
+    /// last one.
     ChainVerified { root: String, length: usize },
     /// An `aws` command succeeded.
+    #[strum(serialize = "service-answered")]
     ServiceAnswered { operation: String },
     /// A shell command contained a word in angle brackets.
     PlaceholderTyped,
@@ -51,14 +54,17 @@ pub enum ToolEvent {
     PasswordShown { alone: bool },
     /// A shell command was entered in an HSM tool.
     ShellCommandTyped,
-    /// `answer` is the choice in lowercase or `invalid`. For a free-text prompt, it's `given` or `blank`.
+    /// The learner answered a prompt. `answer` is the choice in lowercase, or `invalid`. For a
+    /// free-text prompt, it's `given` or `blank`.
     PromptAnswered {
         prompt: InputKind,
         answer: &'static str,
     },
     /// A command failed.
+    #[strum(serialize = "command-refused")]
     CommandRefused(Rejection),
-    /// A login failed because the user is locked out. `new` is set if this attempt caused the lockout.
+    /// A login failed because the user is locked out. `new` is set if this attempt caused the
+    /// lockout.
     LockedOut {
         user_type: String,
         user: String,
@@ -100,11 +106,12 @@ pub enum ToolEvent {
     Changed(HsmChange, EventOrigin),
 }
 
-/// A change that a tool made on one HSM. `placeholder` means that the password is in angle brackets.
+/// A change that a tool made on one HSM. `placeholder` means that the password is in angle
+/// brackets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, EnumIter, IntoStaticStr)]
 #[serde(untagged, rename_all_fields = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
-#[allow(missing_docs, reason = "the names say what happened")]
+#[allow(missing_docs, reason = "most variants are self-explanatory")]
 pub enum HsmChange {
     UserCreated {
         user_type: String,
@@ -119,7 +126,7 @@ pub enum HsmChange {
     UserRestored {
         user: String,
     },
-    /// The origin is the HSM that received the user.
+    /// A user was copied between HSMs. The event's [`EventOrigin`] has the destination's address.
     UserSynced {
         id: u32,
         user: String,
@@ -160,12 +167,13 @@ pub enum HsmChange {
     KeySaved(EventKey),
 }
 
-/// The key that an event is about. For a new key pair it's the private key, and for wrapping it's the payload.
+/// The key that an event is about. For a new key pair, it's the private key. For wrapping, it's the
+/// payload.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct EventKey {
-    /// The key's label.
+    /// The key's `label` attribute, which is how lessons identify it.
     pub label: String,
-    /// `secret`, `public` or `private`.
+    /// The key class: `secret`, `public`, or `private`.
     pub class: &'static str,
 }
 
@@ -178,9 +186,9 @@ pub struct EventOrigin {
     pub by: String,
     /// The HSM's IP address.
     pub address: String,
-    /// The command went to this HSM only, in CMU's server mode.
+    /// Whether the command went to only this HSM, in CMU's server mode.
     pub alone: bool,
-    /// The tool was started for this one command.
+    /// Whether the tool ran in single command mode instead of interactively.
     pub single: bool,
 }
 
@@ -190,7 +198,7 @@ pub struct EventOrigin {
 pub struct Rejection {
     /// The program that rejected the command.
     pub program: &'static str,
-    /// Empty if the failure wasn't about a particular command.
+    /// The name of the command, or an empty string if the failure wasn't about a particular one.
     pub command: String,
     /// An ID from section 4 of `docs/reference/errors.md`.
     pub reason: &'static str,
@@ -198,14 +206,14 @@ pub struct Rejection {
     pub user_type: Option<String>,
     /// The user that the command named.
     pub user: Option<String>,
-    /// The command's password is in angle brackets.
+    /// Whether the command's password is in angle brackets.
     pub placeholder: bool,
-    /// The command's password is that user's password on at least one HSM.
+    /// Whether the command's password is correct for that user on at least one HSM.
     pub right_password: bool,
 }
 
 impl ToolEvent {
-    /// Reports a failed command that doesn't involve a user or a password.
+    /// Creates the event for a failed command that doesn't involve a user or password.
     pub fn refused(program: &'static str, command: &str, reason: &'static str) -> Self {
         Self::CommandRefused(Rejection {
             program,
@@ -223,7 +231,8 @@ impl ToolEvent {
         }
     }
 
-    /// Returns the names and values that a lesson can match. An optional field without a value is `None`.
+    /// Returns the names and values that a lesson can match. An optional field without a value is
+    /// `None`.
     pub fn fields(&self) -> Vec<(String, Option<String>)> {
         match self {
             // Each of these names selects a different way to search the text.
@@ -240,13 +249,16 @@ fn fields_of(value: &impl Serialize) -> Vec<(String, Option<String>)> {
     let Value::Object(fields) = saved::write_tree(value) else {
         return Vec::new();
     };
-    let text = |value| match value {
+    fields
+        .into_iter()
+        .map(|(name, value)| (name, field_text(value)))
+        .collect()
+}
+
+fn field_text(value: Value) -> Option<String> {
+    match value {
         Value::Null => None,
         Value::String(text) => Some(text),
         other => Some(other.to_string()),
-    };
-    fields
-        .into_iter()
-        .map(|(name, value)| (name, text(value)))
-        .collect()
+    }
 }

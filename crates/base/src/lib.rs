@@ -1,5 +1,17 @@
-//! What the crates of HSM Dojo share: lab time, text with a meaning, the form of a program, its console and its events,
-//! command lines, and saving.
+//! The foundation that every other HSM Dojo crate builds on.
+//!
+//! The simulator does no I/O, so this crate defines the values that take its place. A simulated
+//! program receives a [`program::Event`], writes to a [`console::Console`], and reports what it's
+//! [waiting for](program::Waiting). A front end then carries out the resulting
+//! [`console::Effect`]s.
+//!
+//! - [`program`], [`console`], [`event`], and [`replay`] make up the interface between programs,
+//!   front ends, and lessons.
+//! - [`clock`] has simulated time, and [`versions`] lists the software of each era.
+//! - [`text`], [`arguments`], and [`diagnosis`] help programs format output, parse command lines,
+//!   and explain why they rejected a file.
+//! - [`crypto`] describes cryptographic jobs, which the `dojo-jobs` crate runs.
+//! - [`saved`] and [`bytes`] convert state to and from JSON.
 
 pub mod arguments;
 pub mod bytes;
@@ -14,5 +26,5 @@ pub mod saved;
 pub mod text;
 pub mod versions;
 
-/// The name by which notices speak of the simulator.
+/// The product name, for notices in which the simulator refers to itself.
 pub const SIMULATOR: &str = "HSM Dojo";

@@ -1,10 +1,11 @@
-//! The form that every program has: what happens to it, what it waits for, and how it ends.
+//! The interface between a simulated program and the session that runs it.
 //!
-//! A program is a plain value, so it can be saved at any moment. It handles one [`Event`] at a time together with its
-//! context, and changes its state. What it waits for next follows from its state ([`Waiting`]), so a terminal can
-//! be painted again after a reload. A program does not touch a file that may be one of the real machine: it asks for it
-//! with a [`FileRequest`] and receives the result as an event. In the same way it asks for what takes long to compute,
-//! with a [`Job`].
+//! A program is a state machine that handles one [`Event`] at a time. It's a plain value, so it can
+//! be saved at any point. What it's [`Waiting`] for is derived from its state, which lets a front
+//! end redraw the terminal after a reload.
+//!
+//! A program never opens a file that might be on the real machine. It makes a [`FileRequest`] and
+//! receives the result as an event. Slow computations work the same way, as a [`Job`].
 
 use serde::Serialize;
 use strum::IntoStaticStr;
@@ -15,88 +16,92 @@ use crate::{
     crypto::{Job, JobOutput, keys::Hash},
 };
 
-/// Something that happens to a program.
+/// An input for a program to handle.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// The program starts with these arguments, without its name.
+    /// The program was launched with these arguments, which don't include its name.
     Started(Vec<String>),
-    /// A line was submitted at its prompt, without the line break.
+    /// A line was entered at the program's prompt. The line break isn't included.
     Line(String),
-    /// Bytes came over its standard input, which is a pipe or a file.
+    /// Data arrived on standard input from a pipe or file.
     Bytes(Vec<u8>),
-    /// Its standard input has ended: Ctrl-D, or the end of a pipe.
+    /// Standard input reached its end, or the user pressed Ctrl-D.
     EndOfInput,
-    /// Ctrl-C.
+    /// The user pressed Ctrl-C.
     Interrupt,
-    /// The time that it asked for has come, or its turn.
+    /// The program can resume after [`Waiting::Time`] or [`Waiting::Turn`].
     Time,
-    /// The programs that it has started have ended, the last of them with this status.
+    /// All of the program's child processes have exited. The value is the last one's exit status.
     ProgramsEnded(i32),
-    /// The file that it asked for: its bytes or its digest, or no bytes for a file that was written.
+    /// A [`FileRequest`] finished. On success, the value is the file's contents or digest, or empty
+    /// for a write.
     File(Result<Vec<u8>, FileFailure>),
-    /// What the job has given that it asked for.
+    /// The [`Job`] that the program was waiting for finished with this output.
     Job(JobOutput),
 }
 
-/// What a program waits for.
+/// What a program needs before it can continue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Waiting {
-    /// A line at a prompt.
+    /// A line of input at this prompt.
     Line(Prompt),
-    /// Bytes of its standard input, without a prompt.
+    /// Data on standard input. No prompt is shown.
     Input,
-    /// A line from the keyboard, also where its standard input is a pipe.
+    /// Input from the keyboard, even if standard input is a pipe.
     Keyboard(Prompt),
-    /// Its next turn: it has more to do, and lets others work in between.
+    /// Its next turn. The program has more work to do, but is yielding to other processes.
     Turn,
-    /// A time.
+    /// The clock to reach this time.
     Time(LabTime),
-    /// A file of the machine that it runs on.
+    /// The result of a file operation on the machine that the program runs on.
     File(FileRequest),
-    /// The answer to a cryptographic job.
+    /// The output of a cryptographic job.
     Job(Job),
-    /// Its own code, which a front end loads on demand.
+    /// The program's own code, which the front end loads on demand.
     Code,
-    /// The editor of the front end, for the file at this path. What is saved there comes as [`Event::File`]; a failure
-    /// means that the editor was left. Until then its text comes as [`Event::Bytes`] after each change.
+    /// The user to finish editing the file at this path in the front end's editor.
+    ///
+    /// After each change, the program receives the draft as [`Event::Bytes`]. When the editor
+    /// closes, it receives an [`Event::File`] with the saved text, or a failure if the user quit
+    /// without saving.
     Editor(String),
 }
 
-/// A file that a program asks for. The path is as typed. It is resolved against the program's folder when the request
-/// is served.
+/// A file operation that a program requests. A relative path is resolved against the program's
+/// working directory when the request is handled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileRequest {
-    /// The bytes of a file.
+    /// Reads a whole file.
     Read {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
     },
-    /// The digest of a file. Whoever serves the request reads the file as a stream, so it can have any size.
+    /// Hashes a file. The file is read as a stream, so it can be any size.
     Digest {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The hash function.
+        /// The hash function to apply to the file's contents.
         hash: Hash,
     },
-    /// A file is to hold these bytes.
+    /// Creates or overwrites a file.
     Write {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The bytes.
+        /// The file's complete new contents.
         bytes: Vec<u8>,
     },
 }
 
-/// A requested file could not be read or written: it is missing, or the program's user may not do that.
+/// The error for a failed [`FileRequest`], such as when the file is missing or access is denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileFailure;
 
-/// Whether a program continues after an event.
+/// Whether a program is still running after it handles an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It continues, and waits for what its state says.
+    /// The program is now [`Waiting`] for its next event.
     Running,
-    /// It has ended with this exit status.
+    /// The program exited with this status.
     Ended(i32),
 }
 
@@ -108,15 +113,16 @@ pub enum InputKind {
     /// A new command.
     #[default]
     Command,
-    /// The rest of a command that spans several lines.
+    /// The next line of a command that spans several lines.
+    #[strum(serialize = "rest")]
     Rest,
     /// A password, which isn't echoed.
     Hidden,
     /// Yes or no, before a command continues.
     Confirm,
-    /// Whether to retry, ignore or abort after a failure.
+    /// Whether to retry, ignore, or abort after a failure.
     Retry,
-    /// Whether to retry, roll back or ignore after a failure.
+    /// Whether to retry, roll back, or ignore after a failure.
     Rollback,
     /// Whether to trust an SSH host key.
     HostKey,

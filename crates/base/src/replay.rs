@@ -1,9 +1,13 @@
-//! Commands that wait in the middle of their work, and have no states of their own.
+//! Lets a command wait for input without being written as a state machine.
 //!
-//! Such a command is a plain function. Where it needs a line, a file or a job, it asks its [`Replay`] and stops with
-//! `?`. Its program waits, records what comes, and calls the function again from its start. This time the replay has
-//! the answer. So only the answers are saved, and a command asks before it changes anything. What must not be done
-//! twice is [kept](Replay::keep) among the answers.
+//! The command is an ordinary function. When it needs a line, a file, or a job, it calls a method
+//! of [`Replay`] and uses `?` to return early with a [`Need`]. Its program waits, records the
+//! response, and calls the function again from the start. This time, the `Replay` returns the
+//! recorded response and the function gets further.
+//!
+//! Only the responses have to be saved. The catch is that code before a request runs more than
+//! once, so a command must make its requests before it changes anything. If an earlier step can't
+//! be repeated, [record its result](Replay::keep) along with the responses.
 
 use std::slice;
 
@@ -16,26 +20,26 @@ use crate::{
     program::{FileRequest, Waiting},
 };
 
-/// What a command waits for.
+/// A request that must be fulfilled before a command can continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Need {
-    /// A line at this prompt.
+    /// A line of input, read with this prompt.
     Line(String),
-    /// The bytes of a file.
+    /// The contents of the file at this path.
     Read(String),
-    /// The digest of a file.
+    /// The digest of a file, which can be any size.
     Digest {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The hash function.
+        /// The hash function to apply to the file's contents.
         hash: Hash,
     },
-    /// The write of a file.
+    /// A file to be created or overwritten.
     Write {
-        /// Path as typed.
+        /// The path as the user typed it, which may be relative.
         path: String,
-        /// The bytes.
+        /// The file's complete new contents.
         bytes: Bytes,
     },
     /// The output of a cryptographic job.
@@ -57,12 +61,12 @@ impl From<Need> for Waiting {
     }
 }
 
-/// Why a command does not go on.
+/// The reason that a command returned early.
 #[derive(Debug, PartialEq)]
 pub enum Stop<E, N = Need> {
-    /// It waits, and is called again afterwards.
+    /// The command needs something, and should be called again once it's available.
     Waits(N),
-    /// It has ended early: with a refusal, or an exit status.
+    /// The command is over, with an error or an exit status.
     Ended(E),
 }
 
@@ -72,15 +76,16 @@ impl<E> From<Need> for Stop<E> {
     }
 }
 
-/// Something that a command has waited for, in the form that's saved.
+/// The response to a [`Need`], in the form that's saved.
 ///
 /// `T` lists whatever else a program records, and `B` determines how the bytes of a file are saved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Given<T = NothingElse, B = Bytes> {
+pub enum Given<T = NoExtra, B = Bytes> {
     /// A line of input.
     Line(String),
-    /// The contents of a file that was read, no bytes for a file that was written, or `None` if the request failed.
+    /// The contents of a file that was read, no bytes for a file that was written, or `None` if the
+    /// request failed.
     File(Option<B>),
     /// The digest of a file, or `None` if the file couldn't be read.
     Digest(Option<Bytes>),
@@ -91,12 +96,13 @@ pub enum Given<T = NothingElse, B = Bytes> {
     Other(T),
 }
 
-/// The `T` of a [`Given`] for a program that records only the common answers.
+/// The `T` of a [`Given`] for a program that records only the standard responses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum NothingElse {}
+pub enum NoExtra {}
 
 impl<T, B: AsRef<[u8]>> Given<T, B> {
-    /// Returns the result of a file request: the bytes, or `Some(None)` if it failed.
+    /// Returns the result of a file request, which is `Some(None)` if the request failed. Returns
+    /// `None` for any other kind of response.
     pub fn file(&self) -> Option<Option<&[u8]>> {
         if let Self::File(file) = self {
             Some(file.as_ref().map(B::as_ref))
@@ -106,82 +112,94 @@ impl<T, B: AsRef<[u8]>> Given<T, B> {
     }
 }
 
-/// Hands a command its answers so far, in their order.
-pub struct Replay<'a, A> {
-    answers: slice::Iter<'a, A>,
-    kept: Vec<A>,
+/// Feeds a command its recorded responses, in order, during one run of the command.
+pub struct Replay<'a, R> {
+    responses: slice::Iter<'a, R>,
+    /// Values that the command recorded during this run.
+    recorded: Vec<R>,
 }
 
-impl<'a, A> Replay<'a, A> {
-    /// Begins a call of a command.
-    pub fn new(answers: &'a [A]) -> Self {
+impl<'a, R> Replay<'a, R> {
+    /// Starts a run of a command with all of the responses so far.
+    pub fn new(responses: &'a [R]) -> Self {
         Self {
-            answers: answers.iter(),
-            kept: Vec::new(),
+            responses: responses.iter(),
+            recorded: Vec::new(),
         }
     }
 
-    /// Returns true once all answers are taken: what the command does next, it does for the first time.
+    /// Returns `true` if every response has been consumed, which means that the rest of the command
+    /// is running for the first time.
     pub fn is_caught_up(&self) -> bool {
-        self.answers.len() == 0
+        self.responses.len() == 0
     }
 
-    /// Takes the next answer of one kind. Others are passed over, so a damaged record cannot make a command ask for
-    /// ever.
-    pub fn take<T>(&mut self, pick: impl FnMut(&'a A) -> Option<T>) -> Option<T> {
-        self.answers.find_map(pick)
+    /// Consumes the next response that `extract` accepts.
+    ///
+    /// Other responses are skipped, so that corrupt saved data can't make a command repeat the same
+    /// request forever.
+    pub fn take<T>(&mut self, extract: impl FnMut(&'a R) -> Option<T>) -> Option<T> {
+        self.responses.find_map(extract)
     }
 
-    /// Keeps the result of something that must not be done twice. The next call takes it as an answer.
-    pub fn keep(&mut self, answer: A) {
-        self.kept.push(answer);
+    /// Records the result of a step that must not be repeated. Later runs get it as a response.
+    pub fn keep(&mut self, response: R) {
+        self.recorded.push(response);
     }
 
-    /// Ends the call, and returns what the program has to add to the answers.
-    pub fn into_kept(self) -> Vec<A> {
-        self.kept
+    /// Ends the run and returns the newly recorded values, which the program must append to its
+    /// responses.
+    pub fn into_kept(self) -> Vec<R> {
+        self.recorded
     }
 }
 
 impl<'a, T, B: AsRef<[u8]>> Replay<'a, Given<T, B>> {
-    /// Asks for a line.
+    /// Prompts for a line of input.
+    ///
+    /// # Errors
+    /// Returns the request if the line hasn't been entered yet.
     pub fn line(&mut self, prompt: &str) -> Result<&'a str, Need> {
-        let line = self.take(|given| {
-            if let Given::Line(line) = given {
-                Some(line.as_str())
-            } else {
-                None
-            }
+        let line = self.take(|response| match response {
+            Given::Line(line) => Some(line.as_str()),
+            _ => None,
         });
         line.ok_or_else(|| Need::Line(prompt.to_owned()))
     }
 
-    /// Reads a file; `None` where that fails.
+    /// Reads a file, returning `Ok(None)` if it can't be read.
+    ///
+    /// # Errors
+    /// Returns the request if the read hasn't been attempted yet.
     pub fn read(&mut self, path: &str) -> Result<Option<&'a [u8]>, Need> {
         self.take(Given::file)
             .ok_or_else(|| Need::Read(path.to_owned()))
     }
 
-    /// Writes a file; false where that fails.
+    /// Writes a file, returning `Ok(false)` if it can't be written.
+    ///
+    /// # Errors
+    /// Returns the request if the write hasn't been attempted yet.
     pub fn write(&mut self, path: &str, bytes: Vec<u8>) -> Result<bool, Need> {
-        self.take(Given::file)
-            .map(|file| file.is_some())
-            .ok_or_else(|| Need::Write {
+        match self.take(Given::file) {
+            Some(result) => Ok(result.is_some()),
+            None => Err(Need::Write {
                 path: path.to_owned(),
                 bytes: Bytes(bytes),
-            })
+            }),
+        }
     }
 
-    /// Has a job run.
+    /// Runs a cryptographic job and returns its output.
+    ///
+    /// # Errors
+    /// Returns the request if the job hasn't run yet.
     pub fn job(&mut self, job: Job) -> Result<&'a JobOutput, Need> {
-        self.take(|given| {
-            if let Given::Job(output) = given {
-                Some(output)
-            } else {
-                None
-            }
-        })
-        .ok_or(Need::Job(job))
+        let output = self.take(|response| match response {
+            Given::Job(output) => Some(output),
+            _ => None,
+        });
+        output.ok_or(Need::Job(job))
     }
 }
 
@@ -197,31 +215,29 @@ mod tests {
         Given::File(Some(Bytes(bytes.to_vec())))
     }
 
-    fn copy(answers: &[Given]) -> Result<bool, Stop<&'static str>> {
-        let mut replay = Replay::new(answers);
+    fn copy(responses: &[Given]) -> Result<bool, Stop<&'static str>> {
+        let mut replay = Replay::new(responses);
         let path = replay.line("From:")?;
         let bytes = replay.read(path)?.ok_or(Stop::Ended("no file"))?;
         Ok(replay.write("copy", bytes.to_vec())?)
     }
 
     #[test]
-    fn a_command_gets_further_with_each_answer() {
-        let answers = [line("a"), file(b"text"), Given::File(None)];
+    fn command_advances_with_each_response() {
+        let responses = [line("a"), file(b"text"), Given::File(None)];
         let write = Need::Write {
             path: "copy".into(),
             bytes: Bytes(b"text".to_vec()),
         };
-        for (count, need) in [Need::Line("From:".into()), Need::Read("a".into()), write]
-            .into_iter()
-            .enumerate()
-        {
-            assert_eq!(copy(&answers[..count]), Err(Stop::Waits(need)));
+        let needs = [Need::Line("From:".into()), Need::Read("a".into()), write];
+        for (count, need) in needs.into_iter().enumerate() {
+            assert_eq!(copy(&responses[..count]), Err(Stop::Waits(need)));
         }
-        assert_eq!(copy(&answers), Ok(false));
+        assert_eq!(copy(&responses), Ok(false));
     }
 
     #[test]
-    fn an_answer_that_nobody_has_asked_for_is_passed_over() {
+    fn skips_unrequested_responses() {
         assert_eq!(
             copy(&[file(b""), line("a"), Given::File(None)]),
             Err(Stop::Ended("no file"))

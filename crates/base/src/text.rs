@@ -1,88 +1,95 @@
-//! Terminal text with meanings instead of colours.
+//! Terminal text that's tagged by meaning instead of color, and helpers for displaying it safely.
 //!
-//! Each front end maps a [`Meaning`] to a colour or a CSS class. Saving replaces [`Meaning::Secret`] by a mask.
+//! Each front end maps a [`Meaning`] to a color or CSS class. Text tagged [`Meaning::Secret`] is
+//! replaced with [`MASK`] before it's saved.
 
 use std::{borrow::Cow, ops::Range};
 
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// Replaces a secret in everything that is saved, exported or shared. Its length is fixed, so it does not give the
-/// length of the secret away.
+/// The replacement for a secret in anything that's saved, exported, or shared. It has a fixed
+/// length so that it doesn't reveal the length of the secret.
 pub const MASK: &str = "********";
 
-/// The meaning of a stretch of text.
+/// The role of a [`Span`], which determines how it's styled and whether it's masked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Meaning {
-    /// Output of a program.
+    /// Text that a program printed.
     Output,
-    /// A prompt.
+    /// The prompt that precedes the learner's input.
     Prompt,
-    /// Input of the learner.
+    /// Text that the learner entered.
     Typed,
-    /// A password at the prompt of an HSM tool. It is shown, and masked when it is saved.
+    /// A password entered in an HSM tool. It's visible on screen but masked when saved.
     Secret,
 }
 
-/// A stretch of text with one meaning. It has no line break.
+/// A run of text that has a single [`Meaning`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
-    /// Its meaning.
+    /// Determines how the text is styled and whether it's masked.
     pub meaning: Meaning,
-    /// Its characters.
-    #[serde(deserialize_with = "read_undirected")]
+    /// The text to display. Bidirectional formatting characters are escaped on deserialization.
+    #[serde(deserialize_with = "deserialize_escaped")]
     pub text: String,
 }
 
-/// Reads text of a span. A file may have been written by hand.
-fn read_undirected<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+/// Escapes bidirectional formatting characters, because saved text might have been edited by hand.
+fn deserialize_escaped<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     String::deserialize(deserializer).map(|text| undirected(&text).into_owned())
 }
 
-/// A sequence of spans.
+/// Terminal text, made up of [`Span`]s that can each be styled differently.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Text(pub Vec<Span>);
 
 impl Text {
-    /// Returns a text of one span.
+    /// Creates text that has the same meaning throughout.
     pub fn of(meaning: Meaning, text: impl Into<String>) -> Self {
         Self::default().with(meaning, text)
     }
 
-    /// Returns a line that was typed, with secrets in these places, which are in order.
+    /// Creates the echo of an input line, marking the byte ranges in `secrets` as secret.
+    ///
+    /// # Panics
+    /// Panics if the ranges overlap, are out of order, or aren't valid ranges of `line`.
     pub fn typed(line: &str, secrets: impl IntoIterator<Item = Range<usize>>) -> Self {
-        let (mut text, mut shown) = (Self::default(), 0);
+        let mut text = Self::default();
+        let mut position = 0;
         for Range { start, end } in secrets {
-            text.push(Meaning::Typed, &line[shown..start]);
+            text.push(Meaning::Typed, &line[position..start]);
             text.push(Meaning::Secret, &line[start..end]);
-            shown = end;
+            position = end;
         }
-        text.with(Meaning::Typed, &line[shown..])
+        text.with(Meaning::Typed, &line[position..])
     }
 
-    /// Returns the text with one more span. An empty span is left out.
+    /// Like [`Self::push`], but takes and returns `self` for chaining.
     #[must_use]
     pub fn with(mut self, meaning: Meaning, text: impl Into<String>) -> Self {
         self.push(meaning, text);
         self
     }
 
-    /// Adds a span. It is joined to the last one if both have the same meaning.
+    /// Appends `text`, extending the last span if it has the same meaning. Empty text is ignored.
     pub fn push(&mut self, meaning: Meaning, text: impl Into<String>) {
         let text = text.into();
+        if text.is_empty() {
+            return;
+        }
         match self.0.last_mut() {
-            _ if text.is_empty() => {}
             Some(last) if last.meaning == meaning => last.text.push_str(&text),
             _ => self.0.push(Span { meaning, text }),
         }
     }
 
-    /// Returns the characters without their meanings.
+    /// Concatenates the spans into a plain string. Secrets aren't masked.
     pub fn plain(&self) -> String {
         self.0.iter().map(|span| span.text.as_str()).collect()
     }
 
-    /// Returns the text with [`MASK`] in place of every secret.
+    /// Returns a copy in which every secret is replaced with [`MASK`].
     #[must_use]
     pub fn masked(&self) -> Self {
         let mut masked = Self::default();
@@ -98,40 +105,44 @@ impl Text {
         masked
     }
 
-    /// Returns the text with every occurrence of a word in the output marked as a secret.
+    /// Marks `secret` as [`Meaning::Secret`] wherever it appears as a whole word in program output.
     #[must_use]
-    pub fn hiding(self, word: &str) -> Self {
-        let mut hiding = Self::default();
+    pub fn hiding(self, secret: &str) -> Self {
+        let mut marked = Self::default();
         for Span { meaning, text } in self.0 {
-            let mut shown = 0;
-            for (start, _) in text
-                .match_indices(word)
-                .filter(|_| meaning == Meaning::Output)
-            {
-                let end = start + word.len();
-                let is_within = |byte: Option<&u8>| {
-                    byte.is_some_and(|byte| byte.is_ascii_alphanumeric() || *byte == b'-')
-                };
-                if !is_within(text.as_bytes()[..start].last())
-                    && !is_within(text.as_bytes().get(end))
-                {
-                    hiding.push(meaning, &text[shown..start]);
-                    hiding.push(Meaning::Secret, word);
-                    shown = end;
+            if meaning != Meaning::Output {
+                marked.push(meaning, text);
+                continue;
+            }
+
+            let mut position = 0;
+            for (start, _) in text.match_indices(secret) {
+                let end = start + secret.len();
+                if is_whole_word(&text, start..end) {
+                    marked.push(meaning, &text[position..start]);
+                    marked.push(Meaning::Secret, secret);
+                    position = end;
                 }
             }
-            hiding.push(meaning, &text[shown..]);
+            marked.push(meaning, &text[position..]);
         }
-        hiding
+        marked
     }
 
-    /// Returns true if there is nothing to show.
+    /// Returns `true` if there are no spans.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// Returns what keeps a program that expects plain UTF-8 from reading a text file, as editors of Windows save it.
+/// Returns `true` if `range` isn't directly next to an ASCII letter, digit, or hyphen.
+fn is_whole_word(text: &str, range: Range<usize>) -> bool {
+    let is_word_char = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    !text[..range.start].ends_with(is_word_char) && !text[range.end..].starts_with(is_word_char)
+}
+
+/// Describes why a text file isn't plain UTF-8, if it has a byte-order mark or is in UTF-16.
+/// Windows editors often save files that way.
 #[deprecated(note = "use `diagnosis::diagnose` with `Expected::Text`")]
 pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
     use crate::diagnosis::{Cause, Expected, diagnose};
@@ -142,63 +153,78 @@ pub fn encoding_flaw(bytes: &[u8]) -> Option<&'static str> {
     }
 }
 
-/// Returns true if bytes have [`MASK`] in them. A longer row of stars is a rule, as in the CAUTION box.
+/// Returns `true` if `bytes` contains [`MASK`]. A longer run of asterisks, such as the border of
+/// CMU's CAUTION box, doesn't count.
 pub fn has_mask(bytes: &[u8]) -> bool {
     bytes
         .split(|byte| *byte != b'*')
         .any(|stars| stars == MASK.as_bytes())
 }
 
-/// Returns the text with control characters written as a terminal driver echoes them, such as `^[` for escape. So input
-/// that is echoed cannot move the cursor or change colours.
+/// Escapes control characters in caret notation, such as `^[` for ESC, as a terminal driver does.
+///
+/// This keeps echoed input from moving the cursor or changing colors. C1 control characters have no
+/// caret notation, so they become U+FFFD.
 pub fn visible(text: &str) -> Cow<'_, str> {
-    // Most text is plain, and some is very long.
+    // Avoid copying in the common case, because the text can be very long.
     if text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return Cow::Borrowed(text);
     }
-    let mut shown = String::with_capacity(text.len() + 8);
+
+    let mut escaped = String::with_capacity(text.len() + 8);
     for character in text.chars() {
         match character {
-            '\0'..='\x1f' => shown.extend(['^', char::from(character as u8 + 0x40)]),
-            '\x7f' => shown.push_str("^?"),
-            '\u{80}'..='\u{9f}' => shown.push(char::REPLACEMENT_CHARACTER),
-            other => shown.push(other),
+            '\0'..='\x1f' => escaped.extend(['^', char::from(b'@' + character as u8)]),
+            '\x7f' => escaped.push_str("^?"),
+            '\u{80}'..='\u{9f}' => escaped.push(char::REPLACEMENT_CHARACTER),
+            _ => escaped.push(character),
         }
     }
-    Cow::Owned(shown)
+    Cow::Owned(escaped)
 }
 
-/// Returns the text with each character that changes the direction of others written as its code, such as `<U+202E>`.
-/// So a name cannot look like another one. Everything that is shown goes through here; what is saved or written to a
-/// pipe keeps its characters.
+/// Replaces bidirectional formatting characters with their code points, such as `<U+202E>`.
+///
+/// These characters reorder the text around them, which could make one name look like another.
+/// Apply this to all displayed text. Files and pipes keep the original characters.
 pub fn undirected(text: &str) -> Cow<'_, str> {
-    let is_control = |character: char| matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    // Most text is plain, and some is very long.
-    if text.is_ascii() || !text.contains(is_control) {
+    // Avoid copying in the common case, because the text can be very long.
+    if text.is_ascii() || !text.contains(is_bidi_control) {
         return Cow::Borrowed(text);
     }
-    let mut shown = String::with_capacity(text.len() + 8);
+
+    let mut escaped = String::with_capacity(text.len() + 8);
     for character in text.chars() {
-        match is_control(character) {
-            true => shown.push_str(&format!("<U+{:04X}>", u32::from(character))),
-            false => shown.push(character),
+        if is_bidi_control(character) {
+            escaped.push_str(&format!("<U+{:04X}>", u32::from(character)));
+        } else {
+            escaped.push(character);
         }
     }
-    Cow::Owned(shown)
+    Cow::Owned(escaped)
 }
 
-/// Returns the words between white space of any kind, each with its offset.
+fn is_bidi_control(character: char) -> bool {
+    matches!(
+        character,
+        '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
+    )
+}
+
+/// Splits `line` on Unicode whitespace, yielding each word with its byte offset.
 pub fn words(line: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut end = 0;
     line.split_inclusive(char::is_whitespace)
         .filter_map(move |piece| {
-            let (start, word) = (end, piece.trim_end());
+            let start = end;
+            let word = piece.trim_end();
             end += piece.len();
             (!word.is_empty()).then_some((start, word))
         })
 }
 
-/// Returns the first part of a line in angle brackets, as manuals mark a placeholder.
+/// Finds the first placeholder in `line`, such as `<NewPassword>`. The byte range includes the
+/// angle brackets.
 pub fn placeholder(line: &str) -> Option<Range<usize>> {
     let start = line.find('<')?;
     let length = line[start..].find('>')?;
@@ -211,7 +237,7 @@ mod tests {
     use crate::saved;
 
     #[test]
-    fn masking_replaces_secrets_by_a_mask_of_fixed_length() {
+    fn mask_length_does_not_depend_on_secret() {
         for secret in ["x", "a much longer secret than the mask"] {
             let text = Text::of(Meaning::Typed, "loginHSM CO admin ").with(Meaning::Secret, secret);
             assert_eq!(text.plain(), format!("loginHSM CO admin {secret}"));
@@ -220,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_hidden_where_it_stands_alone_in_the_output() {
+    fn marks_only_whole_words_in_output_as_secret() {
         let text = Text::of(Meaning::Output, "cat: at: no at (at) cat\n")
             .with(Meaning::Typed, "at")
             .hiding("at");
@@ -237,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn characters_that_change_the_direction_are_written_as_their_codes() {
+    fn escapes_bidi_control_characters() {
         assert_eq!(
             undirected("a\u{202e}b\u{61c}\u{2069}\n"),
             "a<U+202E>b<U+061C><U+2069>\n"
@@ -250,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_placeholder_is_text_in_angle_brackets() {
+    fn finds_first_placeholder_in_angle_brackets() {
         assert_eq!(
             placeholder("changePswd PRECO admin <NewPassword>"),
             Some(23..36)

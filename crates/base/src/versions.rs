@@ -2,19 +2,19 @@
 
 use crate::clock::Era;
 
-/// Everything that depends on when a lab takes place. Behavior that the AWS APIs gained at some point is instead tied
-/// to the first era that has it, as in `era >= Era::Y2026`.
+/// Everything that depends on when a lab takes place. Behavior that the AWS APIs gained at some
+/// point is instead tied to the first era that has it, as in `era >= Era::Y2026`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
     /// The distribution on Linux machines.
     pub linux: AmazonLinux,
-    /// OpenSSL, on both operating systems.
+    /// The OpenSSL release, which is the same on Linux and Windows.
     pub openssl: OpenSsl,
     /// The release of Client SDK 5, which includes CloudHSM CLI.
     pub client_sdk: ClientSdk,
-    /// The AWS CLI on Linux.
+    /// The AWS CLI release on Linux machines.
     pub linux_aws_cli: AwsCli,
-    /// The AWS CLI on Windows.
+    /// The AWS CLI release on Windows machines.
     pub windows_aws_cli: AwsCli,
     /// The only HSM type that new clusters can have.
     pub hsm_type: &'static str,
@@ -56,18 +56,18 @@ pub enum AmazonLinux {
 /// A release of OpenSSL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OpenSsl {
-    /// 1.0.2.
+    /// OpenSSL 1.0.2, which comes with Amazon Linux 2.
     V1_0_2,
-    /// 3.x.
+    /// OpenSSL 3, which comes with Amazon Linux 2023.
     V3,
 }
 
 /// A release of Client SDK 5.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ClientSdk {
-    /// 5.8.0, which can be installed alongside Client SDK 3.
+    /// Version 5.8.0, which can be installed alongside Client SDK 3.
     V5_8,
-    /// 5.17.2.
+    /// Version 5.17.2, which the 2026 era uses.
     V5_17,
 }
 
