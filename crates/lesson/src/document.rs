@@ -1,33 +1,33 @@
-//! Text with a little structure: what the Markdown of a lesson becomes.
+//! Formatted lesson text, as compiled from Markdown.
 
 use serde::{Deserialize, Serialize};
 
-/// A text in blocks.
+/// Formatted text made up of paragraphs, lists, and code blocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document(pub Vec<Block>);
 
-/// A block of a document.
+/// A top-level element of a [`Document`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Block {
-    /// A paragraph.
+    /// A paragraph, which the front end wraps to fit.
     Paragraph(Vec<Inline>),
-    /// A list of points.
+    /// A list in which each item is a sequence of inline elements. Lists can't be nested.
     Points(Vec<Vec<Inline>>),
-    /// Lines to type or to read, exactly as they stand.
+    /// A code block, which is shown verbatim.
     Listing(String),
 }
 
-/// A stretch of a paragraph.
+/// A run of text with a single style, within a paragraph or list item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Inline {
-    /// Plain words.
+    /// Text with no formatting.
     Words(String),
-    /// Something typed or printed.
+    /// Inline code, such as a command or its output.
     Code(String),
-    /// Words set in bold.
+    /// Bold text, written as `**text**` in Markdown.
     Strong(String),
-    /// Words set in italics.
+    /// Italic text, written as `*text*` in Markdown.
     Emphasis(String),
 }

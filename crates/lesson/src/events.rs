@@ -1,56 +1,62 @@
-//! Events: what a goal can ask about the past, and the table of those that programs report.
+//! Event patterns, which let a goal check what has happened, and the table of valid events.
 
 use serde::{Deserialize, Serialize};
 
 use crate::FACTS;
 
-/// The source of an event. These names, and those in [`EventPattern`], are part of the digest in saved progress.
+/// Where an event comes from.
+///
+/// Don't rename the variants. Their `Debug` output is hashed into a digest in saved progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stream {
-    /// The tools.
+    /// Events that programs report as the learner uses them.
     Keyboard,
-    /// The audit log of a device.
+    /// Records in an HSM's audit log.
     AuditLog,
 }
 
-/// A pattern for events: the fields that must agree.
+/// Matches events by their source, name, and field values.
+///
+/// Don't rename or reorder anything here. The `Debug` output is hashed into a digest in saved
+/// progress.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct EventPattern {
-    /// The source.
+    /// Whether to match program events or audit log records.
     pub stream: Stream,
-    /// The name of the event.
+    /// An event name such as `user-created`, or an audit log opcode such as `CN_LOGIN`.
     pub name: String,
-    /// Id of a step. The event counts only after the step was reached.
+    /// A step ID. If it's set, an event counts only if it happens after that step is completed.
     pub after: Option<String>,
-    /// Names and values of the fields, as text.
+    /// The `(field, value)` pairs that the event must have. Its other fields are ignored.
     pub fields: Vec<(String, String)>,
 }
 
-/// An event that programs report.
+/// The name and fields of an event that programs report.
 pub struct EventKind {
-    /// Its name.
+    /// The value of the `event` key in a lesson file, such as `user-created`.
     pub name: &'static str,
-    /// Its own fields.
+    /// The fields that are specific to this event.
     pub fields: &'static [&'static str],
-    /// It is a change on a server, and also has the fields that say who made it and where.
+    /// Whether the event is a change on an HSM, which adds fields for who made it and where.
     pub has_origin: bool,
 }
 
 impl EventKind {
-    /// Lists its own fields, followed by those of its origin.
+    /// Returns every field that a pattern can match, with the origin fields last.
     pub fn all_fields(&self) -> impl Iterator<Item = &'static str> {
         let origin = if self.has_origin { ORIGIN_FIELDS } else { &[] };
         self.fields.iter().chain(origin).copied()
     }
 }
 
+/// The fields that identify who changed an HSM, and where.
 pub(crate) const ORIGIN_FIELDS: &[&str] = &["program", "by", "address", "alone", "single"];
 
-/// The fields of an event about a key. Its class is `secret`, `public` or `private`.
+/// The fields of every event about a key.
 const KEY_FIELDS: &[&str] = &["label", "class"];
 
-/// The fields of a record of the audit log. Its name is that of its operation, such as `CN_LOGIN`.
+/// The fields of an audit log record.
 pub(crate) const AUDIT_FIELDS: &[&str] = &["response", "address", "user", "type"];
 
 const fn event(name: &'static str, fields: &'static [&'static str]) -> EventKind {
@@ -69,7 +75,8 @@ const fn change(name: &'static str, fields: &'static [&'static str]) -> EventKin
     }
 }
 
-/// Every event that programs report. `dojo_base::event` explains each one, and a test checks that the two agree.
+/// Every event that programs report. `dojo_base::event` explains each one, and a test checks that
+/// the two lists agree.
 pub static EVENTS: &[EventKind] = &[
     event("connected", &[]),
     event("disconnected", &[]),
@@ -139,45 +146,51 @@ pub static EVENTS: &[EventKind] = &[
     change("key-saved", KEY_FIELDS),
 ];
 
-/// Checks that there is an event of this name, with these fields.
+/// Checks that an event exists and has all of the given fields. Audit log opcodes aren't checked.
 ///
 /// # Errors
-/// What is unknown.
+/// Returns a message for the author if the event or one of the fields is unknown.
 pub fn check_event<'a>(
     stream: Stream,
     name: &str,
     mut fields: impl Iterator<Item = &'a str>,
 ) -> Result<(), String> {
-    let known = match (stream, EVENTS.iter().find(|kind| kind.name == name)) {
-        (Stream::AuditLog, _) => AUDIT_FIELDS.to_vec(),
-        (Stream::Keyboard, Some(kind)) => kind.all_fields().collect(),
-        (Stream::Keyboard, None) => {
-            return Err(format!("there's no event named \"{name}\"{}", meant(name)));
-        }
+    let valid_fields = match stream {
+        Stream::AuditLog => AUDIT_FIELDS.to_vec(),
+        Stream::Keyboard => EVENTS
+            .iter()
+            .find(|kind| kind.name == name)
+            .ok_or_else(|| format!("there's no event named \"{name}\"{}", suggestion(name)))?
+            .all_fields()
+            .collect(),
     };
-    fields
-        .find(|field| !known.contains(field))
-        .map_or(Ok(()), |field| Err(unknown_field(name, field, &known)))
+    match fields.find(|field| !valid_fields.contains(field)) {
+        Some(field) => Err(unknown_field(name, field, &valid_fields)),
+        None => Ok(()),
+    }
 }
 
-/// Returns the fact or the event that an unknown name is most like, for the end of an error.
-pub(crate) fn meant(name: &str) -> String {
-    let all = FACTS
-        .iter()
-        .map(|kind| ("fact", kind.name))
-        .chain(EVENTS.iter().map(|kind| ("event", kind.name)));
-    let near = all
-        .map(|(key, known)| (strsim::levenshtein(name, known), key, known))
-        .filter(|(distance, ..)| *distance <= 2)
+/// Returns a "did you mean" suffix for an error about an unknown fact or event, or an empty string
+/// if no valid name is similar.
+pub(crate) fn suggestion(name: &str) -> String {
+    const EDIT_DISTANCE_MAX: usize = 2;
+
+    let facts = FACTS.iter().map(|kind| ("fact", kind.name));
+    let events = EVENTS.iter().map(|kind| ("event", kind.name));
+    let closest = facts
+        .chain(events)
+        .map(|(key, candidate)| (strsim::levenshtein(name, candidate), key, candidate))
+        .filter(|(distance, ..)| *distance <= EDIT_DISTANCE_MAX)
         .min();
-    near.map_or_else(String::new, |(_, key, known)| {
-        format!(" (did you mean {key} = \"{known}\"?)")
-    })
+    match closest {
+        Some((_, key, candidate)) => format!(" (did you mean {key} = \"{candidate}\"?)"),
+        None => String::new(),
+    }
 }
 
-/// Checks the value of a field of an event, where only a few are possible.
+/// Validates the value of an event field that has a fixed set of values. Other fields always pass.
 pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
-    let possible: &[&str] = match field {
+    let valid: &[&str] = match field {
         "type" => &["PRECO", "CO", "PCO", "CU", "AU"],
         "user-type" => &[
             "PRECO",
@@ -195,10 +208,10 @@ pub(crate) fn check_value(field: &str, value: &str) -> Result<(), String> {
         | "verbose" => &["true", "false"],
         _ => return Ok(()),
     };
-    if possible.contains(&value) {
+    if valid.contains(&value) {
         Ok(())
     } else {
-        Err(invalid_choice(field, value, possible))
+        Err(invalid_choice(field, value, valid))
     }
 }
 
@@ -235,7 +248,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_misspelt_event_or_field_is_named() {
+    fn reports_unknown_events_and_fields() {
         for (stream, name, field, error) in [
             (Stream::Keyboard, "user-created", "by", None),
             (
@@ -255,9 +268,10 @@ mod tests {
                 Stream::AuditLog,
                 "CN_LOGIN",
                 "user-type",
-                Some(
-                    r#""CN_LOGIN" has no field named "user-type" (use "response", "address", "user", or "type")"#,
-                ),
+                Some(concat!(
+                    r#""CN_LOGIN" has no field named "user-type" "#,
+                    r#"(use "response", "address", "user", or "type")"#,
+                )),
             ),
         ] {
             assert_eq!(

@@ -1,7 +1,8 @@
-//! Facts: what a goal can ask about the present state, and the table of how authors write each.
+//! Facts, which are the conditions that a goal can check about the current state.
 //!
-//! A new one is a variant of [`Fact`] and a row of [`FACTS`]. The compiler then asks for its sentence
-//! (`loader/missing.rs`) and for when it holds (`crates/lab/src/course/goal/mod.rs`).
+//! To add one, add a [`Fact`] variant and a row in [`FACTS`]. The compiler then points out where to
+//! add its default message (`loader/missing.rs`) and its evaluation
+//! (`crates/lab/src/course/goal/mod.rs`).
 
 use std::{net::Ipv4Addr, str::FromStr};
 
@@ -10,402 +11,421 @@ use strum::VariantNames;
 
 use crate::{
     CmuMode, Comparison, KeyPurpose, Milestone, Place, PromptName, UserKind,
-    events::{meant, unknown_field},
+    events::{suggestion, unknown_field},
     parse_value,
 };
 
-/// What a lesson sees of a lab.
+/// The state that facts are evaluated against. The simulator implements this for a lab.
 pub trait Scene {
-    /// Returns true if the fact holds now.
+    /// Returns `true` if `fact` is currently true.
     fn holds(&self, fact: &Fact) -> bool;
 }
 
-/// A property of the world or of the terminal.
+/// A condition on the current state of the simulated environment or the learner's terminal.
+///
+/// Usernames are case-insensitive, as they are on an HSM.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fact {
-    /// The cluster is in this state, as the API spells it. It isn't an enum because the loader accepts any text here,
-    /// and saved lessons must keep opening.
+    /// The cluster is in this state, as the API spells it. It isn't an enum because the loader
+    /// accepts any text here, and saved lessons must keep opening.
     ClusterState(String),
     /// Cluster setup has reached this milestone.
     Road(Milestone),
-    /// A user of this type exists.
+    /// A user with this name and type exists.
     UserIs {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// Type of the user.
+        /// The type that the user must have.
         user_type: UserKind,
-        /// On which servers.
+        /// The HSMs on which the user must exist.
         on: Quantifier,
     },
-    /// No HSM has a user with another name than these, apart from the appliance user.
+    /// The HSMs have no users other than these and the appliance user.
     NoOtherUsers(Vec<String>),
-    /// A user is locked out.
+    /// A user is locked out after too many failed login attempts.
     LockedOut {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// On which servers.
+        /// The HSMs on which the user must be locked out.
         on: Quantifier,
     },
-    /// A user has at least this number of failed logins.
+    /// A user has reached a number of consecutive failed login attempts.
     Failures {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// How many times.
+        /// The minimum number of failed attempts, which is at least 1.
         least: u32,
-        /// On which servers.
+        /// The HSMs to check. Each HSM counts failures separately.
         on: Quantifier,
     },
-    /// There are at least this number of officers who are not locked out.
+    /// There are enough crypto officers who aren't locked out.
     Officers {
-        /// How many.
+        /// The minimum number of officers, which is at least 1.
         least: u32,
-        /// On which servers.
+        /// The HSMs that must have that many officers.
         on: Quantifier,
     },
-    /// An officer is logged in, from this terminal or from anywhere else.
+    /// A crypto officer is logged in, from this terminal or any other session.
     OfficerLoggedIn(Quantifier),
     /// The cluster's HSMs have the same users.
     ServersAgree {
-        /// What they agree in.
+        /// Which properties of the users must match.
         what: Comparison,
-        /// Name of the users that are compared; `None` for all.
+        /// The username to compare, or `None` to compare all users.
         name: Option<String>,
     },
-    /// The configuration of the utility on the client instance lists exactly the HSMs of the cluster.
+    /// CMU's configuration file on the client instance lists exactly the cluster's HSMs.
     Configured,
-    /// The configuration of CloudHSM CLI lists an HSM of the cluster, and names the right trust anchor.
+    /// CloudHSM CLI is configured with one of the cluster's HSMs and the correct trust anchor.
     CliConfigured,
-    /// The issuing certificate on the client instance is the one of the cluster.
+    /// The cluster's issuing certificate is installed on the client instance.
     CertificateRight,
-    /// The file at this path of the client instance is the issuing certificate of the cluster.
+    /// The file at this path on the client instance is the cluster's issuing certificate.
     TrustAnchor(String),
-    /// A folder of the client instance, or one in it, has a copy of a file of that machine.
+    /// A file on the client instance has been copied to a directory on the same machine.
     Copied {
-        /// Path of the file.
+        /// The path of the original file.
         path: String,
-        /// Path of the folder.
+        /// The directory that must contain the copy, either directly or in a subdirectory.
         folder: String,
     },
-    /// A file of the client instance has lines, and each of them has this text.
+    /// The client instance has a nonempty file in which every line contains this text.
     LinesSaved(String),
-    /// The client instance has a file with this text.
+    /// The client instance has a file that contains some text.
     FileWith {
-        /// Name of the file in the learner's home; `None` for any file.
+        /// The file's name in the learner's home directory, or `None` to search every file.
         name: Option<String>,
-        /// The text; empty for any.
+        /// The text to search for. An empty string matches any contents.
         text: String,
-        /// Name of another file there that has not been written since this one; `None` for none.
+        /// Another file in the home directory. The named file must be at least as recent as it.
         newer: Option<String>,
     },
-    /// No HSM of the cluster has a fault.
+    /// None of the cluster's HSMs has a fault.
     EachHealthy,
-    /// The HSM at this address has this planned fault, in the words of the change that planned it.
+    /// A fault that was planned for an HSM is still pending.
     Planned {
-        /// The fault.
+        /// The fault as a lesson's change spells it, such as `fails createUser 1 invalid-input`.
         fault: String,
-        /// The address.
+        /// The HSM's IP address.
         at: String,
     },
-    /// The utility of the terminal has HSMs of the cluster among its servers.
+    /// The HSM tool in this terminal is connected to the cluster's HSMs.
     Connected(Quantifier),
-    /// The server at this address has this number, as texts fill it in.
+    /// An HSM has a particular server number in CMU.
     ServerNumber {
-        /// The address.
+        /// The HSM's IP address.
         at: String,
-        /// The number.
+        /// The expected server number, in decimal.
         number: String,
     },
-    /// The question of the terminal offers a roll-back that would restore a user.
+    /// CMU is offering to roll back a failed command, and doing so would restore a deleted user.
     Restorable,
-    /// The topmost program of the terminal.
-    /// PowerShell is both `shell` and `powershell`.
+    /// This program is in the terminal's foreground. PowerShell matches both `shell` and
+    /// `powershell`.
     TopProgram(String),
     /// The terminal is on this machine.
     OnMachine(Place),
-    /// The full path of the current folder of the shell.
+    /// The shell's working directory is this absolute path.
     InFolder(String),
     /// The terminal is at this kind of prompt.
     AtPrompt(PromptName),
     /// CMU is running in the terminal, in this mode.
     Mode(CmuMode),
-    /// Somebody is logged in on every server of the terminal's utility.
+    /// The HSM tool in this terminal is logged in on all of its servers, as any user.
     LoggedIn,
-    /// An officer is logged in on servers of the terminal's utility.
+    /// The HSM tool in this terminal is logged in as a crypto officer.
     OfficerHere(Quantifier),
-    /// This user is logged in on HSMs, and not by the terminal's utility.
+    /// A user is logged in from somewhere other than this terminal.
     LoggedInElsewhere {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// Type of the user.
+        /// The type that the user must have.
         user_type: UserKind,
-        /// On which HSMs.
+        /// The HSMs on which the user must be logged in.
         on: Quantifier,
     },
-    /// This user is logged in on servers of the terminal's utility.
+    /// The HSM tool in this terminal is logged in as a particular user.
     LoggedInAs {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// Type of the user.
+        /// The type that the user must have.
         user_type: UserKind,
-        /// On which of the utility's servers.
+        /// The HSMs to check, out of those that the tool is connected to.
         on: Quantifier,
     },
-    /// A user has this password.
+    /// A user has a particular password.
     PasswordIs {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// The password.
+        /// The expected password, in plain text.
         password: String,
-        /// On which servers.
+        /// The HSMs on which the password must match.
         on: Quantifier,
     },
     /// A user has registered a public key.
     KeyRegistered {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
-        /// What the key is for.
+        /// Whether the key is for quorum or two-factor authentication.
         purpose: KeyPurpose,
-        /// Name of the file in the learner's home on the client instance that has this key; `None` for any key.
+        /// A file in the learner's home directory on the client instance that must contain the
+        /// registered key, or `None` to accept any key.
         file: Option<String>,
-        /// On which servers.
+        /// The HSMs on which the key must be registered.
         on: Quantifier,
     },
-    /// There is a key that fits these words: attributes as CloudHSM CLI writes them, such as `label=x sign=true`, and
-    /// `owner=NAME`, `shared=NAME` and `quorum=2`. `count=2` asks for two such keys.
+    /// A key with the given attributes exists.
     KeyWith {
-        /// The words.
+        /// Space-separated attributes in CloudHSM CLI's syntax, such as `label=x sign=true`. You
+        /// can also use `owner=NAME`, `shared=NAME`, and `quorum=2`, or `count=2` to require two
+        /// matching keys.
         words: String,
-        /// On which servers.
+        /// The HSMs on which the key must exist.
         on: Quantifier,
     },
-    /// A quorum service needs this number of approvals.
+    /// A service has a particular quorum minimum value (M value).
     MValue {
-        /// Number of the service.
+        /// The service number, such as 3 for user management.
         service: u16,
-        /// The number of approvals.
+        /// The exact number of approvals that the service must require.
         value: u32,
-        /// On which servers.
+        /// The HSMs on which the value must match.
         on: Quantifier,
     },
-    /// Every HSM knows the keys of as many officers as a quorum needs.
+    /// On every HSM, enough officers have registered keys to meet each service's quorum.
     EnoughApprovers,
     /// No command or option has gotten a "not simulated" notice.
     AllSimulated,
-    /// A file of the client instance is named like a public key, and has a private one.
+    /// A `.pub` file on the client instance contains a private key.
     PrivateKeyAsPublic,
-    /// Others may read the key file for `ssh` on the learner's own computer.
+    /// Other users have access to the SSH key file on the learner's local computer.
     KeyUnprotected,
-    /// This terminal has a quorum token on every server.
+    /// This terminal has a quorum token on every HSM.
     HasToken {
-        /// Number of its service.
+        /// The number of the service that the token is for, such as 3 for user management.
         service: u16,
-        /// The number of officers who have approved it, at least.
+        /// The minimum number of officers who must have approved the token.
         approvals: usize,
     },
-    /// A user has, on some server, a password in angle brackets, as manuals write a placeholder.
+    /// On at least one HSM, a user's password is in angle brackets, like a placeholder that was
+    /// copied from the documentation.
     PasswordIsPlaceholder {
-        /// Name of the user.
+        /// The username to look for.
         name: String,
     },
 }
 
-/// The servers on which a fact must hold.
+/// The HSMs on which a fact must be true. Lesson files set this with the `on` field.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Quantifier {
-    /// On every server.
+    /// Every HSM, and there must be at least one.
     Everywhere,
-    /// On at least one server.
+    /// At least one HSM.
     Somewhere,
-    /// On the server at this address.
+    /// The HSM with this IP address.
     At(String),
 }
 
 impl Quantifier {
-    /// Returns true if enough servers passed a test. `verdicts` has the results by address.
-    pub fn is_met(&self, verdicts: &[(&str, bool)]) -> bool {
+    /// Returns `true` if the required HSMs passed a check. `results` pairs each HSM's IP address
+    /// with whether it passed.
+    pub fn is_met(&self, results: &[(&str, bool)]) -> bool {
         match self {
-            Self::Everywhere => !verdicts.is_empty() && verdicts.iter().all(|(_, holds)| *holds),
-            Self::Somewhere => verdicts.iter().any(|(_, holds)| *holds),
-            Self::At(address) => verdicts.contains(&(address.as_str(), true)),
+            Self::Everywhere => !results.is_empty() && results.iter().all(|(_, passed)| *passed),
+            Self::Somewhere => results.iter().any(|(_, passed)| *passed),
+            Self::At(address) => results.contains(&(address.as_str(), true)),
         }
     }
 }
 
-/// How authors write a fact.
+/// The syntax of one kind of [`Fact`] in a lesson file.
 pub struct FactKind {
-    /// Its name.
+    /// The value of the `fact` key, such as `cluster-state`.
     pub name: &'static str,
-    /// The fields that it may have.
+    /// The names of the fields that the fact accepts, both required and optional.
     pub fields: &'static [&'static str],
-    read: Read,
+    parse: ParseFn,
 }
 
-type Read = fn(&Fields) -> Result<Fact, String>;
+type ParseFn = fn(&Fields) -> Result<Fact, String>;
 
-const fn kind(name: &'static str, fields: &'static [&'static str], read: Read) -> FactKind {
-    FactKind { name, fields, read }
+const fn kind(name: &'static str, fields: &'static [&'static str], parse: ParseFn) -> FactKind {
+    FactKind {
+        name,
+        fields,
+        parse,
+    }
 }
 
-/// Every fact.
+/// Every fact that a lesson can use.
 pub static FACTS: &[FactKind] = &[
-    kind("cluster-state", &["is"], |given| {
-        Ok(Fact::ClusterState(given.text("is")?))
+    kind("cluster-state", &["is"], |fields| {
+        Ok(Fact::ClusterState(fields.text("is")?))
     }),
-    kind("road", &["is"], |given| Ok(Fact::Road(given.one_of("is")?))),
+    kind("road", &["is"], |fields| {
+        Ok(Fact::Road(fields.one_of("is")?))
+    }),
     kind("healthy", &[], |_| Ok(Fact::EachHealthy)),
-    kind("planned", &["is", "on"], |given| {
+    kind("planned", &["is", "on"], |fields| {
         Ok(Fact::Planned {
-            fault: given.text("is")?,
-            at: given.text("on")?,
+            fault: fields.text("is")?,
+            at: fields.text("on")?,
         })
     }),
-    kind("servers-agree", &["in", "name"], |given| {
+    kind("servers-agree", &["in", "name"], |fields| {
         Ok(Fact::ServersAgree {
-            what: given.one_of("in")?,
-            name: given.optional("name"),
+            what: fields.one_of("in")?,
+            name: fields.optional("name"),
         })
     }),
-    kind("user", &["name", "type", "on"], |given| {
+    kind("user", &["name", "type", "on"], |fields| {
         Ok(Fact::UserIs {
-            name: given.text("name")?,
-            user_type: given.one_of("type")?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            user_type: fields.one_of("type")?,
+            on: fields.on()?,
         })
     }),
-    kind("no-other-users", &["names"], |given| {
+    kind("no-other-users", &["names"], |fields| {
         Ok(Fact::NoOtherUsers(
-            given.text("names")?.split(' ').map(str::to_owned).collect(),
+            fields
+                .text("names")?
+                .split(' ')
+                .map(str::to_owned)
+                .collect(),
         ))
     }),
-    kind("password", &["name", "is", "on"], |given| {
+    kind("password", &["name", "is", "on"], |fields| {
         Ok(Fact::PasswordIs {
-            name: given.text("name")?,
-            password: given.text("is")?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            password: fields.text("is")?,
+            on: fields.on()?,
         })
     }),
-    kind("placeholder-password", &["name"], |given| {
+    kind("placeholder-password", &["name"], |fields| {
         Ok(Fact::PasswordIsPlaceholder {
-            name: given.text("name")?,
+            name: fields.text("name")?,
         })
     }),
-    kind("locked", &["name", "on"], |given| {
+    kind("locked", &["name", "on"], |fields| {
         Ok(Fact::LockedOut {
-            name: given.text("name")?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            on: fields.on()?,
         })
     }),
-    kind("failures", &["name", "least", "on"], |given| {
+    kind("failures", &["name", "least", "on"], |fields| {
         Ok(Fact::Failures {
-            name: given.text("name")?,
-            least: given.least()?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            least: fields.least()?,
+            on: fields.on()?,
         })
     }),
-    kind("officers", &["least", "on"], |given| {
+    kind("officers", &["least", "on"], |fields| {
         Ok(Fact::Officers {
-            least: given.least()?,
-            on: given.on()?,
+            least: fields.least()?,
+            on: fields.on()?,
         })
     }),
-    kind("key-registered", &["name", "for", "file", "on"], |given| {
+    kind("key-registered", &["name", "for", "file", "on"], |fields| {
         Ok(Fact::KeyRegistered {
-            purpose: given.one_of("for")?,
-            name: given.text("name")?,
-            file: given.optional("file"),
-            on: given.on()?,
+            purpose: fields.one_of("for")?,
+            name: fields.text("name")?,
+            file: fields.optional("file"),
+            on: fields.on()?,
         })
     }),
-    kind("key", &["with", "on"], |given| {
+    kind("key", &["with", "on"], |fields| {
         Ok(Fact::KeyWith {
-            words: given.text("with")?,
-            on: given.on()?,
+            words: fields.text("with")?,
+            on: fields.on()?,
         })
     }),
-    kind("m-value", &["service", "is", "on"], |given| {
+    kind("m-value", &["service", "is", "on"], |fields| {
         Ok(Fact::MValue {
-            service: given.number("service")?,
-            value: given.number("is")?.into(),
-            on: given.on()?,
+            service: fields.number("service")?,
+            value: fields.number("is")?.into(),
+            on: fields.on()?,
         })
     }),
     kind("enough-approvers", &[], |_| Ok(Fact::EnoughApprovers)),
-    kind("token", &["service", "approvals"], |given| {
+    kind("token", &["service", "approvals"], |fields| {
+        let approvals = match fields.optional("approvals") {
+            Some(_) => fields.number("approvals")?,
+            None => 0,
+        };
         Ok(Fact::HasToken {
-            approvals: given
-                .optional("approvals")
-                .map_or(Ok(0), |_| given.number("approvals"))?
-                .into(),
-            service: given.number("service")?,
+            approvals: approvals.into(),
+            service: fields.number("service")?,
         })
     }),
     kind("logged-in", &[], |_| Ok(Fact::LoggedIn)),
-    kind("logged-in-as", &["name", "type", "on"], |given| {
+    kind("logged-in-as", &["name", "type", "on"], |fields| {
         Ok(Fact::LoggedInAs {
-            name: given.text("name")?,
-            user_type: given.one_of("type")?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            user_type: fields.one_of("type")?,
+            on: fields.on()?,
         })
     }),
-    kind("logged-in-elsewhere", &["name", "type", "on"], |given| {
+    kind("logged-in-elsewhere", &["name", "type", "on"], |fields| {
         Ok(Fact::LoggedInElsewhere {
-            name: given.text("name")?,
-            user_type: given.one_of("type")?,
-            on: given.on()?,
+            name: fields.text("name")?,
+            user_type: fields.one_of("type")?,
+            on: fields.on()?,
         })
     }),
-    kind("officer-here", &["on"], |given| {
-        Ok(Fact::OfficerHere(given.on()?))
+    kind("officer-here", &["on"], |fields| {
+        Ok(Fact::OfficerHere(fields.on()?))
     }),
-    kind("officer-logged-in", &["on"], |given| {
-        Ok(Fact::OfficerLoggedIn(given.on()?))
+    kind("officer-logged-in", &["on"], |fields| {
+        Ok(Fact::OfficerLoggedIn(fields.on()?))
     }),
-    kind("connected", &["on"], |given| {
-        Ok(Fact::Connected(given.on()?))
+    kind("connected", &["on"], |fields| {
+        Ok(Fact::Connected(fields.on()?))
     }),
-    kind("server-number", &["on", "is"], |given| {
+    kind("server-number", &["on", "is"], |fields| {
         Ok(Fact::ServerNumber {
-            at: given.text("on")?,
-            number: given.text("is")?,
+            at: fields.text("on")?,
+            number: fields.text("is")?,
         })
     }),
-    kind("mode", &["is"], |given| Ok(Fact::Mode(given.one_of("is")?))),
+    kind("mode", &["is"], |fields| {
+        Ok(Fact::Mode(fields.one_of("is")?))
+    }),
     kind("restorable", &[], |_| Ok(Fact::Restorable)),
-    kind("program", &["is"], |given| {
-        Ok(Fact::TopProgram(given.text("is")?))
+    kind("program", &["is"], |fields| {
+        Ok(Fact::TopProgram(fields.text("is")?))
     }),
-    kind("prompt", &["is"], |given| {
-        Ok(Fact::AtPrompt(given.one_of("is")?))
+    kind("prompt", &["is"], |fields| {
+        Ok(Fact::AtPrompt(fields.one_of("is")?))
     }),
-    kind("place", &["is"], |given| {
-        Ok(Fact::OnMachine(given.one_of("is")?))
+    kind("place", &["is"], |fields| {
+        Ok(Fact::OnMachine(fields.one_of("is")?))
     }),
-    kind("folder", &["is"], |given| {
-        Ok(Fact::InFolder(given.text("is")?))
+    kind("folder", &["is"], |fields| {
+        Ok(Fact::InFolder(fields.text("is")?))
     }),
     kind("configured", &[], |_| Ok(Fact::Configured)),
     kind("cli-configured", &[], |_| Ok(Fact::CliConfigured)),
     kind("certificate-right", &[], |_| Ok(Fact::CertificateRight)),
-    kind("trust-anchor", &["at"], |given| {
-        Ok(Fact::TrustAnchor(given.text("at")?))
+    kind("trust-anchor", &["at"], |fields| {
+        Ok(Fact::TrustAnchor(fields.text("at")?))
     }),
-    kind("file", &["name", "with", "newer"], |given| {
+    kind("file", &["name", "with", "newer"], |fields| {
         Ok(Fact::FileWith {
-            name: given.optional("name"),
-            text: given.optional("with").unwrap_or_default(),
-            newer: given.optional("newer"),
+            name: fields.optional("name"),
+            text: fields.optional("with").unwrap_or_default(),
+            newer: fields.optional("newer"),
         })
     }),
-    kind("copied", &["path", "in"], |given| {
+    kind("copied", &["path", "in"], |fields| {
         Ok(Fact::Copied {
-            path: given.text("path")?,
-            folder: given.text("in")?,
+            path: fields.text("path")?,
+            folder: fields.text("in")?,
         })
     }),
-    kind("lines-saved", &["with"], |given| {
-        Ok(Fact::LinesSaved(given.text("with")?))
+    kind("lines-saved", &["with"], |fields| {
+        Ok(Fact::LinesSaved(fields.text("with")?))
     }),
     kind("private-key-as-public", &[], |_| {
         Ok(Fact::PrivateKeyAsPublic)
@@ -415,23 +435,25 @@ pub static FACTS: &[FactKind] = &[
 ];
 
 impl Fact {
-    /// Reads a fact from its name and its fields, as an author has written them.
+    /// Parses a fact from its name and `(field, value)` pairs, as they appear in a lesson file.
     ///
     /// # Errors
-    /// What is unknown, missing or wrong.
+    /// Returns a message for the author if the name is unknown, or if a field is unknown, missing,
+    /// or invalid.
     pub fn read(name: &str, fields: &[(String, String)]) -> Result<Self, String> {
         let kind = FACTS
             .iter()
             .find(|kind| kind.name == name)
-            .ok_or_else(|| format!("there's no fact named \"{name}\"{}", meant(name)))?;
-        let fact = (kind.read)(&Fields { name, fields });
-        match fields
-            .iter()
-            .find(|(key, _)| !kind.fields.contains(&key.as_str()))
-        {
-            Some((key, _)) => Err(unknown_field(name, key, kind.fields)),
-            None => fact,
+            .ok_or_else(|| format!("there's no fact named \"{name}\"{}", suggestion(name)))?;
+        for (key, _) in fields {
+            if !kind.fields.contains(&key.as_str()) {
+                return Err(unknown_field(name, key, kind.fields));
+            }
         }
+        (kind.parse)(&Fields {
+            fact_name: name,
+            values: fields,
+        })
     }
 
     /// Returns the HSMs that the fact is about, if it has an `on` field.
@@ -476,21 +498,21 @@ impl Fact {
         self
     }
 
-    /// Returns true if it holds now.
+    /// Returns `true` if the fact is currently true in `scene`.
     pub fn holds(&self, scene: &dyn Scene) -> bool {
         scene.holds(self)
     }
 }
 
-/// A fact as it is written.
+/// The unparsed fields of a fact, with accessors that produce error messages for the author.
 struct Fields<'a> {
-    name: &'a str,
-    fields: &'a [(String, String)],
+    fact_name: &'a str,
+    values: &'a [(String, String)],
 }
 
 impl Fields<'_> {
     fn optional(&self, key: &str) -> Option<String> {
-        self.fields
+        self.values
             .iter()
             .find(|(name, _)| name == key)
             .map(|(_, value)| value.clone())
@@ -500,7 +522,7 @@ impl Fields<'_> {
         self.optional(key).ok_or_else(|| {
             format!(
                 "the \"{}\" condition requires the \"{key}\" field",
-                self.name
+                self.fact_name
             )
         })
     }
@@ -531,7 +553,8 @@ impl Fields<'_> {
                 Ok(Quantifier::At(address.to_owned()))
             }
             Some(other) => Err(format!(
-                "on: the value must be \"everywhere\", \"somewhere\", or an HSM's IP address, not \"{other}\""
+                "on: the value must be \"everywhere\", \"somewhere\", or an HSM's IP address, not \
+                 \"{other}\""
             )),
         }
     }

@@ -1,29 +1,31 @@
-//! Goals: conditions over facts and events.
+//! Goals, which combine facts and events into a single condition.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{EventPattern, Fact, Inline, Scene};
 
-/// A condition over facts and events.
+/// A condition built from facts and events. It determines when a step is complete, or when a note
+/// or hint applies.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Goal {
-    /// All of these.
+    /// Met if every subgoal is met. An empty list is always met.
     AllOf(Vec<Goal>),
-    /// Any of these.
+    /// Met if at least one subgoal is met.
     AnyOf(Vec<Goal>),
-    /// None of these.
+    /// Met if no subgoal is met.
     NoneOf(Vec<Goal>),
-    /// A fact that holds now.
+    /// Met while the fact is true.
     Holds(Fact),
-    /// An event that has happened.
+    /// Met if a matching event has happened.
     Happened(EventPattern),
-    /// A goal with the sentence that says why it is not reached.
+    /// A goal along with the message that the learner sees while it isn't met.
     Worded(Box<Goal>, Vec<Inline>),
 }
 
 impl Goal {
-    /// Returns the events of the goal, in the order in which they are written.
+    /// Returns the goal's event patterns in the order that they're written. A pattern's position in
+    /// this list is the index that [`Self::is_reached`] uses for it.
     pub fn event_patterns(&self) -> Vec<&EventPattern> {
         match self {
             Self::AllOf(goals) | Self::AnyOf(goals) | Self::NoneOf(goals) => {
@@ -35,71 +37,79 @@ impl Goal {
         }
     }
 
-    /// Returns true if the goal is reached. `happened` tells for the index of an event of the goal whether it has
-    /// happened.
+    /// Returns `true` if the goal is met.
+    ///
+    /// `happened` takes an index into [`Self::event_patterns`] and returns whether a matching event
+    /// has happened.
     pub fn is_reached(&self, scene: &dyn Scene, happened: &dyn Fn(usize) -> bool) -> bool {
         self.evaluate(scene, happened, &mut 0)
     }
 
-    /// Evaluates every part, without short circuits, so that each event keeps its index.
+    /// Evaluates the goal and advances `index` past its event patterns. This never short-circuits,
+    /// because skipping a pattern would shift the indexes of later ones.
     fn evaluate(
         &self,
         scene: &dyn Scene,
         happened: &dyn Fn(usize) -> bool,
         index: &mut usize,
     ) -> bool {
-        let mut each = |goals: &[Goal]| -> Vec<bool> {
+        let mut count_met = |goals: &[Goal]| {
             goals
                 .iter()
-                .map(|goal| goal.evaluate(scene, happened, index))
-                .collect()
+                .filter(|goal| goal.evaluate(scene, happened, index))
+                .count()
         };
         match self {
-            Self::AllOf(goals) => each(goals).into_iter().all(|reached| reached),
-            Self::AnyOf(goals) => each(goals).into_iter().any(|reached| reached),
-            Self::NoneOf(goals) => !each(goals).into_iter().any(|reached| reached),
+            Self::AllOf(goals) => count_met(goals) == goals.len(),
+            Self::AnyOf(goals) => count_met(goals) > 0,
+            Self::NoneOf(goals) => count_met(goals) == 0,
             Self::Holds(fact) => scene.holds(fact),
             Self::Happened(_) => {
+                let current = *index;
                 *index += 1;
-                happened(*index - 1)
+                happened(current)
             }
             Self::Worded(goal, _) => goal.evaluate(scene, happened, index),
         }
     }
 
-    /// Returns why the goal is not reached: a sentence for each part that is missing, in the order of the parts. Of
-    /// alternatives it is the first, which is the one that is taught.
+    /// Returns a message for each part of the goal that isn't met, in order and without duplicates.
+    ///
+    /// For a list of alternatives, only the first is reported, because that's the one the lesson
+    /// teaches. See [`Self::is_reached`] for the meaning of `happened`.
     pub fn missing(&self, scene: &dyn Scene, happened: &dyn Fn(usize) -> bool) -> Vec<&[Inline]> {
-        let mut sentences = Vec::new();
-        self.add_missing(scene, happened, &mut 0, &mut sentences);
-        sentences
+        let mut messages = Vec::new();
+        self.collect_unmet(scene, happened, &mut 0, &mut messages);
+        messages
     }
 
-    /// Adds the sentences of what is missing, and moves `index` over the events of the goal.
-    fn add_missing<'a>(
+    /// Appends the messages for the goal's unmet parts, and advances `index` past its event
+    /// patterns.
+    fn collect_unmet<'a>(
         &'a self,
         scene: &dyn Scene,
         happened: &dyn Fn(usize) -> bool,
         index: &mut usize,
-        sentences: &mut Vec<&'a [Inline]>,
+        messages: &mut Vec<&'a [Inline]>,
     ) {
-        let start = *index;
+        let mut subgoal_index = *index;
         if self.evaluate(scene, happened, index) {
             return;
         }
+
         match self {
-            Self::Worded(_, why) if !sentences.contains(&why.as_slice()) => sentences.push(why),
+            Self::Worded(_, message) if !messages.contains(&message.as_slice()) => {
+                messages.push(message);
+            }
             Self::AllOf(goals) => {
-                let mut next = start;
-                goals
-                    .iter()
-                    .for_each(|goal| goal.add_missing(scene, happened, &mut next, sentences));
+                for goal in goals {
+                    goal.collect_unmet(scene, happened, &mut subgoal_index, messages);
+                }
             }
             Self::AnyOf(goals) => {
-                goals
-                    .iter()
-                    .take(1)
-                    .for_each(|goal| goal.add_missing(scene, happened, &mut { start }, sentences));
+                if let Some(first) = goals.first() {
+                    first.collect_unmet(scene, happened, &mut subgoal_index, messages);
+                }
             }
             _ => {}
         }

@@ -1,196 +1,212 @@
-//! A lesson as data: what is taught, what is to be reached, and what helps on the way.
+//! A compiled lesson and its parts.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{CertificateProblem, Document, Goal, Inline, Scene, Stage};
 
-/// One lesson.
+/// A compiled lesson, ready to run.
+///
+/// A lab saves its custom lesson, so every new field needs a default value.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Lesson {
-    /// Stable name, part of its address.
+    /// A stable identifier, which appears in the lesson's URL.
     pub id: String,
-    /// Title.
+    /// The title that learners see.
     pub title: String,
-    /// One or two sentences.
+    /// One or two sentences that describe what the lesson covers.
     pub summary: String,
-    /// How long it takes, in minutes.
+    /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
-    /// For whom the lesson is.
+    /// A description of who the lesson is for.
     pub audience: String,
-    /// Flavour of the machines: `linux` or `windows`.
+    /// The operating system of both machines: `linux` or `windows`.
     pub host: String,
-    /// Preset of the world it starts in.
+    /// The ID of the preset that the lesson starts in, such as `three-hsms`.
     pub world: String,
-    /// Software of the client instance: `sdk-3`, `sdk-5`, `both` or `none`.
+    /// The software on the client instance: `sdk-3`, `sdk-5`, `both`, or `none`.
     pub client: String,
-    /// The user and the password that the solutions choose, if they choose one.
+    /// The username and password that the solutions set, if any. The learner needs them to continue
+    /// after using **Show me**.
     pub chooses: Option<(String, String)>,
-    /// Changes to the world of the preset, in the order in which they are made.
+    /// Changes to the preset, applied in order.
     pub changes: Vec<Change>,
-    /// The introduction.
+    /// The introduction, which comes before the first step.
     pub text: Document,
-    /// What it is about besides the terminal: `audit` or `picture`. A front end with little room shows that.
+    /// The view that a front end should show next to the terminal when space is limited: `audit`
+    /// (the audit log) or `picture` (the cluster diagram).
     pub shows: Option<String>,
-    /// What was wrong at the start of a drill, a sentence for each thing. It is said at the end.
+    /// What was wrong with the cluster at the start of a drill, one sentence per problem. These are
+    /// shown when the lesson is complete.
     pub findings: Vec<Vec<Inline>>,
-    /// Id of the lesson that follows.
+    /// The ID of the lesson to suggest next.
     pub next: Option<String>,
-    /// The steps in their usual order.
+    /// The steps, in the order that they're normally completed.
     pub steps: Vec<Step>,
-    /// Digest of the events in the goals. Saved progress names these events by their indexes.
+    /// A digest of the event patterns in the steps' goals. Saved progress refers to those patterns
+    /// by index, so it uses the digest to detect that they've changed.
     pub goals: String,
-    /// Situations other than the start of a step's solution. The first that fits counts.
+    /// The states in which a step's solution won't work. The first one that matches applies.
     pub situations: Vec<Situation>,
-    /// The coach's notes.
+    /// The notes that the coach can show in response to what the learner does.
     pub coach: Vec<Note>,
 }
 
-/// A change to the world of a preset, at the start or during the lesson.
+/// A change to the lesson's environment, along with when and where to apply it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Change {
-    /// Id of the step after which the change is made; `None` for the start.
+    /// The ID of the step whose completion triggers the change, or `None` to apply it at the start.
     pub after: Option<String>,
-    /// Id of the step that a planned fault belongs to. What is left of the fault ends when the step is reached.
+    /// For a planned fault, the ID of the step whose completion clears whatever remains of it.
     pub until: Option<String>,
-    /// Address of the HSM that is changed; `None` for all.
+    /// The IP address of the HSM to change, or `None` to change every HSM.
     pub server: Option<String>,
-    /// The change.
+    /// What to do to the environment.
     pub what: WorldChange,
 }
 
-/// A kind of change. Only lines that were typed and a login elsewhere leave audit events.
+/// An action that a [`Change`] performs. Only [`Self::WasTyped`] and [`Condition::Elsewhere`] leave
+/// records in the audit log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldChange {
-    /// The HSM gets this fault, written as in saved state: `slow`, `drops done`,
-    /// `fails createUser bob 1 user-exists` and so on; several with `; ` between them. `healthy` ends all faults.
+    /// Gives the HSM one or more faults, separated by `; `. They use the same syntax as saved
+    /// state, such as `slow`, `drops done`, or `fails createUser bob 1 user-exists`. Use `healthy`
+    /// to clear all faults.
     HasFault(String),
-    /// A user exists on the HSM, or does not.
+    /// Creates, changes, or deletes a user on the HSM.
     HasUser {
-        /// Type of the user.
+        /// The user type, such as `CO` or `CU`.
         user_type: String,
-        /// Name of the user.
+        /// The name of the user to create, change, or delete.
         name: String,
-        /// The state of the user.
+        /// The state to put the user in.
         with: Condition,
     },
-    /// The configurations of the tools on the client instance list exactly these addresses. Without any, that of
-    /// CloudHSM CLI is as its package brings it.
+    /// Configures the tools on the client instance with exactly these IP addresses. An empty list
+    /// resets CloudHSM CLI to the configuration that it's installed with.
     Lists(Vec<String>),
-    /// The issuing certificate on the client instance has this problem.
+    /// Introduces a problem with the issuing certificate on the client instance.
     HasCertificate(CertificateProblem),
-    /// The learner's home on the client instance has this file.
+    /// Writes a file in the learner's home directory on the client instance.
     HasFile {
-        /// Name of the file.
+        /// The file's name within the home directory.
         name: String,
-        /// Its text.
+        /// The file's complete contents.
         text: String,
     },
-    /// Every quorum token has expired, and the HSM has removed it, because it needed the place.
+    /// Expires every quorum token and removes it, as an HSM does when it needs the space.
     TokensExpired,
-    /// Somebody else typed these lines into a shell of the client instance, one every 20 seconds.
+    /// Runs these lines in a shell on the client instance, as if someone else had entered one every
+    /// 20 seconds.
     WasTyped(Vec<String>),
-    /// These stages of cluster setup are completed, in order.
+    /// Completes these stages of cluster setup, in order.
     Road(Vec<Stage>),
-    /// The HSMs have a key: `NUMBERS LABEL OWNER`, followed by attributes as CloudHSM CLI writes them, `shared=NAME`
-    /// and `quorum=2`. The numbers are `aes-1` to `aes-3`, `secret-1`, `rsa-1`, `ec-1` or `ec-2`. A pair also has a
-    /// public key, `LABEL-public`.
+    /// Creates a key on the HSMs.
+    ///
+    /// The syntax is `MATERIAL LABEL OWNER`, followed by any of CloudHSM CLI's attributes,
+    /// `shared=NAME`, or `quorum=2`. The material is `aes-1` through `aes-3`, `secret-1`, `rsa-1`,
+    /// `ec-1`, or `ec-2`. For a key pair, the public key is labeled `LABEL-public`.
     HasKey(String),
 }
 
-/// The state of a user on an HSM.
+/// A state that a lesson can put an HSM user in.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Condition {
-    /// Has this password. A user who existed before keeps the id.
+    /// The user exists with this password. An existing user keeps the same ID.
     Password(String),
-    /// Has this number of failed logins.
+    /// The user has this many failed login attempts.
     FailedLogins(u32),
-    /// Does not exist.
+    /// The user doesn't exist.
     Absent,
-    /// Is logged in, on a session of somebody else.
+    /// The user is logged in from someone else's session.
     Elsewhere,
-    /// Has registered this public key for quorum.
+    /// The user has registered this public key for quorum authentication.
     QuorumKey(String),
 }
 
-/// One step of a lesson.
+/// One task in a lesson, with its instructions, hints, solution, and goal.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Step {
-    /// Stable name; progress is kept under it.
+    /// A stable identifier, which saved progress uses to refer to the step.
     pub id: String,
-    /// Title.
+    /// The title that learners see.
     pub title: String,
-    /// The step may be left out.
+    /// Whether the learner can skip the step.
     pub optional: bool,
-    /// Why the step cannot be undone on real hardware, if it cannot.
+    /// A warning that explains why the step can't be undone on a real cluster, if it can't.
     pub irreversible: Option<String>,
-    /// Its text.
+    /// The instructions that are always shown.
     pub text: Document,
-    /// What its text adds in some states only, in the order in which it is shown.
+    /// Extra instructions that appear only in certain states, in display order.
     pub asides: Vec<Aside>,
-    /// What the step asks the learner to find out: `users`, `audit` or `picture`. A front end does not show it.
+    /// The views that a front end must hide because they'd give away the answer: `users`, `audit`,
+    /// or `picture` (the cluster diagram).
     pub conceals: Vec<String>,
-    /// The learner says when the step is done. What is missing is shown only then.
+    /// Whether the step has an **I'm done** button. The learner doesn't see what's missing until
+    /// they choose it.
     pub by_word: bool,
-    /// Hints, from a nudge to the command itself. One that does not hold is left out.
+    /// Hints, ordered from a gentle nudge to the exact command. A hint is skipped while its
+    /// condition is false.
     pub hints: Vec<Aside>,
-    /// Lines to type that reach the goal.
+    /// The input lines that **Show me** enters to complete the step.
     pub solution: Vec<String>,
-    /// Its goal.
+    /// The condition that completes the step.
     pub goal: Goal,
 }
 
-/// A part of a text, or a hint, that is shown only while it holds.
+/// An instruction or hint that's shown only while a condition is true.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Aside {
-    /// When it holds. Has facts only.
+    /// The condition for showing the text. It can use facts but not events.
     pub when: Goal,
-    /// Its text.
+    /// The instruction or hint to show.
     pub text: Document,
 }
 
-/// A situation of the learner while a step is current, and the way out of it.
+/// A state in which the current step's solution won't work, along with a way to recover.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Situation {
-    /// Stable name.
+    /// An identifier that's unique among the lesson's situations.
     pub id: String,
-    /// Ids of the steps in which it counts; empty for all.
+    /// The IDs of the steps where the situation applies. If it's empty, it applies in every step.
     pub steps: Vec<String>,
-    /// When the learner is in it. Has facts only.
+    /// The condition that identifies the situation. It can use facts but not events.
     pub when: Goal,
-    /// The hint that explains it.
+    /// The hint that explains the situation to the learner.
     pub text: Document,
-    /// Lines to type that lead out of it. `^D` is that key; the learner replaces `<YourPassword>`. Empty if no line
-    /// in this terminal leads further.
+    /// The input lines that recover from the situation, or an empty list if the learner can't
+    /// recover in this terminal. `^D` stands for Ctrl-D, and `<YourPassword>` is a placeholder for
+    /// the learner to replace.
     pub way: Vec<String>,
 }
 
-/// A note of the coach.
+/// A message that the coach shows in response to what the learner does.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Note {
-    /// Stable name.
+    /// A stable identifier that's unique among the lesson's notes.
     pub id: String,
-    /// When it is said. Its events are those of the last input.
+    /// The condition for showing the note. Events match only if the most recent input caused them.
     pub when: Goal,
-    /// Its text.
+    /// The message that the learner sees.
     pub text: Document,
-    /// What the mistake teaches, as a sentence for the end of the lesson; `None` if it is no mistake.
+    /// A one-sentence takeaway for the end of the lesson, or `None` if the note isn't about a
+    /// mistake.
     pub teaches: Option<String>,
-    /// No line leads further. The learner is offered undo and reset.
+    /// Whether no command can fix the mistake. If so, the learner is offered undo and reset.
     pub dead_end: bool,
-    /// It names the true cause, so other notes on mistakes are not said with it.
+    /// Whether the note explains the root cause, and so suppresses other notes about mistakes.
     pub overrides: bool,
 }
 
-/// Lessons are compared by id, because comparing their contents would be slow.
+/// Lessons are compared by ID, because comparing their contents would be slow.
 impl PartialEq for Lesson {
     fn eq(&self, other: &Self) -> bool {
         self.id == other.id
     }
 }
 
-/// Notes are compared by id.
+/// Notes are compared by ID.
 impl PartialEq for Note {
     fn eq(&self, other: &Self) -> bool {
         self.id == other.id
@@ -198,49 +214,45 @@ impl PartialEq for Note {
 }
 
 impl Lesson {
-    /// Returns a step by its id.
+    /// Looks up a step by its ID.
     pub fn step(&self, id: &str) -> Option<&Step> {
         self.steps.iter().find(|step| step.id == id)
     }
 
-    /// Returns a note of the coach by its id.
+    /// Looks up a coach note by its ID.
     pub fn note(&self, id: &str) -> Option<&Note> {
         self.coach.iter().find(|note| note.id == id)
     }
 
-    /// Returns true if a step or a note asks for what was printed.
+    /// Returns `true` if any step or coach note matches on the `printed` event.
     pub fn reads_output(&self) -> bool {
-        let goals = self
-            .steps
-            .iter()
-            .map(|step| &step.goal)
-            .chain(self.coach.iter().map(|note| &note.when));
-        goals
+        let step_goals = self.steps.iter().map(|step| &step.goal);
+        let note_goals = self.coach.iter().map(|note| &note.when);
+        step_goals
+            .chain(note_goals)
             .flat_map(Goal::event_patterns)
             .any(|pattern| pattern.name == "printed")
     }
 
-    /// Returns true for a step that is reached only when the learner says that it is done. Otherwise the end of the
-    /// lesson would give away that nothing else is wrong.
+    /// Returns `true` if `step` is the last step and completes only when the learner chooses **I'm
+    /// done**. Ending the lesson automatically would reveal that there's nothing left to fix.
     pub fn ends_by_word(&self, step: &Step) -> bool {
         step.by_word && self.steps.last().is_some_and(|last| last.id == step.id)
     }
 
-    /// Returns true if somebody else types lines, at the start or later. Any program may run for that.
+    /// Returns `true` if any of the lesson's changes runs commands, which could require any
+    /// program's code to be loaded.
     pub fn has_typed_lines(&self) -> bool {
         self.changes
             .iter()
             .any(|change| matches!(change.what, WorldChange::WasTyped(_)))
     }
 
-    /// Returns the situation of a terminal while this step is current.
+    /// Returns the first situation that applies to `step` and whose condition is currently true.
     pub fn situation(&self, step: &Step, scene: &dyn Scene) -> Option<&Situation> {
-        let matters = |situation: &&Situation| {
-            situation.steps.is_empty() || situation.steps.contains(&step.id)
-        };
         self.situations
             .iter()
-            .filter(matters)
+            .filter(|situation| situation.steps.is_empty() || situation.steps.contains(&step.id))
             .find(|situation| situation.when.is_reached(scene, &|_| false))
     }
 }

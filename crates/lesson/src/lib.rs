@@ -1,5 +1,14 @@
-//! The format of lessons. Authors write TOML with Markdown. The build reads that ([`loader`]) and writes each
-//! [`Lesson`] as JSON, so a learner's page needs neither parser. A [`Goal`] is made of [`FACTS`] and [`EVENTS`].
+//! The lesson format and its loader.
+//!
+//! A [`Lesson`] is a list of [`Step`]s, plus the coach [`Note`]s and [`Situation`]s that help a
+//! learner who gets off track. Each step has a [`Goal`], which combines [`Fact`]s about the current
+//! state with [`EventPattern`]s for things that have happened. [`FACTS`] and [`EVENTS`] list the
+//! ones that authors can use. This crate doesn't depend on the simulator, so it evaluates facts
+//! through the [`Scene`] trait.
+//!
+//! Authors write lessons in TOML with Markdown text, which the [`loader`] compiles. Built-in
+//! lessons are compiled to JSON at build time, so the web app doesn't need either parser to run
+//! them.
 
 mod document;
 mod events;

@@ -1,13 +1,13 @@
-//! Cluster setup, which lesson files call `road`: the milestones that a goal can check, and the stages that a lesson
-//! can complete in advance.
+//! Cluster setup, which lesson files call `road`: the milestones that a goal can check, and the
+//! stages that a lesson can complete in advance.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, VariantNames};
 
 /// A point in the setup of the current cluster.
 ///
-/// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's *in place* if it
-/// also has the name that AWS's guide gives it.
+/// A file is *saved* if it's anywhere in the learner's home directory on the client instance. It's
+/// *in place* if it also has the name that AWS's guide gives it.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
@@ -40,7 +40,7 @@ pub enum Milestone {
     RootInPlace,
     /// A cluster certificate that the learner signed is saved.
     Signed,
-    /// That certificate is in place and no older than the root certificate.
+    /// The signed cluster certificate is in place and no older than the root certificate.
     SignedInPlace,
     /// AWS CloudHSM has accepted the certificates.
     Claimed,
@@ -48,7 +48,7 @@ pub enum Milestone {
     AnchorInPlace,
     /// CloudHSM CLI is installed.
     ClientInstalled,
-    /// The cluster's security group admits the client instance.
+    /// The cluster's security group allows traffic from the client instance.
     PortsOpen,
     /// CloudHSM CLI's key availability check is on.
     AvailabilityChecked,
@@ -61,7 +61,7 @@ pub enum Milestone {
 }
 
 impl Milestone {
-    /// Tells the learner that this milestone hasn't been reached.
+    /// Returns the Markdown message that the learner sees until this milestone is reached.
     pub const fn missing(self) -> &'static str {
         match self {
             Self::Cluster => "Your AWS account doesn't have a cluster.",
@@ -79,19 +79,21 @@ impl Milestone {
                 "`{cluster}_ClusterCsr.csr` doesn't contain the cluster's current CSR."
             }
             Self::IdentitySaved => {
-                "Your home directory is missing the HSM certificate or one of the two hardware certificates."
+                "Your home directory is missing the HSM certificate or one of the two hardware \
+                 certificates."
             }
             Self::KeySaved => "There's no private key in your home directory.",
             Self::RootSaved => "Your CA's root certificate isn't in your home directory.",
             Self::RootInPlace => {
-                "`customerCA.crt` is missing, isn't a certificate, or is older than `customerCA.key`."
+                "`customerCA.crt` is missing, isn't a certificate, or is older than \
+                 `customerCA.key`."
             }
             Self::Signed => {
                 "Your home directory doesn't contain a cluster certificate that you signed."
             }
             Self::SignedInPlace => {
-                "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by your current CA for the \
-         cluster's current CSR."
+                "`{cluster}_CustomerHsmCertificate.crt` doesn't contain a certificate issued by \
+                 your current CA for the cluster's current CSR."
             }
             Self::Claimed => {
                 "AWS CloudHSM hasn't accepted your certificates to initialize the cluster."
@@ -122,7 +124,7 @@ impl Milestone {
 pub enum Stage {
     /// Creates a cluster in two Availability Zones.
     Cluster,
-    /// Creates its first HSM.
+    /// Creates the cluster's first HSM.
     Hsm,
     /// Creates an HSM that ends up `DEGRADED`.
     FailedHsm,
@@ -130,11 +132,12 @@ pub enum Stage {
     ReplacedHsm,
     /// Saves the current CSR in the learner's home directory.
     Request,
-    /// Saves a CA's key and root certificate there.
+    /// Saves a CA's key and root certificate in the learner's home directory.
     Ca,
-    /// Saves that CA's certificate for the first CSR there.
+    /// Saves a cluster certificate in the learner's home directory. The CA issues it for the first
+    /// CSR.
     Signed,
-    /// Initializes the cluster with those certificates.
+    /// Initializes the cluster with the signed certificate and the CA's root certificate.
     Initialized,
     /// Installs CloudHSM CLI.
     Client,
@@ -148,21 +151,23 @@ pub enum Stage {
     OneHsm,
     /// Creates a custom key store with the password `password1`.
     KeyStore,
-    /// Tries to connect that key store.
+    /// Tries to connect the custom key store.
     KeyStoreConnected,
 }
 
-/// What's wrong with the issuing certificate on the client instance. The right one is always in the home directory.
+/// What's wrong with the issuing certificate on the client instance. The correct certificate is
+/// always in the home directory.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Display, EnumString, VariantNames,
 )]
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CertificateProblem {
-    /// It isn't installed.
+    /// No issuing certificate is installed.
     Missing,
-    /// It belongs to another CA.
+    /// The installed certificate belongs to another CA.
     Foreign,
-    /// It isn't installed, and the copy in the home directory has the name that AWS's current guide uses.
+    /// No issuing certificate is installed, and the copy in the home directory has the name that
+    /// AWS's current guide uses.
     ToInstall,
 }

@@ -14,15 +14,15 @@ use crate::events::invalid_choice;
 #[serde(rename_all = "UPPERCASE")]
 #[strum(serialize_all = "UPPERCASE")]
 pub enum UserKind {
-    /// Precrypto officer.
+    /// A precrypto officer (`PRECO`), the temporary user that activates a cluster.
     Preco,
-    /// Crypto officer.
+    /// A crypto officer (`CO`), who manages users.
     Co,
-    /// Primary crypto officer.
+    /// The primary crypto officer (`PCO`), which is the first crypto officer on an HSM.
     Pco,
-    /// Crypto user.
+    /// A crypto user (`CU`), who creates and uses keys.
     Cu,
-    /// Appliance user.
+    /// The appliance user (`AU`), which AWS uses to synchronize HSMs.
     Au,
 }
 
@@ -35,9 +35,9 @@ pub enum UserKind {
 pub enum Comparison {
     /// Usernames and user types.
     Users,
-    /// The same, plus user IDs.
+    /// Usernames, user types, and user IDs.
     Ids,
-    /// The same, plus passwords.
+    /// Usernames, user types, and passwords.
     Passwords,
 }
 
@@ -48,9 +48,9 @@ pub enum Comparison {
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum KeyPurpose {
-    /// Quorum authentication.
+    /// Approving operations that require quorum authentication.
     Quorum,
-    /// Two-factor authentication.
+    /// Logging in with two-factor authentication.
     Login,
 }
 
@@ -63,7 +63,7 @@ pub enum KeyPurpose {
 pub enum Place {
     /// The learner's local computer.
     Laptop,
-    /// The client instance.
+    /// The EC2 client instance, which has the HSM tools.
     Instance,
 }
 
@@ -74,11 +74,11 @@ pub enum Place {
 #[serde(rename_all = "kebab-case")]
 #[strum(serialize_all = "kebab-case")]
 pub enum CmuMode {
-    /// To all servers.
+    /// Commands go to all servers.
     Global,
-    /// To one server.
+    /// Commands go to one selected server.
     Server,
-    /// Without end-to-end encryption.
+    /// Commands are sent without end-to-end encryption.
     Limited,
 }
 
@@ -93,26 +93,27 @@ pub enum PromptName {
     Command,
     /// Anything that isn't echoed, such as a password.
     Hidden,
-    /// Yes or no.
+    /// A yes-or-no confirmation.
     Confirm,
-    /// Whether to retry, ignore or abort.
+    /// Whether to retry, ignore, or abort.
     Retry,
-    /// Whether to retry, roll back or ignore.
+    /// Whether to retry, roll back, or ignore.
     Rollback,
     /// The answer to a command's own question.
     Answer,
     /// Whether to trust an SSH host key.
     HostKey,
     /// The next line of an unfinished command.
+    #[strum(serialize = "rest")]
     Rest,
     /// Standard input for a program such as `cat`.
     Input,
 }
 
-/// Parses the value of `field`.
+/// Parses `text` as one of the keywords of `T`. `field` is the name to use in an error.
 ///
 /// # Errors
-/// A message that lists the valid values.
+/// Returns a message that lists the valid keywords if `text` isn't one of them.
 pub fn parse_value<T: FromStr + VariantNames>(field: &str, text: &str) -> Result<T, String> {
     text.parse()
         .map_err(|_| invalid_choice(field, text, T::VARIANTS))

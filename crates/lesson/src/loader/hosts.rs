@@ -1,7 +1,8 @@
 //! Per-host overrides, which let one format 2 file describe a lesson for both Linux and Windows.
 //!
-//! [`resolve`] turns such a file into the plain lesson for one host. It works on the parsed TOML tree, so every value
-//! keeps its position in the file for error messages. There are three mechanisms:
+//! [`resolve`] turns such a file into the plain lesson for one host. It works on the parsed TOML
+//! tree, so every value keeps its position in the file for error messages. There are three
+//! mechanisms:
 //!
 //! - A `linux` or `windows` table replaces the fields next to it on that host.
 //! - `only = "windows"` leaves a list entry out on the other host.
@@ -23,13 +24,15 @@ const LISTS: [&str; 5] = ["changes", "steps", "situations", "coach", "routes"];
 /// Fields that determine how overrides apply, and so can't be overridden themselves.
 pub(super) const FIXED_FIELDS: [&str; 4] = ["format", "host", "vars", "only"];
 
-/// Bytes that variables may add to a lesson. Without a limit, a small file could expand to gigabytes.
+/// The maximum number of bytes that variables can add to a lesson. Without a limit, a small file
+/// could expand to gigabytes.
 const EXPANSION_MAX: usize = 500_000;
 
 /// An error message and the part of the file that it's about.
 pub(super) type Error = (Range<usize>, String);
 
-/// Lists the hosts that a file describes: its `host` first, then the other one if the file has a table for it.
+/// Lists the hosts that a file describes: its `host` first, then the other one if the file has a
+/// table for it.
 pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
     let field = lesson.get("host").ok_or((
         0..0,
@@ -42,7 +45,7 @@ pub(super) fn described(lesson: &DeTable) -> Result<Vec<&'static str>, Error> {
     Ok([default].into_iter().chain(others).collect())
 }
 
-/// Rewrites `lesson` as the plain lesson for `host`, which must be one of the hosts it [describes](described).
+/// Rewrites `lesson` as the plain lesson for `host`, which must be one of its [`described`] hosts.
 pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Error> {
     let hosts = described(lesson)?;
     let mut variables = Variables::take(lesson, host)?;
@@ -55,24 +58,26 @@ pub(super) fn resolve(lesson: &mut DeTable, host: &'static str) -> Result<(), Er
             resolve_entries(entries, host, &hosts)?;
         }
     }
-    lesson
-        .iter_mut()
-        .try_for_each(|(_, value)| variables.expand(value))
+    for (_, value) in lesson.iter_mut() {
+        variables.expand(value)?;
+    }
+    Ok(())
 }
 
+/// Drops the list entries that are only for another host, and applies the overrides in the rest.
 fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<(), Error> {
     for mut entry in std::mem::replace(entries, DeArray::new()) {
         if let DeValue::Table(table) = entry.get_mut() {
             if let Some(field) = table.remove("only") {
                 let only = host_named(&field, "only")?;
                 require_described(only, hosts, field.span())?;
-                if let Some((name, unused)) = HOSTS
-                    .into_iter()
-                    .find_map(|name| Some((name, table.get(name)?)))
-                {
-                    let message =
-                        format!("{name}: an entry that's limited to one host can't have overrides");
-                    return Err((unused.span(), message));
+                for name in HOSTS {
+                    if let Some(overrides) = table.get(name) {
+                        let message = format!(
+                            "{name}: an entry that's limited to one host can't have overrides"
+                        );
+                        return Err((overrides.span(), message));
+                    }
                 }
                 if only != host {
                     continue;
@@ -85,7 +90,8 @@ fn resolve_entries(entries: &mut DeArray, host: &str, hosts: &[&str]) -> Result<
     Ok(())
 }
 
-/// Removes the host tables from `table` and copies the fields of the one for `host` over their defaults.
+/// Removes the host tables from `table` and copies the fields of the one for `host` over their
+/// defaults.
 fn apply_overrides(table: &mut DeTable, host: &str, hosts: &[&str]) -> Result<(), Error> {
     let overrides = HOSTS.map(|name| table.remove(name).map(|value| (name, value)));
     for (name, value) in overrides.into_iter().flatten() {
@@ -127,7 +133,8 @@ fn host_named(value: &Spanned<DeValue>, field: &str) -> Result<&'static str, Err
     })
 }
 
-/// Rejects text for a host that the lesson doesn't run on, which would otherwise be silently ignored.
+/// Rejects content for a host that the lesson doesn't run on, which would otherwise be silently
+/// ignored.
 fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(), Error> {
     if hosts.contains(&host) {
         return Ok(());
@@ -135,7 +142,8 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
     Err((
         span,
         format!(
-            "{host}: the lesson has no \"{host}\" version; to create one, add a top-level [{host}] table"
+            "{host}: the lesson has no \"{host}\" version; to create one, add a top-level [{host}] \
+             table"
         ),
     ))
 }
@@ -143,7 +151,8 @@ fn require_described(host: &str, hosts: &[&str], span: Range<usize>) -> Result<(
 /// The values of `vars` for one host.
 struct Variables {
     host: &'static str,
-    /// `None` for a variable that has no value on this host, which is an error only if the host uses it.
+    /// A value is `None` if the variable isn't defined for this host, which is an error only if
+    /// this host's version of the lesson uses it.
     values: BTreeMap<String, Option<String>>,
     expanded_bytes: usize,
 }
@@ -163,13 +172,15 @@ impl Variables {
             .get_ref()
             .as_table()
             .ok_or((vars.span(), "vars: the value must be a table".to_owned()))?;
+
         for (key, value) in table {
             let name = key.get_ref();
             if !is_variable_name(name) {
                 return Err((
                     key.span(),
                     format!(
-                        "vars.{name}: a variable name can contain only letters, digits, hyphens, and underscores"
+                        "vars.{name}: a variable name can contain only letters, digits, hyphens, \
+                         and underscores"
                     ),
                 ));
             }
@@ -182,7 +193,8 @@ impl Variables {
                 return Err((
                     value.span(),
                     format!(
-                        "vars.{name}: the variable must have a string for each host, as in {example}"
+                        "vars.{name}: the variable must have a string for each host, as in \
+                         {example}"
                     ),
                 ));
             };

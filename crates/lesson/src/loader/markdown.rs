@@ -1,62 +1,73 @@
-//! Reads the Markdown of lessons: paragraphs, lists, lines of code and emphasis.
+//! Parses the subset of Markdown that lessons use: paragraphs, lists, code, and emphasis.
 
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 use crate::{Block, Document, Inline};
 
-/// Turns Markdown into a document. The error names what a lesson may not have.
-pub(super) fn document(text: &str) -> Result<Document, String> {
+/// Parses Markdown into a document. Fails with a message for the author if the text uses anything
+/// that lessons don't support.
+pub(super) fn parse_document(text: &str) -> Result<Document, String> {
     if text.chars().any(|c| c.is_control() && c != '\n') {
         return Err("the text can't contain tabs or control characters".into());
     }
-    let mut markdown = Markdown::default();
-    Parser::new(text).try_for_each(|event| markdown.add_event(event))?;
-    Ok(Document(markdown.blocks))
+
+    let mut builder = DocumentBuilder::default();
+    for event in Parser::new(text) {
+        builder.add_event(event)?;
+    }
+    Ok(Document(builder.blocks))
 }
 
-/// State of reading a document.
+/// Parses Markdown that must consist of exactly one paragraph.
+pub(super) fn parse_paragraph(text: &str) -> Result<Vec<Inline>, String> {
+    match parse_document(text)?.0.as_mut_slice() {
+        [Block::Paragraph(inlines)] => Ok(std::mem::take(inlines)),
+        _ => Err("the text must be a single paragraph, with no lists or code blocks".into()),
+    }
+}
+
+/// Builds a [`Document`] from the Markdown parser's events.
 #[derive(Default)]
-struct Markdown {
+struct DocumentBuilder {
     blocks: Vec<Block>,
-    stress: Stress,
+    style: Style,
     in_list: bool,
-    in_listing: bool,
+    in_code_block: bool,
 }
 
-/// How words are set.
 #[derive(Clone, Copy, Default)]
-enum Stress {
+enum Style {
     #[default]
     Plain,
     Strong,
     Emphasis,
 }
 
-impl Markdown {
+impl DocumentBuilder {
     fn add_event(&mut self, event: Event) -> Result<(), String> {
         match event {
             Event::Start(Tag::Paragraph) if !self.in_list => {
-                self.blocks.push(Block::Paragraph(Vec::new()))
+                self.blocks.push(Block::Paragraph(Vec::new()));
             }
             Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph | TagEnd::Item) => {}
             Event::Start(Tag::List(_)) if !self.in_list => {
                 self.in_list = true;
                 self.blocks.push(Block::Points(Vec::new()));
             }
-            Event::Start(Tag::Item) => return self.open_point(),
+            Event::Start(Tag::Item) => self.start_list_item()?,
             Event::End(TagEnd::List(_)) => self.in_list = false,
             Event::Start(Tag::CodeBlock(_)) => {
-                self.in_listing = true;
+                self.in_code_block = true;
                 self.blocks.push(Block::Listing(String::new()));
             }
-            Event::End(TagEnd::CodeBlock) => self.close_listing(),
-            Event::Start(Tag::Strong) => self.stress = Stress::Strong,
-            Event::Start(Tag::Emphasis) => self.stress = Stress::Emphasis,
-            Event::End(TagEnd::Strong | TagEnd::Emphasis) => self.stress = Stress::Plain,
-            Event::Text(code) if self.in_listing => self.add_code(&code),
-            Event::Text(words) => return self.add_words(&words),
-            Event::Code(code) => return self.add(Inline::Code(code.to_string())),
-            Event::SoftBreak | Event::HardBreak => return self.add_words(" "),
+            Event::End(TagEnd::CodeBlock) => self.end_code_block(),
+            Event::Start(Tag::Strong) => self.style = Style::Strong,
+            Event::Start(Tag::Emphasis) => self.style = Style::Emphasis,
+            Event::End(TagEnd::Strong | TagEnd::Emphasis) => self.style = Style::Plain,
+            Event::Text(code) if self.in_code_block => self.add_code(&code),
+            Event::Text(text) => self.add_text(&text)?,
+            Event::Code(code) => self.add_inline(Inline::Code(code.to_string()))?,
+            Event::SoftBreak | Event::HardBreak => self.add_text(" ")?,
             Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
                 return Err(
                     "HTML isn't supported; put backticks around any text in angle brackets".into(),
@@ -64,8 +75,8 @@ impl Markdown {
             }
             _ => {
                 return Err(
-                    "the text contains unsupported Markdown; use only paragraphs, single-level lists, code, and \
-                     emphasis"
+                    "the text contains unsupported Markdown; use only paragraphs, single-level \
+                     lists, code, and emphasis"
                         .into(),
                 );
             }
@@ -73,59 +84,52 @@ impl Markdown {
         Ok(())
     }
 
-    fn open_point(&mut self) -> Result<(), String> {
-        let Some(Block::Points(points)) = self.blocks.last_mut() else {
+    fn start_list_item(&mut self) -> Result<(), String> {
+        let Some(Block::Points(items)) = self.blocks.last_mut() else {
             return Err("a list can't continue after a code block".into());
         };
-        points.push(Vec::new());
+        items.push(Vec::new());
         Ok(())
     }
 
     fn add_code(&mut self, code: &str) {
-        if let Some(Block::Listing(listing)) = self.blocks.last_mut() {
-            listing.push_str(code);
+        if let Some(Block::Listing(block)) = self.blocks.last_mut() {
+            block.push_str(code);
         }
     }
 
-    fn close_listing(&mut self) {
-        self.in_listing = false;
-        if let Some(Block::Listing(listing)) = self.blocks.last_mut() {
-            listing.truncate(listing.trim_end().len());
+    fn end_code_block(&mut self) {
+        self.in_code_block = false;
+        if let Some(Block::Listing(block)) = self.blocks.last_mut() {
+            block.truncate(block.trim_end().len());
         }
     }
 
-    fn add_words(&mut self, words: &str) -> Result<(), String> {
-        let words = words.to_owned();
-        let inline = match self.stress {
-            Stress::Plain => Inline::Words(words),
-            Stress::Strong => Inline::Strong(words),
-            Stress::Emphasis => Inline::Emphasis(words),
+    fn add_text(&mut self, text: &str) -> Result<(), String> {
+        let text = text.to_owned();
+        let inline = match self.style {
+            Style::Plain => Inline::Words(text),
+            Style::Strong => Inline::Strong(text),
+            Style::Emphasis => Inline::Emphasis(text),
         };
-        self.add(inline)
+        self.add_inline(inline)
     }
 
-    /// Adds a stretch of text. It is joined to the one before it if both are words of the same kind.
-    fn add(&mut self, inline: Inline) -> Result<(), String> {
+    /// Appends to the current paragraph or list item, merging adjacent text of the same style.
+    fn add_inline(&mut self, inline: Inline) -> Result<(), String> {
         let inlines = match self.blocks.last_mut() {
             Some(Block::Paragraph(inlines)) => Some(inlines),
-            Some(Block::Points(points)) => points.last_mut(),
+            Some(Block::Points(items)) => items.last_mut(),
             Some(Block::Listing(_)) | None => None,
         };
         let inlines = inlines.ok_or("a list item can't have more text after a code block")?;
+
         match (inlines.last_mut(), &inline) {
-            (Some(Inline::Words(before)), Inline::Words(words))
-            | (Some(Inline::Strong(before)), Inline::Strong(words))
-            | (Some(Inline::Emphasis(before)), Inline::Emphasis(words)) => before.push_str(words),
+            (Some(Inline::Words(last)), Inline::Words(text))
+            | (Some(Inline::Strong(last)), Inline::Strong(text))
+            | (Some(Inline::Emphasis(last)), Inline::Emphasis(text)) => last.push_str(text),
             _ => inlines.push(inline),
         }
         Ok(())
-    }
-}
-
-/// Turns Markdown of one paragraph into a sentence.
-pub(super) fn sentence(text: &str) -> Result<Vec<Inline>, String> {
-    match document(text)?.0.as_mut_slice() {
-        [Block::Paragraph(inlines)] => Ok(std::mem::take(inlines)),
-        _ => Err("the text must be a single paragraph, with no lists or code blocks".into()),
     }
 }

@@ -1,58 +1,74 @@
-//! Words what is missing of a goal, for parts without a sentence of the author.
+//! The default messages that tell a learner which part of a goal isn't met.
 //!
-//! Each sentence is the opposite of its part, so it is true whenever the part is missing.
+//! They're used when the author doesn't write a `because` field. Each message is the exact negation
+//! of its condition, so it's accurate whenever the condition isn't met.
 
 use crate::{
     CmuMode, Comparison, EventPattern, Fact, Goal, KeyPurpose, Place, PromptName, Quantifier,
     Stream,
 };
 
-/// Returns a sentence for what is missing, in Markdown; `None` for a part that needs words of the author.
-pub(super) fn sentence(goal: &Goal) -> Option<String> {
-    // A name that the learner may have chosen is filled in where the sentence is shown.
-    let open = |part: &str| {
-        if part.starts_with('@') {
-            format!("{{{part}}}")
-        } else {
-            part.to_owned()
-        }
-    };
-    Some(
-        plain_sentence(goal)?
-            .split('`')
-            .map(open)
-            .collect::<Vec<_>>()
-            .join("`"),
-    )
-}
-
-fn plain_sentence(goal: &Goal) -> Option<String> {
-    match goal {
-        Goal::Holds(fact) => opposite(fact),
-        Goal::Happened(pattern) => Some(not_yet(pattern)),
+/// Returns the Markdown message for an unmet goal, or `None` if the author has to write one.
+pub(super) fn default_message(goal: &Goal) -> Option<String> {
+    let message = match goal {
+        Goal::Holds(fact) => fact_is_false(fact)?,
+        Goal::Happened(pattern) => event_not_seen(pattern),
         Goal::NoneOf(goals) => match goals.as_slice() {
-            [Goal::Holds(fact)] => present(fact),
-            _ => None,
+            [Goal::Holds(fact)] => fact_is_true(fact)?,
+            _ => return None,
         },
-        Goal::AllOf(_) | Goal::AnyOf(_) | Goal::Worded(..) => None,
-    }
+        Goal::AllOf(_) | Goal::AnyOf(_) | Goal::Worded(..) => return None,
+    };
+    Some(add_name_placeholders(&message))
 }
 
-/// Says that a fact does not hold.
-fn opposite(fact: &Fact) -> Option<String> {
+/// Turns a name such as `@deputy` into the placeholder `{@deputy}`. When the message is displayed,
+/// the placeholder is replaced with the name that the learner chose for that user.
+fn add_name_placeholders(message: &str) -> String {
+    let segments: Vec<String> = message
+        .split('`')
+        .map(|segment| {
+            if segment.starts_with('@') {
+                format!("{{{segment}}}")
+            } else {
+                segment.to_owned()
+            }
+        })
+        .collect();
+    segments.join("`")
+}
+
+/// Returns the message for a fact that should be true but isn't.
+#[expect(clippy::too_many_lines, reason = "a flat table of messages")]
+fn fact_is_false(fact: &Fact) -> Option<String> {
     Some(match fact {
         Fact::ClusterState(state) => format!("The cluster isn't in the `{state}` state."),
-        Fact::UserIs { name, user_type, on } => match on {
-            Quantifier::Everywhere => format!("The `{user_type}` user `{name}` is missing from at least one HSM."),
-            _ => format!("There's no `{user_type}` user named `{name}`{}.", not_on(on)),
+        Fact::UserIs {
+            name,
+            user_type,
+            on,
+        } => match on {
+            Quantifier::Everywhere => {
+                format!("The `{user_type}` user `{name}` is missing from at least one HSM.")
+            }
+            _ => format!(
+                "There's no `{user_type}` user named `{name}`{}.",
+                negative_scope(on)
+            ),
         },
         Fact::Road(milestone) => milestone.missing().to_owned(),
         Fact::KeyWith { .. } => return None,
         Fact::NoOtherUsers(_) => "At least one HSM has a user that shouldn't be there.".to_owned(),
-        Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", not_on(on)),
-        Fact::Failures { name, least: 1, on } => format!("`{name}` doesn't have a failed login attempt{}.", not_on(on)),
+        Fact::LockedOut { name, on } => format!("`{name}` isn't locked out{}.", negative_scope(on)),
+        Fact::Failures { name, least: 1, on } => format!(
+            "`{name}` doesn't have a failed login attempt{}.",
+            negative_scope(on)
+        ),
         Fact::Failures { name, least, on } => {
-            format!("`{name}` hasn't reached {least} consecutive failed login attempts{}.", not_on(on))
+            format!(
+                "`{name}` hasn't reached {least} consecutive failed login attempts{}.",
+                negative_scope(on)
+            )
         }
         Fact::Officers { least, on } => {
             let place = match on {
@@ -65,50 +81,98 @@ fn opposite(fact: &Fact) -> Option<String> {
                 least => format!("{place}, fewer than {least} crypto officers can log in."),
             }
         }
-        Fact::OfficerLoggedIn(Quantifier::Everywhere) => "At least one HSM has no crypto officer logged in.".to_owned(),
-        Fact::OfficerLoggedIn(on) => format!("No crypto officer is logged in{}.", not_on(on)),
-        Fact::PasswordIs { name, on, .. } => format!("`{name}` doesn't have the expected password{}.", not_on(on)),
-        Fact::PasswordIsPlaceholder { name } => format!("The password for `{name}` isn't enclosed in angle brackets."),
-        Fact::ServersAgree { what, name: Some(name) } => match what {
+        Fact::OfficerLoggedIn(Quantifier::Everywhere) => {
+            "At least one HSM has no crypto officer logged in.".to_owned()
+        }
+        Fact::OfficerLoggedIn(on) => {
+            format!("No crypto officer is logged in{}.", negative_scope(on))
+        }
+        Fact::PasswordIs { name, on, .. } => format!(
+            "`{name}` doesn't have the expected password{}.",
+            negative_scope(on)
+        ),
+        Fact::PasswordIsPlaceholder { name } => {
+            format!("The password for `{name}` isn't enclosed in angle brackets.")
+        }
+        Fact::ServersAgree {
+            what,
+            name: Some(name),
+        } => match what {
             Comparison::Ids => format!("`{name}` doesn't have the same user ID on every HSM."),
-            Comparison::Passwords => format!("`{name}` doesn't have the same password on every HSM."),
+            Comparison::Passwords => {
+                format!("`{name}` doesn't have the same password on every HSM.")
+            }
             Comparison::Users => {
-                format!("`{name}` is missing from some HSMs or doesn't have the same user type on all of them.")
+                format!(
+                    "`{name}` is missing from some HSMs or doesn't have the same user type on all \
+                     of them."
+                )
             }
         },
         Fact::ServersAgree { what, name: None } => match what {
             Comparison::Ids => "The HSMs don't all have the same users and user IDs.".to_owned(),
-            Comparison::Passwords => "The HSMs don't all have the same users and passwords.".to_owned(),
+            Comparison::Passwords => {
+                "The HSMs don't all have the same users and passwords.".to_owned()
+            }
             Comparison::Users => "The HSMs don't all have the same users.".to_owned(),
         },
-        Fact::Configured => "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned(),
+        Fact::Configured => {
+            "The HSMs in CMU's configuration file don't match the HSMs in the cluster.".to_owned()
+        }
         Fact::CliConfigured => {
-            "CloudHSM CLI isn't configured for this cluster. It needs both the IP address of an HSM in the cluster and \
-             the cluster's issuing certificate."
+            "CloudHSM CLI isn't configured for this cluster. It needs both the IP address of an \
+             HSM in the cluster and the cluster's issuing certificate."
                 .to_owned()
         }
-        Fact::CertificateRight => "The client instance doesn't have this cluster's issuing certificate.".to_owned(),
+        Fact::CertificateRight => {
+            "The client instance doesn't have this cluster's issuing certificate.".to_owned()
+        }
         Fact::TrustAnchor(path) => format!("The cluster's issuing certificate isn't at `{path}`."),
         Fact::Copied { path, folder } => format!("There's no copy of `{path}` in `{folder}`."),
         Fact::KeyUnprotected => "Your SSH key file is readable only by you.".to_owned(),
-        Fact::LinesSaved(text) => format!("You haven't saved a file in which every line contains `{text}`."),
-        Fact::FileWith { name: Some(name), newer: Some(other), .. } => {
+        Fact::LinesSaved(text) => {
+            format!("You haven't saved a file in which every line contains `{text}`.")
+        }
+        Fact::FileWith {
+            name: Some(name),
+            newer: Some(other),
+            ..
+        } => {
             format!("The file `{name}` is missing or is older than `{other}`.")
         }
-        Fact::FileWith { name: Some(name), text, .. } if text.is_empty() => {
+        Fact::FileWith {
+            name: Some(name),
+            text,
+            ..
+        } if text.is_empty() => {
             format!("There's no file named `{name}` in your home directory on the client instance.")
         }
-        Fact::FileWith { name: Some(name), text, .. } => format!("The file `{name}` doesn't contain `{text}`."),
-        Fact::FileWith { name: None, text, .. } => format!("No file on the client instance contains `{text}`."),
-        Fact::KeyRegistered { name, file: Some(file), .. } => {
+        Fact::FileWith {
+            name: Some(name),
+            text,
+            ..
+        } => format!("The file `{name}` doesn't contain `{text}`."),
+        Fact::FileWith {
+            name: None, text, ..
+        } => format!("No file on the client instance contains `{text}`."),
+        Fact::KeyRegistered {
+            name,
+            file: Some(file),
+            ..
+        } => {
             format!("`{name}` hasn't registered the key in `{file}`.")
         }
-        Fact::KeyRegistered { name, purpose, on, .. } => {
+        Fact::KeyRegistered {
+            name, purpose, on, ..
+        } => {
             let purpose = match purpose {
                 KeyPurpose::Quorum => "quorum",
                 KeyPurpose::Login => "two-factor",
             };
-            format!("`{name}` hasn't registered a key for {purpose} authentication{}.", not_on(on))
+            format!(
+                "`{name}` hasn't registered a key for {purpose} authentication{}.",
+                negative_scope(on)
+            )
         }
         Fact::MValue { service, value, on } => {
             let purpose = match service {
@@ -116,14 +180,24 @@ fn opposite(fact: &Fact) -> Option<String> {
                 4 => " (quorum settings)",
                 _ => "",
             };
-            format!("The quorum minimum value for service {service}{purpose} isn't set to {value}{}.", not_on(on))
+            format!(
+                "The quorum minimum value for service {service}{purpose} isn't set to {value}{}.",
+                negative_scope(on)
+            )
         }
-        Fact::HasToken { approvals: 0, .. } => "Your session doesn't have a quorum token on every HSM.".to_owned(),
+        Fact::HasToken { approvals: 0, .. } => {
+            "Your session doesn't have a quorum token on every HSM.".to_owned()
+        }
         Fact::HasToken { approvals, .. } => {
             let plural = if *approvals == 1 { "" } else { "s" };
-            format!("Your session doesn't have a quorum token with {approvals} approval{plural} on every HSM.")
+            format!(
+                "Your session doesn't have a quorum token with {approvals} approval{plural} on \
+                 every HSM."
+            )
         }
-        Fact::AllSimulated => "You used a command or option that HSM Dojo doesn't simulate.".to_owned(),
+        Fact::AllSimulated => {
+            "You used a command or option that HSM Dojo doesn't simulate.".to_owned()
+        }
         Fact::EachHealthy => "At least one HSM isn't healthy.".to_owned(),
         Fact::Planned { .. }
         | Fact::ServerNumber { .. }
@@ -131,30 +205,50 @@ fn opposite(fact: &Fact) -> Option<String> {
         | Fact::EnoughApprovers
         | Fact::PrivateKeyAsPublic => return None,
         Fact::Connected(on) => match on {
-            Quantifier::Everywhere => "You aren't connected to every HSM in the cluster.".to_owned(),
+            Quantifier::Everywhere => {
+                "You aren't connected to every HSM in the cluster.".to_owned()
+            }
             Quantifier::Somewhere => "You aren't connected to any HSM.".to_owned(),
             Quantifier::At(address) => format!("You aren't connected to the HSM at `{address}`."),
         },
-        Fact::TopProgram(program) if program == "shell" => "You aren't at a shell prompt.".to_owned(),
-        Fact::TopProgram(program) => format!("{} isn't running in this terminal.", tool(program)),
+        Fact::TopProgram(program) if program == "shell" => {
+            "You aren't at a shell prompt.".to_owned()
+        }
+        Fact::TopProgram(program) => {
+            format!("{} isn't running in this terminal.", display_name(program))
+        }
         Fact::OnMachine(Place::Laptop) => "You aren't on your local computer.".to_owned(),
         Fact::OnMachine(Place::Instance) => "You aren't on the client instance.".to_owned(),
         Fact::InFolder(folder) => format!("Your current directory isn't `{folder}`."),
-        Fact::AtPrompt(PromptName::Command) => "The terminal is still waiting for you to answer a prompt.".to_owned(),
+        Fact::AtPrompt(PromptName::Command) => {
+            "The terminal is still waiting for you to answer a prompt.".to_owned()
+        }
         Fact::AtPrompt(_) => return None,
         Fact::Mode(CmuMode::Limited) => return None,
         Fact::Mode(mode) => format!("CMU isn't in {mode} mode."),
         Fact::LoggedIn => "You aren't logged in on every HSM.".to_owned(),
-        Fact::OfficerHere(on) => format!("You aren't logged in as a crypto officer{}.", not_on(on)),
-        Fact::LoggedInElsewhere { name, .. } => format!("`{name}` isn't logged in from another terminal."),
-        Fact::LoggedInAs { name, user_type, on } => {
-            format!("You aren't logged in as the `{user_type}` user `{name}`{}.", not_on(on))
+        Fact::OfficerHere(on) => format!(
+            "You aren't logged in as a crypto officer{}.",
+            negative_scope(on)
+        ),
+        Fact::LoggedInElsewhere { name, .. } => {
+            format!("`{name}` isn't logged in from another terminal.")
+        }
+        Fact::LoggedInAs {
+            name,
+            user_type,
+            on,
+        } => {
+            format!(
+                "You aren't logged in as the `{user_type}` user `{name}`{}.",
+                negative_scope(on)
+            )
         }
     })
 }
 
-/// Says that a fact holds.
-fn present(fact: &Fact) -> Option<String> {
+/// Returns the message for a fact that should be false but isn't.
+fn fact_is_true(fact: &Fact) -> Option<String> {
     Some(match fact {
         Fact::UserIs {
             name,
@@ -164,19 +258,23 @@ fn present(fact: &Fact) -> Option<String> {
             Quantifier::Somewhere => format!("The `{user_type}` user `{name}` still exists."),
             _ => format!(
                 "The `{user_type}` user `{name}` still exists{}.",
-                on_some(on)
+                positive_scope(on)
             ),
         },
-        Fact::LockedOut { name, on } => format!("`{name}` is locked out{}.", on_some(on)),
+        Fact::LockedOut { name, on } => format!("`{name}` is locked out{}.", positive_scope(on)),
         Fact::Failures { name, on, .. } => {
-            format!("`{name}` has failed login attempts{}.", on_some(on))
+            format!("`{name}` has failed login attempts{}.", positive_scope(on))
         }
         Fact::TopProgram(program) if program == "shell" => {
             "You're still at the shell prompt.".to_owned()
         }
-        Fact::TopProgram(program) => format!("{} is still running.", tool(program)),
-        Fact::LoggedInAs { name, on, .. } => format!("`{name}` is still logged in{}.", on_some(on)),
-        Fact::OfficerLoggedIn(on) => format!("A crypto officer is still logged in{}.", on_some(on)),
+        Fact::TopProgram(program) => format!("{} is still running.", display_name(program)),
+        Fact::LoggedInAs { name, on, .. } => {
+            format!("`{name}` is still logged in{}.", positive_scope(on))
+        }
+        Fact::OfficerLoggedIn(on) => {
+            format!("A crypto officer is still logged in{}.", positive_scope(on))
+        }
         Fact::LoggedInElsewhere { name, .. } => {
             format!("`{name}` is still logged in from another terminal.")
         }
@@ -185,14 +283,14 @@ fn present(fact: &Fact) -> Option<String> {
             format!("The password for `{name}` still includes the angle brackets.")
         }
         Fact::KeyRegistered { name, on, .. } => {
-            format!("`{name}` still has a registered key{}.", on_some(on))
+            format!("`{name}` still has a registered key{}.", positive_scope(on))
         }
         _ => return None,
     })
 }
 
 /// Returns a program's name for use in a sentence.
-fn tool(program: &str) -> String {
+fn display_name(program: &str) -> String {
     match program {
         "cloudhsm-cli" => "CloudHSM CLI".to_owned(),
         "cloudhsm_mgmt_util" => "CMU".to_owned(),
@@ -202,7 +300,8 @@ fn tool(program: &str) -> String {
     }
 }
 
-fn not_on(on: &Quantifier) -> String {
+/// Returns the suffix that says which HSMs a negative sentence is about, such as " on every HSM".
+fn negative_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
         Quantifier::Somewhere => String::new(),
@@ -210,7 +309,8 @@ fn not_on(on: &Quantifier) -> String {
     }
 }
 
-fn on_some(on: &Quantifier) -> String {
+/// Returns the suffix that says which HSMs a positive sentence is about, such as " on every HSM".
+fn positive_scope(on: &Quantifier) -> String {
     match on {
         Quantifier::Everywhere => " on every HSM".to_owned(),
         Quantifier::Somewhere => " on at least one HSM".to_owned(),
@@ -218,8 +318,8 @@ fn on_some(on: &Quantifier) -> String {
     }
 }
 
-/// Says that an event has not happened.
-fn not_yet(pattern: &EventPattern) -> String {
+/// Returns the message for an event that hasn't happened yet.
+fn event_not_seen(pattern: &EventPattern) -> String {
     let field = |key: &str| {
         pattern
             .fields
@@ -235,7 +335,8 @@ fn not_yet(pattern: &EventPattern) -> String {
         })
     };
     let at = hsm("on");
-    let program = field("program").map_or("the tool".to_owned(), tool);
+    let program = field("program").map_or("the tool".to_owned(), display_name);
+
     let action = match (pattern.stream, pattern.name.as_str()) {
         (Stream::Keyboard, "connected") => "connected to the client instance".to_owned(),
         (Stream::Keyboard, "program-started") => format!("started {program}"),
@@ -273,6 +374,7 @@ fn not_yet(pattern: &EventPattern) -> String {
         }
         _ => "performed the required action".to_owned(),
     };
+
     match &pattern.after {
         Some(_) => format!("In this step, you haven't {action} yet."),
         None => format!("You haven't {action} yet."),

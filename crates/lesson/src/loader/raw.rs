@@ -1,17 +1,15 @@
-//! A lesson in the form in which authors write it, and its changes and goals as data.
+//! The types that a lesson file deserializes into, before it's validated.
+//!
+//! The doc comments on the types that derive `JsonSchema` become the descriptions in
+//! `static/lesson.schema.json`, so they're written for lesson authors. Changing one, even its line
+//! breaks, changes the schema.
 
 use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use serde::Deserialize;
-use strum::VariantNames;
 
-use crate::{
-    Condition, EventPattern, Fact, Goal, Stage, Stream, WorldChange, check_event,
-    events::{check_value, choices},
-    parse_value,
-};
-
-/// A value with its place in the file. The schema needs a type of this crate.
+/// A value with its position in the file. This wraps [`toml::Spanned`] so that this crate can
+/// implement `JsonSchema` for it.
 #[derive(Clone, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Spanned<T>(toml::Spanned<T>);
@@ -34,7 +32,7 @@ impl<T> Deref for Spanned<T> {
 #[serde(deny_unknown_fields)]
 pub(super) struct RawLesson {
     /// The format version: 2, or 1 for a file without per-host overrides.
-    #[allow(dead_code, reason = "`RawFormat` reads it")]
+    #[allow(dead_code, reason = "the loader reads this field through `RawFormat`")]
     pub format: u32,
     /// A short identifier for the lesson, such as `new-application`.
     pub id: Spanned<String>,
@@ -46,12 +44,14 @@ pub(super) struct RawLesson {
     pub minutes: u32,
     /// Who the lesson is for.
     pub audience: Spanned<String>,
-    /// The operating system of the learner's computer and the client instance: `linux` or `windows`.
+    /// The operating system of the learner's computer and the client instance: `linux` or
+    /// `windows`.
     pub host: Spanned<String>,
     /// The preset scenario that the lesson starts in, such as `single` or `three-hsms`.
     pub world: Spanned<String>,
-    /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI), `both`, or `none`.
-    #[serde(default = "sdk_3")]
+    /// The software on the client instance: `sdk-3` (CMU, the default), `sdk-5` (CloudHSM CLI),
+    /// `both`, or `none`.
+    #[serde(default = "default_client")]
     pub client: Spanned<String>,
     /// A password that "Show me" sets for a user and then reveals to the learner.
     pub chooses: Option<RawChoice>,
@@ -60,9 +60,11 @@ pub(super) struct RawLesson {
     pub changes: Vec<Spanned<RawChange>>,
     /// The introduction, in Markdown. Include any usernames and passwords that the learner needs.
     pub text: Spanned<String>,
-    /// What projector view shows next to the step: `audit` (the audit log) or `picture` (the cluster diagram).
+    /// What projector view shows next to the step: `audit` (the audit log) or `picture` (the
+    /// cluster diagram).
     pub shows: Option<Spanned<String>>,
-    /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is complete.
+    /// What was wrong with the cluster, one sentence per problem. Shown when the lesson is
+    /// complete.
     #[serde(default)]
     pub findings: Vec<Spanned<String>>,
     /// The ID of the built-in lesson to suggest next.
@@ -72,7 +74,8 @@ pub(super) struct RawLesson {
     pub shared: Vec<Spanned<String>>,
     /// The lesson's steps, in order.
     pub steps: Vec<RawStep>,
-    /// States that a learner can end up in where a step's solution won't work, each with instructions for recovering.
+    /// States that a learner can end up in where a step's solution won't work, each with
+    /// instructions for recovering.
     #[serde(default)]
     pub situations: Vec<RawSituation>,
     /// Notes that the coach shows in response to what the learner does.
@@ -83,14 +86,13 @@ pub(super) struct RawLesson {
     pub routes: Vec<Spanned<RawRoute>>,
 }
 
-/// What every format has.
+/// Just the `format` field, which can be read from a file of any format version.
 #[derive(Deserialize)]
 pub(super) struct RawFormat {
     pub format: Option<Spanned<u32>>,
 }
 
-/// The software of a lesson that names none.
-fn sdk_3() -> Spanned<String> {
+fn default_client() -> Spanned<String> {
     Spanned(toml::Spanned::new(0..0, "sdk-3".to_owned()))
 }
 
@@ -145,33 +147,40 @@ pub(super) struct RawChoice {
     pub password: String,
 }
 
-/// A change to the preset scenario. Apart from `after`, `until`, and `server`, set exactly one kind of change.
+/// A change to the preset scenario. Apart from `after`, `until`, and `server`, set exactly one kind
+/// of change.
 #[derive(Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub(super) struct RawChange {
-    /// Applies the change when the step with this ID is completed. By default, changes apply at the start.
+    /// Applies the change when the step with this ID is completed. By default, changes apply at the
+    /// start.
     pub after: Option<String>,
     /// Clears any remaining planned fault when the step with this ID is completed.
     pub until: Option<String>,
-    /// The HSM to change, identified by its IP address. By default, the change applies to every HSM.
+    /// The HSM to change, identified by its IP address. By default, the change applies to every
+    /// HSM.
     pub server: Option<String>,
-    /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as `fails createUser 1 invalid-input`.
+    /// Sets a fault: `slow`, `unreachable`, `healthy`, or a planned fault such as
+    /// `fails createUser 1 invalid-input`.
     pub fault: Option<String>,
     /// Creates, changes, or deletes a user.
     pub user: Option<RawUser>,
     /// Sets the HSM IP addresses in the client tools' configuration files.
     pub lists: Option<Vec<String>>,
-    /// Sets the state of the issuing certificate: `missing`, `foreign` (from another CA), or `to-install`.
+    /// Sets the state of the issuing certificate: `missing`, `foreign` (from another CA), or
+    /// `to-install`.
     pub certificate: Option<String>,
     /// Creates a file in the learner's home directory on the client instance.
     pub file: Option<RawFile>,
     /// Expires every quorum token.
     #[serde(default)]
     pub tokens_expired: bool,
-    /// Lines to run on the client instance as if someone else had entered them. They leave audit log records.
+    /// Lines to run on the client instance as if someone else had entered them. They leave audit
+    /// log records.
     pub typed: Option<Vec<String>>,
-    /// The cluster setup stages to complete for the learner, in order, such as `["cluster", "hsm"]`.
+    /// The cluster setup stages to complete for the learner, in order, such as
+    /// `["cluster", "hsm"]`.
     pub road: Option<Vec<String>>,
     /// Creates a key. Specify `MATERIAL LABEL OWNER` followed by any attributes, such as
     /// `aes-1 transport alice extractable=false`.
@@ -205,7 +214,8 @@ pub(super) struct RawUser {
     pub name: String,
     /// Sets the user's password, creating the user if necessary.
     pub password: Option<String>,
-    /// Sets the number of failed login attempts for an existing user. Six failures lock the user out.
+    /// Sets the number of failed login attempts for an existing user. Six failures lock the user
+    /// out.
     pub failures: Option<u32>,
     /// Deletes the user. The HSM doesn't reuse the user's ID.
     #[serde(default)]
@@ -236,13 +246,16 @@ pub(super) struct RawStep {
     /// Extra instructions that appear only while a condition is true.
     #[serde(default)]
     pub asides: Vec<RawAside>,
-    /// What to hide during the step: `users`, `audit` (the audit log), or `picture` (the cluster diagram).
+    /// What to hide during the step: `users`, `audit` (the audit log), or `picture` (the cluster
+    /// diagram).
     #[serde(default)]
     pub conceals: Vec<Spanned<String>>,
-    /// Adds an "I'm done" button. The learner doesn't see what's missing until they choose that button.
+    /// Adds an "I'm done" button. The learner doesn't see what's missing until they choose that
+    /// button.
     #[serde(default)]
     pub by_word: bool,
-    /// Facts that the instructions assume. The tests check that these facts are true when the step begins.
+    /// Facts that the instructions assume. The tests check that these facts are true when the step
+    /// begins.
     pub states: Option<Spanned<RawGoal>>,
     /// One or more hints, ordered from a gentle nudge to the exact command.
     pub hints: Spanned<Vec<Spanned<String>>>,
@@ -288,7 +301,8 @@ pub(super) struct RawSituation {
     pub when: Spanned<RawGoal>,
     /// The first hint that the learner gets in this situation, in Markdown.
     pub text: Spanned<String>,
-    /// The lines that "Show me" enters to recover from the situation before it runs the step's solution.
+    /// The lines that "Show me" enters to recover from the situation before it runs the step's
+    /// solution.
     pub way: Vec<String>,
     /// Test input that leads from the start of the lesson to this situation.
     pub example: Spanned<Vec<String>>,
@@ -305,9 +319,11 @@ pub(super) struct RawNote {
     pub when: Spanned<RawGoal>,
     /// The note, in Markdown.
     pub text: Spanned<String>,
-    /// A one-sentence takeaway for the learner's result. Setting this makes the note count as a mistake.
+    /// A one-sentence takeaway for the learner's result. Setting this makes the note count as a
+    /// mistake.
     pub teaches: Option<Spanned<String>>,
-    /// Offers "Undo" with the note. Use this for mistakes that the learner can't fix with a command.
+    /// Offers "Undo" with the note. Use this for mistakes that the learner can't fix with a
+    /// command.
     #[serde(default)]
     pub dead_end: bool,
     /// Suppresses other notes about mistakes, because this note explains the root cause.
@@ -315,14 +331,16 @@ pub(super) struct RawNote {
     pub overrides: bool,
     /// Facts that the note assumes. The tests check that these facts are true after `example`.
     pub states: Option<Spanned<RawGoal>>,
-    /// Test input, entered from the start of the lesson. The note must appear after the last line and no earlier.
+    /// Test input, entered from the start of the lesson. The note must appear after the last line
+    /// and no earlier.
     pub example: Spanned<Vec<String>>,
     /// Test inputs that must not trigger this note on their last line.
     #[serde(default)]
     pub never: Vec<Vec<String>>,
 }
 
-/// A goal as it is written: exactly one of the first six keys is set, with its fields.
+/// An unvalidated goal. Exactly one of `all`, `any`, `not`, `event`, `audit`, and `fact` should be
+/// set.
 #[derive(Clone, Deserialize)]
 #[serde(expecting = "a single goal in braces (use `all` to combine goals)")]
 pub(super) struct RawGoal {
@@ -334,11 +352,12 @@ pub(super) struct RawGoal {
     pub fact: Option<String>,
     pub after: Option<String>,
     pub because: Option<String>,
+    /// The remaining keys, which are the fields of the fact or event.
     #[serde(flatten)]
     pub fields: BTreeMap<String, Scalar>,
 }
 
-/// A value of a field.
+/// The value of a fact or event field. The loader converts every value to a string.
 #[derive(Clone, Deserialize)]
 #[serde(untagged)]
 pub(super) enum Scalar {
@@ -350,228 +369,9 @@ pub(super) enum Scalar {
 impl fmt::Display for Scalar {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Bool(truth) => write!(f, "{truth}"),
+            Self::Bool(value) => write!(f, "{value}"),
             Self::Number(number) => write!(f, "{number}"),
             Self::Text(text) => write!(f, "{text}"),
         }
-    }
-}
-
-impl RawChange {
-    /// Returns the change itself.
-    pub fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let Self {
-            fault,
-            user,
-            lists,
-            certificate,
-            file,
-            tokens_expired,
-            typed,
-            road,
-            key,
-            ..
-        } = self;
-        let mut set = [
-            fault
-                .as_ref()
-                .map(|fault| Ok(WorldChange::HasFault(fault.clone()))),
-            user.as_ref().map(|user| user.what(keys)),
-            lists
-                .as_ref()
-                .map(|hosts| Ok(WorldChange::Lists(hosts.clone()))),
-            certificate
-                .as_ref()
-                .map(|which| parse_value("certificate", which).map(WorldChange::HasCertificate)),
-            file.as_ref().map(|file| file.what(keys)),
-            tokens_expired.then_some(Ok(WorldChange::TokensExpired)),
-            typed
-                .as_ref()
-                .map(|lines| Ok(WorldChange::WasTyped(lines.clone()))),
-            road.as_deref().map(road_change),
-            key.as_ref()
-                .map(|words| Ok(WorldChange::HasKey(words.clone()))),
-        ]
-        .into_iter()
-        .flatten();
-        match (set.next(), set.next()) {
-            (Some(what), None) => what,
-            _ => {
-                Err("each change must set exactly one of the fields \"fault\", \"user\", \"lists\", \"certificate\", \
-                      \"file\", \"tokens_expired\", \"typed\", \"road\", or \"key\""
-                    .into())
-            }
-        }
-    }
-}
-
-fn road_change(parts: &[String]) -> Result<WorldChange, String> {
-    let stage = |name: &String| {
-        name.parse().map_err(|_| {
-            format!(
-                "road: each stage must be {}, not \"{name}\"",
-                choices(Stage::VARIANTS)
-            )
-        })
-    };
-    parts
-        .iter()
-        .map(stage)
-        .collect::<Result<_, _>>()
-        .map(WorldChange::Road)
-}
-
-fn key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
-    keys.iter()
-        .find(|key| key.name == name)
-        .ok_or_else(|| format!("key: there's no built-in key pair named \"{name}\""))
-}
-
-impl RawFile {
-    fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let text =
-            match (&self.text, &self.key, &self.public) {
-                (Some(text), None, None) => text.clone(),
-                (None, Some(name), None) => key(keys, name)?.private.clone(),
-                (None, None, Some(name)) => key(keys, name)?.public.clone(),
-                _ => return Err(
-                    r#"file: you must set exactly one of the fields "text", "key", or "public""#
-                        .into(),
-                ),
-            };
-        Ok(WorldChange::HasFile {
-            name: self.name.clone(),
-            text,
-        })
-    }
-}
-
-impl RawUser {
-    fn what(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
-        let with = match (
-            &self.password,
-            self.failures,
-            self.absent,
-            self.elsewhere,
-            &self.key,
-        ) {
-            (Some(password), None, false, false, None) => Condition::Password(password.clone()),
-            (None, Some(failures), false, false, None) => Condition::FailedLogins(failures),
-            (None, None, true, false, None) => Condition::Absent,
-            (None, None, false, true, None) => Condition::Elsewhere,
-            (None, None, false, false, Some(name)) => {
-                Condition::QuorumKey(key(keys, name)?.public.clone())
-            }
-            _ => {
-                let fields = choices(&["password", "failures", "absent", "elsewhere", "key"]);
-                return Err(format!(
-                    "user: you must set exactly one of the fields {fields}"
-                ));
-            }
-        };
-        Ok(WorldChange::HasUser {
-            user_type: self.user_type.clone(),
-            name: self.name.clone(),
-            with,
-        })
-    }
-}
-
-/// Adds the sentence that follows from a goal.
-fn with_sentence(goal: Goal) -> Result<Goal, String> {
-    let words = super::missing::sentence(&goal)
-        .ok_or("this goal has no default message, so add a `because` field that tells the learner what's missing")?;
-    Ok(Goal::Worded(
-        Box::new(goal),
-        super::markdown::sentence(&words)?,
-    ))
-}
-
-impl RawGoal {
-    /// Returns the goal of a step as data, with a sentence for each part that says why it is not reached: the author's,
-    /// or one that follows from the part.
-    pub fn worded_goal(&self) -> Result<Goal, String> {
-        if let Some(because) = &self.because {
-            let words = super::markdown::sentence(because)?;
-            return Ok(Goal::Worded(Box::new(self.goal()?), words));
-        }
-        let each = |raw: &[Self]| {
-            raw.iter()
-                .map(Self::worded_goal)
-                .collect::<Result<Vec<_>, String>>()
-        };
-        match self {
-            Self { all: Some(raw), .. } => self.goal().and(each(raw)).map(Goal::AllOf),
-            Self { any: Some(raw), .. } => self.goal().and(each(raw)).map(Goal::AnyOf),
-            // None of these: each has a sentence of its own.
-            Self { not: Some(raw), .. } if raw.any.is_some() => {
-                let each = raw
-                    .any
-                    .iter()
-                    .flatten()
-                    .map(|goal| with_sentence(Goal::NoneOf(vec![goal.goal()?])));
-                self.goal()
-                    .and(each.collect::<Result<Vec<_>, String>>())
-                    .map(Goal::AllOf)
-            }
-            _ => with_sentence(self.goal()?),
-        }
-    }
-
-    /// Returns the goal as data.
-    pub fn goal(&self) -> Result<Goal, String> {
-        let Self {
-            all,
-            any,
-            not,
-            event,
-            audit,
-            fact,
-            after,
-            fields,
-            because: _,
-        } = self;
-        let bare = fields.is_empty() && after.is_none();
-        let goals = |raw: &[Self]| {
-            raw.iter()
-                .map(Self::goal)
-                .collect::<Result<Vec<_>, String>>()
-        };
-        match (all, any, not, event, audit, fact) {
-            (Some(raw), None, None, None, None, None) if bare && !raw.is_empty() => Ok(Goal::AllOf(goals(raw)?)),
-            (None, Some(raw), None, None, None, None) if bare && !raw.is_empty() => Ok(Goal::AnyOf(goals(raw)?)),
-            (None, None, Some(raw), None, None, None) if bare => Ok(Goal::NoneOf(vec![raw.goal()?])),
-            (None, None, None, Some(name), None, None) => self.happened(Stream::Keyboard, name),
-            (None, None, None, None, Some(name), None) => self.happened(Stream::AuditLog, name),
-            (None, None, None, None, None, Some(name)) => match Fact::read(name, &self.texts())? {
-                _ if after.is_some() => Err("after: this field applies only to events, not to facts".into()),
-                fact => Ok(Goal::Holds(fact)),
-            },
-            _ => Err("a goal must set exactly one of the fields \"all\", \"any\", \"not\", \"event\", \"audit\", or \
-                     \"fact\". Any other fields must belong to that kind of goal, and an \"all\" or \"any\" list can't \
-                     be empty"
-                .into()),
-        }
-    }
-
-    fn happened(&self, stream: Stream, name: &str) -> Result<Goal, String> {
-        check_event(stream, name, self.fields.keys().map(String::as_str))?;
-        self.texts()
-            .iter()
-            .try_for_each(|(field, value)| check_value(field, value))?;
-        Ok(Goal::Happened(EventPattern {
-            stream,
-            name: name.to_owned(),
-            after: self.after.clone(),
-            fields: self.texts(),
-        }))
-    }
-
-    /// Returns the fields with their values as text.
-    fn texts(&self) -> Vec<(String, String)> {
-        self.fields
-            .iter()
-            .map(|(key, value)| (key.clone(), value.to_string()))
-            .collect()
     }
 }

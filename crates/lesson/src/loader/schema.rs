@@ -1,4 +1,5 @@
-//! The JSON Schema of lesson files, made from the types of the loader and the tables of facts and events.
+//! Generates the JSON Schema for lesson files from the loader's types and the tables of facts and
+//! events.
 
 use std::borrow::Cow;
 
@@ -8,10 +9,7 @@ use super::{
     hosts::{FIXED_FIELDS, HOSTS},
     raw::{RawGoal, RawLesson, Spanned},
 };
-use crate::{
-    EVENTS, FACTS,
-    events::{AUDIT_FIELDS, ORIGIN_FIELDS},
-};
+use crate::{EVENTS, FACTS, events::AUDIT_FIELDS};
 
 /// The description of every field that a fact or event can have.
 const GOAL_FIELDS: &[(&str, &str)] = &[
@@ -22,16 +20,18 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ),
     (
         "alone",
-        "Whether CMU was in server mode when the change was made. For the `password-shown` event, whether the password \
-         was entered on a line by itself.",
+        "Whether CMU was in server mode when the change was made. For the `password-shown` event, \
+         whether the password was entered on a line by itself.",
     ),
     (
         "answer",
-        "The learner's answer to the prompt, in lowercase, or `invalid` if the prompt didn't accept it.",
+        "The learner's answer to the prompt, in lowercase, or `invalid` if the prompt didn't \
+         accept it.",
     ),
     (
         "approvals",
-        "The number of approvals on the quorum token. For the `token` fact, the minimum number of approvals.",
+        "The number of approvals on the quorum token. For the `token` fact, the minimum number of \
+         approvals.",
     ),
     ("at", "The path of a file on the client instance."),
     (
@@ -53,12 +53,13 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("id", "The ID of the user who was copied to another HSM."),
     (
         "in",
-        "For the `servers-agree` fact, what to compare: `users`, `ids`, or `passwords`. For the `copied` fact, the \
-         directory that must contain the copy.",
+        "For the `servers-agree` fact, what to compare: `users`, `ids`, or `passwords`. For the \
+         `copied` fact, the directory that must contain the copy.",
     ),
     (
         "is",
-        "The value that the fact checks for, such as a cluster state, a password, or a program name.",
+        "The value that the fact checks for, such as a cluster state, a password, or a program \
+         name.",
     ),
     (
         "kind",
@@ -67,7 +68,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("label", "The key's label."),
     (
         "least",
-        "The minimum number of crypto officers or failed login attempts. The value must be 1 or greater.",
+        "The minimum number of crypto officers or failed login attempts. The value must be 1 or \
+         greater.",
     ),
     ("length", "The number of certificates in the chain."),
     (
@@ -84,8 +86,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("new", "Whether this login attempt caused the lockout."),
     (
         "newer",
-        "The name of another file in the home directory. The file specified by `name` must be at least as recent as \
-         this other file.",
+        "The name of another file in the home directory. The file specified by `name` must be at \
+         least as recent as this other file.",
     ),
     (
         "of",
@@ -109,7 +111,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ),
     (
         "program",
-        "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or `key_mgmt_util`.",
+        "The name of the program, such as `cloudhsm_mgmt_util`, `cloudhsm-cli`, or \
+         `key_mgmt_util`.",
     ),
     (
         "prompt",
@@ -146,7 +149,8 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ("user", "The name of the user that the event applies to."),
     (
         "user-type",
-        "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in CloudHSM CLI.",
+        "The user type in the tool's own terminology, such as `CU` in CMU or `crypto-user` in \
+         CloudHSM CLI.",
     ),
     ("value", "The new quorum minimum value."),
     (
@@ -155,12 +159,12 @@ const GOAL_FIELDS: &[(&str, &str)] = &[
     ),
     (
         "with",
-        "The text that the file must contain. For the `key` fact, the attributes that the key must have, such as \
-         `label=x sign=true`.",
+        "The text that the file must contain. For the `key` fact, the attributes that the key must \
+         have, such as `label=x sign=true`.",
     ),
 ];
 
-/// Returns the schema, in the draft that editors for TOML know.
+/// Generates the JSON Schema for lesson files. It uses draft 7, which TOML editors support.
 pub fn schema() -> Schema {
     let mut schema = SchemaSettings::draft07()
         .into_generator()
@@ -173,17 +177,21 @@ pub fn schema() -> Schema {
         "RawRoute",
     ] {
         let only = json_schema!({
-            "description": "Includes this entry only in the version of the lesson for the specified host.",
+            "description": "Includes this entry only in the version of the lesson for the \
+                            specified host.",
             "enum": HOSTS,
         });
         add_host_fields(
             &mut schema,
             &format!("/definitions/{entry}/properties"),
-            ("only", only),
+            "only",
+            only,
         );
     }
+
     let vars = json_schema!({
-        "description": "Variables with a value for each host. To use a variable, write `{{name}}` in any string.",
+        "description": "Variables with a value for each host. To use a variable, write `{{name}}` \
+                        in any string.",
         "type": "object",
         "additionalProperties": {
             "type": "object",
@@ -191,7 +199,8 @@ pub fn schema() -> Schema {
             "additionalProperties": { "type": "string" },
         },
     });
-    add_host_fields(&mut schema, "/properties", ("vars", vars));
+    add_host_fields(&mut schema, "/properties", "vars", vars);
+
     add_goal_fields(&mut schema);
     schema
 }
@@ -200,8 +209,8 @@ pub fn schema() -> Schema {
 fn add_goal_fields(schema: &mut Schema) {
     let definitions = schema
         .get_mut("definitions")
-        .and_then(|value| value.as_object_mut());
-    let definitions = definitions.expect("the loader's types have definitions");
+        .and_then(|value| value.as_object_mut())
+        .expect("the loader's types have definitions");
     for (name, description) in GOAL_FIELDS {
         let types: &[&str] = if *name == "because" {
             &["string"]
@@ -215,13 +224,16 @@ fn add_goal_fields(schema: &mut Schema) {
     }
 }
 
-/// Adds the override tables and one `extra` field to the properties at `pointer`. The loader removes these fields
-/// before it deserializes a lesson, so they can't be derived from its types.
-fn add_host_fields(schema: &mut Schema, pointer: &str, extra: (&str, Schema)) {
+/// Adds the per-host override tables and one extra field to the properties at `pointer`.
+///
+/// The loader removes these fields before it deserializes a lesson, so they can't be derived from
+/// its types.
+fn add_host_fields(schema: &mut Schema, pointer: &str, extra_name: &str, extra_schema: Schema) {
     let properties = schema
         .pointer_mut(pointer)
-        .and_then(|value| value.as_object_mut());
-    let properties = properties.expect("the loader's types define these properties");
+        .and_then(|value| value.as_object_mut())
+        .expect("the loader's types define these properties");
+
     let mut overrides = json_schema!({});
     for name in properties
         .keys()
@@ -232,16 +244,18 @@ fn add_host_fields(schema: &mut Schema, pointer: &str, extra: (&str, Schema)) {
             json_schema!({ "$ref": format!("#{pointer}/{name}") }).into(),
         );
     }
+
     for host in HOSTS {
+        let description = format!("Fields that have a different value when the host is `{host}`.");
         let table = json_schema!({
-            "description": format!("Fields that have a different value when the host is `{host}`."),
+            "description": description,
             "type": "object",
             "properties": overrides,
             "additionalProperties": false,
         });
         properties.insert(host.to_owned(), table.into());
     }
-    properties.insert(extra.0.to_owned(), extra.1.into());
+    properties.insert(extra_name.to_owned(), extra_schema.into());
 }
 
 impl<T: JsonSchema> JsonSchema for Spanned<T> {
@@ -265,41 +279,54 @@ impl JsonSchema for RawGoal {
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let goal = generator.subschema_for::<Self>();
-        let goals = |text: &str| json_schema!({ "description": text, "type": "array", "items": goal, "minItems": 1 });
-        let named = |name: &str, text: &str| json_schema!({ "description": text, "const": name });
-        let mut forms = vec![
-            form("all", &goals("Goals that must all be met."), &[]),
-            form(
-                "any",
-                &goals("Alternative goals. At least one must be met."),
-                &[],
-            ),
-            form(
-                "not",
-                &json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] }),
-                &[],
-            ),
+        let goal_list = |description: &str| {
+            json_schema!({
+                "description": description,
+                "type": "array",
+                "items": goal,
+                "minItems": 1,
+            })
+        };
+        let all = goal_list("Goals that must all be met.");
+        let any = goal_list("Alternative goals. At least one must be met.");
+        let not = json_schema!({ "description": "A goal that must not be met.", "allOf": [goal] });
+        let mut variants = vec![
+            goal_variant("all", &all, &[]),
+            goal_variant("any", &any, &[]),
+            goal_variant("not", &not, &[]),
         ];
-        forms.extend(FACTS.iter().map(|fact| {
-            form(
-                "fact",
-                &named(fact.name, "A condition that must be true now."),
-                fact.fields,
-            )
-        }));
-        forms.extend(EVENTS.iter().map(|event| {
-            let origin = if event.has_origin { ORIGIN_FIELDS } else { &[] };
-            let name = named(event.name, "Something that must have happened.");
-            form("event", &name, &[event.fields, origin, &["after"]].concat())
-        }));
-        let opcode = json_schema!({ "description": "An audit log opcode, such as `CN_LOGIN`.", "type": "string" });
-        forms.push(form("audit", &opcode, &[AUDIT_FIELDS, &["after"]].concat()));
-        json_schema!({ "description": "A fact, an event, or a combination of goals.", "anyOf": forms })
+
+        for fact in FACTS {
+            let name = constant(fact.name, "A condition that must be true now.");
+            variants.push(goal_variant("fact", &name, fact.fields));
+        }
+        for event in EVENTS {
+            let name = constant(event.name, "Something that must have happened.");
+            let fields: Vec<_> = event.all_fields().chain(["after"]).collect();
+            variants.push(goal_variant("event", &name, &fields));
+        }
+
+        let opcode = json_schema!({
+            "description": "An audit log opcode, such as `CN_LOGIN`.",
+            "type": "string",
+        });
+        let audit_fields = [AUDIT_FIELDS, &["after"]].concat();
+        variants.push(goal_variant("audit", &opcode, &audit_fields));
+
+        json_schema!({
+            "description": "A fact, an event, or a combination of goals.",
+            "anyOf": variants,
+        })
     }
 }
 
-/// Returns the form of a goal with this key, and with these fields besides.
-fn form(key: &str, value: &Schema, fields: &[&str]) -> Schema {
+fn constant(value: &str, description: &str) -> Schema {
+    json_schema!({ "description": description, "const": value })
+}
+
+/// Returns the schema for one kind of goal: a table that requires `key` and also allows `fields`
+/// and `because`.
+fn goal_variant(key: &str, value: &Schema, fields: &[&str]) -> Schema {
     let mut properties = json_schema!({ key: value });
     for field in fields.iter().chain(&["because"]) {
         properties.insert(
@@ -307,5 +334,10 @@ fn form(key: &str, value: &Schema, fields: &[&str]) -> Schema {
             json_schema!({ "$ref": format!("#/definitions/Goal.{field}") }).into(),
         );
     }
-    json_schema!({ "type": "object", "properties": properties, "required": [key], "additionalProperties": false })
+    json_schema!({
+        "type": "object",
+        "properties": properties,
+        "required": [key],
+        "additionalProperties": false,
+    })
 }

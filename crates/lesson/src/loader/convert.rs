@@ -1,0 +1,240 @@
+//! Converts the changes and goals in a lesson file to their compiled forms.
+//!
+//! The errors here are plain messages. The caller adds the field name and line number.
+
+use strum::VariantNames;
+
+use super::{
+    markdown, missing,
+    raw::{RawChange, RawFile, RawGoal, RawKey, RawUser},
+};
+use crate::{
+    Condition, EventPattern, Fact, Goal, Stage, Stream, WorldChange, check_event,
+    events::{check_value, choices},
+    parse_value,
+};
+
+impl RawChange {
+    /// Converts the one kind of change that's set. `keys` lists the built-in key pairs.
+    pub(super) fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
+        let mut changes = Vec::new();
+        if let Some(fault) = &self.fault {
+            changes.push(Ok(WorldChange::HasFault(fault.clone())));
+        }
+        if let Some(user) = &self.user {
+            changes.push(user.to_world_change(keys));
+        }
+        if let Some(addresses) = &self.lists {
+            changes.push(Ok(WorldChange::Lists(addresses.clone())));
+        }
+        if let Some(problem) = &self.certificate {
+            changes.push(parse_value("certificate", problem).map(WorldChange::HasCertificate));
+        }
+        if let Some(file) = &self.file {
+            changes.push(file.to_world_change(keys));
+        }
+        if self.tokens_expired {
+            changes.push(Ok(WorldChange::TokensExpired));
+        }
+        if let Some(lines) = &self.typed {
+            changes.push(Ok(WorldChange::WasTyped(lines.clone())));
+        }
+        if let Some(stages) = &self.road {
+            changes.push(parse_stages(stages).map(WorldChange::Road));
+        }
+        if let Some(key) = &self.key {
+            changes.push(Ok(WorldChange::HasKey(key.clone())));
+        }
+
+        if changes.len() != 1 {
+            let message = "each change must set exactly one of the fields \"fault\", \"user\", \
+                           \"lists\", \"certificate\", \"file\", \"tokens_expired\", \"typed\", \
+                           \"road\", or \"key\"";
+            return Err(message.into());
+        }
+        changes.remove(0)
+    }
+}
+
+fn parse_stages(names: &[String]) -> Result<Vec<Stage>, String> {
+    names
+        .iter()
+        .map(|name| {
+            name.parse().map_err(|_| {
+                format!(
+                    "road: each stage must be {}, not \"{name}\"",
+                    choices(Stage::VARIANTS)
+                )
+            })
+        })
+        .collect()
+}
+
+fn find_key<'a>(keys: &'a [RawKey], name: &str) -> Result<&'a RawKey, String> {
+    keys.iter()
+        .find(|key| key.name == name)
+        .ok_or_else(|| format!("key: there's no built-in key pair named \"{name}\""))
+}
+
+impl RawFile {
+    fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
+        let text = match (&self.text, &self.key, &self.public) {
+            (Some(text), None, None) => text.clone(),
+            (None, Some(name), None) => find_key(keys, name)?.private.clone(),
+            (None, None, Some(name)) => find_key(keys, name)?.public.clone(),
+            _ => {
+                let message =
+                    r#"file: you must set exactly one of the fields "text", "key", or "public""#;
+                return Err(message.into());
+            }
+        };
+        Ok(WorldChange::HasFile {
+            name: self.name.clone(),
+            text,
+        })
+    }
+}
+
+impl RawUser {
+    fn to_world_change(&self, keys: &[RawKey]) -> Result<WorldChange, String> {
+        let user_state = match (
+            &self.password,
+            self.failures,
+            self.absent,
+            self.elsewhere,
+            &self.key,
+        ) {
+            (Some(password), None, false, false, None) => Condition::Password(password.clone()),
+            (None, Some(failures), false, false, None) => Condition::FailedLogins(failures),
+            (None, None, true, false, None) => Condition::Absent,
+            (None, None, false, true, None) => Condition::Elsewhere,
+            (None, None, false, false, Some(name)) => {
+                Condition::QuorumKey(find_key(keys, name)?.public.clone())
+            }
+            _ => {
+                let fields = choices(&["password", "failures", "absent", "elsewhere", "key"]);
+                return Err(format!(
+                    "user: you must set exactly one of the fields {fields}"
+                ));
+            }
+        };
+        Ok(WorldChange::HasUser {
+            user_type: self.user_type.clone(),
+            name: self.name.clone(),
+            with: user_state,
+        })
+    }
+}
+
+impl RawGoal {
+    /// Converts a step's goal, attaching the message that the learner sees for each unmet part.
+    /// That's the author's `because` if there is one, and a default message otherwise.
+    pub(super) fn to_goal_with_messages(&self) -> Result<Goal, String> {
+        if let Some(because) = &self.because {
+            let message = markdown::parse_paragraph(because)?;
+            return Ok(Goal::Worded(Box::new(self.to_goal()?), message));
+        }
+
+        // Convert the whole goal first, so that structural errors are reported before missing
+        // messages.
+        let goal = self.to_goal()?;
+        if let Some(parts) = &self.all {
+            return convert_each(parts, Self::to_goal_with_messages).map(Goal::AllOf);
+        }
+        if let Some(parts) = &self.any {
+            return convert_each(parts, Self::to_goal_with_messages).map(Goal::AnyOf);
+        }
+        if let Some(negated) = &self.not
+            && let Some(parts) = &negated.any
+        {
+            // Rewrite "not (a or b)" as "(not a) and (not b)" so that each part gets a message.
+            let negate = |part: &Self| with_default_message(Goal::NoneOf(vec![part.to_goal()?]));
+            return convert_each(parts, negate).map(Goal::AllOf);
+        }
+        with_default_message(goal)
+    }
+
+    /// Converts the goal without attaching any messages.
+    pub(super) fn to_goal(&self) -> Result<Goal, String> {
+        let Self {
+            all,
+            any,
+            not,
+            event,
+            audit,
+            fact,
+            after,
+            fields,
+            because: _,
+        } = self;
+        let no_fields = fields.is_empty() && after.is_none();
+
+        match (all, any, not, event, audit, fact) {
+            (Some(parts), None, None, None, None, None) if no_fields && !parts.is_empty() => {
+                convert_each(parts, Self::to_goal).map(Goal::AllOf)
+            }
+            (None, Some(parts), None, None, None, None) if no_fields && !parts.is_empty() => {
+                convert_each(parts, Self::to_goal).map(Goal::AnyOf)
+            }
+            (None, None, Some(negated), None, None, None) if no_fields => {
+                Ok(Goal::NoneOf(vec![negated.to_goal()?]))
+            }
+            (None, None, None, Some(name), None, None) => self.event_goal(Stream::Keyboard, name),
+            (None, None, None, None, Some(name), None) => self.event_goal(Stream::AuditLog, name),
+            (None, None, None, None, None, Some(name)) => self.fact_goal(name),
+            _ => {
+                let message = "a goal must set exactly one of the fields \"all\", \"any\", \
+                               \"not\", \"event\", \"audit\", or \"fact\". Any other fields must \
+                               belong to that kind of goal, and an \"all\" or \"any\" list can't \
+                               be empty";
+                Err(message.into())
+            }
+        }
+    }
+
+    fn fact_goal(&self, name: &str) -> Result<Goal, String> {
+        let fact = Fact::read(name, &self.string_fields())?;
+        if self.after.is_some() {
+            return Err("after: this field applies only to events, not to facts".into());
+        }
+        Ok(Goal::Holds(fact))
+    }
+
+    fn event_goal(&self, stream: Stream, name: &str) -> Result<Goal, String> {
+        check_event(stream, name, self.fields.keys().map(String::as_str))?;
+        let fields = self.string_fields();
+        for (field, value) in &fields {
+            check_value(field, value)?;
+        }
+
+        Ok(Goal::Happened(EventPattern {
+            stream,
+            name: name.to_owned(),
+            after: self.after.clone(),
+            fields,
+        }))
+    }
+
+    fn string_fields(&self) -> Vec<(String, String)> {
+        self.fields
+            .iter()
+            .map(|(key, value)| (key.clone(), value.to_string()))
+            .collect()
+    }
+}
+
+fn convert_each(
+    goals: &[RawGoal],
+    convert: impl Fn(&RawGoal) -> Result<Goal, String>,
+) -> Result<Vec<Goal>, String> {
+    goals.iter().map(convert).collect()
+}
+
+fn with_default_message(goal: Goal) -> Result<Goal, String> {
+    let message = missing::default_message(&goal).ok_or(
+        "this goal has no default message, so add a `because` field that tells the learner what's \
+         missing",
+    )?;
+    let message = markdown::parse_paragraph(&message)?;
+    Ok(Goal::Worded(Box::new(goal), message))
+}

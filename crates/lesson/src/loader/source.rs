@@ -1,0 +1,84 @@
+//! Parses a TOML file and turns positions in it into errors with line numbers.
+
+use std::ops::Range;
+
+use serde::de::DeserializeOwned;
+use toml::de::{DeTable, Deserializer};
+
+use super::LessonError;
+
+/// A lesson file, or the file of shared notes and situations.
+pub(super) struct Source<'a> {
+    /// The file name to use in errors.
+    pub file: &'a str,
+    pub text: &'a str,
+}
+
+impl Source<'_> {
+    pub fn parse(&self) -> Result<toml::Spanned<DeTable<'_>>, LessonError> {
+        DeTable::parse(self.text).map_err(|error| self.toml_error(&error))
+    }
+
+    /// Deserializes `tree`, which must come from this file so that errors have the right lines.
+    pub fn deserialize<T: DeserializeOwned>(
+        &self,
+        tree: toml::Spanned<DeTable>,
+    ) -> Result<T, LessonError> {
+        T::deserialize(Deserializer::from(tree)).map_err(|error| self.toml_error(&error))
+    }
+
+    /// Creates an error that points to the line where `span` starts.
+    pub fn error(&self, span: Range<usize>, message: &str) -> LessonError {
+        LessonError {
+            file: self.file.to_owned(),
+            line: self.line_number(span),
+            message: message.trim().to_owned(),
+        }
+    }
+
+    /// Returns the 1-based number of the line where `span` starts.
+    pub fn line_number(&self, span: Range<usize>) -> usize {
+        let before = self.text.get(..span.start).unwrap_or_default();
+        before.matches('\n').count() + 1
+    }
+
+    /// Converts a TOML error, adding the field's name and the likely cause if they're known.
+    fn toml_error(&self, error: &toml::de::Error) -> LessonError {
+        let span = error.span().unwrap_or_default();
+        let message = error.message();
+        let prefix = match self.key_at(span.start) {
+            // The span of a missing field is its whole table, so the key there is unrelated.
+            Some(key) if !message.starts_with("missing field") => format!("{key}: "),
+            _ => String::new(),
+        };
+        let advice = self.advice(span.clone(), message);
+        self.error(span, &format!("{prefix}{message}{advice}"))
+    }
+
+    /// Returns a suffix for a TOML error that suggests its likely cause, or an empty string.
+    fn advice(&self, span: Range<usize>, message: &str) -> &'static str {
+        let line_index = self.line_number(span) - 1;
+        let line = self.text.lines().nth(line_index).unwrap_or_default();
+
+        if message.contains("escape") || message.contains("unicode") {
+            "; double each backslash, or put the string in single quotes"
+        } else if message.contains("multi-line") {
+            "; an earlier string might be missing its closing quotes"
+        } else if message.contains("quoted") && line.contains(['“', '”', '„', '\u{a0}']) {
+            "; this line contains curly quotes or a nonbreaking space"
+        } else {
+            ""
+        }
+    }
+
+    /// Returns the key that's assigned on the line containing the byte `offset`, if there is one.
+    fn key_at(&self, offset: usize) -> Option<&str> {
+        let before = self.text.get(..offset).unwrap_or_default();
+        let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
+        let line = self.text.get(line_start..)?.lines().next()?;
+
+        let key = line.split_once('=')?.0.trim();
+        let is_key_char = |c: char| c.is_alphanumeric() || "_-.".contains(c);
+        (!key.is_empty() && key.chars().all(is_key_char)).then_some(key)
+    }
+}
