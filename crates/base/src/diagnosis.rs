@@ -196,11 +196,11 @@ impl fmt::Display for Diagnosis {
         let noun = self.expected.noun();
         match &self.cause {
             Cause::Empty => f.write_str("is empty. Check the command that created it."),
-            Cause::ByteOrderMark | Cause::Utf16 if self.expected == Expected::Binary => f
-                .write_str(
-                    "was saved as text, which corrupts binary data. Create it again with OpenSSL's \
-                 -out option or a binary copy, not with PowerShell's > or an editor.",
-                ),
+            Cause::ByteOrderMark | Cause::Utf16 if self.expected == Expected::Binary => write!(
+                f,
+                "was saved as text, which corrupts binary data. Create it again with OpenSSL's \
+                 -out option or a binary copy, not with PowerShell's > or an editor."
+            ),
             Cause::ByteOrderMark => write!(f, "begins with a byte-order mark. {SAVE_AS_UTF_8}"),
             Cause::Utf16 => write!(f, "is in UTF-16. {SAVE_AS_UTF_8}"),
             Cause::Der => write!(
