@@ -1,15 +1,15 @@
-//! Compiles the lessons from TOML and Markdown, so that a learner's page needs neither parser: a catalogue as Rust, and
-//! each lesson as JSON.
+//! Compiles the built-in lessons, so that the web app needs neither a TOML nor a Markdown parser to
+//! run them. The output is a catalog in Rust source form and one JSON file per lesson.
 //!
-//! A program includes the lessons. The page that ships fetches each when it is opened: a build with `--cfg in_parts`
-//! copies them into the folder `lessons` in the target directory, and `scripts/seal` copies them from there into the
-//! app.
+//! Most builds embed the JSON files. The release build of the web app (`--cfg in_parts`) fetches
+//! each lesson on demand instead, so for that build this script also copies the files to `lessons`
+//! in the target directory, where `scripts/seal` picks them up.
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "build script"
+    reason = "the ban on I/O applies to the simulator, not to its build script"
 )]
 
 use std::{
@@ -24,7 +24,7 @@ use dojo_lesson::{Lesson, loader};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-/// The lessons in the order in which they are offered.
+/// The IDs of the built-in lessons, in catalog order.
 const LESSONS: &[&str] = &[
     "activate-cloudhsm-cli-linux",
     "activate-cloudhsm-cli-windows",
@@ -77,11 +77,11 @@ const LESSONS: &[&str] = &[
     "drill-quorum",
 ];
 
-/// What several lessons share.
-const SHARED: &str = "static/courses/shared.toml";
+/// The file of definitions that any lesson can reuse.
+const SHARED_FILE: &str = "static/courses/shared.toml";
 
-/// Everything that can affect how an attempt replays, which leaves out the front ends. A test checks that every file
-/// that these sources include is listed too.
+/// Everything that can affect how an attempt replays, which leaves out the front ends. A test
+/// checks that every file that these sources include is listed too.
 const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",
@@ -101,54 +101,64 @@ fn main() -> Result<(), Box<dyn Error>> {
     // All paths in this script are relative to the workspace root.
     env::set_current_dir("../..")?;
     println!("cargo::rustc-env=HSM_DOJO_BUILD={}", source_digest()?);
-    let out = env::var("OUT_DIR")?;
-    let out = Path::new(&out);
-    let texts = out.join("lessons");
-    empty(&texts)?;
-    let (mut catalogue, mut list, mut listed) = (String::new(), String::new(), String::new());
+
+    let out_dir = PathBuf::from(env::var("OUT_DIR")?);
+    let lessons_dir = out_dir.join("lessons");
+    recreate_dir(&lessons_dir)?;
+
+    let mut catalog = String::new();
+    let mut includes = String::new();
+    let mut listing = String::new();
     for id in LESSONS {
-        let lesson = load(id)?;
+        let lesson = load_lesson(id)?;
         let text = serde_json::to_string(&lesson)?;
         let digest: [u8; 32] = Sha256::digest(&text).into();
-        // No cache between host and browser gives one version of the app the lesson of another.
+        // With the digest in the name, an HTTP cache can't serve a lesson from another release.
         let name = format!(
             "{id}-{:02x}{:02x}{:02x}{:02x}.json",
             digest[0], digest[1], digest[2], digest[3]
         );
-        let file = texts.join(&name);
+        let file = lessons_dir.join(&name);
         fs::write(&file, text)?;
-        writeln!(list, "({name:?}, include_str!({file:?})),")?;
-        writeln!(catalogue, "{},", entry(&lesson, &name, digest))?;
-        writeln!(
-            listed,
-            "{}",
-            json!({ "kind": "lesson", "id": id, "title": lesson.title, "minutes": lesson.minutes })
-        )?;
+
+        writeln!(includes, "({name:?}, include_str!({file:?})),")?;
+        writeln!(catalog, "{},", catalog_entry(&lesson, &name, digest))?;
+        let summary = json!({
+            "kind": "lesson",
+            "id": id,
+            "title": lesson.title,
+            "minutes": lesson.minutes,
+        });
+        writeln!(listing, "{summary}")?;
     }
-    // As `hsm-dojo --list --json` prints them, so that `make scorm` need not build the native program.
-    fs::write(texts.join("lessons.jsonl"), listed)?;
-    fs::write(out.join("catalogue.rs"), format!("&[{catalogue}]\n"))?;
-    fs::write(out.join("texts.rs"), format!("&[{list}]\n"))?;
+
+    // This matches the output of `hsm-dojo --list --json`, so `make scorm` needs no native build.
+    fs::write(lessons_dir.join("lessons.jsonl"), listing)?;
+    fs::write(out_dir.join("catalogue.rs"), format!("&[{catalog}]\n"))?;
+    fs::write(out_dir.join("texts.rs"), format!("&[{includes}]\n"))?;
+
     if env::var_os("CARGO_CFG_IN_PARTS").is_some() {
-        lay_out(
-            &texts,
-            out.ancestors()
-                .nth(3)
-                .ok_or("cargo's folders are not what they were")?,
-        )?;
+        // `OUT_DIR` has the form `<profile>/build/<package>/out`.
+        let profile_dir = out_dir
+            .ancestors()
+            .nth(3)
+            .ok_or("OUT_DIR doesn't have the expected layout")?;
+        copy_lessons(&lessons_dir, profile_dir)?;
     }
     Ok(())
 }
 
-/// Returns a digest of the sources. A result records it, because only the same program is sure to replay it.
+/// Returns a short digest of [`SOURCES`]. Result files record it, because an attempt is only
+/// guaranteed to replay on the same simulator code.
 fn source_digest() -> io::Result<String> {
     for path in SOURCES {
         println!("cargo::rerun-if-changed=../../{path}");
     }
+
     let mut digest = Sha256::new();
     for file in source_files(Path::new(""))? {
         let mut bytes = fs::read(file)?;
-        // A checkout with Windows line endings is the same version.
+        // A checkout with Windows line endings must produce the same digest.
         bytes.retain(|byte| *byte != b'\r');
         digest.update(bytes);
     }
@@ -158,17 +168,16 @@ fn source_digest() -> io::Result<String> {
         .collect())
 }
 
-/// Lists the files in [`SOURCES`], in a fixed order and without the temporary files that editors leave behind.
+/// Lists the files in [`SOURCES`] in sorted order, skipping hidden files and editor backups.
 pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     let mut queue = SOURCES.map(|path| root.join(path)).to_vec();
     while let Some(path) = queue.pop() {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if name.starts_with(['.', '#'])
-            || ["~", ".bak", ".orig", ".rej"]
-                .iter()
-                .any(|end| name.ends_with(end))
-        {
+        let is_backup = ["~", ".bak", ".orig", ".rej"]
+            .iter()
+            .any(|suffix| name.ends_with(suffix));
+        if name.starts_with(['.', '#']) || is_backup {
             continue;
         }
         if path.is_dir() {
@@ -183,8 +192,9 @@ pub(crate) fn source_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Loads a lesson. Its Linux and Windows versions share a file, which is named after the ID without the host.
-fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {
+/// Loads a lesson from its TOML file. The Linux and Windows versions of a lesson share one file,
+/// whose name omits the `-linux` or `-windows` suffix.
+fn load_lesson(id: &str) -> Result<Lesson, Box<dyn Error>> {
     let file = format!(
         "static/courses/{}.toml",
         id.trim_end_matches("-linux").trim_end_matches("-windows")
@@ -192,7 +202,7 @@ fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {
     let versions = loader::load_all(
         &file,
         &fs::read_to_string(&file)?,
-        (SHARED, &fs::read_to_string(SHARED)?),
+        (SHARED_FILE, &fs::read_to_string(SHARED_FILE)?),
     )?;
     let lesson = versions
         .into_iter()
@@ -201,8 +211,8 @@ fn load(id: &str) -> Result<Lesson, Box<dyn Error>> {
     Ok(lesson.ok_or_else(|| format!("{file}: id: no version of this lesson has the ID {id}"))?)
 }
 
-/// Returns what the catalogue says of a lesson, as Rust.
-fn entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
+/// Formats a lesson's catalog entry as a Rust expression.
+fn catalog_entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
     let Lesson {
         id,
         title,
@@ -217,26 +227,27 @@ fn entry(lesson: &Lesson, file: &str, digest: [u8; 32]) -> String {
     } = lesson;
     let steps = steps.len();
     format!(
-        "Entry {{ id: {id:?}, title: {title:?}, summary: {summary:?}, minutes: {minutes}, host: {host:?}, world: {world:?}, client: {client:?}, \
-         steps: {steps}, next: {next:?}, file: {file:?}, digest: {digest:?} }}"
+        "Entry {{ id: {id:?}, title: {title:?}, summary: {summary:?}, minutes: {minutes}, \
+         host: {host:?}, world: {world:?}, client: {client:?}, steps: {steps}, next: {next:?}, \
+         file: {file:?}, digest: {digest:?} }}"
     )
 }
 
-/// Copies the lessons to the folder where `scripts/seal` finds them.
-fn lay_out(texts: &Path, beside: &Path) -> Result<(), Box<dyn Error>> {
-    let folder = beside.join("lessons");
-    empty(&folder)?;
-    for text in fs::read_dir(texts)? {
-        let text = text?;
-        fs::copy(text.path(), folder.join(text.file_name()))?;
+/// Copies the compiled lessons to the directory where `scripts/seal` looks for them.
+fn copy_lessons(lessons_dir: &Path, profile_dir: &Path) -> Result<(), Box<dyn Error>> {
+    let destination = profile_dir.join("lessons");
+    recreate_dir(&destination)?;
+    for entry in fs::read_dir(lessons_dir)? {
+        let entry = entry?;
+        fs::copy(entry.path(), destination.join(entry.file_name()))?;
     }
     Ok(())
 }
 
-/// Creates an empty folder, and removes what an earlier build left there.
-fn empty(folder: &Path) -> Result<(), Box<dyn Error>> {
-    if folder.exists() {
-        fs::remove_dir_all(folder)?;
+/// Creates an empty directory, removing anything that an earlier build left there.
+fn recreate_dir(path: &Path) -> Result<(), Box<dyn Error>> {
+    if path.exists() {
+        fs::remove_dir_all(path)?;
     }
-    Ok(fs::create_dir_all(folder)?)
+    Ok(fs::create_dir_all(path)?)
 }

@@ -1,54 +1,64 @@
-//! What the files have in common that people hand to each other: results, tasks and lessons.
+//! Decoding and validation for the files that people exchange: results, tasks, and lessons.
 
 use dojo_base::saved::{self, Error, Value};
 
-/// Value of the field `program` in every file that HSM Dojo writes.
+/// The value of the `program` field, which marks a JSON file as written by HSM Dojo.
 pub const PROGRAM: &str = "hsm-dojo";
 
-/// Bytes of the largest such file that is read.
+/// The size limit for a result, task, or lesson file, in bytes.
 pub const BYTES_MAX: usize = 12_000_000;
 
-/// Returns the text of a file, however an editor or a shell has saved it: in UTF-8 or UTF-16, with a byte-order mark,
-/// or with the line ends of Windows.
+/// The maximum number of characters that [`file_stem`] returns.
+const FILE_STEM_MAX: usize = 40;
+
+/// Decodes a text file, whichever editor or shell saved it. Accepts UTF-8 with or without a byte
+/// order mark and UTF-16 with one, and converts Windows line endings to `\n`.
 ///
 /// # Errors
-/// Why it is no text.
+/// Returns a message for the user if the file is too large, empty, or not valid text.
 pub fn text(bytes: &[u8]) -> Result<String, String> {
-    let utf_16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let (pairs, rest) = bytes.as_chunks();
-        let text =
-            char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>();
-        text.ok()
-            .filter(|_| rest.is_empty())
-            .ok_or_else(|| "the file is truncated or corrupted (invalid UTF-16)".to_owned())
-    };
-    let text = match bytes {
-        _ if bytes.len() > BYTES_MAX => Err(format!(
+    if bytes.len() > BYTES_MAX {
+        return Err(format!(
             "the file is larger than the {} MB limit",
             BYTES_MAX / 1_000_000
-        )),
-        [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => {
-            str::from_utf8(rest).map(str::to_owned).map_err(|error| {
-                let line = rest[..error.valid_up_to()]
-                    .split(|byte| *byte == b'\n')
-                    .count();
-                format!("line {line} isn't valid UTF-8 text")
-            })
-        }
-    }?;
+        ));
+    }
+
+    let text = match bytes {
+        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes)?,
+        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes)?,
+        [0xef, 0xbb, 0xbf, rest @ ..] | rest => decode_utf8(rest)?,
+    };
     if text.trim().is_empty() {
-        Err("the file is empty".to_owned())
-    } else {
-        Ok(text.replace("\r\n", "\n"))
+        return Err("the file is empty".to_owned());
+    }
+    Ok(text.replace("\r\n", "\n"))
+}
+
+fn decode_utf16(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Result<String, String> {
+    let (pairs, remainder) = bytes.as_chunks();
+    let code_units = pairs.iter().copied().map(to_code_unit);
+    match char::decode_utf16(code_units).collect::<Result<String, _>>() {
+        Ok(text) if remainder.is_empty() => Ok(text),
+        _ => Err("the file is truncated or corrupted (invalid UTF-16)".to_owned()),
     }
 }
 
-/// Reads the JSON of a file of this kind, such as `result`, in a format up to `format`.
+fn decode_utf8(bytes: &[u8]) -> Result<String, String> {
+    str::from_utf8(bytes).map(str::to_owned).map_err(|error| {
+        let line = bytes[..error.valid_up_to()]
+            .split(|byte| *byte == b'\n')
+            .count();
+        format!("line {line} isn't valid UTF-8 text")
+    })
+}
+
+/// Parses a JSON file and checks that it's an HSM Dojo file of the given `kind`, such as `result`.
+/// `format` is the newest format version that the caller can read.
 ///
 /// # Errors
-/// What it is instead.
+/// Returns a message for the user if the text isn't JSON, is another kind of file, or uses a newer
+/// format.
 pub fn tree(text: &str, kind: &str, format: u32) -> Result<Value, String> {
     let tree = saved::parse(text).map_err(|error| match error {
         Error::NotJson(why) if text.trim_start().starts_with('{') => {
@@ -57,33 +67,38 @@ pub fn tree(text: &str, kind: &str, format: u32) -> Result<Value, String> {
         Error::NotJson(why) => format!("the file isn't an HSM Dojo {kind} (invalid JSON: {why})"),
         other => other.to_string(),
     })?;
-    match (
-        tree["program"].as_str(),
-        tree["kind"].as_str(),
-        tree["format"].as_u64(),
-    ) {
-        (Some(PROGRAM), Some(other @ ("result" | "task")), _) if other != kind => {
-            Err(format!("the file is a {other}, not a {kind}"))
-        }
-        (Some(PROGRAM), found, _) if found != Some(kind) => {
-            Err(format!("the file contains saved work, not a {kind}"))
-        }
-        (Some(PROGRAM), _, Some(found)) if found > format.into() => Err(format!(
-            "the file needs a newer version of HSM Dojo (it uses format {found}, and this version reads format \
-             {format})"
-        )),
-        (Some(PROGRAM), ..) => Ok(tree),
-        _ => Err(format!("the file isn't an HSM Dojo {kind}")),
+
+    if tree["program"].as_str() != Some(PROGRAM) {
+        return Err(format!("the file isn't an HSM Dojo {kind}"));
     }
+
+    let actual_kind = tree["kind"].as_str();
+    if actual_kind != Some(kind) {
+        return Err(match actual_kind {
+            Some(other @ ("result" | "task")) => format!("the file is a {other}, not a {kind}"),
+            _ => format!("the file contains saved work, not a {kind}"),
+        });
+    }
+
+    if let Some(found) = tree["format"].as_u64()
+        && found > u64::from(format)
+    {
+        return Err(format!(
+            "the file needs a newer version of HSM Dojo (it uses format {found}, and this version \
+             reads format {format})"
+        ));
+    }
+    Ok(tree)
 }
 
-/// Returns a part of the name of a file from any text: its letters and digits, with hyphens between the words.
+/// Converts arbitrary text into a string that's safe to use in a file name. Keeps only letters and
+/// digits, joins the words with hyphens, and truncates the result to 40 characters.
 pub fn file_stem(text: &str) -> String {
     let words: Vec<_> = text
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect();
-    words.join("-").chars().take(40).collect()
+    words.join("-").chars().take(FILE_STEM_MAX).collect()
 }
 
 #[cfg(test)]
@@ -91,21 +106,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_read_however_it_was_saved() {
-        let wide = |bytes: fn(u16) -> [u8; 2]| {
+    fn decodes_utf8_and_utf16_and_rejects_invalid_text() {
+        let utf16 = |to_bytes: fn(u16) -> [u8; 2]| {
             "\u{feff}ä\r\nb"
                 .encode_utf16()
-                .flat_map(bytes)
+                .flat_map(to_bytes)
                 .collect::<Vec<_>>()
         };
         for bytes in [
             "ä\nb".into(),
             "\u{feff}ä\r\nb".into(),
-            wide(u16::to_le_bytes),
-            wide(u16::to_be_bytes),
+            utf16(u16::to_le_bytes),
+            utf16(u16::to_be_bytes),
         ] {
             assert_eq!(text(&bytes).as_deref(), Ok("ä\nb"));
         }
+
         assert_eq!(
             text(b"a\n\xe4").unwrap_err(),
             "line 2 isn't valid UTF-8 text"
@@ -115,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_becomes_no_path() {
+    fn file_stem_strips_path_separators_and_punctuation() {
         assert_eq!(file_stem("../Zoë  O'Neil\n<b>"), "Zoë-O-Neil-b");
     }
 }

@@ -1,8 +1,11 @@
-//! The simulation as one value: two machines, a cluster and a lesson. It's deterministic and does no I/O.
+//! The whole simulation as a single value: two machines, an AWS account with its HSM clusters, and
+//! a lesson. It's deterministic and does no I/O.
 //!
-//! [`lab::Lab`] is what front ends drive. It's built on [`host`], which joins the machines and the cluster, and on
-//! [`course`], which tracks a lesson. The remaining modules are used by both front ends: [`authoring`] for custom
-//! lessons and tasks, [`results`] for grading, and [`view`] and [`platform`] for what they display and report.
+//! Front ends drive a [`lab::Lab`]. It's built on [`host`], which connects the machines to the
+//! clusters, and on [`course`], which tracks progress through a lesson. The remaining modules
+//! support the front ends: [`authoring`] handles custom lessons and tasks, [`results`] handles
+//! grading, [`view`] computes what to display, and [`platform`] builds the reports for a learning
+//! platform.
 
 pub mod authoring;
 pub mod course;
