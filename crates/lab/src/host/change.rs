@@ -1,90 +1,104 @@
-//! Changes that the simulator itself makes to the HSMs of a cluster: faults, logins from elsewhere, HSMs that are added
-//! and removed. A tool notices a change when it next uses the HSM.
+//! Changes that the simulator makes to a cluster without going through a tool: injecting faults,
+//! logging users in from another session, and adding or removing HSMs. A running tool notices a
+//! change the next time it uses the HSM.
 
 use dojo_cluster::{
-    cloud::{ClusterState, Fault},
-    hsm::{HsmError, UserType},
+    cloud::{ClusterState, Fault, HSMS_MAX, Node},
+    hsm::{Card, HsmError, UserType},
     hsm_text::user_type_word,
 };
 use serde::{Deserialize, Serialize};
 
-use super::world::World;
+use super::{
+    preset::{generate_id, hsm_placement},
+    world::World,
+};
 
-/// A change of one HSM.
+/// A simulated change to one HSM.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeChange {
-    /// It gets these faults one after the other, or is healthy again.
+    /// Sets these faults in order. The list can also return the HSM to a healthy state.
     Faults(Vec<Fault>),
-    /// A user logs in from elsewhere.
+    /// Logs a user in from another session, as if someone else were using the HSM.
     LogIn {
-        /// The user's type.
+        /// The type of user to log in, such as a crypto officer.
         user_type: UserType,
-        /// The user's name.
+        /// The name of an existing user. No password is needed.
         name: String,
     },
-    /// The user who is logged in from elsewhere logs out.
+    /// Logs out the user who is logged in from another session.
     LogOut,
-    /// It is removed from the cluster.
+    /// Removes the HSM from the cluster.
     Remove,
 }
 
-/// Why nothing has changed, as a sentence without a full stop.
+/// The reason that a requested change to the HSMs had no effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unchanged {
-    /// The state that the sentence describes is the one that was asked for.
+    /// `true` if the HSM was already in the requested state, `false` if the change is impossible.
     pub is_so_already: bool,
-    /// The sentence.
+    /// An explanation for the user, without a final period.
     pub why: String,
 }
 
+impl Unchanged {
+    fn impossible(why: impl Into<String>) -> Self {
+        Self {
+            is_so_already: false,
+            why: why.into(),
+        }
+    }
+}
+
 impl World {
-    /// Changes the HSM at an address, and returns its new state as a sentence without a full stop.
+    /// Changes the HSM at an IP address. Returns a description of its new state, without a final
+    /// period.
     ///
     /// # Errors
-    /// The state is like that already, or the change is impossible.
+    /// Fails if there's no such HSM, the user can't log in, or the HSM is already in that state.
     pub fn change_hsm(&mut self, address: &str, change: NodeChange) -> Result<String, Unchanged> {
-        let (at, cluster) = (self.clock, &mut self.cluster);
-        let impossible = |why: String| {
-            Err(Unchanged {
-                is_so_already: false,
-                why,
-            })
+        let now = self.clock;
+        let cluster = &mut self.cluster;
+        let Some(old_faults) = cluster.faults(address).cloned() else {
+            return Err(Unchanged::impossible(format!(
+                "there is no HSM at {address}"
+            )));
         };
-        let Some(before) = cluster.faults(address).cloned() else {
-            return impossible(format!("there is no HSM at {address}"));
-        };
-        let (state, changed) = match change {
+
+        let (description, changed) = match change {
             NodeChange::Faults(faults) => {
-                let mut now = before.clone();
-                faults.into_iter().for_each(|fault| now.set(fault));
-                (
-                    now.describe(address),
-                    before != now && cluster.set_faults(address, now),
-                )
+                let mut new_faults = old_faults.clone();
+                for fault in faults {
+                    new_faults.set(fault);
+                }
+                let description = new_faults.describe(address);
+                let changed = old_faults != new_faults && cluster.set_faults(address, new_faults);
+                (description, changed)
             }
             NodeChange::LogIn { user_type, name } => {
-                let word = user_type_word(user_type);
+                let role = user_type_word(user_type);
                 let outcome = cluster
-                    .change_device(address, |hsm| hsm.log_in_elsewhere(at, user_type, &name));
-                if let Some(Err(
-                    error
-                    @ (HsmError::NoSuchUser | HsmError::LoginFailure | HsmError::NotPermitted),
-                )) = outcome
+                    .change_device(address, |hsm| hsm.log_in_elsewhere(now, user_type, &name));
+                if let Some(Err(error)) = &outcome
+                    && matches!(
+                        error,
+                        HsmError::NoSuchUser | HsmError::LoginFailure | HsmError::NotPermitted
+                    )
                 {
-                    return impossible(format!(
-                        "{word} {name} can't log in to {address} ({})",
+                    return Err(Unchanged::impossible(format!(
+                        "{role} {name} can't log in to {address} ({})",
                         error.id()
-                    ));
+                    )));
                 }
                 (
-                    format!("{word} {name} is logged in to {address} from another session"),
+                    format!("{role} {name} is logged in to {address} from another session"),
                     outcome == Some(Ok(())),
                 )
             }
             NodeChange::LogOut => {
                 let changed =
-                    cluster.change_device(address, |hsm| hsm.log_out_elsewhere(at)) == Some(true);
+                    cluster.change_device(address, |hsm| hsm.log_out_elsewhere(now)) == Some(true);
                 (
                     format!("{address} has no users logged in from another session"),
                     changed,
@@ -95,42 +109,74 @@ impl World {
                 cluster.remove(address),
             ),
         };
+
         if changed {
-            Ok(state)
+            Ok(description)
         } else {
             Err(Unchanged {
                 is_so_already: true,
-                why: state,
+                why: description,
             })
         }
     }
 
-    /// Adds an HSM from a backup of the first one, and returns a sentence without a full stop that says where it is.
-    /// The configuration of the client instance does not list it (`docs/reference/lifecycle.md` 5.5).
+    /// Adds an HSM, restored from a backup of the first one. Returns a message with its IP address,
+    /// without a final period. As in a real cluster, the client's configuration isn't updated
+    /// (`docs/reference/lifecycle.md` 5.5).
     ///
     /// # Errors
-    /// The change is impossible.
+    /// Fails if the cluster is full or not yet active, or if the learner is expected to add HSMs
+    /// with the AWS CLI.
     pub fn add_hsm(&mut self) -> Result<String, Unchanged> {
-        let impossible = |why: &str| Unchanged {
-            is_so_already: false,
-            why: why.to_owned(),
-        };
         if self.account().is_some_and(|account| account.has_role) {
-            return Err(impossible(
+            return Err(Unchanged::impossible(
                 "in this AWS account, you add HSMs with 'aws cloudhsmv2 create-hsm'",
             ));
         }
-        // A cluster that lost its only HSM before activation gets one in the same state.
+        // A cluster that lost its only HSM before activation can still get a replacement.
         if self.cluster.state() != ClusterState::Active && !self.cluster.nodes().is_empty() {
-            return Err(impossible(
+            return Err(Unchanged::impossible(
                 "the cluster must be ACTIVE before you can add another HSM",
             ));
         }
+
         let address = self
             .restore_hsm()
-            .ok_or_else(|| impossible("the cluster has no room for another HSM"))?;
+            .ok_or_else(|| Unchanged::impossible("the cluster has no room for another HSM"))?;
         Ok(format!(
             "{address} was added from a backup, but it isn't in any client configuration file yet"
         ))
+    }
+
+    /// Adds a copy of the first HSM, or of the last one removed if the cluster is empty, and
+    /// returns its IP address. Returns `None` if the cluster is full or there's nothing to copy.
+    fn restore_hsm(&mut self) -> Option<String> {
+        let source = self.cluster.source_of_added()?;
+        let nodes = self.cluster.nodes();
+        if nodes.len() >= HSMS_MAX {
+            return None;
+        }
+
+        let is_taken = |ip: &str| {
+            self.cluster.at(ip).is_some()
+                || self.account().is_some_and(|account| account.has_hsm_at(ip))
+        };
+        let (ip, zone) = (nodes.len()..)
+            .map(hsm_placement)
+            .find(|(ip, _)| !is_taken(ip))?;
+
+        // A world doesn't store its seed, so derive the new ID from the time and the cluster ID.
+        let id = (nodes.len() as u64..)
+            .map(|number| generate_id(self.clock.micros(), self.cluster.id(), number))
+            .map(|suffix| format!("hsm-{suffix}"))
+            .find(|id| nodes.iter().all(|node| node.hsm().id() != id))?;
+        let cards: Vec<_> = nodes.iter().map(|node| node.hsm().card()).collect();
+        let highest_node_id = nodes.iter().map(|node| node.hsm().node_id()).max();
+
+        let hsm = source
+            .restored(id, Card::next_free(&cards), self.clock)
+            .with_node_id(highest_node_id.map_or(0, |highest| highest + 1));
+        self.cluster.add(Node::new(&ip, zone, hsm));
+        Some(ip)
     }
 }

@@ -1,4 +1,5 @@
-//! What the app adds to the machines, and how they reach its world.
+//! Plugs CloudHSM into the generic machines. This module registers the tools, services, and
+//! packages, and implements [`dojo_machine::World`] for the lab's [`World`].
 
 use dojo_base::{clock::LabTime, saved::Value};
 use dojo_cluster::{
@@ -18,8 +19,8 @@ pub(super) static EXTENSION: Extension = Extension {
     code: registry::code,
     services: daemon::SERVICES,
     packages: install::PACKAGES,
-    refuses_download: install::refuses_download,
-    accounts: &[install::ACCOUNT],
+    refuses_download: install::is_missing_download,
+    accounts: &[(install::DAEMON_USER, install::DAEMON_UID)],
     key_file: install::KEY_FILE,
 };
 
@@ -40,46 +41,47 @@ impl dojo_machine::World for World {
         self.clock = self.clock.plus_micros(micros);
     }
 
-    fn chance(&self, words: &str) -> [u8; 32] {
-        self.salt.chance(words)
+    fn chance(&self, label: &str) -> [u8; 32] {
+        self.salt.chance(label)
     }
 
     fn extension(&self) -> &'static Extension {
         &EXTENSION
     }
 
-    /// The security group of the cluster admits only the client instance, and only to these ports
+    /// The cluster's security group admits only the client instance, and only on the CloudHSM ports
     /// (`docs/reference/lifecycle.md` 8).
     fn port(&self, from: MachineId, address: &str, port: u16) -> Port {
-        let is_reached = self
+        let is_reachable = self
             .cluster
             .with_hsm_at(address)
             .is_some_and(|cluster| cluster.is_reached(address, port));
-        match port {
-            _ if from != MachineId::Instance || !is_reached => Port::Silent,
-            SDK_PORT..=PORT => Port::Open,
-            _ => Port::Silent,
+        if from == MachineId::Instance && is_reachable && (SDK_PORT..=PORT).contains(&port) {
+            Port::Open
+        } else {
+            Port::Silent
         }
     }
 
     fn archived(&self, name: &str) -> Option<&'static str> {
-        account::root(name)
+        account::root_certificate(name)
     }
 
     fn service_started(&mut self, machine: MachineId, _: &Service) {
-        daemon::list_hsms(self, machine);
+        daemon::write_cluster_info(self, machine);
     }
 
     fn service_log(&self, machine: MachineId, _: &Service) -> Option<&'static str> {
         daemon::log_line(self, machine)
     }
 
-    /// CloudHSM CLI reads its variables from here, because some saved labs have its password only as this digest.
+    /// Mirrors CloudHSM CLI's variables into `derived`. The tool reads them from there because some
+    /// saved labs have only the digest of its password.
     fn variable_set(&self, name: &str, value: &str, derived: &mut Value) {
         if Environment::reads(name) {
-            let mut environment = tools::environment(derived);
+            let mut environment = tools::decode_environment(derived);
             environment.set(name, value, &self.salt);
-            *derived = tools::derived(&environment);
+            *derived = tools::encode_environment(&environment);
         }
     }
 }

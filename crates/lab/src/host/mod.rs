@@ -1,7 +1,12 @@
-//! Joins the machines (`dojo-machine`) and the cluster (`dojo-cluster`), which do not know each other.
+//! Connects the emulated machines (`dojo-machine`) to the HSM clusters (`dojo-cluster`). Neither of
+//! those crates depends on the other.
 //!
-//! A [`World`] is what all terminals of a lab share, and a [`Preset`] makes one. The client software is installed on
-//! its instance, with the tools as programs. A [`Session`] is the processes of one terminal.
+//! A [`World`] is the environment that all of a lab's terminals share, and a [`Preset`] builds one.
+//! The world's client instance has the CloudHSM [`Software`] installed, and each [`Tool`] runs
+//! there as an ordinary program, through an adapter that gives it access to the clusters. A
+//! [`Session`] holds the processes of one terminal.
+//!
+//! The [`account`] and [`keys`] modules evaluate and set up the conditions that lessons refer to.
 
 pub mod account;
 mod change;

@@ -1,8 +1,9 @@
-//! Finds the code of a program by its ID.
+//! Looks up a program's code by its ID.
 //!
-//! Every build has all programs from the start, except for the release build of the web app, which downloads them in
-//! groups. A lab that looks up a missing program ends up in a state that no other build could reach, so the web app
-//! tries each input on a copy of the lab, inside [`if_loaded`], and keeps the copy only if nothing was missing.
+//! Every build has all programs from the start, except for the release build of the web app, which
+//! downloads them in groups. A lab that looks up a missing program ends up in a state that no other
+//! build could reach, so the web app tries each input on a copy of the lab, inside [`if_loaded`],
+//! and keeps the copy only if nothing was missing.
 
 use dojo_machine::Code;
 

@@ -1,4 +1,4 @@
-//! A session of the machines, with what only the app knows of it: the tool that runs there.
+//! A terminal session that can answer questions about the HSM tool running in it.
 
 use std::ops::{Deref, DerefMut};
 
@@ -13,10 +13,11 @@ use serde::{Deserialize, Serialize};
 use super::{
     World,
     extension::EXTENSION,
-    tools::{Cli, CloudhsmMgmtUtil, KeyMgmtUtil, Tool, derived},
+    tools::{Cli, CloudhsmMgmtUtil, KeyMgmtUtil, Tool, encode_environment},
 };
 
-/// The processes of one terminal. It has the methods of [`dojo_machine::Session`], too.
+/// The processes running in one terminal. This dereferences to [`dojo_machine::Session`] and adds
+/// methods for the HSM tools.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "SavedSession")]
 pub struct Session(dojo_machine::Session);
@@ -44,13 +45,13 @@ impl DerefMut for Session {
 }
 
 impl Session {
-    /// Returns a session with a shell on one of the machines.
+    /// Starts a session with a shell on `machine`. `client` owns any HSM sessions that it opens.
     pub fn shell(client: Client, machine: MachineId, world: &World) -> Self {
         Self(dojo_machine::Session::shell(client.0, machine, world))
     }
 
-    /// Returns a session with one tool and no shell, started with these arguments and variables. The front end serves
-    /// its file requests. A program that configures a tool has ended already.
+    /// Starts a session that runs one tool without a shell. The front end serves the tool's file
+    /// requests. `configure` and `configure-cli` have already exited by the time this returns.
     pub fn alone(
         tool: Tool,
         client: Client,
@@ -59,7 +60,7 @@ impl Session {
         world: &mut World,
         console: &mut Console,
     ) -> Self {
-        let derived = derived(&environment);
+        let derived = encode_environment(&environment);
         Self(dojo_machine::Session::alone(
             client.0,
             tool.installed(),
@@ -70,39 +71,40 @@ impl Session {
         ))
     }
 
-    /// Returns the session as it was when its terminal was opened; `None` for one without a shell.
+    /// Returns a fresh session like the one that this terminal opened with, or `None` if the
+    /// terminal has no shell.
     pub fn reopened(&self, world: &World) -> Option<Self> {
         self.0.reopened(world).map(Self)
     }
 
-    /// Returns the process that holds the device sessions of its programs.
+    /// Returns the client that owns the HSM sessions of this terminal's programs.
     pub fn client(&self) -> Client {
         Client(self.number())
     }
 
-    /// Returns the mode of the utility, where that has the terminal: `global`, `server` or `limited`; else empty.
+    /// Returns CMU's mode (`global`, `server`, or `limited`), or an empty string if CMU isn't in
+    /// the foreground.
     pub fn mode(&self, world: &World) -> &'static str {
         self.foreground()
             .map_or("", |CloudhsmMgmtUtil { cmu }| cmu.mode(&world.cluster))
     }
 
-    /// Returns who is logged in on each server of the tool that has the terminal, by address; nothing without a tool.
+    /// Returns the IP address of each of the foreground tool's servers, with the user who's logged
+    /// in there. The list is empty if no HSM tool is in the foreground.
     pub fn logins<'a>(&'a self, world: &'a World) -> Vec<(&'a str, Option<&'a User>)> {
-        let of_cmu = self
-            .foreground()
-            .map(|CloudhsmMgmtUtil { cmu }| cmu.logins(&world.cluster));
-        let of_cli = || {
-            self.foreground()
-                .map(|Cli { cli }| cli.logins(&world.cluster))
-        };
-        let of_kmu = || {
-            self.foreground()
-                .map(|KeyMgmtUtil { kmu }| kmu.logins(&world.cluster))
-        };
-        of_cmu.or_else(of_cli).or_else(of_kmu).unwrap_or_default()
+        if let Some(CloudhsmMgmtUtil { cmu }) = self.foreground() {
+            cmu.logins(&world.cluster)
+        } else if let Some(Cli { cli }) = self.foreground() {
+            cli.logins(&world.cluster)
+        } else if let Some(KeyMgmtUtil { kmu }) = self.foreground() {
+            kmu.logins(&world.cluster)
+        } else {
+            Vec::new()
+        }
     }
 
-    /// Returns true if the utility asks what to do about a deletion that a roll-back would take back on some server.
+    /// Returns `true` if CMU is prompting about a failed deletion, and rolling back would restore
+    /// the user on at least one server.
     pub fn can_restore(&self) -> bool {
         self.foreground()
             .is_some_and(|CloudhsmMgmtUtil { cmu }| cmu.can_restore())

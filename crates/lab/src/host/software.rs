@@ -1,9 +1,10 @@
-//! Which tools are installed on the client instance.
+//! The choice of client software to install on the client instance.
 
 use serde::{Deserialize, Serialize};
 
-/// The client software of the instance. The packages of both generations exclude each other on a real machine; the
-/// sandbox has both all the same (`docs/reference/cloudhsm-cli.md` 2.1).
+/// The CloudHSM client software on the client instance. The Client SDK 3 and Client SDK 5 packages
+/// conflict on a real machine, but the sandbox installs both anyway
+/// (`docs/reference/cloudhsm-cli.md` 2.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Software {
@@ -11,18 +12,18 @@ pub enum Software {
     Sdk3,
     /// Client SDK 5, with CloudHSM CLI.
     Sdk5,
-    /// Both.
+    /// Client SDK 3 and Client SDK 5 side by side.
     #[default]
     Both,
-    /// None: the learner installs it.
+    /// No client software, for lessons in which the learner installs it.
     None,
 }
 
 impl Software {
-    /// The software in the order of its declaration.
+    /// Every variant, in declaration order.
     pub const ALL: [Self; 4] = [Self::Sdk3, Self::Sdk5, Self::Both, Self::None];
 
-    /// Returns the stable name, as in lessons.
+    /// Returns the value that selects this software in a lesson's `client` field, such as `sdk-3`.
     pub const fn id(self) -> &'static str {
         match self {
             Self::Sdk3 => "sdk-3",
@@ -32,13 +33,13 @@ impl Software {
         }
     }
 
-    /// Finds software by its stable name.
+    /// Looks up a variant by its [ID](Self::id).
     pub fn find(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|software| software.id() == id)
     }
 
-    /// Returns what it has of the parts of Client SDK 3 and of Client SDK 5.
-    pub(super) fn of<T: Clone>(self, sdk_3: &[T], sdk_5: &[T]) -> Vec<T> {
+    /// Returns the items in `sdk_3`, `sdk_5`, both, or neither, depending on what's installed.
+    pub(super) fn select<T: Clone>(self, sdk_3: &[T], sdk_5: &[T]) -> Vec<T> {
         match self {
             Self::Sdk3 => sdk_3.to_vec(),
             Self::Sdk5 => sdk_5.to_vec(),

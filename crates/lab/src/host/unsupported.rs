@@ -1,20 +1,20 @@
 //! The record of unsupported calls: everything in a world that got a "not simulated" notice.
 //!
-//! Scripts often discard stderr and exit statuses, so the world keeps the notices for `hsm-dojo check`. A notice can
-//! quote what the user typed, so only a [summary](summarize) is saved.
+//! Scripts often discard stderr and exit statuses, so the world keeps the notices for
+//! `hsm-dojo check`. A notice can quote what the user typed, so only a [summary](summarize) is
+//! saved.
 
-use dojo_cluster::secret::Secret;
 use serde::{Deserialize, Serialize};
 
 use super::World;
 
-/// Maximum number of different summaries. Calls beyond that are only counted.
+/// The maximum number of distinct summaries to keep. Further calls are only counted.
 const SUMMARIES_MAX: usize = 20;
 
-/// Maximum length of a summary in bytes, not counting the mark of an omission.
+/// The maximum length of a summary in bytes, not counting a trailing `...`.
 const SUMMARY_BYTES_MAX: usize = 160;
 
-/// Length of the shortest password that an HSM accepts.
+/// The length of the shortest password that an HSM accepts.
 const PASSWORD_LENGTH_MIN: usize = 7;
 
 /// An option with one of these in its name may be followed by a secret.
@@ -23,10 +23,10 @@ const SECRET_OPTIONS: [&str; 5] = ["pass", "pwd", "pin", "secret", "token"];
 /// Names that would otherwise be taken for passwords, because they're long and contain a digit.
 const KNOWN_NAMES: [&str; 2] = ["cloudhsmv2", "asn1parse"];
 
-/// The unsupported calls in a world.
+/// A bounded log of the calls in a world that got a "not simulated" notice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsupportedCalls {
-    /// The first [`SUMMARIES_MAX`] different calls, oldest first.
+    /// The first [`SUMMARIES_MAX`] distinct calls, oldest first.
     listed: Vec<UnsupportedCall>,
     /// How many calls didn't fit in the list.
     unlisted: u32,
@@ -47,7 +47,7 @@ impl UnsupportedCalls {
         self.listed.is_empty() && self.unlisted == 0
     }
 
-    /// Returns the first few different calls, oldest first.
+    /// Returns the first few distinct calls, oldest first.
     pub fn listed(&self) -> &[UnsupportedCall] {
         &self.listed
     }
@@ -80,23 +80,16 @@ impl UnsupportedCalls {
 impl World {
     /// Records a call that got this "not simulated" notice.
     pub fn record_unsupported(&mut self, notice: &str) {
-        let is_password = |word: &str| {
-            let secret = Secret::new(&self.salt, word);
-            self.cluster
-                .nodes()
-                .iter()
-                .flat_map(|node| node.hsm().users())
-                .any(|user| user.has_password(&secret))
-        };
-        let summary = summarize(notice, is_password);
+        let summary = summarize(notice, |word| self.is_user_password(word));
         self.unsupported.add(summary);
     }
 }
 
 /// Returns the first sentence of a notice, which names what isn't simulated.
 ///
-/// The summary ends with `...` at the first word that could be a secret: a user's password, the value of an option such
-/// as `--password`, or anything that doesn't look like a word or a command name, such as a URL.
+/// The summary ends with `...` at the first word that could be a secret: a user's password, the
+/// value of an option such as `--password`, or anything that doesn't look like a word or a command
+/// name, such as a URL.
 fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     let mut summary = String::new();
     let mut follows_secret_option = false;
@@ -107,6 +100,7 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
         if !is_safe || summary.len() + word.len() > SUMMARY_BYTES_MAX {
             return summary + "...";
         }
+
         summary.push_str(word);
         if word.ends_with('.') {
             return summary;
@@ -118,7 +112,8 @@ fn summarize(notice: &str, is_password: impl Fn(&str) -> bool) -> String {
     summary.trim_end().to_owned()
 }
 
-/// Returns `true` for what looks like a word, a command or an option. Only short names like `ec2` may have digits.
+/// Returns `true` for what looks like a word, a command, or an option. Only short names like `ec2`
+/// may have digits.
 fn is_name(word: &str) -> bool {
     let has_digit = word.contains(|c: char| c.is_ascii_digit());
     let is_plain = word
@@ -137,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_summary_is_the_first_sentence_up_to_anything_secret() {
+    fn summary_stops_at_the_first_sentence_or_secret() {
         for (notice, summary) in [
             ("No aws s3. It has sts. Nothing was sent.", "No aws s3."),
             (
@@ -158,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_notice_is_marked_as_shortened() {
+    fn long_summary_is_truncated_with_an_ellipsis() {
         assert_eq!(
             summarize(&"abc ".repeat(1_000), |_| false),
             "abc ".repeat(SUMMARY_BYTES_MAX / 4) + "..."
@@ -166,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_record_keeps_counting() {
+    fn calls_are_still_counted_when_the_list_is_full() {
         let mut calls = UnsupportedCalls::default();
         for number in (0..100).chain([0]) {
             calls.add(format!("call {number}"));

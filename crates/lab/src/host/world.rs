@@ -1,4 +1,4 @@
-//! What all terminals of a lab share: the cluster with its account, the machines and the clock.
+//! The environment that all of a lab's terminals share.
 
 use std::rc::Rc;
 
@@ -7,7 +7,7 @@ use dojo_cluster::{
     assets::{self, Certificates},
     client::SDK_PORT,
     cloud::{Cluster, ClusterState, Node},
-    secret::Salt,
+    secret::{Salt, Secret},
     service::{Account, Clusters},
 };
 use dojo_machine::{Machine, MachineId, files::FileError};
@@ -15,29 +15,29 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClientFiles, ClientPaths, UnsupportedCalls};
 
-/// The simulated environment of a lab.
+/// A lab's simulated environment: two machines, the AWS account with its clusters, and a clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "SavedWorld", into = "SavedWorld")]
 pub struct World {
-    /// Salt of the lab's secrets.
+    /// The salt for password digests. It also seeds the lab's pseudo-random values.
     pub salt: Salt,
-    /// Lab time.
+    /// The current simulated time.
     pub clock: LabTime,
     /// The clusters and their AWS account. This dereferences to the current cluster.
     pub cluster: Clusters,
-    /// The learner's own computer.
+    /// The learner's local computer, where lessons start.
     pub laptop: Machine,
-    /// The client instance.
+    /// The EC2 client instance, where the HSM tools run.
     pub instance: Machine,
-    /// Its files are as they were written. Earlier versions, whose records lack this field, saved a mask in place of
-    /// what they took for a password.
+    /// Whether files were saved verbatim. This is `false` for a world from an earlier release that
+    /// masked anything that looked like a password.
     pub whole: bool,
     /// The calls that got a "not simulated" notice.
     pub unsupported: UnsupportedCalls,
-    /// The texts of the devices' certificates. A lab lends them while programs run; they are no part of the state.
+    /// The HSMs' certificates. The lab sets them only while programs run, and they aren't saved.
     pub certificates: Option<Rc<Certificates>>,
-    /// What [`Lab::set_real_time`](crate::lab::Lab::set_real_time) was given. Like the certificates, it's only set
-    /// while programs run.
+    /// The Unix time from [`Lab::set_real_time`](crate::lab::Lab::set_real_time). Like the
+    /// certificates, it's only set while programs run.
     pub real_time: Option<u64>,
 }
 
@@ -58,28 +58,17 @@ struct SavedWorld {
 }
 
 impl From<World> for SavedWorld {
-    fn from(
-        World {
-            salt,
-            clock,
-            cluster,
-            laptop,
-            instance,
-            whole,
-            unsupported,
-            ..
-        }: World,
-    ) -> Self {
-        let (cluster, account) = cluster.to_saved();
+    fn from(world: World) -> Self {
+        let (cluster, account) = world.cluster.to_saved();
         Self {
-            salt,
-            clock,
+            salt: world.salt,
+            clock: world.clock,
             cluster,
             account,
-            laptop,
-            instance,
-            whole,
-            unsupported,
+            laptop: world.laptop,
+            instance: world.instance,
+            whole: world.whole,
+            unsupported: world.unsupported,
         }
     }
 }
@@ -96,9 +85,11 @@ impl From<SavedWorld> for World {
             whole,
             unsupported,
         } = saved;
+
         // A machine saves only the names of its built-in certificates and keys.
         laptop.files.attach_assets(assets::installed);
         instance.files.attach_assets(assets::installed);
+
         let cluster = Clusters::from_saved(cluster, account);
         Self {
             salt,
@@ -115,7 +106,7 @@ impl From<SavedWorld> for World {
 }
 
 impl World {
-    /// Returns a machine.
+    /// Returns the laptop or the client instance.
     pub fn machine(&self, id: MachineId) -> &Machine {
         match id {
             MachineId::Laptop => &self.laptop,
@@ -123,7 +114,6 @@ impl World {
         }
     }
 
-    /// Returns a machine, to be changed.
     pub(super) fn machine_mut(&mut self, id: MachineId) -> &mut Machine {
         match id {
             MachineId::Laptop => &mut self.laptop,
@@ -131,26 +121,39 @@ impl World {
         }
     }
 
-    /// Returns about how many bytes it has in memory that an earlier or later state of it does not share.
+    /// Estimates how many bytes of memory this world doesn't share with `other`, which is an
+    /// earlier or later snapshot of it.
     pub fn bytes_apart(&self, other: &Self) -> usize {
-        let nodes = self.cluster.nodes().iter().zip(other.cluster.nodes());
-        let devices = nodes.filter(|(one, other)| !one.shares_device(other));
-        self.laptop.files.bytes_apart(&other.laptop.files)
-            + self.instance.files.bytes_apart(&other.instance.files)
-            + devices
-                .map(|(one, other)| one.hsm().bytes_apart(other.hsm()))
-                .sum::<usize>()
+        let mut bytes = self.laptop.files.bytes_apart(&other.laptop.files)
+            + self.instance.files.bytes_apart(&other.instance.files);
+        for (node, other_node) in self.cluster.nodes().iter().zip(other.cluster.nodes()) {
+            if !node.shares_device(other_node) {
+                bytes += node.hsm().bytes_apart(other_node.hsm());
+            }
+        }
+        bytes
     }
 
-    /// Returns true when the configuration of the utility on the client instance lists every HSM of the cluster, and
-    /// nothing else.
+    /// Returns `true` if `text` is the password of any user on any of the current cluster's HSMs.
+    pub(crate) fn is_user_password(&self, text: &str) -> bool {
+        let secret = Secret::new(&self.salt, text);
+        self.cluster
+            .nodes()
+            .iter()
+            .flat_map(|node| node.hsm().users())
+            .any(|user| user.has_password(&secret))
+    }
+
+    /// Returns `true` if CMU's configuration on the client instance lists exactly the HSMs in the
+    /// cluster.
     pub fn is_configured(&self) -> bool {
-        let (hosts, nodes) = (self.instance.configured_hosts(), self.cluster.nodes());
+        let hosts = self.instance.configured_hosts();
+        let nodes = self.cluster.nodes();
         hosts.len() == nodes.len() && nodes.iter().all(|node| hosts.contains(&node.eni_ip))
     }
 
-    /// Returns true when the configuration of CloudHSM CLI on the client instance lists an HSM of the cluster, and
-    /// names its trust anchor.
+    /// Returns `true` if CloudHSM CLI's configuration on the client instance lists at least one of
+    /// the cluster's HSMs and points to the cluster's trust anchor.
     pub fn is_cli_configured(&self) -> bool {
         let Some((servers, trust_anchor)) = self.instance.cli_configuration() else {
             return false;
@@ -163,12 +166,13 @@ impl World {
         self.cluster.nodes().iter().any(is_listed) && self.has_trust_anchor(&trust_anchor)
     }
 
-    /// Returns true when the issuing certificate on the client instance is the trust anchor of every HSM.
+    /// Returns `true` if the installed `customerCA.crt` on the client instance is the trust anchor
+    /// of every HSM.
     pub fn has_right_certificate(&self) -> bool {
         self.has_trust_anchor(self.instance.flavour.customer_ca())
     }
 
-    /// Returns true when the file at a path of the client instance is the trust anchor of every HSM.
+    /// Returns `true` if the file at `path` on the client instance is every HSM's trust anchor.
     pub fn has_trust_anchor(&self, path: &str) -> bool {
         let has_owner = !self.cluster.nodes().is_empty()
             || self.cluster.state() == ClusterState::Active
@@ -180,20 +184,20 @@ impl World {
                 .is_some_and(|file| self.cluster.is_owned_by(file))
     }
 
-    /// Puts text into a file of a machine, or removes the file, regardless of its owner. A relative path begins at the
-    /// learner's home there.
+    /// Writes `text` to a file, or deletes the file if `text` is `None`, ignoring permissions. A
+    /// relative path starts at the learner's home directory on that machine.
     ///
     /// # Errors
-    /// As [`Files::write`](dojo_machine::files::Files::write).
+    /// Fails if the path isn't valid for a file, the disk is full, or there's no file to delete.
     pub fn put_file(
         &mut self,
         id: MachineId,
-        written: &str,
+        path: &str,
         text: Option<String>,
     ) -> Result<(), FileError> {
         let clock = self.clock;
         let machine = self.machine_mut(id);
-        let path = machine.files.style().resolve(&machine.home, written);
+        let path = machine.files.style().resolve(&machine.home, path);
         match text {
             Some(text) => machine
                 .files
@@ -202,19 +206,21 @@ impl World {
         }
     }
 
-    /// Returns true if the learner's home on the client instance has a file with this text. If there is another file
-    /// called `newer`, it must not have been written since.
-    pub fn has_file(&self, name: &str, text: &str, newer: Option<&str>) -> bool {
+    /// Returns `true` if the file `name` in the learner's home directory on the client instance
+    /// contains `text`. If `not_older_than` names an existing file, that file must not have been
+    /// modified more recently.
+    pub fn has_file(&self, name: &str, text: &str, not_older_than: Option<&str>) -> bool {
         let Machine {
             files, home, user, ..
         } = &self.instance;
         let find = |name| files.find(&files.style().resolve(home, name), user).ok();
-        find(name).is_some_and(|file| {
-            let has_text = String::from_utf8_lossy(file.contents.bytes()).contains(text);
-            has_text
-                && newer
-                    .and_then(find)
-                    .is_none_or(|newer| newer.modified <= file.modified)
-        })
+        let Some(file) = find(name) else {
+            return false;
+        };
+
+        String::from_utf8_lossy(file.contents.bytes()).contains(text)
+            && not_older_than
+                .and_then(find)
+                .is_none_or(|other| other.modified <= file.modified)
     }
 }

@@ -160,7 +160,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
         }
         WorldChange::HasFile { name, text } => put_file(name, text.clone(), world)?,
         WorldChange::HasKey(words) => {
-            let keys = keys::described(words, world)
+            let keys = keys::from_description(words, world)
                 .ok_or_else(|| StagingError::InvalidKey(words.clone()))?;
             on_each_hsm(change, world, |address, world| {
                 let is_added = world

@@ -1,4 +1,4 @@
-//! Checks which [`Milestone`]s the setup of the current cluster has reached.
+//! Checks which setup [`Milestone`]s the current cluster has reached.
 
 use dojo_base::saved::{self, Value};
 use dojo_cluster::{
@@ -10,102 +10,96 @@ use dojo_cluster::{
 use dojo_lesson::Milestone;
 use dojo_machine::files::Entry;
 
-use crate::host::{ClientPaths, World, keys};
+use crate::host::{ClientPaths, World};
 
-fn record(world: &World) -> Option<&Record> {
-    world.account()?.selected_record()
-}
-
-fn store(world: &World) -> Option<&KeyStore> {
-    world.account()?.key_stores.last()
-}
-
-/// Returns the configuration of CloudHSM CLI on the client instance.
-pub(super) fn cli_config(world: &World) -> Option<Value> {
-    saved::parse(str::from_utf8(world.instance.bytes(world.instance.flavour.cli_config())?).ok()?)
-        .ok()
-}
-
+/// Returns `true` if the world currently meets the condition that `milestone` describes.
 pub(crate) fn has_reached(world: &World, milestone: Milestone) -> bool {
-    let (cluster, state) = (&world.cluster, world.cluster.state());
-    let identity = record(world).and_then(Record::identity);
-    let slots = record(world).map_or(&[][..], |record| &record.slots);
-    let has = |test: fn(Phase) -> bool| slots.iter().any(|slot| test(slot.phase));
-    let is_ready = !cluster.nodes().is_empty() || has(|phase| phase == Phase::Unclaimed);
-    let has_text = |file: &Entry, text: &str| {
-        String::from_utf8_lossy(file.contents.bytes())
-            .replace('\r', "")
-            .contains(text)
-    };
-    let is_saved = |text: &str| files(world).any(|file| has_text(file, text));
-    let usual = |ending: &str| home_file(world, &format!("{}_{ending}", cluster.id()));
-    let (key, root) = (
-        home_file(world, "customerCA.key"),
-        home_file(world, "customerCA.crt"),
-    );
-    let is_after = |one: Option<&Entry>, other: Option<&Entry>| {
-        one.zip(other)
-            .is_some_and(|(one, other)| one.modified >= other.modified)
-    };
+    let cluster = &world.cluster;
+    let record = world.cluster_record();
+    let identity = record.and_then(Record::identity);
+    let key_store = world.newest_key_store();
+
+    let slots = record.map_or(&[][..], |record| &record.slots);
+    let any_slot = |test: fn(Phase) -> bool| slots.iter().any(|slot| test(slot.phase));
+    let has_ready_hsm = !cluster.nodes().is_empty() || any_slot(|phase| phase == Phase::Unclaimed);
+
+    let is_saved = |text: &str| home_files(world).any(|file| contains_text(file, text));
+    let cluster_file = |suffix: &str| home_file(world, &format!("{}_{suffix}", cluster.id()));
+    let ca_key = home_file(world, "customerCA.key");
+    let ca_certificate = home_file(world, "customerCA.crt");
+
     match milestone {
         Milestone::Cluster => !matches!(
-            state,
+            cluster.state(),
             ClusterState::Deleted | ClusterState::DeleteInProgress
         ),
-        Milestone::Waiting => record(world).is_some_and(|record| record.pending().is_some()),
-        Milestone::HsmOrdered => is_ready || has(|phase| matches!(phase, Phase::Creating(_))),
-        Milestone::HsmReady => is_ready,
-        Milestone::HsmDegraded => has(|phase| phase == Phase::Degraded),
+        Milestone::Waiting => record.is_some_and(|record| record.pending().is_some()),
+        Milestone::HsmOrdered => {
+            has_ready_hsm || any_slot(|phase| matches!(phase, Phase::Creating(_)))
+        }
+        Milestone::HsmReady => has_ready_hsm,
+        Milestone::HsmDegraded => any_slot(|phase| phase == Phase::Degraded),
         Milestone::TwoZones => cluster
             .nodes()
             .windows(2)
             .any(|pair| pair[0].availability_zone != pair[1].availability_zone),
         Milestone::RequestSaved => identity.is_some_and(|identity| is_saved(identity.request)),
         Milestone::RequestInPlace => identity
-            .zip(usual("ClusterCsr.csr"))
-            .is_some_and(|(identity, file)| has_text(file, identity.request)),
-        Milestone::IdentitySaved => identity.is_some_and(|it| {
-            [it.hsm, it.aws_hardware, it.manufacturer_hardware]
-                .into_iter()
-                .all(is_saved)
+            .zip(cluster_file("ClusterCsr.csr"))
+            .is_some_and(|(identity, file)| contains_text(file, identity.request)),
+        Milestone::IdentitySaved => identity.is_some_and(|identity| {
+            is_saved(identity.hsm)
+                && is_saved(identity.aws_hardware)
+                && is_saved(identity.manufacturer_hardware)
         }),
-        Milestone::KeySaved => files(world).any(|file| has_text(file, "PRIVATE KEY-----")),
-        Milestone::RootSaved => files(world)
-            .filter_map(certificate)
-            .any(|der| is_own_root(&der)),
-        Milestone::RootInPlace => root.and_then(certificate).is_some() && is_after(root, key),
+        Milestone::KeySaved => is_saved("PRIVATE KEY-----"),
+        Milestone::RootSaved => home_files(world)
+            .filter_map(certificate_der)
+            .any(|der| is_customer_ca(&der)),
+        Milestone::RootInPlace => {
+            ca_certificate.and_then(certificate_der).is_some()
+                && is_up_to_date(ca_certificate, ca_key)
+        }
         Milestone::Signed => is_signed(world),
         Milestone::SignedInPlace => {
-            let signed = usual("CustomerHsmCertificate.crt");
+            let signed = cluster_file("CustomerHsmCertificate.crt");
             identity
                 .zip(signed)
-                .is_some_and(|(identity, file)| is_for(file, identity))
-                && is_after(signed, root)
+                .is_some_and(|(identity, file)| certifies_hsm_key(file, identity))
+                && is_up_to_date(signed, ca_certificate)
         }
-        Milestone::Claimed => state.is_claimed(),
-        Milestone::AnchorInPlace => root
-            .and_then(certificate)
+        Milestone::Claimed => cluster.state().is_claimed(),
+        Milestone::AnchorInPlace => ca_certificate
+            .and_then(certificate_der)
             .is_some_and(|der| cluster.own_trust_anchor().and_then(first_certificate) == Some(der)),
         Milestone::ClientInstalled => world.instance.files.has_program("cloudhsm-cli"),
-        Milestone::PortsOpen => record(world).is_some() && cluster.admits(SDK_PORT),
-        Milestone::AvailabilityChecked => cli_config(world).is_none_or(|file| {
-            file["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
+        Milestone::PortsOpen => record.is_some() && cluster.admits(SDK_PORT),
+        Milestone::AvailabilityChecked => read_cli_config(world).is_none_or(|config| {
+            config["clusters"][0]["cluster"]["options"]["disable_key_availability_check"] != true
         }),
-        Milestone::KeyStore => store(world).is_some(),
-        Milestone::KeyStoreConnected => store(world).is_some_and(KeyStore::is_connected),
-        Milestone::KeyStoreFailed => store(world).is_some_and(KeyStore::has_failed),
+        Milestone::KeyStore => key_store.is_some(),
+        Milestone::KeyStoreConnected => key_store.is_some_and(KeyStore::is_connected),
+        Milestone::KeyStoreFailed => key_store.is_some_and(KeyStore::has_failed),
     }
 }
 
-/// Returns true if the client instance has a certificate of the learner for the key of the current cluster.
+/// Returns `true` if the learner has signed the current cluster's CSR and saved the certificate
+/// somewhere in the home directory on the client instance.
 pub fn is_signed(world: &World) -> bool {
-    record(world)
+    world
+        .cluster_record()
         .and_then(Record::identity)
-        .is_some_and(|identity| files(world).any(|file| is_for(file, identity)))
+        .is_some_and(|identity| home_files(world).any(|file| certifies_hsm_key(file, identity)))
 }
 
-/// Returns the files that the learner has made on the client instance.
-fn files(world: &World) -> impl Iterator<Item = &Entry> {
+/// Parses CloudHSM CLI's configuration file. Returns `None` if it's missing or isn't JSON.
+fn read_cli_config(world: &World) -> Option<Value> {
+    let bytes = world.instance.bytes(world.instance.flavour.cli_config())?;
+    saved::parse(str::from_utf8(bytes).ok()?).ok()
+}
+
+/// Iterates over everything under the learner's home directory on the client instance.
+fn home_files(world: &World) -> impl Iterator<Item = &Entry> {
     let machine = &world.instance;
     let paths = machine.files.below(&machine.home).into_iter();
     paths.filter_map(|path| machine.files.find(&path, "root").ok())
@@ -119,71 +113,55 @@ fn home_file<'w>(world: &'w World, name: &str) -> Option<&'w Entry> {
         .ok()
 }
 
-fn certificate(file: &Entry) -> Option<Vec<u8>> {
+/// Returns `true` if both files exist and `file` is at least as new as the `source` it was made
+/// from.
+fn is_up_to_date(file: Option<&Entry>, source: Option<&Entry>) -> bool {
+    file.zip(source)
+        .is_some_and(|(file, source)| file.modified >= source.modified)
+}
+
+/// Searches a file for `text`, ignoring carriage returns in the file.
+fn contains_text(file: &Entry, text: &str) -> bool {
+    String::from_utf8_lossy(file.contents.bytes())
+        .replace('\r', "")
+        .contains(text)
+}
+
+fn certificate_der(file: &Entry) -> Option<Vec<u8>> {
     first_certificate(&String::from_utf8_lossy(file.contents.bytes()))
 }
 
-fn contains(bytes: &[u8], part: &[u8]) -> bool {
-    bytes.windows(part.len()).any(|window| window == part)
+fn contains_bytes(haystack: &[u8], needle: &[u8]) -> bool {
+    haystack
+        .windows(needle.len())
+        .any(|window| window == needle)
 }
 
-/// Returns true for the DER of a CA that is none of the provider or the manufacturer. These facts are asked at every
-/// input, so they look for bytes, and leave parsing and signatures to `initialize-cluster`.
-fn is_own_root(der: &[u8]) -> bool {
-    const IS_CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
-    const WITH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
-    (contains(der, &IS_CA) || contains(der, &WITH_LENGTH)) && !contains(der, b"(SIMULATED)")
+/// Returns `true` for a CA certificate that isn't one of the simulated AWS or manufacturer CAs.
+///
+/// Milestones are evaluated after every input, so this only searches for byte patterns. Parsing and
+/// signature checks are left to `initialize-cluster`.
+fn is_customer_ca(der: &[u8]) -> bool {
+    // The start of a basic constraints extension with `CA:TRUE`.
+    const CA: [u8; 5] = [0x30, 0x03, 0x01, 0x01, 0xff];
+    const CA_WITH_PATH_LENGTH: [u8; 5] = [0x30, 0x06, 0x01, 0x01, 0xff];
+
+    let is_ca = contains_bytes(der, &CA) || contains_bytes(der, &CA_WITH_PATH_LENGTH);
+    is_ca && !contains_bytes(der, b"(SIMULATED)")
 }
 
-/// Returns true for a file with a certificate over the key of an HSM, other than that of its card.
-fn is_for(file: &Entry, identity: Identity) -> bool {
-    const BEFORE_MODULUS: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];
-    let Some((der, own)) = certificate(file).zip(first_certificate(identity.hsm)) else {
+/// Returns `true` if `file` holds a certificate for the HSM's public key, other than the HSM
+/// certificate that the hardware issued.
+fn certifies_hsm_key(file: &Entry, identity: Identity) -> bool {
+    // The DER header and leading zero byte of a 2,048-bit RSA modulus.
+    const MODULUS_PREFIX: [u8; 5] = [0x02, 0x82, 0x01, 0x01, 0x00];
+    const MODULUS_BYTES: usize = 256;
+
+    let Some((der, hsm_der)) = certificate_der(file).zip(first_certificate(identity.hsm)) else {
         return false;
     };
-    let modulus = own
-        .windows(BEFORE_MODULUS.len() + 256)
-        .find(|window| window.starts_with(&BEFORE_MODULUS));
-    der != own && modulus.is_some_and(|modulus| contains(&der, modulus))
-}
-
-/// Returns the identifier of the `cluster`, of its security `group`, or the `address` of its first HSM. Where there is
-/// none, it is the placeholder of a manual.
-pub(crate) fn fill(world: &World, name: &str) -> Option<String> {
-    if let Some(words) = name.strip_prefix("spare:") {
-        let spare = world
-            .cluster
-            .nodes()
-            .iter()
-            .find_map(|node| keys::spare(node.hsm(), words));
-        return Some(spare.unwrap_or_else(|| "<check value>".to_owned()));
-    }
-    let slots = record(world)
-        .into_iter()
-        .flat_map(|record| &record.slots)
-        .map(|slot| &slot.address);
-    let (value, placeholder) = match name {
-        "cluster" => (record(world).map(|_| world.cluster.id()), "<cluster ID>"),
-        "group" => (
-            record(world).map(|record| record.group.as_str()),
-            "<group ID>",
-        ),
-        "store" => (
-            store(world).map(|store| store.id.as_str()),
-            "<key store ID>",
-        ),
-        "address" => (
-            world
-                .cluster
-                .nodes()
-                .iter()
-                .map(|node| &node.eni_ip)
-                .chain(slots)
-                .next()
-                .map(String::as_str),
-            "<address>",
-        ),
-        _ => return None,
-    };
-    Some(value.unwrap_or(placeholder).to_owned())
+    let modulus = hsm_der
+        .windows(MODULUS_PREFIX.len() + MODULUS_BYTES)
+        .find(|window| window.starts_with(&MODULUS_PREFIX));
+    der != hsm_der && modulus.is_some_and(|modulus| contains_bytes(&der, modulus))
 }

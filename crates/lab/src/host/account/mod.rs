@@ -1,23 +1,23 @@
-//! The AWS account in a [`World`]: the facts that lessons check, the setup they stage, and the passage of time.
+//! The AWS account in a [`World`]. This module checks cluster setup milestones for lessons,
+//! completes setup stages in advance, and finishes pending AWS operations as time passes.
 
 mod facts;
+mod placeholders;
 mod staging;
 
 use dojo_base::clock::Era;
 use dojo_cluster::{
     cloud::Cluster,
     hsm::{Client, Hsm},
-    service::{Account, identity},
+    service::{Account, KeyStore, Record, identity},
 };
 
 pub use self::facts::is_signed;
-pub(crate) use self::{
-    facts::{fill, has_reached},
-    staging::complete_stage,
-};
+pub(crate) use self::{facts::has_reached, placeholders::fill, staging::complete_stage};
 use super::World;
 
-/// The root certificates that the guide has people download: the name of each file, and of its text.
+/// The root certificates that AWS's guide tells users to download. Each entry pairs a file name,
+/// without its extension, with the name of the built-in certificate.
 pub const ROOTS: [(&str, &str); 3] = [
     ("AWS_CloudHSM_Root-G1", "aws root"),
     ("liquid_security_certificate", "hsm1.medium root"),
@@ -25,7 +25,7 @@ pub const ROOTS: [(&str, &str); 3] = [
 ];
 
 /// Returns the PEM text of one of the [`ROOTS`], given its file name.
-pub(super) fn root(file: &str) -> Option<&'static str> {
+pub(super) fn root_certificate(file: &str) -> Option<&'static str> {
     let (_, name) = ROOTS
         .iter()
         .find(|(stem, _)| file.strip_suffix(".crt") == Some(stem))?;
@@ -38,12 +38,22 @@ impl World {
         self.instance.era
     }
 
-    /// Returns the AWS account. A lab that starts with a cluster has none until the learner uses `aws`.
+    /// Returns the AWS account. A lab that starts with a standalone cluster has none until the
+    /// learner uses `aws`.
     pub fn account(&self) -> Option<&Account> {
         self.cluster.account()
     }
 
-    /// Completes the changes of the account that are due.
+    /// Returns the AWS service's record of the current cluster, if there's an account.
+    fn cluster_record(&self) -> Option<&Record> {
+        self.account()?.selected_record()
+    }
+
+    fn newest_key_store(&self) -> Option<&KeyStore> {
+        self.account()?.key_stores.last()
+    }
+
+    /// Completes the pending AWS operations that are due at the current lab time.
     pub fn settle(&mut self) {
         if self
             .account()
@@ -54,15 +64,16 @@ impl World {
         }
     }
 
-    /// Ends the device sessions of clients that are not `alive`. [`Client::ELSEWHERE`] is no process, and keeps its
-    /// sessions.
+    /// Ends the HSM sessions of every client for which `alive` returns `false`.
+    /// [`Client::ELSEWHERE`] isn't a real process, so its sessions stay open.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
         for cluster in self.cluster.all_mut() {
             cluster.drop_lost_clients(self.clock, &alive);
         }
     }
 
-    /// Returns the devices of all clusters, so that a saver can detach and attach chunks of their logs.
+    /// Iterates over the HSMs of all clusters, so that saving and loading can detach and attach
+    /// their chunks.
     pub fn devices_mut(&mut self) -> impl Iterator<Item = &mut Hsm> {
         self.cluster.all_mut().flat_map(Cluster::devices_mut)
     }

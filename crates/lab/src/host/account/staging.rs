@@ -2,7 +2,7 @@
 
 use dojo_base::{replay::Need, saved::Value};
 use dojo_cluster::service::{
-    self, Call, Phase, Service, identity,
+    self, Call, Phase, Record, Service, identity,
     network::{DEFAULT_GROUP, INSTANCE, REGION, SUBNETS, ZONES},
 };
 use dojo_lesson::Stage;
@@ -10,119 +10,74 @@ use serde_json::json;
 
 use crate::host::{ClientFiles, ClientPaths, MachineId, World, client::install};
 
-/// Returns `None` if something that the stage builds on is missing.
+/// Performs one stage of cluster setup and waits for it to finish. Returns `None` if a prerequisite
+/// is missing.
 pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
-    let (id, group) = (
-        world.cluster.id().to_owned(),
-        world
-            .account()?
-            .selected_record()
-            .map(|record| record.group.clone()),
-    );
+    // Every stage needs an account, even the ones that only write files.
+    world.account()?;
+
+    let id = world.cluster.id().to_owned();
     match stage {
         Stage::Cluster => {
             let subnets = [SUBNETS[0].id, SUBNETS[1].id];
-            call(
-                world,
-                Service::CloudHsm,
-                "CreateCluster",
-                &json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets }),
-            )
+            let request =
+                json!({ "HsmType": "hsm2m.medium", "Mode": "FIPS", "SubnetIds": subnets });
+            call(world, Service::CloudHsm, "CreateCluster", &request)
         }
-        Stage::Hsm => call(
-            world,
-            Service::CloudHsm,
-            "CreateHsm",
-            &json!({ "ClusterId": id, "AvailabilityZone": ZONES[0] }),
-        ),
+        Stage::Hsm => create_hsm(world),
         Stage::FailedHsm => {
-            complete_stage(world, Stage::Hsm)?;
-            world
-                .cluster
-                .account_mut()?
-                .selected_record_mut()?
-                .fail_hsm()
+            create_hsm(world)?;
+            cluster_record_mut(world)?.fail_hsm()
         }
         Stage::ReplacedHsm => {
-            let slots = &world.account()?.selected_record()?.slots;
-            let address = slots
-                .iter()
-                .find(|slot| slot.phase == Phase::Unclaimed)?
-                .address
-                .clone();
-            call(
-                world,
-                Service::CloudHsm,
-                "DeleteHsm",
-                &json!({ "ClusterId": id, "EniIp": address }),
-            )?;
-            complete_stage(world, Stage::Hsm)
+            let slots = &world.cluster_record()?.slots;
+            let unclaimed = slots.iter().find(|slot| slot.phase == Phase::Unclaimed)?;
+            let address = unclaimed.address.clone();
+            delete_hsm(world, &address)?;
+            create_hsm(world)
         }
         Stage::Request => {
-            let request = world
-                .account()?
-                .selected_record()?
-                .identity()
-                .map(|identity| identity.request);
-            // Before the first HSM is ready, the command of the guide writes an empty file.
-            put(
-                world,
-                &format!("{id}_ClusterCsr.csr"),
-                &request.map(|text| format!("{text}\n")).unwrap_or_default(),
-            )
+            // Until the first HSM is ready, the command in AWS's guide writes an empty file.
+            let csr = match world.cluster_record()?.identity() {
+                Some(identity) => format!("{}\n", identity.request),
+                None => String::new(),
+            };
+            write_file(world, &format!("{id}_ClusterCsr.csr"), &csr)
         }
-        Stage::Ca => put(world, "customerCA.key", identity::text("customer key")).and(put(
-            world,
-            "customerCA.crt",
-            identity::text("customer"),
-        )),
-        Stage::Signed => put(
-            world,
-            &format!("{id}_CustomerHsmCertificate.crt"),
-            identity::text("signed"),
-        ),
+        Stage::Ca => {
+            let key = write_file(world, "customerCA.key", identity::text("customer key"));
+            let certificate = write_file(world, "customerCA.crt", identity::text("customer"));
+            key.and(certificate)
+        }
+        Stage::Signed => {
+            let path = format!("{id}_CustomerHsmCertificate.crt");
+            write_file(world, &path, identity::text("signed"))
+        }
         Stage::Initialized => {
-            let (now, [signed, anchor]) = (world.clock, ["signed", "customer"].map(identity::text));
-            world
-                .cluster
-                .account_mut()?
-                .selected_record_mut()?
-                .claim(signed, anchor, now);
-            wait(world)
+            let now = world.clock;
+            let signed = identity::text("signed");
+            let anchor = identity::text("customer");
+            cluster_record_mut(world)?.claim(signed, anchor, now);
+            wait_for_pending(world)
         }
         Stage::Client => {
-            install::install_today(&mut world.instance, world.clock);
+            install::install_cli_2026(&mut world.instance, world.clock);
             Some(())
         }
-        Stage::Certificate => put(
-            world,
-            world.instance.flavour.customer_ca(),
-            identity::text("customer"),
-        ),
-        Stage::Configured => {
-            let files =
-                world
-                    .instance
-                    .configurations_for(&[&world.cluster.nodes().first()?.eni_ip]);
-            files
-                .into_iter()
-                .try_for_each(|(path, text)| put(world, path, &text))
+        Stage::Certificate => {
+            let path = world.instance.flavour.customer_ca();
+            write_file(world, path, identity::text("customer"))
         }
-        Stage::Ports => call(
-            world,
-            Service::Ec2,
-            "ModifyInstanceAttribute",
-            &json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group?] }),
-        ),
+        Stage::Configured => configure_client(world),
+        Stage::Ports => {
+            let group = &world.cluster_record()?.group;
+            let request = json!({ "InstanceId": INSTANCE, "Groups": [DEFAULT_GROUP, group] });
+            call(world, Service::Ec2, "ModifyInstanceAttribute", &request)
+        }
         Stage::OneHsm => {
             let address = world.cluster.nodes().get(1)?.eni_ip.clone();
-            call(
-                world,
-                Service::CloudHsm,
-                "DeleteHsm",
-                &json!({ "ClusterId": id, "EniIp": address }),
-            )?;
-            complete_stage(world, Stage::Configured)
+            delete_hsm(world, &address)?;
+            configure_client(world)
         }
         Stage::KeyStore => {
             let request = json!({
@@ -134,24 +89,44 @@ pub(crate) fn complete_stage(world: &mut World, stage: Stage) -> Option<()> {
             call(world, Service::Kms, "CreateCustomKeyStore", &request)
         }
         Stage::KeyStoreConnected => {
-            let store = world.account()?.key_stores.first()?.id.clone();
-            call(
-                world,
-                Service::Kms,
-                "ConnectCustomKeyStore",
-                &json!({ "CustomKeyStoreId": store }),
-            )
+            let store = &world.account()?.key_stores.first()?.id;
+            let request = json!({ "CustomKeyStoreId": store });
+            call(world, Service::Kms, "ConnectCustomKeyStore", &request)
         }
     }
 }
 
-fn put(world: &mut World, path: &str, text: &str) -> Option<()> {
+fn cluster_record_mut(world: &mut World) -> Option<&mut Record> {
+    world.cluster.account_mut()?.selected_record_mut()
+}
+
+fn create_hsm(world: &mut World) -> Option<()> {
+    let request = json!({ "ClusterId": world.cluster.id(), "AvailabilityZone": ZONES[0] });
+    call(world, Service::CloudHsm, "CreateHsm", &request)
+}
+
+fn delete_hsm(world: &mut World, address: &str) -> Option<()> {
+    let request = json!({ "ClusterId": world.cluster.id(), "EniIp": address });
+    call(world, Service::CloudHsm, "DeleteHsm", &request)
+}
+
+/// Points the installed tools at the cluster's first HSM.
+fn configure_client(world: &mut World) -> Option<()> {
+    let address = &world.cluster.nodes().first()?.eni_ip;
+    for (path, text) in world.instance.configurations_for(&[address]) {
+        write_file(world, path, &text)?;
+    }
+    Some(())
+}
+
+fn write_file(world: &mut World, path: &str, text: &str) -> Option<()> {
     world
         .put_file(MachineId::Instance, path, Some(text.to_owned()))
         .ok()
 }
 
-/// Calls an operation that needs no job, and waits for what it has begun.
+/// Calls an AWS API operation and waits for it to finish. Returns `None` if the operation fails or
+/// needs a cryptographic job.
 fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Option<()> {
     let mut call = Call {
         account: world.cluster.account_mut()?,
@@ -164,10 +139,11 @@ fn call(world: &mut World, service: Service, name: &str, request: &Value) -> Opt
         job: &mut |job| Err(Need::Job(job)),
     };
     service::invoke(service, name, &mut call).ok()?;
-    wait(world)
+    wait_for_pending(world)
 }
 
-fn wait(world: &mut World) -> Option<()> {
+/// Advances the clock until the account has no pending operations.
+fn wait_for_pending(world: &mut World) -> Option<()> {
     while let Some(pending) = world.account()?.pending() {
         world.clock = world.clock.max(pending.due);
         world.settle();

@@ -1,4 +1,5 @@
-//! The configurations of the client, as `configure` writes them (`docs/reference/host.md` 3).
+//! Generates the client's configuration files as `configure` writes them
+//! (`docs/reference/host.md` 3).
 
 use dojo_base::saved;
 use dojo_cluster::cloudhsm_cli::{Config, NO_ADDRESS};
@@ -6,24 +7,24 @@ use dojo_machine::Flavour;
 
 use super::ClientPaths;
 
-/// Returns the configuration of CloudHSM CLI for HSMs at these addresses. The package comes with a placeholder for them
-/// (`docs/reference/cloudhsm-cli.md` 2.4).
+/// Returns CloudHSM CLI's configuration for the HSMs at these IP addresses.
 pub fn cli(flavour: Flavour, addresses: &[&str]) -> Config {
     Config::new(flavour.customer_ca(), flavour.cli_log(), addresses)
 }
 
-/// Returns the configuration of CloudHSM CLI as its package brings it.
+/// Returns the configuration file that ships with CloudHSM CLI, which has a placeholder instead of
+/// an IP address (`docs/reference/cloudhsm-cli.md` 2.4).
 pub fn cli_as_installed(flavour: Flavour) -> String {
     cli(flavour, &[NO_ADDRESS]).text()
 }
 
-/// Returns a text as JSON writes it, with its quotes.
+/// Formats `text` as a quoted JSON string.
 fn json(text: &str) -> String {
     saved::write(text)
 }
 
-/// Returns CMU's configuration file as `configure` writes it for servers with these names and addresses: four blanks a
-/// level, no line break at the end (`docs/reference/host.md` 3.3).
+/// Returns CMU's configuration file for a list of server names and IP addresses. Like the real
+/// file, it has four-space indentation and no trailing newline (`docs/reference/host.md` 3.3).
 pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     let server = |(name, hostname): &(String, String)| {
         format!(
@@ -68,8 +69,8 @@ pub fn cmu(flavour: Flavour, servers: &[(String, String)]) -> String {
     )
 }
 
-/// Returns the daemon's configuration file (`docs/reference/host.md` 3.2); `sucess_rate_weight` is spelled so in the
-/// real one.
+/// Returns the daemon's configuration file, which lists only the first server
+/// (`docs/reference/host.md` 3.2). `sucess_rate_weight` is misspelled in the real file too.
 pub fn daemon(flavour: Flavour, servers: &[(String, String)]) -> String {
     let hostname = servers.first().map_or("", |(_, hostname)| hostname);
     let socket = match flavour {

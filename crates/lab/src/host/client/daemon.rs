@@ -1,4 +1,5 @@
-//! The client daemon, a service of the client instance (`docs/reference/host.md` 10 and 14.3).
+//! The Client SDK 3 daemon, which runs as a service on the client instance
+//! (`docs/reference/host.md` 10 and 14.3).
 
 use dojo_base::saved;
 use dojo_cluster::{
@@ -8,7 +9,7 @@ use dojo_cluster::{
 };
 use dojo_machine::{Daemon, Flavour, Machine, MachineId, Service, files::Contents};
 
-use super::{ClientFiles, ClientPaths, install::ACCOUNT};
+use super::{ClientFiles, ClientPaths, install::DAEMON_USER};
 use crate::host::World;
 
 const TITLE: &str = "AWS CloudHSM Client";
@@ -16,7 +17,7 @@ const TITLE: &str = "AWS CloudHSM Client";
 const ON_LINUX: Daemon = Daemon {
     program: "cloudhsm_client",
     command: "/opt/cloudhsm/bin/cloudhsm_client /opt/cloudhsm/etc/cloudhsm_client.cfg",
-    user: ACCOUNT.0,
+    user: DAEMON_USER,
     pid: 3122,
 };
 
@@ -27,7 +28,7 @@ const ON_WINDOWS: Daemon = Daemon {
     ..ON_LINUX
 };
 
-/// Its service on each system.
+/// The daemon's service definition for each operating system.
 pub const SERVICES: &[(Flavour, Service)] = &[
     (
         Flavour::Linux,
@@ -47,9 +48,10 @@ pub const SERVICES: &[(Flavour, Service)] = &[
     ),
 ];
 
-/// Writes the list of the HSMs that the daemon finds when it starts (`docs/reference/host.md` 3.4).
-pub fn list_hsms(world: &mut World, id: MachineId) {
-    let Some(cluster) = reached(world, id) else {
+/// Writes `cluster.info`, the list of HSMs that the daemon discovers when it starts
+/// (`docs/reference/host.md` 3.4). Does nothing if the daemon can't connect.
+pub fn write_cluster_info(world: &mut World, id: MachineId) {
+    let Some(cluster) = connected_cluster(world, id) else {
         return;
     };
     let hosts: String = cluster
@@ -57,55 +59,59 @@ pub fn list_hsms(world: &mut World, id: MachineId) {
         .iter()
         .map(|node| format!("{}\n", node.eni_ip))
         .collect();
-    let (now, machine) = (world.clock, world.machine_mut(id));
+
+    let now = world.clock;
+    let machine = world.machine_mut(id);
     let owner = if machine.flavour == Flavour::Linux {
-        ACCOUNT.0
+        DAEMON_USER
     } else {
         machine.flavour.owner()
     };
-    machine.files.put(
-        &machine.cluster_info("1"),
-        Contents::text(hosts),
-        owner,
-        0o644,
-        now,
-    );
+    let path = machine.cluster_info("1");
+    machine
+        .files
+        .put(&path, Contents::text(hosts), owner, 0o644, now);
 }
 
-/// Returns its line in the log of the system (`docs/reference/host.md` 3.6).
+/// Returns the line that the daemon writes to the system log once it has connected, or `None` if it
+/// can't connect (`docs/reference/host.md` 3.6).
 pub fn log_line(world: &World, id: MachineId) -> Option<&'static str> {
-    reached(world, id).map(|_| "libevmulti_init: Ready !")
+    connected_cluster(world, id).map(|_| "libevmulti_init: Ready !")
 }
 
-/// Selects the cluster that the daemon is configured for, or the one that a running KMU already has `servers` in, and
-/// returns the daemon's state.
-pub fn select_cluster(world: &mut World, runs_anyway: bool, servers: &[Server]) -> State {
+/// Selects the cluster that a running KMU already has `servers` in, or else the one that the daemon
+/// is configured for, and returns the daemon's state. With `assume_running`, the daemon counts as
+/// running even if its service was never started.
+pub fn select_cluster(world: &mut World, assume_running: bool, servers: &[Server]) -> State {
     let machine = &world.instance;
-    let mut own = SERVICES
-        .iter()
-        .filter(|(flavour, _)| *flavour == machine.flavour);
-    let runs = runs_anyway || own.any(|(_, service)| machine.runs_since(service).is_some());
+    let is_running = assume_running
+        || SERVICES.iter().any(|(flavour, service)| {
+            *flavour == machine.flavour && machine.runs_since(service).is_some()
+        });
+
     let hosts: Vec<_> = servers
         .iter()
         .map(|server| server.hostname.clone())
-        .chain([host(machine)])
+        .chain([configured_host(machine)])
         .collect();
     world
         .cluster
         .select_by_address(hosts.iter().map(String::as_str));
-    match reached(world, MachineId::Instance) {
-        _ if !runs => State::Stopped,
-        Some(_) => State::Connected,
-        None => State::Lost,
+
+    if !is_running {
+        State::Stopped
+    } else if connected_cluster(world, MachineId::Instance).is_some() {
+        State::Connected
+    } else {
+        State::Lost
     }
 }
 
-/// Returns the address in the configuration of the daemon.
-fn host(machine: &Machine) -> String {
+/// Returns the HSM address in the daemon's configuration, or an empty string if there isn't one.
+fn configured_host(machine: &Machine) -> String {
     let config = machine
         .bytes(machine.client_config())
-        .and_then(|bytes| std::str::from_utf8(bytes).ok());
-    let config = config
+        .and_then(|bytes| std::str::from_utf8(bytes).ok())
         .and_then(|text| saved::read::<saved::Value>(text).ok())
         .unwrap_or_default();
     config["server"]["hostname"]
@@ -114,13 +120,12 @@ fn host(machine: &Machine) -> String {
         .to_owned()
 }
 
-/// Returns the cluster whose HSM the client daemon of a machine is configured for, if it reaches that.
-fn reached(world: &World, id: MachineId) -> Option<&Cluster> {
-    let host = &host(world.machine(id));
-    let (cluster, anchor) = (
-        world.cluster.with_hsm_at(host)?,
-        world.instance.bytes(world.instance.flavour.customer_ca())?,
-    );
+/// Returns the cluster that a machine's daemon is configured for, provided that the HSM is
+/// reachable and the installed trust anchor is correct.
+fn connected_cluster(world: &World, id: MachineId) -> Option<&Cluster> {
+    let host = &configured_host(world.machine(id));
+    let cluster = world.cluster.with_hsm_at(host)?;
+    let anchor = world.instance.bytes(world.instance.flavour.customer_ca())?;
     (cluster.is_reached(host, SDK_PORT) && cluster.is_owned_by(anchor)).then_some(cluster)
 }
 
@@ -132,16 +137,17 @@ mod tests {
     use super::*;
     use crate::host::{Preset, Session, Software};
 
+    /// Runs a command and returns `true` if its output mentions the daemon's process.
+    fn run(line: &str, world: &mut World) -> bool {
+        let mut console = Console::default();
+        Session::shell(Client(1), MachineId::Instance, world).line(line, world, &mut console);
+        console.into_effects().iter().any(|effect| {
+            matches!(effect, Effect::Print(text) if text.plain().contains("cloudhsm_client"))
+        })
+    }
+
     #[test]
-    fn the_client_runs_after_it_was_started_and_where_it_is_installed() {
-        let run = |line: &str, world: &mut World| {
-            let mut console = Console::default();
-            Session::shell(Client(1), MachineId::Instance, world).line(line, world, &mut console);
-            console
-                .into_effects()
-                .iter()
-                .any(|effect| matches!(effect, Effect::Print(text) if text.plain().contains("cloudhsm_client")))
-        };
+    fn daemon_runs_only_if_installed_and_started() {
         for (flavour, start, list) in [
             (
                 Flavour::Linux,

@@ -1,4 +1,4 @@
-//! Reads and changes the files of the client on a machine.
+//! Reads, generates, and changes the CloudHSM client's files on a machine.
 
 use dojo_base::clock::LabTime;
 use dojo_cluster::{
@@ -11,37 +11,40 @@ use dojo_machine::{Flavour, Machine};
 
 use super::{ClientPaths, config, install::asset};
 
-/// The files of the client on a machine.
+/// Extends [`Machine`] with access to the CloudHSM client's configuration and certificate files.
 pub trait ClientFiles {
-    /// Returns the addresses that the configuration of CMU lists.
+    /// Returns the HSM addresses in CMU's configuration file. The list is empty if the file is
+    /// missing.
     fn configured_hosts(&self) -> Vec<String>;
 
-    /// Returns the servers and the path of the trust anchor in the configuration of CloudHSM CLI; `None` where the tool
-    /// cannot use it.
+    /// Returns the servers and the trust anchor path from CloudHSM CLI's configuration file, or
+    /// `None` if the file is missing or invalid.
     fn cli_configuration(&self) -> Option<(Vec<Server>, String)>;
 
-    /// Returns the path of the configuration file of the client daemon.
+    /// Returns the path of the daemon's configuration file, `cloudhsm_client.cfg`.
     fn client_config(&self) -> &'static str;
 
-    /// Returns the path of the list that the daemon with this id keeps of the HSMs it has found
-    /// (`docs/reference/host.md` 3.4). The first daemon is 1.
+    /// Returns the path of the `cluster.info` file, where a daemon lists the HSMs that it has
+    /// discovered (`docs/reference/host.md` 3.4). Daemon IDs start at 1.
     fn cluster_info(&self, daemon: &str) -> String;
 
-    /// Returns the configuration file of the client daemon for an HSM at this address.
+    /// Generates the daemon's configuration file for the HSM at this IP address.
     fn client_for(&self, address: &str) -> String;
 
-    /// Returns the path of the configuration file of CMU.
+    /// Returns the path of CMU's configuration file, `cloudhsm_mgmt_util.cfg`.
     fn cmu_config(&self) -> &'static str;
 
-    /// Replaces the issuing certificate by a foreign one, the client's own, or removes it. The right one stays in the
-    /// user's home, under this name.
-    fn spoil_issuing_certificate(&mut self, foreign: bool, name: &str);
+    /// Breaks the installed issuing certificate so that a learner can repair it. The file is
+    /// replaced with an unrelated certificate if `replace` is `true`, and deleted otherwise. The
+    /// correct certificate is left in the home directory as `name`.
+    fn spoil_issuing_certificate(&mut self, replace: bool, name: &str);
 
-    /// Returns the configuration files of the installed tools for these addresses, with their paths. Without an address
-    /// that of CloudHSM CLI has the placeholder of its package.
+    /// Generates the path and contents of a configuration file for each of CMU and CloudHSM CLI
+    /// that already has one. If `addresses` is empty, CloudHSM CLI's file gets the placeholder that
+    /// it ships with.
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)>;
 
-    /// Returns CMU's configuration as `configure` would write it for these addresses.
+    /// Generates CMU's configuration file as `configure` would write it for these IP addresses.
     fn configured_for(&self, addresses: &[&str]) -> String;
 }
 
@@ -81,40 +84,44 @@ impl ClientFiles for Machine {
         self.flavour.cmu_config()
     }
 
-    fn spoil_issuing_certificate(&mut self, foreign: bool, name: &str) {
+    fn spoil_issuing_certificate(&mut self, replace: bool, name: &str) {
         let path = self.flavour.customer_ca();
         let style = self.flavour.style();
-        let home = style.display(&self.home.join(name));
+        let home_copy = style.display(&self.home.join(name));
         self.files.put(
-            &home,
+            &home_copy,
             asset(assets::CUSTOMER_CA),
             &self.user,
             0o644,
             LabTime::default(),
         );
-        match foreign {
-            true => self.files.put(
+
+        if replace {
+            self.files.put(
                 path,
                 asset(assets::CLIENT_CRT),
                 self.flavour.owner(),
                 0o644,
                 LabTime::default(),
-            ),
-            // A file that is not there is missing already.
-            false => _ = self.files.remove(&style.path(path)),
+            );
+        } else {
+            // It's fine if the file is already missing.
+            _ = self.files.remove(&style.path(path));
         }
     }
 
     fn configurations_for(&self, addresses: &[&str]) -> Vec<(&'static str, String)> {
-        let (cmu, cli) = (self.flavour.cmu_config(), self.flavour.cli_config());
-        let listed = if addresses.is_empty() {
+        let cli_addresses = if addresses.is_empty() {
             &[NO_ADDRESS]
         } else {
             addresses
         };
         let files = [
-            (cmu, self.configured_for(addresses)),
-            (cli, config::cli(self.flavour, listed).text()),
+            (self.flavour.cmu_config(), self.configured_for(addresses)),
+            (
+                self.flavour.cli_config(),
+                config::cli(self.flavour, cli_addresses).text(),
+            ),
         ];
         files
             .into_iter()

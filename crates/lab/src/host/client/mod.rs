@@ -1,4 +1,5 @@
-//! The client software on a machine: its paths, files, packages and daemon.
+//! The CloudHSM client software on an emulated machine: its packages, file locations, configuration
+//! files, and the Client SDK 3 daemon.
 
 pub mod config;
 pub mod daemon;

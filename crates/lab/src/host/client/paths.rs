@@ -1,29 +1,31 @@
-//! Where the client keeps its files on each system.
+//! The locations of the CloudHSM client's files on each operating system.
 
 use dojo_cluster::client::Server;
 use dojo_machine::Flavour;
 
-/// The paths of the client on a system.
+/// Extends [`Flavour`] with the standard locations of the CloudHSM client's files.
 pub trait ClientPaths {
-    /// Returns the path of CMU's configuration (`docs/reference/cmu.md` 2.1).
+    /// Returns the path of CMU's configuration file (`docs/reference/cmu.md` 2.1).
     fn cmu_config(self) -> &'static str;
 
-    /// Returns the path of the configuration of the client daemon (`docs/reference/host.md` 3.2).
+    /// Returns the path of the daemon's configuration file (`docs/reference/host.md` 3.2).
     fn client_config(self) -> &'static str;
 
-    /// Returns the path of the configuration of CloudHSM CLI (`docs/reference/cloudhsm-cli.md` 2.1).
+    /// Returns the path of CloudHSM CLI's configuration file
+    /// (`docs/reference/cloudhsm-cli.md` 2.1).
     fn cli_config(self) -> &'static str;
 
-    /// Returns the path of the log of CloudHSM CLI.
+    /// Returns the default path of CloudHSM CLI's log file.
     fn cli_log(self) -> &'static str;
 
-    /// Returns the path of the issuing certificate.
+    /// Returns the path where the tools expect the issuing certificate, `customerCA.crt`.
     fn customer_ca(self) -> &'static str;
 
-    /// Returns the owner of the client's files.
+    /// Returns the account that owns the client's files: `root` or `Administrator`.
     fn owner(self) -> &'static str;
 
-    /// Returns the folder, as a prefix, of the certificates and of the default client key.
+    /// Returns the directory that holds the default client certificate and key, with a trailing
+    /// separator.
     fn etc(self) -> &'static str;
 }
 

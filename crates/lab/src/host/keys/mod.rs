@@ -1,4 +1,4 @@
-//! The keys of a world: the presets that have some, and what lessons ask and stage.
+//! Keys in lessons and presets: matching keys against conditions, and creating sample keys.
 
 mod presets;
 mod staging;
@@ -10,109 +10,128 @@ use dojo_cluster::{
     hsm::{Class, DeviceKind, Flag, Hsm, Key},
 };
 
-pub(super) use self::presets::furnish;
-pub(crate) use self::staging::described;
+pub(super) use self::presets::finish_preset;
+pub(crate) use self::staging::from_description;
 pub use self::staging::numbers;
 
-/// Returns true if a device has a key that fits all words: `NAME=VALUE` for an attribute as CloudHSM CLI names it, or
-/// for `owner`, `shared` (one of the users) and `quorum` (to sign). `count=2` asks for two such keys.
-pub fn has_key(hsm: &Hsm, words: &str) -> bool {
-    has_key_with(hsm, &split(words))
+/// Returns `true` if the HSM has a key that meets all of the conditions, which are separated by
+/// spaces or commas.
+///
+/// Each condition has the form `NAME=VALUE`. The name is a CloudHSM CLI attribute, `owner`,
+/// `shared` (a user that the key is shared with), or `quorum` (the approvals needed to use the
+/// key). `count=2` requires at least two matching keys.
+pub fn has_key(hsm: &Hsm, conditions: &str) -> bool {
+    has_key_with(hsm, &split_conditions(conditions))
 }
 
-/// Like [`has_key`], for conditions that are already separated, so their values can contain spaces and commas.
+/// Like [`has_key`], for conditions that are already separated, so their values can contain spaces
+/// and commas.
 pub fn has_key_with(hsm: &Hsm, conditions: &[&str]) -> bool {
     let count = conditions
         .iter()
-        .find_map(|word| word.strip_prefix("count=")?.parse().ok());
-    fitting(hsm, conditions).len() >= count.unwrap_or(1)
+        .find_map(|condition| condition.strip_prefix("count=")?.parse().ok());
+    matching_keys(hsm, conditions).len() >= count.unwrap_or(1)
 }
 
-fn split(words: &str) -> Vec<&str> {
-    words.split([' ', ',']).collect()
+fn split_conditions(conditions: &str) -> Vec<&str> {
+    conditions.split([' ', ',']).collect()
 }
 
-fn fitting<'h>(hsm: &'h Hsm, words: &[&str]) -> Vec<&'h Key> {
-    let tests = tests(words, hsm.policy().kind).ok();
-    let fits = |key: &&Key| {
-        tests
-            .as_ref()
-            .is_some_and(|tests| tests.iter().all(|test| test(key)))
+/// Returns the keys that meet all of the conditions. No key matches if a condition is invalid.
+fn matching_keys<'h>(hsm: &'h Hsm, conditions: &[&str]) -> Vec<&'h Key> {
+    let Ok(predicates) = parse_conditions(conditions, hsm.policy().kind) else {
+        return Vec::new();
     };
-    hsm.keys().iter().map(|key| &**key).filter(fits).collect()
+    hsm.keys()
+        .iter()
+        .map(|key| &**key)
+        .filter(|key| predicates.iter().all(|predicate| predicate(key)))
+        .collect()
 }
 
-/// Returns the check value of the key that is too many. Of the keys that fit the first word, that is one that does not
-/// fit the others, or else the newest.
-pub(super) fn spare(hsm: &Hsm, words: &str) -> Option<String> {
-    let (all, right) = (
-        fitting(hsm, &split(words.split(',').next()?)),
-        fitting(hsm, &split(words)),
-    );
-    let spare = all.iter().find(|key| !right.contains(key)).or(all.last())?;
-    Some(format!("0x{}", to_hex(&spare.material.check.0)))
+/// Returns the check value of an unwanted duplicate key.
+///
+/// The first condition selects the duplicates, and the rest describe the key to keep. This picks a
+/// duplicate that doesn't fit that description, or the newest one if they all do.
+pub(super) fn duplicate_check_value(hsm: &Hsm, conditions: &str) -> Option<String> {
+    let selector = conditions.split(',').next()?;
+    let duplicates = matching_keys(hsm, &split_conditions(selector));
+    let wanted = matching_keys(hsm, &split_conditions(conditions));
+    let unwanted = duplicates
+        .iter()
+        .find(|key| !wanted.contains(key))
+        .or(duplicates.last())?;
+    Some(format!("0x{}", to_hex(&unwanted.material.check.0)))
 }
 
-/// Checks such words.
+/// Validates a string of conditions for [`has_key`].
 ///
 /// # Errors
-/// What is wrong with one of them.
-pub fn check(words: &str) -> Result<(), String> {
-    check_conditions(&split(words))
+/// Returns a message that describes the first invalid condition.
+pub fn check(conditions: &str) -> Result<(), String> {
+    check_conditions(&split_conditions(conditions))
 }
 
-/// Checks the conditions for [`has_key_with`].
+/// Validates a list of conditions for [`has_key_with`].
 ///
 /// # Errors
-/// Describes the first one that's invalid.
+/// Returns a message that describes the first invalid condition.
 pub fn check_conditions(conditions: &[&str]) -> Result<(), String> {
-    tests(conditions, DeviceKind::default()).map(drop)
+    parse_conditions(conditions, DeviceKind::default()).map(drop)
 }
 
-fn tests<'a>(words: &[&'a str], kind: DeviceKind) -> Result<Vec<Test<'a>>, String> {
-    words.iter().map(|word| test(word, kind)).collect()
+type KeyPredicate<'a> = Box<dyn Fn(&Key) -> bool + 'a>;
+
+fn parse_conditions<'a>(
+    conditions: &[&'a str],
+    hsm_type: DeviceKind,
+) -> Result<Vec<KeyPredicate<'a>>, String> {
+    conditions
+        .iter()
+        .map(|condition| parse_condition(condition, hsm_type))
+        .collect()
 }
 
-type Test<'a> = Box<dyn Fn(&Key) -> bool + 'a>;
-
-fn test(word: &str, kind: DeviceKind) -> Result<Test<'_>, String> {
-    Ok(match word.split_once('=').unwrap_or_default() {
+fn parse_condition(condition: &str, hsm_type: DeviceKind) -> Result<KeyPredicate<'_>, String> {
+    Ok(match condition.split_once('=').unwrap_or_default() {
         ("owner", name) => Box::new(move |key| key.is_owned_by(name)),
         ("shared", name) => Box::new(move |key| key.is_shared_with(name)),
+        // The count applies to the whole result, so it doesn't exclude any key.
         ("count", count) if count.parse::<usize>().is_ok() => Box::new(|_| true),
         ("quorum", value) => Box::new(move |key| value.parse() == Ok(key.quorum.usage)),
         _ => {
-            let setting = Setting::read(word)?;
-            Box::new(move |key| setting.holds(key, kind))
+            let setting = Setting::read(condition)?;
+            Box::new(move |key| setting.holds(key, hsm_type))
         }
     })
 }
 
-/// Returns true for a key whose secret can leave the HSMs.
+/// Returns `true` for a private or secret key that can be exported from the HSMs.
 pub fn may_leave(key: &Key) -> bool {
     key.class != Class::Public && key.has(Flag::Extractable)
 }
 
-/// Returns a few words on the keys of each HSM, such as `6/7 keys, 2 extractable`.
+/// Returns a short summary of each HSM's keys, such as `7 keys, 2 extractable`. If an HSM is
+/// missing some of the cluster's token keys, its count is a fraction, such as `6/7`.
 pub(crate) fn summaries(cluster: &Cluster) -> Vec<String> {
-    let devices = || cluster.nodes().iter().map(|node| node.hsm());
-    let all = merged(devices().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
-    let summary = |hsm: &Hsm| {
-        let here = hsm.keys().iter().filter(|key| key.is_token()).count();
-        let count = if here < all {
-            format!("{here}/{all}")
-        } else {
-            hsm.keys().len().to_string()
-        };
-        let ending = if hsm.keys().len().max(all) == 1 {
-            ""
-        } else {
-            "s"
-        };
-        format!(
-            "{count} key{ending}, {} extractable",
-            hsm.keys().iter().filter(|key| may_leave(key)).count()
-        )
+    let hsms = || cluster.nodes().iter().map(|node| node.hsm());
+    let cluster_total = merged(hsms().flat_map(Hsm::keys).filter(|key| key.is_token())).len();
+    hsms().map(|hsm| summarize(hsm, cluster_total)).collect()
+}
+
+fn summarize(hsm: &Hsm, cluster_total: usize) -> String {
+    let keys = hsm.keys();
+    let token_keys = keys.iter().filter(|key| key.is_token()).count();
+    let count = if token_keys < cluster_total {
+        format!("{token_keys}/{cluster_total}")
+    } else {
+        keys.len().to_string()
     };
-    devices().map(summary).collect()
+    let plural = if keys.len().max(cluster_total) == 1 {
+        ""
+    } else {
+        "s"
+    };
+    let extractable = keys.iter().filter(|key| may_leave(key)).count();
+    format!("{count} key{plural}, {extractable} extractable")
 }

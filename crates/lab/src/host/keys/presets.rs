@@ -1,16 +1,16 @@
-//! What the presets `keys` and `active-cluster` have beside their HSMs and users.
+//! The extra setup for the `keys` and `active-cluster` presets, beyond their HSMs and users.
 
 use dojo_base::clock::Era;
 use dojo_cluster::{assets::CUSTOMER_CA, cloud::Cluster, hsm::DeviceKind, service::Account};
 use dojo_machine::files::Contents;
 
-use super::described;
+use super::from_description;
 use crate::host::{
     ClientPaths, Preset, Software, World,
     client::{config, install},
 };
 
-/// The keys of [`Preset::Keys`].
+/// The sample keys in [`Preset::Keys`], in the syntax of [`from_description`].
 const KEYS: [&str; 7] = [
     "aes-1 card-data alice encrypt=true decrypt=true extractable=false",
     "aes-2 transport alice wrap=true unwrap=true shared=bob",
@@ -21,11 +21,11 @@ const KEYS: [&str; 7] = [
     "ec-2 releases carol sign=true",
 ];
 
-/// Completes the world of a preset.
-pub(in crate::host) fn furnish(world: &mut World, preset: Preset) {
+/// Applies the extra setup that the key management presets need. Does nothing for other presets.
+pub(in crate::host) fn finish_preset(world: &mut World, preset: Preset) {
     match preset {
         Preset::Keys => add_keys(world),
-        Preset::ActiveCluster => bring_to_today(world),
+        Preset::ActiveCluster => upgrade_to_2026(world),
         _ => {}
     }
 }
@@ -37,8 +37,8 @@ fn add_keys(world: &mut World) {
         .iter()
         .map(|node| node.eni_ip.clone())
         .collect();
-    for words in KEYS {
-        for key in described(words, world).expect("the preset's keys are valid") {
+    for description in KEYS {
+        for key in from_description(description, world).expect("the preset's keys are valid") {
             for address in &addresses {
                 world
                     .cluster
@@ -48,11 +48,14 @@ fn add_keys(world: &mut World) {
     }
 }
 
-/// Makes machines, HSMs and account those of 2026, with CloudHSM CLI installed and configured.
-fn bring_to_today(world: &mut World) {
-    let (flavour, era) = (world.instance.flavour, Era::Y2026);
+/// Converts the machines, HSMs, and account to their 2026 versions, with CloudHSM CLI installed and
+/// configured.
+fn upgrade_to_2026(world: &mut World) {
+    let flavour = world.instance.flavour;
+    let era = Era::Y2026;
     world.laptop = install::laptop(flavour).of_era(era);
-    world.instance = install::new_instance(flavour, era, Software::Sdk5);
+    world.instance = install::unconfigured_instance(flavour, era, Software::Sdk5);
+
     let addresses: Vec<_> = world
         .cluster
         .nodes()
@@ -70,19 +73,22 @@ fn bring_to_today(world: &mut World) {
             .put(path, contents, flavour.owner(), 0o644, world.clock);
     }
     world.begin_at(era.beginning());
-    world
-        .cluster
-        .devices_mut()
-        .for_each(|hsm| *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m));
+
+    for hsm in world.cluster.devices_mut() {
+        *hsm = hsm.clone().of_kind(DeviceKind::Hsm2m);
+    }
+
     let mut account = Account::around(
         Cluster::clone(&world.cluster),
         &world.instance.address,
         &world.salt,
     );
-    (account.era, account.has_role) = (era, true);
+    account.era = era;
+    account.has_role = true;
     let hsm_type = account.hsm_type();
     for record in &mut account.clusters {
-        (record.hsm_type, record.is_backed_up) = (hsm_type.to_owned(), false);
+        record.hsm_type = hsm_type.to_owned();
+        record.is_backed_up = false;
     }
     world.cluster = account.into();
     world.settle();

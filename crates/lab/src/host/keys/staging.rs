@@ -1,4 +1,5 @@
-//! Puts keys on HSMs without any job. Their numbers are made ahead, in `numbers.json`, and are public.
+//! Builds sample keys without running a cryptographic job. Their key material is pregenerated in
+//! `numbers.json`, so it isn't secret.
 
 use std::rc::Rc;
 
@@ -11,56 +12,64 @@ use dojo_cluster::{
 
 use crate::host::World;
 
-/// Returns the numbers with a name such as `aes-1`, `rsa-1` or `ec-1`.
+/// Returns pregenerated key material by name, such as `aes-1`, `rsa-1`, or `ec-1`.
 pub fn numbers(name: &str) -> Option<Material> {
-    saved::read_tree(saved::parse(include_str!("numbers.json")).ok()?.get(name)?).ok()
+    let materials = saved::parse(include_str!("numbers.json")).ok()?;
+    saved::read_tree(materials.get(name)?).ok()
 }
 
-/// Builds the key or key pair that a `WorldChange::HasKey` describes, with the cluster's next free handles.
-pub(crate) fn described(words: &str, world: &World) -> Option<Vec<Rc<Key>>> {
-    let mut keys = read(words, world)?;
+/// Builds a key or key pair, using the cluster's next free handles. Returns `None` unless the
+/// description has the form `MATERIAL LABEL OWNER`, followed by optional `NAME=VALUE` settings.
+pub(crate) fn from_description(description: &str, world: &World) -> Option<Vec<Rc<Key>>> {
+    let mut keys = parse_description(description, world)?;
     number_keys(&mut keys, &world.cluster);
     Some(keys.into_iter().map(Rc::new).collect())
 }
 
-fn read(words: &str, world: &World) -> Option<Vec<Key>> {
-    let words: Vec<_> = words.split(' ').collect();
-    let [name, label, owner, settings @ ..] = &words[..] else {
+fn parse_description(description: &str, world: &World) -> Option<Vec<Key>> {
+    let fields: Vec<_> = description.split(' ').collect();
+    let [material_name, label, owner, settings @ ..] = &fields[..] else {
         return None;
     };
-    let material = numbers(name)?;
-    let new = |class, label: &str| Key {
+    let material = numbers(material_name)?;
+    let new_key = |class, label: &str| Key {
         owner: (*owner).to_owned(),
         created: world.clock,
         ..Key::new(class, material.clone(), label)
     };
-    let mut key = new(
-        if material.public.0.is_empty() {
-            Class::Secret
-        } else {
-            Class::Private
-        },
-        label,
-    );
-    for word in settings {
-        match word.split_once('=')? {
+
+    let class = if material.public.0.is_empty() {
+        Class::Secret
+    } else {
+        Class::Private
+    };
+    let mut key = new_key(class, label);
+    for setting in settings {
+        match setting.split_once('=')? {
             ("shared", name) => key.shared.push(name.to_owned()),
             ("quorum", value) => {
-                key.quorum = value.parse().ok().map(|value| KeyQuorum {
-                    management: value,
-                    usage: value,
-                })?
+                let approvals = value.parse().ok()?;
+                key.quorum = KeyQuorum {
+                    management: approvals,
+                    usage: approvals,
+                };
             }
-            _ => key.apply(&Setting::read(word).ok()?.change()),
+            _ => key.apply(&Setting::read(setting).ok()?.change()),
         }
     }
-    let public = (key.class == Class::Private).then(|| {
-        let mut public = new(Class::Public, &format!("{label}-public"));
+
+    let mut keys = Vec::new();
+    if key.class == Class::Private {
+        let mut public = new_key(Class::Public, &format!("{label}-public"));
         public.flags.set(Flag::Verify, true);
         public.flags.set(Flag::Wrap, key.has(Flag::Unwrap));
-        public
-    });
-    let mut keys: Vec<_> = public.into_iter().chain([key]).collect();
-    keys.iter_mut().for_each(|key| key.set_origin(true));
+        keys.push(public);
+    }
+    keys.push(key);
+
+    // Sample keys should look as if the HSM generated them.
+    for key in &mut keys {
+        key.set_origin(true);
+    }
     Some(keys)
 }

@@ -1,4 +1,5 @@
-//! The AWS CLI as a program of a machine: it gives the program its account, and the settings of its user.
+//! Runs the AWS CLI as a program on an emulated machine, and supplies the AWS account and the
+//! user's `~/.aws` files.
 
 use dojo_base::{
     console::Console,
@@ -18,12 +19,13 @@ use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut};
 
-/// The program.
+/// A running `aws` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Aws {
     cli: AwsCli,
-    /// In a native run, the caller's environment variables. They last only as long as that process.
+    /// The caller's environment variables when `aws` runs without a shell. They aren't saved, so
+    /// they last only as long as that process.
     #[serde(skip)]
     caller_variables: Vec<(String, String)>,
 }
@@ -48,35 +50,35 @@ impl Run for Aws {
         {
             self.caller_variables = take_variables(arguments);
         }
-        let event = match (
-            event,
-            context
-                .variable("HOME")
-                .or_else(|| context.variable("USERPROFILE")),
-        ) {
+        let home_directory = context
+            .variable("HOME")
+            .or_else(|| context.variable("USERPROFILE"));
+        let event = match (event, home_directory) {
             (Event::Started(arguments), Some(home)) => Event::Started(with_home(arguments, &home)),
             (event, _) => event,
         };
+
         let versions = context.machine().era.versions();
         let version = match context.flavour() {
             Flavour::Linux => versions.linux_aws_cli,
             Flavour::Windows => versions.windows_aws_cli,
         };
-        let before = read_home(context, &self.caller_variables);
-        let (mut home, mut console) = (before.clone(), Console::default());
-        let world = lab_world_mut(context.world);
+        let original_home = read_home(context, &self.caller_variables);
+        let mut home = original_home.clone();
+        let mut console = Console::default();
+
         // A standalone cluster joins an account only once a request succeeds.
+        let world = lab_world_mut(context.world);
         let mut new_account = None;
-        let account = match world.cluster.account_mut() {
-            Some(account) => account,
-            None => {
-                let cluster = Cluster::clone(&world.cluster);
-                new_account.insert(Account::around(
-                    cluster,
-                    &world.instance.address,
-                    &world.salt,
-                ))
-            }
+        let account = if let Some(account) = world.cluster.account_mut() {
+            account
+        } else {
+            let cluster = Cluster::clone(&world.cluster);
+            new_account.insert(Account::around(
+                cluster,
+                &world.instance.address,
+                &world.salt,
+            ))
         };
         let mut tool_context = Context {
             account,
@@ -88,39 +90,42 @@ impl Run for Aws {
             home: &mut home,
             console: &mut console,
         };
-        let end = self.cli.handle(event, &mut tool_context);
-        let has_answer = console
+        let exit = self.cli.handle(event, &mut tool_context);
+
+        let request_succeeded = console
             .events()
             .iter()
             .any(|event| matches!(event, ToolEvent::ServiceAnswered { .. }));
-        if let Some(account) = new_account.filter(|_| has_answer) {
+        if request_succeeded && let Some(account) = new_account {
             world.cluster = account.into();
         }
         context.pass_on(console);
-        if home != before {
+        if home != original_home {
             write_home(&home, context);
         }
-        let Some(end) = end else {
+
+        let Some(exit) = exit else {
             return Outcome::Running;
         };
-        if end.is_paged && !end.output.is_empty() {
-            context.page(&end.output)
+        if exit.is_paged && !exit.output.is_empty() {
+            context.page(&exit.output);
         } else {
-            context.print(&end.output)
+            context.print(&exit.output);
         }
-        Outcome::Ended(end.status)
+        Outcome::Ended(exit.status)
     }
 }
 
-/// Returns true if a program has credentials without an access key. A machine on which a script runs is taken to have
-/// them.
+/// Returns `true` if a program gets credentials from an instance role and so needs no access key. A
+/// tool that a script runs directly is assumed to have a role.
 pub(super) fn has_role(context: &ProgramContext) -> bool {
     let account = lab_world(context.world).account();
-    context.has_no_shell()
-        || context.machine == MachineId::Instance && account.is_some_and(|account| account.has_role)
+    let instance_has_role = account.is_some_and(|account| account.has_role);
+    context.has_no_shell() || (context.machine == MachineId::Instance && instance_has_role)
 }
 
-fn path(name: &str, context: &ProgramContext) -> Path {
+/// Returns the path of a file in the current user's `~/.aws` directory.
+fn aws_file_path(name: &str, context: &ProgramContext) -> Path {
     context
         .machine()
         .home_of(&context.user)
@@ -128,18 +133,20 @@ fn path(name: &str, context: &ProgramContext) -> Path {
         .join(name)
 }
 
-fn text(name: &str, context: &ProgramContext) -> String {
-    String::from_utf8_lossy(
-        context
-            .files()
-            .read(&path(name, context), &context.user)
-            .unwrap_or_default(),
-    )
-    .into_owned()
+/// Reads a file in `~/.aws`, returning an empty string if it's missing or unreadable.
+fn read_aws_file(name: &str, context: &ProgramContext) -> String {
+    let path = aws_file_path(name, context);
+    let bytes = context
+        .files()
+        .read(&path, &context.user)
+        .unwrap_or_default();
+    String::from_utf8_lossy(bytes).into_owned()
 }
 
+/// Collects the AWS CLI's settings from `~/.aws` and the environment.
 fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) -> Home {
-    // A native run has the caller's environment. The lab machine's own AWS_DEFAULT_REGION would override every profile.
+    // Without a shell, use only the caller's environment. The emulated machine's own
+    // `AWS_DEFAULT_REGION` would override every profile.
     let value = |variable: &str| {
         if context.has_no_shell() {
             caller_variables
@@ -153,32 +160,44 @@ fn read_home(context: &ProgramContext, caller_variables: &[(String, String)]) ->
     let variables = VARIABLES
         .iter()
         .filter_map(|(variable, setting)| Some((*setting, value(variable)?)));
-    let mut config = text("config", context);
-    // The machine of a script is taken to be configured for the Region of the lab.
+
+    let mut config = read_aws_file("config", context);
+    // When a script runs `aws` directly, default to the lab's Region.
     if config.is_empty() && context.has_no_shell() {
         config = format!("[default]\nregion = {REGION}\n");
     }
+
     Home {
         config,
-        credentials: text("credentials", context),
+        credentials: read_aws_file("credentials", context),
         variables: variables.collect(),
         has_role: has_role(context),
         has_learner: !context.has_no_shell(),
     }
 }
 
-/// Writes the files that `aws configure` has changed. The keys of a script may be real, so they are not kept.
+/// Writes back the files that `aws configure` changed. A script's access keys could be real, so
+/// credentials are only stored in a lab shell.
 fn write_home(home: &Home, context: &mut ProgramContext) {
-    for (name, new) in [("config", &home.config), ("credentials", &home.credentials)] {
-        if *new != text(name, context) && (home.has_learner || name == "config") {
-            let (path, user, now) = (
-                context.files().style().display(&path(name, context)),
-                context.user.clone(),
-                context.now(),
-            );
-            context
-                .files_mut()
-                .put(&path, Contents::text(new), &user, 0o600, now);
-        }
+    write_aws_file("config", &home.config, context);
+    if home.has_learner {
+        write_aws_file("credentials", &home.credentials, context);
     }
+}
+
+/// Writes a file in `~/.aws`, unless it already has this text.
+fn write_aws_file(name: &str, text: &str, context: &mut ProgramContext) {
+    if text == read_aws_file(name, context) {
+        return;
+    }
+
+    let path = context
+        .files()
+        .style()
+        .display(&aws_file_path(name, context));
+    let user = context.user.clone();
+    let now = context.now();
+    context
+        .files_mut()
+        .put(&path, Contents::text(text), &user, 0o600, now);
 }

@@ -1,4 +1,4 @@
-//! CloudHSM CLI as a program of a machine: the only module that knows how to run the tool.
+//! Runs CloudHSM CLI as a program on an emulated machine.
 
 use std::ops::Range;
 
@@ -14,10 +14,10 @@ use dojo_cluster::{
 use dojo_machine::{Interactive, ProgramContext, Run, View};
 use serde::{Deserialize, Serialize};
 
-use super::{lab_world, lab_world_mut, tells_version};
+use super::{lab_world, lab_world_mut, try_print_version};
 use crate::host::ClientPaths;
 
-/// The tool.
+/// A running `cloudhsm-cli` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Cli {
@@ -26,10 +26,12 @@ pub struct Cli {
 
 impl Run for Cli {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        if matches!(&event, Event::Started(arguments) if tells_version(cli::PROGRAM, arguments, context))
+        if let Event::Started(arguments) = &event
+            && try_print_version(cli::PROGRAM, arguments, context)
         {
             return Outcome::Ended(0);
         }
+
         let mut console = Console::default();
         let config = context.flavour().cli_config();
         let world = lab_world_mut(context.world);
@@ -43,7 +45,7 @@ impl Run for Cli {
             clock: &mut world.clock,
             client: Client(context.session),
         };
-        let environment = &super::environment(&context.derived);
+        let environment = &super::decode_environment(&context.derived);
         let mut tool_context = cli::Context {
             network,
             version,
@@ -53,10 +55,11 @@ impl Run for Cli {
             console: &mut console,
         };
         let outcome = self.cli.handle(event, &mut tool_context);
+
         if hsm_type != "hsm1.medium" && console.events().contains(&ToolEvent::HsmInfoShown) {
             console.notice(
-                "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo doesn't have those \
-                 details for hsm2m.medium.",
+                "This output shows the hardware details of an hsm1.medium HSM because HSM Dojo \
+                 doesn't have those details for hsm2m.medium.",
             );
         }
         context.pass_on(console);
@@ -75,22 +78,21 @@ impl Interactive for Cli {
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
-        let own = cli::line::passwords(line);
-        // People type the commands of the other tool here, too.
-        if own.is_empty() && !cli::line::is_command(line) {
+        let passwords = cli::line::passwords(line);
+        // Learners also type CMU commands here by mistake.
+        if passwords.is_empty() && !cli::line::is_command(line) {
             cmu::passwords(line, cluster)
         } else {
-            own
+            passwords
         }
     }
 
     fn recorded(&self, line: &str, view: View) -> Option<String> {
-        Some(
-            match super::hides_entry(self, view) || cli::line::passwords(line).is_empty() {
-                true => super::with_stand_ins(self, line, view),
-                false => cli::line::with_stand_ins(&lab_world(view.world).salt, line),
-            },
-        )
+        if super::is_at_hidden_prompt(self, view) || cli::line::passwords(line).is_empty() {
+            Some(super::redact_passwords(self, line, view))
+        } else {
+            Some(cli::line::with_stand_ins(&lab_world(view.world).salt, line))
+        }
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {

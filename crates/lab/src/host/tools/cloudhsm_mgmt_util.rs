@@ -1,4 +1,4 @@
-//! The CloudHSM Management Utility as a program of a machine: the only module that knows how to run the utility.
+//! Runs CMU as a program on an emulated machine.
 
 use std::ops::Range;
 
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{lab_world, lab_world_mut};
 
-/// The utility.
+/// A running `cloudhsm_mgmt_util` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct CloudhsmMgmtUtil {
@@ -27,14 +27,15 @@ impl Run for CloudhsmMgmtUtil {
             .cmu
             .handle(event, &mut tool_context(context, &mut console));
         context.pass_on(console);
-        if let Outcome::Ended(status) = outcome {
-            // What has not started has not ended.
-            if !self.cmu.servers().is_empty() {
-                context.console.report(ToolEvent::ProgramEnded {
-                    program: cmu::PROGRAM,
-                    status,
-                });
-            }
+
+        // CMU has no servers if it failed to start, and lessons shouldn't see that as an exit.
+        if let Outcome::Ended(status) = outcome
+            && !self.cmu.servers().is_empty()
+        {
+            context.console.report(ToolEvent::ProgramEnded {
+                program: cmu::PROGRAM,
+                status,
+            });
         }
         outcome
     }
@@ -51,17 +52,18 @@ impl Interactive for CloudhsmMgmtUtil {
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
         let cluster = &lab_world(view.world).cluster;
-        let own = cmu::passwords(line, cluster);
-        // People type the commands of the other tool here, too. Its `login` is also short for `loginHSM`.
-        if line.starts_with("login --") || own.is_empty() && line.contains("--") {
+        let passwords = cmu::passwords(line, cluster);
+        // Learners also type CloudHSM CLI commands here by mistake. Its `login` needs a special
+        // case, because CMU reads that as an abbreviation of `loginHSM`.
+        if line.starts_with("login --") || (passwords.is_empty() && line.contains("--")) {
             cloudhsm_cli::line::passwords(line)
         } else {
-            own
+            passwords
         }
     }
 
     fn recorded(&self, line: &str, view: View) -> Option<String> {
-        Some(super::with_stand_ins(self, line, view))
+        Some(super::redact_passwords(self, line, view))
     }
 
     fn complete(&self, line: &str, view: View) -> Vec<String> {

@@ -1,4 +1,5 @@
-//! `configure-cli`: writes the configuration of CloudHSM CLI (`docs/reference/cloudhsm-cli.md` 2.3).
+//! The `configure-cli` tool, which edits CloudHSM CLI's configuration file
+//! (`docs/reference/cloudhsm-cli.md` 2.3).
 
 use dojo_base::{
     arguments,
@@ -15,15 +16,15 @@ use dojo_cluster::{
 use dojo_machine::{ProgramContext, SimpleProgram};
 use serde::{Deserialize, Serialize};
 
-use super::{aws::has_role, lab_world_mut, tells_version};
+use super::{aws::has_role, lab_world_mut, try_print_version};
 use crate::host::{ClientPaths, client::config};
 
-/// `configure-cli`.
+/// The `configure-cli` program.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ConfigureCli;
 
-/// The published syntax of the whole family (`docs/reference/cloudhsm-cli.md` 2.3), without blanks at the ends of
-/// lines.
+/// The published usage text for all of the Client SDK 5 configure tools, with trailing spaces
+/// removed (`docs/reference/cloudhsm-cli.md` 2.3).
 const SYNTAX: &str = "\
 configure-[ pkcs11 | dyn | jce | cli ][ .exe ]
                    -a <ENI IP address>
@@ -62,7 +63,8 @@ const CLIENT_CERTIFICATE: Opt = option(
 );
 const CLIENT_KEY: Opt = option("client-key-hsm-tls-file", "CLIENT KEY HSM TLS FILE");
 
-/// `docs/reference/cloudhsm-cli-keys.md` 8.2.
+/// The subcommand that adds another cluster to the configuration
+/// (`docs/reference/cloudhsm-cli-keys.md` 8.2).
 const ADD_CLUSTER: CommandSpec = CommandSpec {
     name: "add-cluster",
     about: inferred::ABOUT_ADD_CLUSTER,
@@ -90,7 +92,8 @@ const REMOVE_CLUSTER: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// Its options (`docs/reference/cloudhsm-cli.md` 2.3). Those of later versions (16) follow the published ones.
+/// The tool's options (`docs/reference/cloudhsm-cli.md` 2.3). Options from later versions (section
+/// 16) come after the ones in the published usage text.
 pub static TABLE: CommandSpec = CommandSpec {
     name: "configure-cli",
     options: &[
@@ -136,13 +139,13 @@ pub static TABLE: CommandSpec = CommandSpec {
     ..CommandSpec::PLAIN
 };
 
-/// The AWS API gives the addresses of a cluster only to somebody who has credentials
-/// (`docs/reference/cloudhsm-cli.md` 2.3).
+/// The error for `--cluster-id` without AWS credentials, which the tool needs to look up the
+/// cluster's IP addresses (`docs/reference/cloudhsm-cli.md` 2.3).
 const NO_CREDENTIALS: &str = "No credentials in the property bag";
 
 impl SimpleProgram for ConfigureCli {
     fn run(&self, arguments: &[String], context: &mut ProgramContext) -> i32 {
-        if tells_version(TABLE.name, arguments, context) {
+        if try_print_version(TABLE.name, arguments, context) {
             return 0;
         }
         let matches = match arguments::parse(&TABLE, arguments, Name::Shown) {
@@ -157,10 +160,11 @@ impl SimpleProgram for ConfigureCli {
                 return status;
             }
         };
-        let addresses = match addresses(&matches, context) {
+        let addresses = match resolve_addresses(&matches, context) {
             Ok(addresses) => addresses,
             Err(status) => return status,
         };
+
         let (simulated, ignored): (Vec<_>, Vec<_>) = matches
             .given()
             .partition(|name| !NOT_SIMULATED.contains(name));
@@ -170,14 +174,16 @@ impl SimpleProgram for ConfigureCli {
                 ignored.join(", --")
             );
             if simulated.is_empty() {
-                return not_yet(notice + " Nothing was changed.", context);
+                return reject_unsupported(notice + " Nothing was changed.", context);
             }
             context
                 .console
                 .not_simulated(notice + " The other options still apply.");
         }
-        if let Some(cause) = flaw(context) {
-            // A learner mends the file in this way. That of a script may be the only copy of its settings.
+
+        if let Some(cause) = diagnose_config(context) {
+            // In a lab shell, this is how a learner repairs the file. But a script's file could be
+            // the only copy of its settings, so don't overwrite that.
             if context.has_no_shell() {
                 context.console.notice(format!(
                     "{cause} Nothing was changed. Fix or delete the file, then try again."
@@ -188,17 +194,18 @@ impl SimpleProgram for ConfigureCli {
                 "{cause} HSM Dojo is replacing the file with a new one."
             ));
         }
+
         match configure(&matches, &addresses, context) {
             Ok(()) => 0,
-            Err(words) => {
-                context.error_line(&words);
+            Err(message) => {
+                context.error_line(&message);
                 1
             }
         }
     }
 }
 
-/// The options that change nothing here, though they would on a real machine.
+/// Options that work on a real machine, but have no effect in the simulator.
 const NOT_SIMULATED: [&str; 6] = [
     "endpoint",
     "server-client-cert-file",
@@ -208,22 +215,22 @@ const NOT_SIMULATED: [&str; 6] = [
     "default-retry-mode",
 ];
 
-fn not_yet(notice: String, context: &mut ProgramContext) -> i32 {
+/// Prints a "not simulated" notice and returns the exit status.
+fn reject_unsupported(notice: String, context: &mut ProgramContext) -> i32 {
     context.console.not_simulated(notice);
     context.refuse(TABLE.name, "not-yet");
     1
 }
 
-/// Returns the addresses that the options name, or those of the cluster that they name.
+/// Returns the IP addresses given with `-a`, or looks up the HSMs of the cluster given with
+/// `--cluster-id`.
 ///
 /// # Errors
-/// The exit status, after the program has said what is wrong.
-fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
-    let id = matches
-        .get("cluster-id")
-        .filter(|_| matches.command() != REMOVE_CLUSTER.name);
-    let Some(id) = id else {
-        return Ok(matches.all("a").to_vec());
+/// Prints the error and returns the exit status if the lookup fails or both options are given.
+fn resolve_addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<String>, i32> {
+    let id = match matches.get("cluster-id") {
+        Some(id) if matches.command() != REMOVE_CLUSTER.name => id,
+        _ => return Ok(matches.all("a").to_vec()),
     };
     if !has_role(context) {
         context.error_line(NO_CREDENTIALS);
@@ -235,48 +242,49 @@ fn addresses(matches: &Matches, context: &mut ProgramContext) -> Result<Vec<Stri
         context.refuse(TABLE.name, "usage");
         return Err(2);
     }
+
     let world = lab_world_mut(context.world);
     world.settle();
-    let region = matches
-        .get("region")
-        .filter(|_| world.account().is_some())
-        .unwrap_or(REGION);
     world.cluster.select_id(id);
-    if let Some(record) = world.account().map(|account| account.selected_record()) {
-        let slots = record
-            .into_iter()
-            .flat_map(|record| &record.slots)
+    let mut addresses: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.clone())
+        .collect();
+
+    let Some(account) = world.account() else {
+        return match other_cluster(id, &world.cluster) {
+            None => Ok(addresses),
+            Some(notice) => Err(reject_unsupported(
+                notice + " Nothing was changed.",
+                context,
+            )),
+        };
+    };
+
+    // An HSM in an uninitialized cluster isn't a node yet, but it already has an IP address.
+    if let Some(record) = account.selected_record() {
+        let unclaimed = record
+            .slots
+            .iter()
             .filter(|slot| slot.phase == Phase::Unclaimed);
-        let ready = world
-            .cluster
-            .nodes()
-            .iter()
-            .map(|node| &node.eni_ip)
-            .chain(slots.map(|slot| &slot.address));
-        let addresses: Vec<_> = ready
-            .filter(|_| world.cluster.id() == id && region == REGION)
-            .cloned()
-            .collect();
-        if addresses.is_empty() {
-            context.error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
-            context.refuse(TABLE.name, "no-hsm");
-            return Err(1);
-        }
-        return Ok(addresses);
+        addresses.extend(unclaimed.map(|slot| slot.address.clone()));
     }
-    let cluster = &world.cluster;
-    match other_cluster(id, cluster) {
-        None => Ok(cluster
-            .nodes()
-            .iter()
-            .map(|node| node.eni_ip.clone())
-            .collect()),
-        Some(notice) => Err(not_yet(notice + " Nothing was changed.", context)),
+
+    let region = matches.get("region").unwrap_or(REGION);
+    let cluster_exists = world.cluster.id() == id && region == REGION;
+    if !cluster_exists || addresses.is_empty() {
+        context.error_line(&fill(inferred::CONFIGURE_NO_ACTIVE_HSM, &[("id", id)]));
+        context.refuse(TABLE.name, "no-hsm");
+        return Err(1);
     }
+    Ok(addresses)
 }
 
-/// Says why the configuration that is there cannot be changed.
-fn flaw(context: &ProgramContext) -> Option<String> {
+/// Explains why the existing configuration file is invalid. Returns `None` if it's valid or can't
+/// be read.
+fn diagnose_config(context: &ProgramContext) -> Option<String> {
     let path = context.flavour().cli_config();
     let bytes = context.read(path).ok()?;
     let error = Config::read(&String::from_utf8_lossy(bytes)).err()?;
@@ -287,7 +295,8 @@ fn flaw(context: &ProgramContext) -> Option<String> {
     })
 }
 
-/// Changes what the options name, and leaves all other members of the file as they are. No HSM is asked.
+/// Applies the options to the configuration file and leaves its other fields unchanged. This
+/// doesn't contact any HSM.
 fn configure(
     matches: &Matches,
     addresses: &[String],
@@ -295,74 +304,73 @@ fn configure(
 ) -> Result<(), String> {
     let flavour = context.flavour();
     let path = flavour.cli_config();
-    let text = context
+    let existing = context
         .read(path)
-        .map(|bytes| String::from_utf8_lossy(bytes).into_owned());
-    let usable = text
         .ok()
+        .map(|bytes| String::from_utf8_lossy(bytes).into_owned())
         .filter(|text| Config::read(text).is_ok())
         .and_then(|text| saved::parse(&text).ok());
-    let mut file = usable.unwrap_or_else(|| saved::write_tree(&config::cli(flavour, &[])));
-    let new = saved::write_tree(&config::cli(flavour, &[]))["clusters"][0].take();
+    let defaults = saved::write_tree(&config::cli(flavour, &[]));
+    let blank_entry = defaults["clusters"][0].clone();
+    let mut file = existing.unwrap_or(defaults);
+
     if let Some(entries) = file["clusters"].as_array_mut() {
-        change_clusters(entries, new, matches, addresses)
+        change_clusters(entries, blank_entry, matches, addresses)
             .inspect_err(|_| context.refuse(TABLE.name, "several-clusters"))?;
     }
-    for (option, member) in [
+    for (option, field) in [
         ("log-type", "log_type"),
         ("log-level", "log_level"),
         ("log-rotation", "log_interval"),
         ("log-file", "log_file"),
     ] {
-        if let Some(given) = matches.get(option) {
-            file["logging"][member] = given.into();
+        if let Some(value) = matches.get(option) {
+            file["logging"][field] = value.into();
         }
     }
-    let (at, user, now) = (context.resolve(path), context.user.clone(), context.now());
-    let written =
-        context
-            .files_mut()
-            .write_as(&at, saved::write_indented(&file).into_bytes(), &user, now);
-    written.map_err(|_| {
+
+    let resolved = context.resolve(path);
+    let user = context.user.clone();
+    let now = context.now();
+    let bytes = saved::write_indented(&file).into_bytes();
+    let result = context.files_mut().write_as(&resolved, bytes, &user, now);
+    result.map_err(|_| {
         context.refuse(TABLE.name, "no-permission");
         fill(inferred::CONFIGURE_DENIED, &[("path", path)])
     })
 }
 
-/// Changes the list of the clusters. `new` is an entry without an address.
+/// Adds, removes, or updates an entry in the file's `clusters` array. A new entry starts out as
+/// `blank_entry`.
 fn change_clusters(
     entries: &mut Vec<saved::Value>,
-    new: saved::Value,
+    blank_entry: saved::Value,
     matches: &Matches,
     addresses: &[String],
 ) -> Result<(), String> {
     let id = matches.get("cluster-id").unwrap_or_default();
-    let hosts = |entry: &saved::Value| {
-        let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
-        servers
-            .filter_map(|server| server["hostname"].as_str().map(str::to_owned))
-            .collect::<Vec<_>>()
-    };
-    let is_named = |entry: &saved::Value| entry["cluster"]["cluster_id"] == id;
+    let has_id = |entry: &saved::Value| entry["cluster"]["cluster_id"] == id;
     if matches.command() == REMOVE_CLUSTER.name {
         let index = entries
             .iter()
-            .position(is_named)
+            .position(has_id)
             .ok_or_else(|| fill(inferred::CLI_NO_CLUSTER, &[("id", id)]))?;
         entries.remove(index);
         return Ok(());
     }
+
     let index = if matches.command() == ADD_CLUSTER.name {
-        // An entry that names no HSM yet, or those of this cluster, becomes that of this cluster.
-        let is_its = |entry: &saved::Value| {
-            hosts(entry)
-                .iter()
-                .all(|host| host == NO_ADDRESS || addresses.contains(host))
+        // Reuse an entry that lists no HSMs yet, or only HSMs in this cluster.
+        let is_reusable = |entry: &saved::Value| {
+            let servers = entry["cluster"]["servers"].as_array().into_iter().flatten();
+            servers
+                .filter_map(|server| server["hostname"].as_str())
+                .all(|host| host == NO_ADDRESS || addresses.iter().any(|address| address == host))
         };
         entries
             .iter()
-            .position(is_named)
-            .or_else(|| entries.iter().position(is_its))
+            .position(has_id)
+            .or_else(|| entries.iter().position(is_reusable))
             .unwrap_or(entries.len())
     } else if entries.len() > 1 {
         return Err(SEVERAL_CLUSTERS.to_owned());
@@ -370,34 +378,37 @@ fn change_clusters(
         0
     };
     if index == entries.len() {
-        entries.push(new);
+        entries.push(blank_entry);
     }
     change_cluster(&mut entries[index]["cluster"], matches, addresses);
     Ok(())
 }
 
-/// Changes the member `cluster` of a file that [`Config::read`] has accepted.
+/// Applies the options to one entry's `cluster` object. The file must have passed [`Config::read`].
 fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[String]) {
     if !addresses.is_empty() {
-        // The id of an earlier call may be that of another cluster.
-        cluster
-            .as_object_mut()
-            .filter(|_| matches.has("a"))
-            .map(|members| members.shift_remove("cluster_id"));
+        // A cluster ID from an earlier run might not match the new addresses.
+        if matches.has("a")
+            && let Some(fields) = cluster.as_object_mut()
+        {
+            fields.shift_remove("cluster_id");
+        }
         cluster["servers"] =
             Config::servers_member(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
     }
-    for (option, member) in [
+
+    for (option, field) in [
         ("hsm-ca-cert", "hsm_ca_file"),
         ("cluster-id", "cluster_id"),
         (CLIENT_CERTIFICATE.name, CLIENT_FILES[0]),
         (CLIENT_KEY.name, CLIENT_FILES[1]),
     ] {
-        if let Some(given) = matches.get(option) {
-            cluster[member] = given.into();
+        if let Some(value) = matches.get(option) {
+            cluster[field] = value.into();
         }
     }
-    for (option, member, is_on) in [
+
+    for (option, field, value) in [
         (
             "disable-key-availability-check",
             "disable_key_availability_check",
@@ -418,7 +429,7 @@ fn change_cluster(cluster: &mut saved::Value, matches: &Matches, addresses: &[St
             if !cluster["options"].is_object() {
                 cluster["options"] = saved::Value::Null;
             }
-            cluster["options"][member] = is_on.into();
+            cluster["options"][field] = value.into();
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The Key Management Utility as a program of a machine: it gives the utility the state of the client daemon.
+//! Runs KMU as a program on an emulated machine, and supplies the state of the client daemon.
 
 use std::ops::Range;
 
@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::{explain_trust_anchor, lab_world, lab_world_mut};
 use crate::host::client::daemon;
 
-/// The utility.
+/// A running `key_mgmt_util` process.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct KeyMgmtUtil {
@@ -27,11 +27,13 @@ pub struct KeyMgmtUtil {
 
 impl Run for KeyMgmtUtil {
     fn handle(&mut self, event: Event, context: &mut ProgramContext) -> Outcome {
-        let (mut console, has_no_shell) = (Console::default(), context.has_no_shell());
+        let mut console = Console::default();
+        let has_no_shell = context.has_no_shell();
         let world = lab_world_mut(context.world);
-        // The machine of a script is taken to run the daemon.
+        // When a script runs KMU directly, assume that the daemon is running.
         let daemon = daemon::select_cluster(world, has_no_shell, self.kmu.servers());
         let cannot_start = matches!(event, Event::Started(_)) && daemon == kmu::Daemon::Lost;
+
         let network = Network {
             cluster: &mut world.cluster,
             clock: &mut world.clock,
@@ -46,6 +48,7 @@ impl Run for KeyMgmtUtil {
                 console: &mut console,
             },
         );
+
         if cannot_start {
             console.explain(explain_trust_anchor(world));
         }
@@ -64,25 +67,32 @@ impl Interactive for KeyMgmtUtil {
     }
 
     fn passwords(&self, line: &str, view: View) -> Vec<Range<usize>> {
-        let own = kmu::table::passwords(line);
-        // People type the logins of the other tools here, too.
-        match own.is_empty() {
-            true if line.contains("--") => dojo_cluster::cloudhsm_cli::line::passwords(line),
-            true if !line.contains(" -") => cmu::passwords(line, &lab_world(view.world).cluster),
-            _ => own,
+        let passwords = kmu::table::passwords(line);
+        if !passwords.is_empty() {
+            return passwords;
+        }
+
+        // Learners also type CloudHSM CLI and CMU login commands here by mistake.
+        if line.contains("--") {
+            dojo_cluster::cloudhsm_cli::line::passwords(line)
+        } else if line.contains(" -") {
+            Vec::new()
+        } else {
+            cmu::passwords(line, &lab_world(view.world).cluster)
         }
     }
 
     fn recorded(&self, line: &str, view: View) -> Option<String> {
-        Some(super::with_stand_ins(self, line, view))
+        Some(super::redact_passwords(self, line, view))
     }
 
     fn complete(&self, line: &str, _view: View) -> Vec<String> {
-        let words = if self.kmu.input_kind() == Some(InputKind::Command) {
-            kmu::table::complete(line)
-        } else {
-            Vec::new()
-        };
-        words.into_iter().map(str::to_owned).collect()
+        if self.kmu.input_kind() != Some(InputKind::Command) {
+            return Vec::new();
+        }
+        kmu::table::complete(line)
+            .into_iter()
+            .map(str::to_owned)
+            .collect()
     }
 }

@@ -1,4 +1,8 @@
-//! The tools of the cluster as programs of a machine.
+//! Adapters that run the HSM tools and the AWS CLI as programs on an emulated machine.
+//!
+//! The tools in `dojo-cluster` know nothing about machines. Each adapter takes the lab's [`World`]
+//! from the program context, gives its tool access to the clusters, and forwards the tool's output.
+//! `configure` and `configure-cli` mostly edit files on the machine, so they're implemented here.
 
 mod aws;
 mod cloudhsm_cli;
@@ -18,8 +22,7 @@ use dojo_base::{
 use dojo_cluster::{
     aws_cli,
     cloudhsm_cli::{self as cli, Environment},
-    cmu, kmu,
-    secret::{self, Secret},
+    cmu, kmu, secret,
 };
 use dojo_machine::{Code, Installed, Interactive, ProgramContext, View};
 
@@ -36,10 +39,10 @@ const KMU: Installed = Installed::file("kmu", kmu::PROGRAM);
 const AWS: Installed = Installed::linux("aws", &[aws_cli::PROGRAM]);
 const AWS_ON_WINDOWS: Installed = Installed::windows("windows-aws", &[aws_cli::PROGRAM]);
 
-/// How a shell finds the tools.
+/// The names that a shell can run the tools by, with their program IDs.
 pub const INSTALLED: &[Installed] = &[CMU, CONFIGURE, CLI, CONFIGURE_CLI, KMU, AWS, AWS_ON_WINDOWS];
 
-/// The code of the tools.
+/// The code for CMU, CloudHSM CLI, and their configure tools, which the web app loads as a group.
 pub static TOOL_CODE: &[Code] = &[
     Code::of::<CloudhsmMgmtUtil>(CMU.id),
     Code::of::<configure::Configure>(CONFIGURE.id),
@@ -47,27 +50,28 @@ pub static TOOL_CODE: &[Code] = &[
     Code::of::<configure_cli::ConfigureCli>(CONFIGURE_CLI.id),
 ];
 
-/// The code of the tools that come last: KMU, and the AWS CLI with the service behind it.
+/// The code for KMU and the AWS CLI, including the simulated AWS services. The web app loads this
+/// group last.
 pub static LATE_CODE: &[Code] = &[
     Code::of::<KeyMgmtUtil>(KMU.id),
     Code::of::<aws::Aws>(AWS.id),
     Code::of::<aws::Aws>(AWS_ON_WINDOWS.id),
 ];
 
-/// The programs that run without a shell, as scripts start them.
+/// A program that can run on its own, without a shell, the way a script would start it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tool {
-    /// `cloudhsm_mgmt_util`.
+    /// CloudHSM Management Utility, `cloudhsm_mgmt_util`.
     Cmu,
-    /// `configure`.
+    /// The Client SDK 3 configure tool, `configure`.
     Configure,
-    /// `cloudhsm-cli`.
+    /// CloudHSM CLI, `cloudhsm-cli`.
     Cli,
-    /// `configure-cli`.
+    /// The configure tool for CloudHSM CLI, `configure-cli`.
     ConfigureCli,
-    /// `key_mgmt_util`.
+    /// Key Management Utility, `key_mgmt_util`.
     Kmu,
-    /// `aws`.
+    /// The AWS CLI, `aws`.
     Aws,
 }
 
@@ -84,72 +88,78 @@ impl Tool {
     }
 }
 
-const OWN_WORLD: &str = "only the world of a lab has the tools";
+const WRONG_WORLD: &str = "the HSM tools should only be installed in a lab's world";
 
-/// Returns the world of a tool as what it is.
+/// Downcasts the world that a program runs in to the lab's [`World`].
 fn lab_world(world: &dyn dojo_machine::World) -> &World {
-    <dyn Any>::downcast_ref(world).expect(OWN_WORLD)
+    <dyn Any>::downcast_ref(world).expect(WRONG_WORLD)
 }
 
-/// Returns the same, to be changed.
 fn lab_world_mut(world: &mut dyn dojo_machine::World) -> &mut World {
-    <dyn Any>::downcast_mut(world).expect(OWN_WORLD)
+    <dyn Any>::downcast_mut(world).expect(WRONG_WORLD)
 }
 
-/// Returns true while a tool asks for a password, and does not show it.
-fn hides_entry(tool: &dyn Interactive, view: View) -> bool {
-    matches!(tool.waiting(view), Waiting::Line(prompt) | Waiting::Keyboard(prompt) if !prompt.echoes())
-}
-
-/// Returns a line for a tool with a stand-in for each password.
-fn with_stand_ins(tool: &dyn Interactive, line: &str, view: View) -> String {
-    let World { salt, cluster, .. } = lab_world(view.world);
-    // People type a password alone where they expect a hidden prompt. With a digit it is no command.
-    let (word, mut users) = (
-        line.trim(),
-        cluster.nodes().iter().flat_map(|node| node.hsm().users()),
-    );
-    let is_no_command = word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
-    let typed = Secret::new(salt, word);
-    match hides_entry(tool, view) {
-        false if is_no_command && users.any(|user| user.has_password(&typed)) => {
-            secret::stand_in(salt, word)
-        }
-        true => secret::stand_in(salt, line),
-        false => secret::with_stand_ins(salt, line, tool.passwords(line, view)),
+/// Returns `true` if a tool is at a password prompt that doesn't echo input.
+fn is_at_hidden_prompt(tool: &dyn Interactive, view: View) -> bool {
+    match tool.waiting(view) {
+        Waiting::Line(prompt) | Waiting::Keyboard(prompt) => !prompt.echoes(),
+        _ => false,
     }
 }
 
-/// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the cluster doesn't accept it.
+/// Prepares a line for recording by replacing each password with a placeholder that contains its
+/// digest.
+fn redact_passwords(tool: &dyn Interactive, line: &str, view: View) -> String {
+    let world = lab_world(view.world);
+    if is_at_hidden_prompt(tool, view) {
+        return secret::stand_in(&world.salt, line);
+    }
+
+    // Learners sometimes type a password on its own because they expect a hidden prompt. Requiring
+    // a digit avoids redacting a command that happens to be someone's password.
+    let word = line.trim();
+    let cannot_be_command =
+        word.contains(|c: char| c.is_ascii_digit()) && !word.contains(['_', ' ']);
+    if cannot_be_command && world.is_user_password(word) {
+        return secret::stand_in(&world.salt, word);
+    }
+
+    secret::with_stand_ins(&world.salt, line, tool.passwords(line, view))
+}
+
+/// Explains what's wrong with the format of the client's `customerCA.crt`, if that's why the
+/// cluster doesn't accept it.
 fn explain_trust_anchor(world: &World) -> Option<String> {
     let path = world.instance.flavour.customer_ca();
-    let file = world
-        .instance
-        .bytes(path)
-        .filter(|_| !world.has_right_certificate())?;
+    let file = world.instance.bytes(path)?;
+    if world.has_right_certificate() {
+        return None;
+    }
     diagnosis::explain(path, file, Expected::Certificate)
 }
 
-/// Answers `--version` for a program of the Client SDK 5 of 2026. Returns false for any other arguments or machine.
-fn tells_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
+/// Handles `--version` for the 2026 release of a Client SDK 5 program. Returns `true` if it printed
+/// the version.
+fn try_print_version(program: &str, arguments: &[String], context: &mut ProgramContext) -> bool {
     if !matches!(arguments, [only] if only == "--version" || only == "-V") {
         return false;
     }
     match context.machine().era.versions().client_sdk {
-        // The tool's table has this version.
+        // The tool's own command table reports this version.
         ClientSdk::V5_8 => return false,
         ClientSdk::V5_17 => context.line(&format!("{program} 5.17.2")),
     }
     true
 }
 
-/// Returns the variables of CloudHSM CLI that a machine keeps for it. Damaged ones count as not set.
-pub fn environment(derived: &Value) -> Environment {
+/// Decodes the CloudHSM CLI variables that a machine stores alongside a process's environment.
+/// Corrupted data is treated as no variables.
+pub fn decode_environment(derived: &Value) -> Environment {
     saved::read_tree(derived).unwrap_or_default()
 }
 
-/// Returns them as the machine keeps them.
-pub fn derived(environment: &Environment) -> Value {
+/// Encodes CloudHSM CLI's variables for a machine to store. The inverse of [`decode_environment`].
+pub fn encode_environment(environment: &Environment) -> Value {
     if environment.is_empty() {
         Value::Null
     } else {
