@@ -1,4 +1,4 @@
-//! Changes from outside the terminals: edited files, and HSMs that the simulator changes.
+//! Changes that bypass the terminals: direct file edits, and simulated changes to HSMs.
 
 use dojo_base::console::Console;
 use dojo_machine::files::FileError;
@@ -6,10 +6,12 @@ use dojo_machine::files::FileError;
 use super::{Input, Lab};
 use crate::host::MachineId;
 
-/// Bytes of a file that is edited from outside. All of a lab has to fit into a browser's storage.
+/// The size limit, in bytes, for a file written with [`Input::PutFile`]. It's small because the
+/// whole lab has to fit in browser storage.
 pub const FILE_MAX: usize = 64 * 1024;
 
 impl Lab {
+    /// Handles [`Input::PutFile`] as an undoable change, and reports the outcome in a notice.
     pub(super) fn put_file(
         &mut self,
         machine: MachineId,
@@ -17,27 +19,30 @@ impl Lab {
         text: Option<String>,
         console: &mut Console,
     ) {
-        let (label, done, verb) = match text {
+        let (label, past_tense, verb) = match text {
             Some(_) => ("Edit", "Saved", "save"),
             None => ("Delete", "Deleted", "delete"),
         };
         if text.as_ref().is_some_and(|text| text.len() > FILE_MAX) {
-            return console.notice(format!(
+            console.notice(format!(
                 "Couldn't save {path}: the file is larger than the {FILE_MAX}-byte limit."
             ));
+            return;
         }
+
         let mut world = self.state.world.clone();
         match world.put_file(machine, path, text) {
             Ok(()) => {
                 self.push_undo(format!("{label} {path}"));
                 self.state.world = world;
-                console.notice(format!("{done} {path}. You can undo this."));
+                console.notice(format!("{past_tense} {path}. You can undo this."));
             }
             Err(error) => console.notice(format!("Couldn't {verb} {path}: {}.", reason(error))),
         }
     }
 
-    /// Changes the HSMs of the world, and says what has changed.
+    /// Handles [`Input::Fault`] or [`Input::AddHsm`] as an undoable change, and reports the outcome
+    /// in a notice.
     pub(super) fn change_hsms(&mut self, input: Input, console: &mut Console) {
         let mut world = self.state.world.clone();
         let outcome = match input {
@@ -45,9 +50,9 @@ impl Lab {
             _ => world.add_hsm(),
         };
         match outcome {
-            Ok(done) => {
-                console.notice(format!("{done}. You can undo this."));
-                self.push_undo(done);
+            Ok(description) => {
+                console.notice(format!("{description}. You can undo this."));
+                self.push_undo(description);
                 self.set_world(world);
             }
             Err(unchanged) => console.notice(format!("Nothing was changed: {}.", unchanged.why)),

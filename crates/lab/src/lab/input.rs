@@ -1,4 +1,4 @@
-//! What can happen to a lab.
+//! The inputs that a front end can pass to a lab.
 
 use std::fmt;
 
@@ -13,20 +13,21 @@ use crate::{
     host::{MachineId, NodeChange, World},
 };
 
-/// The most characters that a line can have, as in a Linux terminal. A longer line is rejected.
+/// The maximum number of characters in a line, as in a Linux terminal. Longer lines are rejected.
 pub const LINE_MAX: usize = 4095;
 
-/// Why a line can't be passed to a program in full. Running only part of it would be a different command.
+/// The reason that a line was rejected. Lines are never truncated, because running part of one
+/// would be a different command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LineError {
     /// The line has this many characters, which is more than [`LINE_MAX`].
     TooLong(usize),
-    /// The line contains a NUL character, which arguments, paths and passwords can't hold.
+    /// The line contains a NUL character, which isn't valid in arguments, paths, or passwords.
     Nul,
 }
 
 impl LineError {
-    /// Returns what's wrong with a line, if anything.
+    /// Validates a line, returning `None` if it's acceptable.
     pub fn of(line: &str) -> Option<Self> {
         let length = line.chars().count();
         if length > LINE_MAX {
@@ -43,7 +44,8 @@ impl fmt::Display for LineError {
             Self::TooLong(length) => {
                 write!(
                     f,
-                    "The line wasn't run because it has {length} characters. The limit is {LINE_MAX}."
+                    "The line wasn't run because it has {length} characters. The limit is \
+                     {LINE_MAX}."
                 )
             }
             Self::Nul => f.write_str("The line wasn't run because it contains a NUL character."),
@@ -51,72 +53,79 @@ impl fmt::Display for LineError {
     }
 }
 
-/// Something that happens to a lab.
+/// An action by the learner or the front end, passed to [`Lab::apply`](super::Lab::apply).
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// A line was submitted at the prompt.
+    /// The learner submitted a line at the prompt.
     Line(String),
-    /// A line was typed for the learner, to show the solution. It acts as a line does, but its mistakes are not
-    /// counted.
+    /// A line that **Show me** typed for the learner. It runs like any other line, but doesn't add
+    /// to the learner's command or mistake counts.
     Show(String),
-    /// A hint was asked for.
+    /// The learner asked for a hint. The lab only counts the request.
     Hint,
-    /// The learner says that the current step is done.
+    /// The learner declared the current step finished and wants it checked.
     Check,
-    /// Ctrl-C.
+    /// The learner pressed Ctrl-C.
     Interrupt,
-    /// Ctrl-D, or the end of a pipe.
+    /// The learner pressed Ctrl-D, or piped input ran out.
     EndOfInput,
-    /// The time that a program asked for has come.
+    /// The wake-up time that an [`Effect::WakeAt`](super::Effect::WakeAt) requested has arrived.
     Tick,
-    /// The wait for a change of the service is over: lab time moves on to this time, which is not time of the learner.
+    /// Skips ahead to this lab time, to avoid waiting for an AWS operation to finish. The skipped
+    /// time isn't added to the learner's elapsed time.
     WaitUntil(LabTime),
-    /// The Connect button: to the client instance without typing.
+    /// The learner chose **Connect**, which logs in to the client instance without a command.
     Connect,
-    /// An optional step of the lesson is left out. Holds its id.
+    /// Skips the optional lesson step with this ID.
     Skip(String),
-    /// A file of a machine is edited from outside, or removed if there is no text.
+    /// Writes or deletes a file on an emulated machine without going through a terminal.
     PutFile {
-        /// The machine.
+        /// The machine whose file system is changed.
         machine: MachineId,
-        /// Path as that machine writes it. A relative path begins at the learner's home.
+        /// The path, in that machine's syntax. A relative path starts at the learner's home
+        /// directory.
         path: String,
-        /// The text.
+        /// The new contents, or `None` to delete the file.
         text: Option<String>,
     },
-    /// The result of the file request of an effect: the file's bytes or digest, or no bytes if it was written.
+    /// The response to an effect that requested a file operation: the file's contents for a read,
+    /// its hash for a digest, or no bytes for a write.
     File(Result<Vec<u8>, FileFailure>),
-    /// The answer to the job of an effect. It counts for the program that waits for such a job now, if there is one.
+    /// A cryptographic job that the front end ran, and its output. It's ignored unless the
+    /// terminal's program is still waiting for that job.
     Job(Job, JobOutput),
-    /// The simulator changes an HSM: it fails, recovers, is in use by somebody else, or is removed.
+    /// Makes an HSM fail or recover, logs a user in or out from another session, or removes the
+    /// HSM.
     Fault {
-        /// Address of the HSM.
+        /// The HSM's IP address.
         address: String,
-        /// The change.
+        /// What to do to the HSM.
         change: NodeChange,
     },
-    /// The simulator adds an HSM to the cluster, from a backup of the first one.
+    /// Adds an HSM to the cluster, restored from a backup of the first one.
     AddHsm,
-    /// The last command is undone.
+    /// Restores the state from before the last command.
     Undo,
-    /// The command that was undone last is redone.
+    /// Reverses the most recent undo.
     Redo,
-    /// The lab starts over. This can be undone.
+    /// Returns the lab to its starting state. This can be undone.
     Reset,
-    /// Opens a shell in a terminal that doesn't exist yet. It's on the client instance, unless the first terminal of a
-    /// lesson is still on the learner's own computer.
+    /// Opens a shell in a terminal that doesn't exist yet. The shell is on the client instance,
+    /// unless the first terminal of a lesson is still on the laptop.
     OpenTerminal,
-    /// Closes a terminal other than the first. Its programs' HSM sessions end as if their process had been killed.
+    /// Closes a terminal other than the first. Its programs' HSM sessions end as if their process
+    /// had been killed.
     CloseTerminal,
-    /// Keeps the unsaved text of the terminal's editor, so that it's saved with the lab. The file doesn't change.
+    /// Stores the unsaved text in the terminal's editor, so that it's saved with the lab. The file
+    /// doesn't change.
     Draft(String),
-    /// Replaces the environment, for example with changes that another process made to a state file. New audit events
-    /// don't count as the learner's. This isn't recorded in an attempt.
+    /// Replaces the world, for example with changes that another process made to a state file. New
+    /// audit events aren't attributed to the learner, and the input isn't recorded in an attempt.
     ReplaceWorld(Box<World>),
 }
 
 impl Input {
-    /// Returns who the input comes from.
+    /// Classifies the input by who initiated it, for tracking lesson progress.
     pub(super) fn cause(&self) -> Cause {
         match self {
             Self::Show(_) => Cause::Demonstration,

@@ -1,4 +1,4 @@
-//! The lesson of a lab: its progress, its counts, and what an input means for it.
+//! The lesson side of a lab: queries about steps and hints, and updating progress after each input.
 
 use dojo_base::{
     console::{Console, Effect, PromptKind},
@@ -6,38 +6,35 @@ use dojo_base::{
 };
 
 use super::{FIRST_TERMINAL, Input, Lab, TerminalId, staging, state::State};
-use crate::{
-    course,
-    course::{
-        Aside, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation,
-        Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
-    },
+use crate::course::{
+    self, Cause, Counter, Document, Fact, Guide, Hints, Inline, Lesson, Note, Observation,
+    Progress, Quantifier, Scene, Situation, Step, StepState, Tally,
 };
 
 impl Lab {
-    /// Returns the lesson; `None` in the sandbox.
+    /// Returns the current lesson, or `None` in the sandbox.
     pub fn lesson(&self) -> Option<&Lesson> {
         self.lesson.as_deref()
     }
 
-    /// Returns the progress in the lesson.
+    /// Returns the learner's progress through the lesson, or `None` in the sandbox.
     pub fn progress(&self) -> Option<&Progress> {
         self.state.progress.as_ref()
     }
 
-    /// Returns the counts of the attempt at the lesson. Undo does not change them.
+    /// Returns the current attempt's elapsed time and counters. Undo doesn't roll these back.
     pub fn tally(&self) -> &Tally {
         &self.tally
     }
 
-    /// Returns true if every step of the lesson is reached, apart from optional ones.
+    /// Returns `true` if every required step is complete. Always `false` in the sandbox.
     pub fn is_complete(&self) -> bool {
         self.lesson()
             .zip(self.progress())
             .is_some_and(|(lesson, progress)| progress.is_complete(lesson))
     }
 
-    /// Returns the steps of the lesson with their states; empty in the sandbox.
+    /// Returns each step of the lesson with its state. The list is empty in the sandbox.
     pub fn steps(&self) -> Vec<(&Step, StepState)> {
         match (self.lesson(), self.progress()) {
             (Some(lesson), Some(progress)) => progress.states(lesson),
@@ -45,56 +42,63 @@ impl Lab {
         }
     }
 
-    /// Returns the step to do next.
+    /// Returns the step that the learner should do next, or `None` if there isn't one.
     pub fn current_step(&self) -> Option<&Step> {
         self.progress()?.current(self.lesson()?)
     }
 
-    /// Returns the situation of a terminal; `None` if the learner is where the current step begins.
+    /// Returns the situation that keeps the current step's normal solution from working in this
+    /// terminal, or `None` if the learner is on track.
     pub fn situation(&self, terminal: TerminalId) -> Option<&Situation> {
         self.lesson()?
             .situation(self.current_step()?, &self.state.scene(terminal))
     }
 
-    /// Returns the hints that hold now for the current step.
+    /// Returns the current step's hints that apply to this terminal. There are none during an exam.
     pub fn hints(&self, terminal: TerminalId) -> Hints<'_> {
-        let current = self
-            .lesson()
-            .zip(self.current_step())
-            .filter(|_| !self.is_exam());
-        current.map_or_else(Hints::default, |(lesson, step)| {
-            Hints::new(lesson, step, &self.state.scene(terminal))
-        })
+        match (self.lesson(), self.current_step()) {
+            (Some(lesson), Some(step)) if !self.is_exam() => {
+                Hints::new(lesson, step, &self.state.scene(terminal))
+            }
+            _ => Hints::default(),
+        }
     }
 
-    /// Returns the line that a guide types next in a terminal.
+    /// Returns the next line that **Show me** should type in this terminal, or `None` if it has
+    /// nothing left to type.
     pub fn guided_line(&self, terminal: TerminalId, guide: &mut Guide) -> Option<String> {
-        let step = self
-            .current_step()
-            .filter(|_| !self.waits_for_word(terminal));
+        let step = if self.waits_for_word(terminal) {
+            None
+        } else {
+            self.current_step()
+        };
         guide.next_line(self.lesson()?, step, &self.state.scene(terminal))
     }
 
-    /// Returns true if the current step lacks nothing but the learner's word that it is done.
+    /// Returns `true` if the current step's goal is met, and the learner only has to confirm it
+    /// with [`Input::Check`].
     pub fn waits_for_word(&self, terminal: TerminalId) -> bool {
         let current = self.lesson().zip(self.current_step());
         current.is_some_and(|(lesson, step)| lesson.ends_by_word(step))
             && self.missing(terminal, true).is_empty()
     }
 
-    /// Returns the steps just before the current one that were reached before their turn, so without their texts.
+    /// Returns the steps just before the current one that the learner completed early, and whose
+    /// instructions were therefore never displayed.
     pub fn steps_done_ahead(&self) -> Vec<&Step> {
-        self.lesson()
-            .zip(self.progress())
-            .map_or_else(Vec::new, |(lesson, progress)| progress.done_ahead(lesson))
+        match (self.lesson(), self.progress()) {
+            (Some(lesson), Some(progress)) => progress.done_ahead(lesson),
+            _ => Vec::new(),
+        }
     }
 
-    /// Returns true if a terminal asks for a passphrase, and the learner has used one that the lesson does not know.
+    /// Returns `true` if the terminal is prompting for an OpenSSL passphrase and the learner has
+    /// previously entered one that isn't in the lesson's solutions.
     pub fn asks_own_passphrase(&self, terminal: TerminalId) -> bool {
-        self.asks_passphrase(terminal) && self.tally.of(Counter::OwnPassphrases) > 0
+        self.is_at_passphrase_prompt(terminal) && self.tally.of(Counter::OwnPassphrases) > 0
     }
 
-    fn asks_passphrase(&self, terminal: TerminalId) -> bool {
+    fn is_at_passphrase_prompt(&self, terminal: TerminalId) -> bool {
         let is_hidden = self.prompt(terminal).is_some_and(|prompt| !prompt.echoes());
         is_hidden
             && self
@@ -102,68 +106,76 @@ impl Lab {
                 .is_some_and(|session| session.program() == "openssl")
     }
 
-    /// Returns why the current step is not reached: a sentence for each part of its goal that is missing. Nothing
-    /// before the learner has tried the step, unless the learner `asks`. An examination does not say what it is.
-    pub fn missing(&self, terminal: TerminalId, asks: bool) -> Vec<Vec<Inline>> {
-        match self.missing_parts(terminal, asks) {
-            parts if !self.is_exam() || parts.is_empty() => parts,
-            _ => asks
-                .then(|| {
-                    vec![Inline::Words(
-                        "You haven't reached the goal yet.".to_owned(),
-                    )]
-                })
-                .into_iter()
-                .collect(),
+    /// Explains why the current step isn't complete, with one sentence per unmet condition.
+    ///
+    /// The list is empty until the learner has tried the step, unless the learner `requested` the
+    /// explanation. During an exam, a request gets only a generic sentence.
+    pub fn missing(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+        let sentences = self.missing_parts(terminal, requested);
+        if !self.is_exam() || sentences.is_empty() {
+            sentences
+        } else if requested {
+            let message = "You haven't reached the goal yet.".to_owned();
+            vec![vec![Inline::Words(message)]]
+        } else {
+            Vec::new()
         }
     }
 
-    /// Returns the same, also in an examination.
-    pub fn missing_parts(&self, terminal: TerminalId, asks: bool) -> Vec<Vec<Inline>> {
-        let (Some(lesson), Some(progress)) = (self.lesson(), self.progress()) else {
+    /// Like [`Lab::missing`], but lists the unmet conditions even during an exam.
+    pub fn missing_parts(&self, terminal: TerminalId, requested: bool) -> Vec<Vec<Inline>> {
+        let Some((lesson, progress)) = self.lesson().zip(self.progress()) else {
             return Vec::new();
         };
         let scene = self.state.scene(terminal);
-        let missing = progress.missing(lesson, &scene, asks);
+        let missing = progress.missing(lesson, &scene, requested);
         missing
             .into_iter()
-            .map(|said| course::filled_sentence(said, &scene))
+            .map(|sentence| course::filled_sentence(sentence, &scene))
             .collect()
     }
 
-    /// Returns a text of the lesson with what it leaves open filled in.
+    /// Replaces the placeholders in lesson text with their current values, such as the cluster ID.
     pub fn filled(&self, document: &Document, terminal: TerminalId) -> Document {
         course::filled_document(document, &self.state.scene(terminal))
     }
 
-    /// Returns the text of a step as it holds now: with the asides that hold, and with what it leaves open filled in.
+    /// Returns a step's instructions, followed by the asides whose conditions are currently met,
+    /// with all placeholders filled in.
     pub fn step_text(&self, step: &Step, terminal: TerminalId) -> Document {
         let scene = self.state.scene(terminal);
-        let holds = |aside: &&Aside| aside.when.is_reached(&scene, &|_| false);
-        let asides = step.asides.iter().filter(holds).map(|aside| &aside.text);
-        let blocks = [&step.text]
-            .into_iter()
-            .chain(asides)
-            .flat_map(|text| text.0.iter().cloned());
-        course::filled_document(&Document(blocks.collect()), &scene)
+        let mut blocks = step.text.0.clone();
+        for aside in &step.asides {
+            if aside.when.is_reached(&scene, &|_| false) {
+                blocks.extend_from_slice(&aside.text.0);
+            }
+        }
+        course::filled_document(&Document(blocks), &scene)
     }
 
-    /// Returns true if the current step asks the learner to find out what a part of a front end would show.
-    pub fn conceals(&self, part: &str) -> bool {
+    /// Returns `true` if the front end should hide a view (`users`, `audit`, or `picture`) because
+    /// it would give away what the current step asks the learner to find out.
+    pub fn conceals(&self, view: &str) -> bool {
         self.current_step()
-            .is_some_and(|step| step.conceals.iter().any(|concealed| concealed == part))
+            .is_some_and(|step| step.conceals.iter().any(|concealed| concealed == view))
     }
 
-    /// Returns a user and its password, if the learner was shown a solution that chose this password.
+    /// Returns the username and password that **Show me** set on the learner's behalf, as long as
+    /// that password is still in effect on every HSM.
     pub fn shown_password(&self) -> Option<(&str, &str)> {
         let lesson = self.lesson()?;
         let (name, password) = lesson.chooses.as_ref()?;
-        // A login with the password does not choose it.
-        let chooses = |line: &String| line.ends_with(password) && !line.starts_with("loginHSM");
-        let has_shown = |step: &Step| {
-            self.tally.of(Counter::Shown(&step.id)) > 0 && step.solution.iter().any(chooses)
-        };
-        lesson.steps.iter().find(|step| has_shown(step))?;
+
+        // A login command can also end with the password, but it doesn't set it.
+        let sets_password =
+            |line: &String| line.ends_with(password) && !line.starts_with("loginHSM");
+        let was_demonstrated = lesson.steps.iter().any(|step| {
+            self.tally.of(Counter::Shown(&step.id)) > 0 && step.solution.iter().any(sets_password)
+        });
+        if !was_demonstrated {
+            return None;
+        }
+
         let is_password = Fact::PasswordIs {
             name: name.clone(),
             password: password.clone(),
@@ -174,12 +186,14 @@ impl Lab {
             .then_some((name.as_str(), password.as_str()))
     }
 
-    /// Returns true if no line leads further, so that the learner needs undo or reset.
+    /// Returns `true` if no command can get the lesson back on track, so the learner has to undo or
+    /// start over.
     pub fn is_dead_end(&self, terminal: TerminalId) -> bool {
         self.dead_end(terminal).is_some()
     }
 
-    /// Returns the note on the dead end in which the lesson is. It depends on the present state only.
+    /// Returns the coach note for the dead end that the lesson is in, if any. This depends only on
+    /// the current state, not on earlier events.
     pub(super) fn dead_end(&self, id: TerminalId) -> Option<&Note> {
         let scene = self.state.scene(id);
         self.lesson()?
@@ -188,30 +202,32 @@ impl Lab {
             .find(|note| note.dead_end && note.when.is_reached(&scene, &|_| true))
     }
 
-    /// Adds to a count of the attempt. The sandbox has no attempts.
+    /// Adds to one of the attempt's counters. Does nothing in the sandbox.
     pub(super) fn count(&mut self, counter: Counter, amount: usize) {
         if self.start.lesson.is_some() {
             self.tally.add(counter, amount);
         }
     }
 
-    /// Counts a line that is submitted.
+    /// Updates the counters for a line that's about to be submitted.
     pub(super) fn count_line(&mut self, id: TerminalId, input: &Input) {
         let at_command = self
             .prompt(id)
             .is_some_and(|prompt| prompt.kind == PromptKind::Command);
         match input {
             Input::Line(line) if at_command && !line.trim().is_empty() => {
-                self.count(Counter::Commands, 1)
+                self.count(Counter::Commands, 1);
             }
-            Input::Line(line) if self.asks_passphrase(id) => {
-                let mut known = self
+            Input::Line(line) if self.is_at_passphrase_prompt(id) => {
+                let is_in_solution = self
                     .lesson
                     .iter()
                     .flat_map(|lesson| &lesson.steps)
-                    .flat_map(|step| &step.solution);
-                let is_own = !known.any(|known| known.strip_prefix("> ") == Some(line));
-                self.count(Counter::OwnPassphrases, usize::from(is_own));
+                    .flat_map(|step| &step.solution)
+                    .any(|solution_line| solution_line.strip_prefix("> ") == Some(line));
+                if !is_in_solution {
+                    self.count(Counter::OwnPassphrases, 1);
+                }
             }
             Input::Show(_) => {
                 if let Some(step) = self.current_step().map(|step| step.id.clone()) {
@@ -222,12 +238,16 @@ impl Lab {
         }
     }
 
-    /// Leaves an optional step out.
+    /// Skips a step as an undoable change. Does nothing if the step is required or already done.
     pub(super) fn skip(&mut self, step: &str, console: &mut Console) {
         let Some(lesson) = self.lesson() else { return };
-        let (Some(skipped), Some(before)) = (lesson.step(step), &self.state.progress) else {
+        let Some(skipped) = lesson.step(step) else {
             return;
         };
+        let Some(before) = &self.state.progress else {
+            return;
+        };
+
         let mut after = before.clone();
         after.skip(lesson, step);
         if after != *before {
@@ -238,8 +258,9 @@ impl Lab {
         }
     }
 
-    /// Finishes an input: updates the progress, and adds the effect for what the terminal waits for. Mistakes in a line
-    /// that was shown to the learner are not counted.
+    /// Does the work that follows every input: updates lesson progress, adds coach notes, and
+    /// appends the effect for whatever the terminal is now waiting for. Mistakes in a demonstration
+    /// aren't counted against the learner.
     pub(super) fn finish_input(
         &mut self,
         id: TerminalId,
@@ -248,8 +269,9 @@ impl Lab {
     ) -> Vec<Effect> {
         self.state.world.settle();
         let mut console = self.record_unsupported(console);
-        // A lesson has a note of its coach for this. The tools say only that the input is invalid.
-        let has_bad_name = |event: &_| {
+
+        // The tools only report that the input is invalid. In a lesson, a coach note explains why.
+        let is_bad_username = |event: &_| {
             matches!(
                 event,
                 ToolEvent::CommandRefused(Rejection {
@@ -258,33 +280,37 @@ impl Lab {
                 })
             )
         };
-        if self.lesson.is_none() && console.events().iter().any(has_bad_name) {
+        if self.lesson.is_none() && console.events().iter().any(is_bad_username) {
             console.notice(
-                "Usernames must be 1 to 31 characters long and contain only letters, digits, or underscores. Hyphens \
-                 and periods aren't allowed.",
+                "Usernames must be 1 to 31 characters long and contain only letters, digits, or \
+                 underscores. Hyphens and periods aren't allowed.",
             );
         }
+
         if let Some(Observation { reached, notes }) = self.observe(id, &mut console, cause) {
             if !reached.is_empty() {
                 console.ask(Effect::Progress);
             }
             for note in notes {
-                self.count(
-                    Counter::Note(&note),
-                    usize::from(cause != Cause::Demonstration),
-                );
+                if cause != Cause::Demonstration {
+                    self.count(Counter::Note(&note), 1);
+                }
                 if !self.is_exam() {
                     console.ask(Effect::Coach(note));
                 }
             }
-            self.count(Counter::Closed, usize::from(self.is_complete()));
+            if self.is_complete() {
+                self.count(Counter::Closed, 1);
+            }
         }
+
         let mut effects = console.into_effects();
-        effects.extend(self.waiting(id));
+        effects.extend(self.waiting_effect(id));
         effects
     }
 
-    /// Records the console's "not simulated" notices in the world, and returns the console with the same contents.
+    /// Records the console's "not simulated" notices in the world, and returns a console with the
+    /// same contents.
     fn record_unsupported(&mut self, console: Console) -> Console {
         let (effects, events) = console.into_parts();
         let mut console = Console::default();
@@ -294,11 +320,14 @@ impl Lab {
             }
             console.ask(effect);
         }
-        events.into_iter().for_each(|event| console.report(event));
+        for event in events {
+            console.report(event);
+        }
         console
     }
 
-    /// Lets the lesson look at what an input has led to, and makes the changes that reached steps bring about.
+    /// Checks an input's events and the new state against the lesson, then applies the scripted
+    /// changes that newly completed steps trigger. Returns `None` in the sandbox.
     fn observe(
         &mut self,
         id: TerminalId,
@@ -311,7 +340,9 @@ impl Lab {
             sessions,
             progress,
         } = &mut self.state;
-        let (session, progress) = (sessions.get(&id), progress.as_mut()?);
+        let session = sessions.get(&id);
+        let progress = progress.as_mut()?;
+
         if lesson.reads_output() {
             console.report_printed();
         }
@@ -321,14 +352,14 @@ impl Lab {
             &console.take_events(),
             cause,
         );
-        let is_reached = |step: &str| observation.reached.iter().any(|reached| reached == step);
+
         if !observation.reached.is_empty() {
-            staging::end_planned(lesson, is_reached, world);
-            let is_over = |step: &str| progress.done().contains(step);
+            let just_completed = |step: &str| observation.reached.iter().any(|id| id == step);
+            staging::clear_step_faults(lesson, just_completed, world);
             staging::apply_due(
                 lesson,
-                |after| after.is_some_and(is_reached),
-                is_over,
+                |after| after.is_some_and(just_completed),
+                |step| progress.done().contains(step),
                 world,
             );
             progress.mark_audit_read(&Scene { world, session });

@@ -1,14 +1,20 @@
-//! The interface of front ends: inputs go in, effects come out, and everything between is a plain value.
+//! The interface that front ends use to drive the simulator.
 //!
-//! A [`Lab`] is a world, the terminals that work on it, and the lesson with its progress. [`Lab::apply`] is
-//! deterministic: the same start, inputs and times give the same effects.
+//! A [`Lab`] holds a [`World`], the terminals that are open on it, and the learner's progress
+//! through a lesson. A front end creates one from a [`Start`], passes each [`Input`] to
+//! [`Lab::apply`], and carries out the [`Effect`]s that come back. The lab is deterministic: the
+//! same start, inputs, and timestamps always produce the same effects.
+//!
+//! Because all of its state is plain data, a lab can be saved at any point ([`Lab::save`] and
+//! [`SavedLab`]), and undo simply restores an earlier copy. A lab can also record its inputs as an
+//! [`Attempt`], which is replayed later to verify a result.
 
+mod chunked;
 pub mod chunks;
+mod custom_lesson;
 mod edits;
 mod input;
 mod lesson;
-mod own;
-mod parts;
 mod recording;
 mod save;
 pub mod staging;
@@ -19,7 +25,9 @@ mod undo;
 
 use std::rc::Rc;
 
+pub use chunked::{SavedParts, is_in_parts, named_chunks};
 pub use chunks::{ChunkKey, ChunkReader, ChunkWriter};
+pub use custom_lesson::{OWN_PREFIX, Own, Preparation};
 pub use dojo_base::console::{Editing, Effect, Prompt, PromptKind};
 use dojo_base::{
     clock::LabTime,
@@ -30,8 +38,6 @@ use dojo_cluster::assets::Certificates;
 pub use dojo_cluster::cloud::Fault;
 pub use edits::FILE_MAX;
 pub use input::{Input, LINE_MAX, LineError};
-pub use own::{OWN_PREFIX, Own, Preparation};
-pub use parts::{SavedParts, is_in_parts, named_chunks};
 pub use recording::{Attempt, Done, Outcome, Recorded};
 pub use save::{LoadError, SAVE_FORMAT, SavedLab};
 pub use state::Start;
@@ -43,102 +49,108 @@ use crate::{
     host::World,
 };
 
-/// The number of a terminal of a lab.
+/// Identifies a terminal within a lab. IDs count up from [`FIRST_TERMINAL`].
 pub type TerminalId = u32;
 
-/// The terminal that every lab begins with.
+/// The terminal that every lab starts with. It can't be closed.
 pub const FIRST_TERMINAL: TerminalId = 1;
 
-/// What runs cryptographic jobs in place. The page leaves them to its worker.
+/// The default job runner. Native builds run cryptographic jobs directly, but the web app sends
+/// them to a web worker.
 #[cfg(not(target_arch = "wasm32"))]
 const RUN_JOB: Option<fn(&Job) -> JobOutput> = Some(dojo_jobs::run);
 #[cfg(target_arch = "wasm32")]
 const RUN_JOB: Option<fn(&Job) -> JobOutput> = None;
 
-/// A world, its terminals, and the lesson with its progress.
+/// A running simulation: a world, its terminals, the lesson progress, and the undo history.
 #[derive(Clone, Debug)]
 pub struct Lab {
     start: Start,
     lesson: Option<Rc<Lesson>>,
-    /// Where the lesson is not one of the catalogue. It is saved with the lab.
-    own: Option<Rc<Own>>,
+    /// Set if the lesson isn't in the catalog, in which case it's saved with the lab.
+    custom_lesson: Option<Rc<Own>>,
     state: State,
     history: UndoHistory,
     tally: Tally,
-    /// The recorded attempts, the present one last; none unless the front end asks for them. It saves them apart.
+    /// The recorded attempts, ending with the current one. Empty unless the front end has turned on
+    /// recording. The front end saves them separately from the lab.
     attempts: Vec<Rc<Attempt>>,
-    /// The texts of the devices' certificates. The front end sets them. They are not saved, and undo and reset keep
-    /// them.
+    /// The HSMs' certificates, supplied by the front end. They aren't saved, and they survive undo
+    /// and reset.
     certificates: Option<Rc<Certificates>>,
     /// See [`Lab::set_real_time`]. It isn't saved.
     real_time: Option<u64>,
-    /// Runs the cryptographic jobs of programs. Without it the front end does.
+    /// Runs cryptographic jobs for programs. If `None`, the front end runs them.
     run_job: Option<fn(&Job) -> JobOutput>,
 }
 
 impl Lab {
-    /// Returns a lab at its start, with the lesson that the start names. The sandbox has none.
+    /// Creates a lab in its starting state. Pass the lesson that `start` names, or `None` for the
+    /// sandbox.
     ///
     /// # Panics
-    /// Where the lesson is missing or another one.
+    /// Panics if `lesson` isn't the lesson that `start` names.
     pub fn new(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        start.assert_own(lesson.as_deref());
-        let state = start.state(lesson.as_deref());
-        Self::in_state(start, lesson, state)
+        start.assert_lesson_matches(lesson.as_deref());
+        let state = start.initial_state(lesson.as_deref());
+        Self::with_state(start, lesson, state)
     }
 
     /// Like [`Lab::new`], but skips any commands that the lesson runs to set up its scenario.
     ///
     /// # Panics
-    /// As [`Lab::new`].
+    /// Panics if `lesson` isn't the lesson that `start` names.
     #[deprecated(note = "use `Lab::new`")]
     pub fn new_without_prelude(start: Start, lesson: Option<Rc<Lesson>>) -> Self {
-        start.assert_own(lesson.as_deref());
+        start.assert_lesson_matches(lesson.as_deref());
         let mut without_commands = lesson.as_deref().cloned();
         if let Some(lesson) = &mut without_commands {
             lesson
                 .changes
                 .retain(|change| !matches!(change.what, WorldChange::WasTyped(_)));
         }
-        let state = start.state(without_commands.as_ref());
-        Self::in_state(start, lesson, state)
+        let state = start.initial_state(without_commands.as_ref());
+        Self::with_state(start, lesson, state)
     }
 
-    fn in_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
-        let (history, tally, attempts) = (UndoHistory::default(), Tally::default(), Vec::new());
+    fn with_state(start: Start, lesson: Option<Rc<Lesson>>, state: State) -> Self {
         Self {
             start,
             lesson,
-            own: None,
+            custom_lesson: None,
             state,
-            history,
-            tally,
-            attempts,
+            history: UndoHistory::default(),
+            tally: Tally::default(),
+            attempts: Vec::new(),
             certificates: None,
             real_time: None,
             run_job: RUN_JOB,
         }
     }
 
-    /// Tells the lab the real Unix time, in seconds. A front end that serves real files calls this, because the dates
-    /// in real certificates come from the real clock, which can be months away from lab time.
+    /// Sets the real Unix time, in seconds. A front end that serves real files calls this, because
+    /// the dates in real certificates come from the real clock, which can be months away from lab
+    /// time.
     pub fn set_real_time(&mut self, unix_seconds: u64) {
         self.real_time = Some(unix_seconds);
     }
 
-    /// Hands the lab the texts of the devices' certificates. Without them `getCert` asks the learner to try again.
+    /// Supplies the HSMs' certificates. Until they're set, `getCert` asks the learner to retry.
     pub fn set_certificates(&mut self, certificates: Rc<Certificates>) {
         self.certificates = Some(certificates);
     }
 
-    /// Sets what runs the cryptographic jobs of programs. `None` leaves them to the front end, as the page does.
+    /// Sets the function that runs cryptographic jobs. With `None`, which is the default in the web
+    /// app, the lab returns [`Effect::RunJob`] and the front end runs the job.
     pub fn run_jobs_with(&mut self, run: Option<fn(&Job) -> JobOutput>) {
         self.run_job = run;
     }
 
-    /// Handles an input for a terminal. `at` is the present lab time; a time before the lab's own counts as now.
+    /// Handles one input to a terminal and returns the effects for the front end to carry out. `at`
+    /// is the current lab time. If it's earlier than the lab's clock, the clock stands still.
     ///
-    /// Opening or closing a terminal, keeping a draft and replacing the world take no time and have no effects.
+    /// Opening or closing a terminal, storing a draft, and replacing the world don't advance the
+    /// clock and return no effects.
     pub fn apply(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         match input {
             Input::OpenTerminal => self.open_terminal(terminal),
@@ -154,12 +166,13 @@ impl Lab {
         Vec::new()
     }
 
-    /// Handles an input that moves the clock and that the lesson reacts to.
+    /// Handles an input that advances the clock and is checked against the lesson.
     fn advance(&mut self, at: LabTime, terminal: TerminalId, input: Input) -> Vec<Effect> {
         let mut console = Console::default();
-        let input = self.permitted(input, &mut console);
+        let input = self.filter_input(input, &mut console);
         self.record_input(at, terminal, &input);
         self.set_clock(at);
+
         let cause = input.cause();
         match input {
             Input::Undo => self.undo(terminal, &mut console),
@@ -169,7 +182,9 @@ impl Lab {
             Input::WaitUntil(time) => self.state.world.clock = time.max(self.state.world.clock),
             Input::Hint => self.count(Counter::Hints, 1),
             Input::Check => {
-                self.count(Counter::Checks, usize::from(!self.waits_for_word(terminal)))
+                if !self.waits_for_word(terminal) {
+                    self.count(Counter::Checks, 1);
+                }
             }
             Input::PutFile {
                 machine,
@@ -179,36 +194,42 @@ impl Lab {
             Input::Fault { .. } | Input::AddHsm => self.change_hsms(input, &mut console),
             input => self.pass_to_program(terminal, input, &mut console),
         }
+
         let effects = self.finish_input(terminal, console, cause);
         self.record_outcome();
         effects
     }
 
-    /// Returns the input, or one that does nothing if it's an invalid line or help that an exam doesn't allow.
-    fn permitted(&self, input: Input, console: &mut Console) -> Input {
+    /// Replaces an invalid line, or a request for help during an exam, with an input that does
+    /// nothing, and prints a notice that explains why. Returns any other input unchanged.
+    fn filter_input(&self, input: Input, console: &mut Console) -> Input {
         if let Input::Line(line) | Input::Show(line) = &input
             && let Some(error) = LineError::of(terminals::first_line(line))
         {
             console.notice(error.to_string());
             return Input::WaitUntil(LabTime::default());
         }
+
         let is_help = matches!(
             input,
             Input::Show(_) | Input::Hint | Input::Undo | Input::Redo | Input::Reset
         );
-        if !(is_help && self.is_exam()) {
-            return input;
+        if is_help && self.is_exam() {
+            console.notice(
+                "You can't use \"Hint,\" \"Show me,\" \"Undo,\" \"Redo,\" or \"Start over\" during \
+                 an exam.",
+            );
+            return Input::WaitUntil(LabTime::default());
         }
-        console.notice("You can't use \"Hint,\" \"Show me,\" \"Undo,\" \"Redo,\" or \"Start over\" during an exam.");
-        Input::WaitUntil(LabTime::default())
+        input
     }
 
-    /// Returns true in an examination.
+    /// Returns `true` in exam mode, which disables hints, demonstrations, coach notes, and undo.
     pub fn is_exam(&self) -> bool {
         self.start.exam.is_some()
     }
 
-    /// Moves the clock forward, and counts the time that has passed.
+    /// Advances the clock to `at`, never backward, and adds the elapsed time to the tally.
     fn set_clock(&mut self, at: LabTime) {
         let clock = &mut self.state.world.clock;
         let before = *clock;
@@ -221,27 +242,30 @@ impl Lab {
         self.state.world.settle();
     }
 
-    /// Returns the effects that show what a terminal waits for now. If the lesson is at a dead end, the coach says so
-    /// again.
+    /// Returns the effects that a front end needs when it starts displaying a terminal, such as the
+    /// current prompt. If the lesson is at a dead end, the coach note about it is repeated.
     pub fn resume(&self, terminal: TerminalId) -> Vec<Effect> {
-        let dead_end = self
-            .dead_end(terminal)
-            .filter(|_| !self.is_exam())
-            .map(|note| Effect::Coach(note.id.clone()));
-        dead_end.into_iter().chain(self.waiting(terminal)).collect()
+        let mut effects = Vec::new();
+        if let Some(note) = self.dead_end(terminal)
+            && !self.is_exam()
+        {
+            effects.push(Effect::Coach(note.id.clone()));
+        }
+        effects.extend(self.waiting_effect(terminal));
+        effects
     }
 
-    /// Returns where the lab started.
+    /// Returns the parameters that the lab was created from.
     pub fn start(&self) -> &Start {
         &self.start
     }
 
-    /// Returns the world.
+    /// Returns the current state of the machines, the AWS account, and the clock.
     pub fn world(&self) -> &World {
         &self.state.world
     }
 
-    /// Applies [`Input::ReplaceWorld`].
+    /// Replaces the world without advancing the clock. Shorthand for [`Input::ReplaceWorld`].
     pub fn set_world(&mut self, world: World) {
         self.apply(
             self.world().clock,

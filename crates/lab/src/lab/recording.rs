@@ -1,6 +1,7 @@
-//! Attempts at a lesson, with their inputs. A lab at the same start that gets them again comes to the same end.
+//! Recording and replaying attempts at a lesson.
 //!
-//! Each attempt has its own list. `Start over` begins one, and an undo of that goes on with the one before.
+//! Replaying an attempt's inputs in a new lab with the same start reproduces its outcome. **Start
+//! over** begins a new attempt, and undoing that choice resumes the previous one.
 
 use std::{collections::BTreeSet, rc::Rc};
 
@@ -14,60 +15,65 @@ use dojo_base::{
 use dojo_cluster::{assets::Certificates, hsm::Client};
 use serde::{Deserialize, Serialize};
 
-use super::{FIRST_TERMINAL, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line};
+use super::{
+    FIRST_TERMINAL, Input, Lab, NodeChange, Start, TerminalId, terminals::first_line,
+    undo::Snapshot,
+};
 use crate::{
     course::Tally,
     host::{MachineId, Session},
 };
 
-/// One attempt at a lesson.
+/// A recording of one try at a lesson, with everything that's needed to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// Where its lab starts.
+    /// The parameters for creating the lab that the inputs apply to.
     pub start: Start,
-    /// Its number in that lab, from 1.
+    /// The attempt's sequence number within its lab, starting at 1.
     pub number: u32,
-    /// What has happened, in order.
+    /// The recorded inputs, oldest first.
     pub inputs: Vec<Rc<Recorded>>,
-    /// What has come of it so far.
+    /// The outcome as of the latest input.
     pub outcome: Outcome,
 }
 
-/// What an attempt has come to. A lab that is opened finds its attempt by it.
+/// A summary of how far an attempt has gotten. A reopened lab compares outcomes to find the attempt
+/// that it should resume.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// Lab time.
+    /// The lab time at which the summary was taken.
     pub clock: LabTime,
-    /// Its counts.
+    /// The elapsed time and the counts of commands, hints, and mistakes.
     pub tally: Tally,
-    /// Ids of the steps that were reached.
+    /// The IDs of the completed steps.
     pub done: BTreeSet<String>,
 }
 
-/// An input as it is recorded.
+/// One entry in an attempt's recording: an input, with its timing and its terminal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Recorded {
-    /// Microseconds of lab time since the lab had dealt with the one before.
+    /// The lab time since the previous input finished, in microseconds.
     pub after: u64,
-    /// Its terminal.
+    /// The terminal that received the input.
     pub terminal: TerminalId,
-    /// What has happened.
+    /// The input to replay.
     pub input: Done,
-    /// How often the same has followed.
+    /// How many more times the same input followed. Consecutive ticks are merged this way.
     #[serde(default, skip_serializing_if = "is_default")]
     pub again: u32,
-    /// The lab did not have the certificates of its devices yet.
+    /// Whether the input arrived before the front end had supplied the HSMs' certificates.
     #[serde(default, skip_serializing_if = "is_default")]
     pub early: bool,
 }
 
-/// What has happened. Most are an [`Input`] of that name. A password for a tool is a stand-in with its digest.
+/// The saved form of an input. Most variants mirror the [`Input`] variant of the same name. An HSM
+/// password is replaced by a placeholder that contains its digest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[allow(missing_docs, reason = "`Input` explains those of the same name")]
+#[allow(missing_docs, reason = "undocumented variants mirror those of `Input`")]
 pub enum Done {
     Line(String),
-    /// A line that was not echoed.
+    /// A line that was entered at a prompt that doesn't echo, such as a password prompt.
     Hidden(String),
     Show(String),
     Hint,
@@ -75,7 +81,8 @@ pub enum Done {
     Interrupt,
     EndOfInput,
     Tick,
-    /// The job was answered for which the terminal waited. The answer follows from the job.
+    /// The job that the terminal was waiting for finished. Its output isn't recorded, because
+    /// replay can recompute it.
     Job,
     WaitUntil(LabTime),
     Connect,
@@ -90,23 +97,26 @@ pub enum Done {
     Open(MachineId),
     /// The terminal was closed.
     Close,
-    /// The learner has left the attempt for another one.
+    /// The learner switched to another attempt by starting over, or by undoing or redoing that.
     Leave,
-    /// Something has happened that is not recorded, so the attempt cannot be replayed.
+    /// Some inputs are missing from the recording here, so the attempt can't be replayed.
     Gap,
 }
 
-/// An input that changes nothing but the time. The lesson looks at the lab after it, as after any other.
-const WAIT: Done = Done::WaitUntil(LabTime::from_micros(0));
+/// An input that only advances the clock. As with any input, the lesson's goals are checked
+/// afterward.
+const NO_OP: Done = Done::WaitUntil(LabTime::from_micros(0));
 
 impl Attempt {
-    /// Inputs that are recorded of one attempt, with their repetitions. A lesson takes a few hundred.
+    /// The maximum number of inputs in one attempt, including repeats. A typical lesson needs a few
+    /// hundred.
     pub const INPUTS_MAX: usize = 20_000;
 
-    /// What they may weigh: about their bytes in a record. All of a browser's records share five million.
-    const WEIGHT_MAX: usize = 300_000;
+    /// The approximate size limit for one attempt's saved inputs, in bytes. Everything in browser
+    /// storage has to fit in about 5 MB.
+    const BYTES_MAX: usize = 300_000;
 
-    /// Returns the number of its inputs, with their repetitions.
+    /// Counts the inputs in a recording, including repeats.
     pub fn count(inputs: &[Rc<Recorded>]) -> usize {
         inputs.iter().fold(0, |count, recorded| {
             count
@@ -115,92 +125,118 @@ impl Attempt {
         })
     }
 
-    /// Returns true if it is the other attempt, or has gone on from there.
+    /// Returns `true` if this attempt has the same start as `other` and begins with all of its
+    /// inputs.
     pub fn continues(&self, other: &Self) -> bool {
-        let Some((last, before)) = other.inputs.split_last() else {
-            return self.start == other.start;
+        if self.start != other.start {
+            return false;
+        }
+        let Some((last, prefix)) = other.inputs.split_last() else {
+            return true;
         };
-        let goes_on = |own: &Rc<Recorded>| {
-            own.again >= last.again
-                && Recorded {
-                    again: last.again,
-                    ..(**own).clone()
-                } == **last
+        let Some(counterpart) = self.inputs.get(prefix.len()) else {
+            return false;
         };
-        self.start == other.start
-            && self.inputs.starts_with(before)
-            && self.inputs.get(before.len()).is_some_and(goes_on)
+
+        // The last entry of `other` may have been repeated more times since.
+        let with_same_repeats = Recorded {
+            again: last.again,
+            ..Recorded::clone(counterpart)
+        };
+        self.inputs.starts_with(prefix)
+            && counterpart.again >= last.again
+            && with_same_repeats == **last
     }
 
-    fn push(&mut self, recorded: Recorded) {
-        let weight: usize = self.inputs.iter().map(|recorded| recorded.weight()).sum();
-        let is_full = weight + recorded.weight() > Self::WEIGHT_MAX
+    /// Appends an entry, or marks a gap if the recording is full.
+    fn push(&mut self, entry: Recorded) {
+        let size: usize = self.inputs.iter().map(|entry| entry.estimated_size()).sum();
+        let is_full = size + entry.estimated_size() > Self::BYTES_MAX
             || Self::count(&self.inputs) + 1 >= Self::INPUTS_MAX;
-        let is_turn =
-            |one: &Recorded| matches!(one.input, Done::Tick) && one.after == 0 && !one.early;
-        match self.inputs.last_mut() {
-            Some(last) if is_full && matches!(last.input, Done::Gap) => {}
-            _ if is_full => self.inputs.push(Rc::new(Recorded {
-                input: Done::Gap,
-                ..recorded
-            })),
-            // A program that never ends has many turns.
-            Some(last)
-                if is_turn(last) && is_turn(&recorded) && last.terminal == recorded.terminal =>
-            {
-                *last = Rc::new(Recorded {
-                    again: last.again + 1,
-                    ..recorded
-                });
+        if is_full {
+            let ends_with_gap = self
+                .inputs
+                .last()
+                .is_some_and(|last| matches!(last.input, Done::Gap));
+            if !ends_with_gap {
+                self.inputs.push(Rc::new(Recorded {
+                    input: Done::Gap,
+                    ..entry
+                }));
             }
-            _ => self.inputs.push(Rc::new(recorded)),
+            return;
+        }
+
+        // A program that never exits produces a long run of ticks, so merge them into one entry.
+        if let Some(last) = self.inputs.last_mut()
+            && last.is_immediate_tick()
+            && entry.is_immediate_tick()
+            && last.terminal == entry.terminal
+        {
+            *last = Rc::new(Recorded {
+                again: last.again + 1,
+                ..entry
+            });
+        } else {
+            self.inputs.push(Rc::new(entry));
         }
     }
 }
 
 impl Recorded {
-    fn weight(&self) -> usize {
-        50 + match &self.input {
+    /// The approximate size of a saved entry without its text or file contents, in bytes.
+    const OVERHEAD_BYTES: usize = 50;
+
+    fn estimated_size(&self) -> usize {
+        let payload = match &self.input {
             Done::Line(text)
             | Done::Hidden(text)
             | Done::Show(text)
             | Done::PutFile(_, _, Some(text)) => text.len(),
             Done::File(Some(bytes)) => bytes.0.len(),
             _ => 0,
-        }
+        };
+        Self::OVERHEAD_BYTES + payload
+    }
+
+    fn is_immediate_tick(&self) -> bool {
+        matches!(self.input, Done::Tick) && self.after == 0 && !self.early
     }
 }
 
 impl Lab {
-    /// Records the attempts at the lesson of a lab that is at its start.
+    /// Turns on recording for a newly created lab. Does nothing in the sandbox.
     pub fn record_from_start(&mut self) {
         if self.lesson.is_some() {
             self.begin_attempt();
         }
     }
 
-    /// Records the attempts of a lab that was opened. `earlier` are those of any labs. Where none of them has led to
-    /// this state, the attempt begins with a gap.
+    /// Turns on recording for a reopened lab, resuming the attempt in `earlier` that led to its
+    /// current state. If none did, a new attempt begins with a gap. Attempts that belong to other
+    /// labs are ignored.
     pub fn record_after(&mut self, mut earlier: Vec<Rc<Attempt>>) {
         earlier.retain(|attempt| attempt.start == self.start);
         self.attempts = earlier;
         if self.lesson.is_some() {
-            self.find_attempt(self.attempts.len());
+            self.resume_attempt(self.attempts.len());
         }
     }
 
-    /// Returns the recorded attempts, the present one last.
+    /// Returns the recorded attempts, ending with the current one.
     pub fn attempts(&self) -> &[Rc<Attempt>] {
         &self.attempts
     }
 
-    /// Returns what the present attempt has come to.
+    /// Summarizes how far the current attempt has gotten.
     pub fn outcome(&self) -> Outcome {
         let mut done = self
             .progress()
             .map(|progress| progress.done().clone())
             .unwrap_or_default();
-        // The end of an examination is the learner's word that it is done, and it may come while the page is closed.
+
+        // The end of an exam confirms the last step. Time can run out while the web app is closed,
+        // so a step that only needs confirmation already counts as complete.
         if let Some(step) = self.current_step()
             && self.is_exam()
             && self
@@ -209,6 +245,7 @@ impl Lab {
         {
             done.insert(step.id.clone());
         }
+
         Outcome {
             clock: self.world().clock,
             tally: self.tally.clone(),
@@ -233,77 +270,77 @@ impl Lab {
         self.attempts.push(Rc::new(attempt));
     }
 
-    /// Goes on with the attempt that has led to the present state, among the first `count`.
-    fn find_attempt(&mut self, count: usize) {
-        let now = self.outcome();
-        match self.attempts[..count]
+    /// Resumes the attempt that led to the current state, searching only the first `count`
+    /// attempts. If there's no match, begins a new attempt with a gap.
+    fn resume_attempt(&mut self, count: usize) {
+        let outcome = self.outcome();
+        let matching = self.attempts[..count]
             .iter()
-            .rposition(|attempt| attempt.outcome == now)
-        {
-            Some(index) => {
-                let found = self.attempts.remove(index);
-                self.attempts.push(found);
-            }
-            None => {
-                self.begin_attempt();
-                self.record(FIRST_TERMINAL, Done::Gap);
-            }
+            .rposition(|attempt| attempt.outcome == outcome);
+        if let Some(index) = matching {
+            let attempt = self.attempts.remove(index);
+            self.attempts.push(attempt);
+        } else {
+            self.begin_attempt();
+            self.record(FIRST_TERMINAL, Done::Gap);
         }
     }
 
-    /// Goes to the attempt to which the state belongs since an input: a new one, or an earlier one.
-    pub(super) fn record_change_of_attempt(&mut self, terminal: TerminalId, is_new: bool) {
-        match self.attempts.len() {
-            0 => return,
-            _ if is_new => self.begin_attempt(),
-            count => self.find_attempt(count - 1),
+    /// Switches recording to a new attempt after a reset (`is_new`), or to an existing attempt
+    /// after a reset is undone or redone.
+    pub(super) fn switch_attempt(&mut self, terminal: TerminalId, is_new: bool) {
+        if self.attempts.is_empty() {
+            return;
         }
-        // Undo leaves the terminals open that the other attempt had.
+        if is_new {
+            self.begin_attempt();
+        } else {
+            self.resume_attempt(self.attempts.len() - 1);
+        }
+
+        // Undo keeps the other attempt's terminals open, so replay has to open them too.
         for id in self.terminals().skip(1).collect::<Vec<_>>() {
             let is_connected = self
                 .session(id)
                 .is_some_and(|session| session.is_connected());
-            self.record(
-                id,
-                Done::Open(if is_connected {
-                    MachineId::Instance
-                } else {
-                    MachineId::Laptop
-                }),
-            );
+            let machine = if is_connected {
+                MachineId::Instance
+            } else {
+                MachineId::Laptop
+            };
+            self.record(id, Done::Open(machine));
         }
-        self.record(terminal, WAIT);
+        self.record(terminal, NO_OP);
     }
 
-    /// Records an input before the lab handles it.
+    /// Records an input if recording is on. Call this before the lab handles the input.
     pub(super) fn record_input(&mut self, at: LabTime, terminal: TerminalId, input: &Input) {
         if self.attempts.is_empty() {
             return;
         }
+
         let waiting = self
             .session(terminal)
             .and_then(|session| session.waiting(self.world()));
-        let line = |line: &str| {
-            let line = first_line(line);
-            // Nobody reads a line while a program is busy, and it may be a password.
-            let reader = self
-                .session(terminal)
-                .filter(|_| matches!(waiting, Some(Waiting::Line(_))));
-            reader
-                .map(|session| session.recorded(line, self.world()))
-                .unwrap_or_default()
-        };
-        let within = |is_undo, done| {
-            self.history
-                .stays_in_attempt(is_undo)
-                .map_or(WAIT, |stays| if stays { done } else { Done::Leave })
-        };
-        let done = match (input, &waiting) {
-            (Input::Line(typed), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
-                Done::Hidden(line(typed))
+        let redact = |line: &str| match (self.session(terminal), &waiting) {
+            (Some(session), Some(Waiting::Line(_))) => {
+                session.recorded(first_line(line), self.world())
             }
-            (Input::Line(typed), _) => Done::Line(line(typed)),
-            (Input::Show(typed), _) => Done::Show(line(typed)),
+            // A busy program ignores the line. It could be a password, so leave out the text.
+            _ => String::new(),
+        };
+        let undo_or_redo = |next: Option<&Snapshot>, input| match next {
+            Some(snapshot) if snapshot.is_same_attempt() => input,
+            Some(_) => Done::Leave,
+            None => NO_OP,
+        };
+
+        let recorded = match (input, &waiting) {
+            (Input::Line(line), Some(Waiting::Line(prompt))) if !prompt.echoes() => {
+                Done::Hidden(redact(line))
+            }
+            (Input::Line(line), _) => Done::Line(redact(line)),
+            (Input::Show(line), _) => Done::Show(redact(line)),
             (Input::Hint, _) => Done::Hint,
             (Input::Check, _) => Done::Check,
             (Input::Interrupt, _) => Done::Interrupt,
@@ -311,7 +348,7 @@ impl Lab {
             (Input::Tick, Some(Waiting::Job(_))) if self.run_job.is_some() => Done::Job,
             (Input::Tick, _) => Done::Tick,
             (Input::Job(job, _), Some(Waiting::Job(awaited))) if job == awaited => Done::Job,
-            (Input::Job(..), _) => WAIT,
+            (Input::Job(..), _) => NO_OP,
             (Input::WaitUntil(time), _) => Done::WaitUntil(*time),
             (Input::Connect, _) => Done::Connect,
             (Input::Skip(step), _) => Done::Skip(step.clone()),
@@ -326,10 +363,11 @@ impl Lab {
             (Input::File(file), _) => Done::File(file.clone().ok().map(Bytes)),
             (Input::Fault { address, change }, _) => Done::Fault(address.clone(), change.clone()),
             (Input::AddHsm, _) => Done::AddHsm,
-            (Input::Undo, _) => within(true, Done::Undo),
-            (Input::Redo, _) => within(false, Done::Redo),
+            (Input::Undo, _) => undo_or_redo(self.history.next_undo(), Done::Undo),
+            (Input::Redo, _) => undo_or_redo(self.history.next_redo(), Done::Redo),
             (Input::Reset, _) => Done::Leave,
-            // A terminal is recorded when it actually opens or closes. The other two aren't replayed.
+            // A terminal is recorded when it actually opens or closes. Drafts and replaced worlds
+            // aren't replayed.
             (
                 Input::OpenTerminal
                 | Input::CloseTerminal
@@ -338,32 +376,29 @@ impl Lab {
                 _,
             ) => return,
         };
-        self.record_after_time(
-            at.micros().saturating_sub(self.world().clock.micros()),
-            terminal,
-            done,
-        );
+
+        let delay = at.micros().saturating_sub(self.world().clock.micros());
+        self.record_with_delay(delay, terminal, recorded);
     }
 
-    /// Records what takes no time.
-    pub(super) fn record(&mut self, terminal: TerminalId, done: Done) {
-        self.record_after_time(0, terminal, done);
+    /// Records an input that doesn't advance the clock.
+    pub(super) fn record(&mut self, terminal: TerminalId, input: Done) {
+        self.record_with_delay(0, terminal, input);
     }
 
-    fn record_after_time(&mut self, after: u64, terminal: TerminalId, input: Done) {
-        let early = self.certificates.is_none();
+    fn record_with_delay(&mut self, delay_micros: u64, terminal: TerminalId, input: Done) {
         if let Some(attempt) = self.attempts.last_mut() {
             Rc::make_mut(attempt).push(Recorded {
-                after,
+                after: delay_micros,
                 terminal,
                 input,
                 again: 0,
-                early,
+                early: self.certificates.is_none(),
             });
         }
     }
 
-    /// Records what the present attempt has come to.
+    /// Updates the current attempt's outcome to match the lab's state.
     pub(super) fn record_outcome(&mut self) {
         if let Some(mut attempt) = self.attempts.pop() {
             Rc::make_mut(&mut attempt).outcome = self.outcome();
@@ -371,7 +406,7 @@ impl Lab {
         }
     }
 
-    /// Returns the job for which a terminal waits.
+    /// Returns the cryptographic job that a terminal is waiting for, if any.
     pub fn awaited_job(&self, terminal: TerminalId) -> Option<Job> {
         match self.session(terminal)?.waiting(self.world())? {
             Waiting::Job(job) => Some(job),
@@ -379,20 +414,20 @@ impl Lab {
         }
     }
 
-    /// Handles a recorded input once. `job` is the awaited job with its answer, for [`Done::Job`].
+    /// Replays a recorded input once, regardless of its repeat count. For [`Done::Job`], the caller
+    /// runs the [awaited job](Lab::awaited_job) and passes it with its output in `job`.
     pub fn replay(
         &mut self,
         recorded: &Recorded,
         job: Option<(Job, JobOutput)>,
         certificates: &Rc<Certificates>,
     ) {
-        let (at, terminal) = (
-            self.world().clock.plus_micros(recorded.after),
-            recorded.terminal,
-        );
-        (self.certificates, self.run_job) =
-            ((!recorded.early).then(|| Rc::clone(certificates)), None);
+        let at = self.world().clock.plus_micros(recorded.after);
+        let terminal = recorded.terminal;
+        self.certificates = (!recorded.early).then(|| Rc::clone(certificates));
+        self.run_job = None;
         self.state.world.salt.takes_stand_ins = true;
+
         let input = match recorded.input.clone() {
             Done::Line(line) | Done::Hidden(line) => Input::Line(line),
             Done::Show(line) => Input::Show(line),
@@ -401,7 +436,7 @@ impl Lab {
             Done::Interrupt => Input::Interrupt,
             Done::EndOfInput => Input::EndOfInput,
             Done::Tick => Input::Tick,
-            Done::Job => job.map_or(Input::Tick, |(job, answer)| Input::Job(job, answer)),
+            Done::Job => job.map_or(Input::Tick, |(job, output)| Input::Job(job, output)),
             Done::WaitUntil(time) => Input::WaitUntil(time),
             Done::Connect => Input::Connect,
             Done::Skip(step) => Input::Skip(step),

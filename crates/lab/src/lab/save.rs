@@ -1,4 +1,4 @@
-//! The saved form of a lab and of its undo history.
+//! Saving a lab and its undo history as JSON, and validating them when they're loaded.
 
 use std::{fmt, rc::Rc};
 
@@ -10,7 +10,7 @@ use dojo_cluster::hsm::Client;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::{
-    Lab, Own, Start, parts,
+    Lab, Own, Start, chunked,
     state::State,
     undo::{Snapshot, UndoHistory},
 };
@@ -20,64 +20,66 @@ use crate::{
     host::World,
 };
 
-/// Version of the saved form in one text.
+/// The format version of a lab that's saved as a single JSON document without chunks.
 pub const SAVE_FORMAT: u32 = 1;
 
-/// Version of the saved form in parts, a head and chunks.
-pub(super) const PARTS_FORMAT: u32 = 2;
+/// The format version of a head whose audit logs and keys are in chunks.
+pub(super) const CHUNKED_FORMAT: u32 = 2;
 
-/// The latest version: like [`PARTS_FORMAT`], with backups in chunks too, and optionally bundled into one text.
+/// The latest format version. It extends [`CHUNKED_FORMAT`] with chunked backups and bundles.
 pub(super) const BACKUPS_FORMAT: u32 = 3;
 
-/// The saved form of a part of a lab.
+/// The saved form of a lab without chunks. `T` is either one state or an undo history.
 #[derive(Serialize, Deserialize)]
 struct Saved<S, T> {
     program: String,
     format: u32,
     start: S,
     state: T,
-    /// The first records have no counts.
+    /// Absent in labs that the earliest releases saved.
     #[serde(default)]
     tally: Tally,
-    /// The lesson, where it is not one of the catalogue.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    own: Option<Rc<Own>>,
+    /// The lesson itself, if it isn't in the catalog.
+    #[serde(rename = "own", default, skip_serializing_if = "Option::is_none")]
+    custom_lesson: Option<Rc<Own>>,
 }
 
-/// The fields that every version has.
+/// The fields that identify a saved file, which are the same in every format version.
 #[derive(Deserialize)]
-pub(super) struct SavedHead {
+pub(super) struct SavedHeader {
     pub program: String,
-    /// What the native program has saved that is no lab, such as a world that processes share.
+    /// Present only in files that aren't labs, such as the `hsm-dojo` command's state files.
     #[serde(default)]
     kind: Option<String>,
     pub format: u32,
 }
 
-const IN_PARTS: &str = "this is only part of a lab that was copied from a browser's storage. To get a complete file, \
-    open the lab in that browser and choose \"Export this lab\" in Settings";
+const MISSING_CHUNKS: &str = "this is only part of a lab that was copied from a browser's storage. \
+    To get a complete file, open the lab in that browser and choose \"Export this lab\" in \
+    Settings";
 
-/// Why a saved lab was not opened.
+/// The reason that a saved lab or undo history couldn't be loaded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LoadError {
-    /// Its text is too large, nested too deep, or not JSON.
+    /// The text is too large, too deeply nested, or not JSON.
     Unreadable(saved::Error),
-    /// It is JSON, and this program did not save it.
+    /// The text is valid JSON, but it isn't an HSM Dojo lab.
     Foreign,
-    /// It is the head of a lab in parts, without the parts.
+    /// The text is only the head of a chunked lab, and its chunks are stored elsewhere.
     InParts,
-    /// A later version of this program saved it, in this format.
+    /// The lab was saved by a newer release, in this format version.
     Newer(u32),
-    /// This program saved it, and it is damaged.
+    /// The lab is corrupted. The string describes the problem.
     Damaged(String),
 }
 
 impl LoadError {
-    /// Returns why a lab of this format version can't be read without its chunks, or `None` if it has none.
+    /// Returns the error for loading a lab of this format version without its chunks, or `None` if
+    /// the format is self-contained.
     pub fn of_format(format: u64) -> Option<Self> {
         match u32::try_from(format).unwrap_or(u32::MAX) {
             0..=SAVE_FORMAT => None,
-            PARTS_FORMAT | BACKUPS_FORMAT => Some(Self::InParts),
+            CHUNKED_FORMAT | BACKUPS_FORMAT => Some(Self::InParts),
             newer => Some(Self::Newer(newer)),
         }
     }
@@ -94,39 +96,41 @@ impl fmt::Display for LoadError {
             }
             Self::Unreadable(error) => write!(f, "this isn't an HSM Dojo lab: {error}"),
             Self::Foreign => write!(f, "this isn't an HSM Dojo lab"),
-            Self::InParts => f.write_str(IN_PARTS),
+            Self::InParts => f.write_str(MISSING_CHUNKS),
             Self::Newer(format) => {
                 write!(
                     f,
-                    "this lab was saved by a newer version of HSM Dojo (it uses format {format}, and this version \
-                     reads up to format {BACKUPS_FORMAT})"
+                    "this lab was saved by a newer version of HSM Dojo (it uses format {format}, \
+                     and this version reads up to format {BACKUPS_FORMAT})"
                 )
             }
-            Self::Damaged(what) => write!(f, "this lab is corrupted ({what})"),
+            Self::Damaged(problem) => write!(f, "this lab is corrupted ({problem})"),
         }
     }
 }
 
 impl std::error::Error for LoadError {}
 
-fn damaged(what: &str) -> LoadError {
-    LoadError::Damaged(what.to_owned())
+fn corrupted(problem: &str) -> LoadError {
+    LoadError::Damaged(problem.to_owned())
 }
 
-/// A saved lab that was read and checked. It can be looked at, saved again and quarantined without its lesson.
+/// A saved lab that has been parsed and validated, but not opened. You can inspect it, save it
+/// again, or keep it as a recovery copy without loading its lesson.
 #[derive(Clone, Debug)]
 pub struct SavedLab {
     pub(super) start: Start,
     pub(super) state: State,
     pub(super) tally: Tally,
-    pub(super) own: Option<Rc<Own>>,
+    pub(super) custom_lesson: Option<Rc<Own>>,
 }
 
 impl SavedLab {
-    /// Reads a saved lab. It carries its lesson, or the catalogue has that.
+    /// Parses and validates the output of [`Lab::save`].
     ///
     /// # Errors
-    /// [`LoadError`]; the text is not changed, so it can be quarantined.
+    /// Fails if the text isn't a complete, valid lab in a supported format, or if its lesson is
+    /// neither embedded nor in the catalog.
     pub fn read(text: &str) -> Result<Self, LoadError> {
         Self::read_tree(&saved::parse(text).map_err(LoadError::Unreadable)?)
     }
@@ -134,71 +138,63 @@ impl SavedLab {
     /// Like [`SavedLab::read`], for text that has already been parsed as JSON.
     ///
     /// # Errors
-    /// As for [`SavedLab::read`].
+    /// Fails for the same reasons as [`SavedLab::read`].
     pub fn read_tree(tree: &saved::Value) -> Result<Self, LoadError> {
-        if parts::is_bundle(tree) {
+        if chunked::is_bundle(tree) {
             return Self::read_bundle(tree);
         }
-        let Saved {
-            start,
-            state,
-            tally,
-            own,
-            ..
-        } = read::<State>(tree)?;
-        Self::checked(start, state, tally, own)
+        let lab = read::<State>(tree)?;
+        Self::validated(lab.start, lab.state, lab.tally, lab.custom_lesson)
     }
 
-    pub(super) fn checked(
+    pub(super) fn validated(
         start: Start,
         mut state: State,
         tally: Tally,
-        own: Option<Rc<Own>>,
+        custom_lesson: Option<Rc<Own>>,
     ) -> Result<Self, LoadError> {
-        match &own {
-            Some(own) if !own.has_start(&start) => {
-                return Err(damaged("the embedded lesson doesn't match the lab"));
+        if let Some(custom) = &custom_lesson {
+            if !custom.has_start(&start) {
+                return Err(corrupted("the embedded lesson doesn't match the lab"));
             }
-            None if start
-                .lesson
-                .as_deref()
-                .is_some_and(|id| Exercise::find(id).is_none()) =>
-            {
-                return Err(damaged("it refers to an unknown lesson"));
-            }
-            _ => {}
+        } else if let Some(id) = &start.lesson
+            && Exercise::find(id).is_none()
+        {
+            return Err(corrupted("it refers to an unknown lesson"));
         }
         if start.lesson.is_some() != state.progress.is_some() {
-            return Err(damaged("the saved progress doesn't match the lesson"));
+            return Err(corrupted("the saved progress doesn't match the lesson"));
         }
+
         state.serve_files();
-        match state.is_sound() {
-            true => Ok(Self {
-                start,
-                state,
-                tally,
-                own,
-            }),
-            false => Err(damaged("its terminal has no running program")),
+        if !state.is_valid() {
+            return Err(corrupted("its terminal has no running program"));
         }
+
+        Ok(Self {
+            start,
+            state,
+            tally,
+            custom_lesson,
+        })
     }
 
-    /// Returns where the lab started.
+    /// Returns the parameters that the lab was created from.
     pub fn start(&self) -> &Start {
         &self.start
     }
 
-    /// Returns the world.
+    /// Returns the saved state of the machines, the AWS account, and the clock.
     pub fn world(&self) -> &World {
         &self.state.world
     }
 
-    /// Returns the lesson that it carries.
+    /// Returns the embedded custom lesson or task, or `None` for a built-in lesson or the sandbox.
     pub fn own(&self) -> Option<&Rc<Own>> {
-        self.own.as_ref()
+        self.custom_lesson.as_ref()
     }
 
-    /// True if this client is one of the lab's own terminals.
+    /// Returns `true` if `client` is the process of one of the lab's terminals.
     pub fn has_terminal_of(&self, client: Client) -> bool {
         self.state
             .sessions
@@ -206,45 +202,60 @@ impl SavedLab {
             .any(|session| session.client() == client)
     }
 
-    /// Replaces the world. New audit events do not count as done by the learner.
+    /// Replaces the world without attributing its new audit events to the learner.
     pub fn set_world(&mut self, world: World) {
         self.state.set_world(world);
     }
 
-    /// Returns the lab as text to be saved.
+    /// Serializes the lab as JSON, like [`Lab::save`].
     pub fn save(&self) -> String {
-        write_lab(&self.start, &self.state, &self.tally, self.own.clone())
+        write_lab(
+            &self.start,
+            &self.state,
+            &self.tally,
+            self.custom_lesson.clone(),
+        )
     }
 
-    /// Opens the lab with the lesson that it carries, or else with the one that its start names.
+    /// Converts this into a running lab. Pass the built-in lesson that [`SavedLab::start`] names,
+    /// if any. An embedded custom lesson takes precedence over `lesson`.
     ///
     /// # Panics
-    /// Where the lesson is missing or another one.
+    /// Panics if the resulting lesson isn't the one that the start names.
     pub fn open(self, lesson: Option<Rc<Lesson>>) -> Lab {
         let Self {
             start,
             state,
             tally,
-            own,
+            custom_lesson,
         } = self;
-        let lesson = own.as_ref().map(|own| Rc::clone(own.lesson())).or(lesson);
-        start.assert_own(lesson.as_deref());
+        let lesson = custom_lesson
+            .as_ref()
+            .map(|custom| Rc::clone(custom.lesson()))
+            .or(lesson);
+        start.assert_lesson_matches(lesson.as_deref());
         Lab {
             tally,
-            own,
-            ..Lab::in_state(start, lesson, state)
+            custom_lesson,
+            ..Lab::with_state(start, lesson, state)
         }
     }
 }
 
 impl Lab {
-    /// Returns the lab as text to be saved, without its undo history ([`Lab::save_undo_history`]).
+    /// Serializes the lab as self-contained JSON, which [`SavedLab::read`] can load. Use
+    /// [`Lab::save_undo_history`] to save the undo history.
     pub fn save(&self) -> String {
-        write_lab(&self.start, &self.state, &self.tally, self.own.clone())
+        write_lab(
+            &self.start,
+            &self.state,
+            &self.tally,
+            self.custom_lesson.clone(),
+        )
     }
 
-    /// Returns the undo history as text to be saved beside the lab: the next `steps_max` snapshots for undo and for
-    /// redo.
+    /// Serializes up to `steps_max` undo steps and as many redo steps as JSON, which
+    /// [`Lab::load_undo_history`] can load.
     pub fn save_undo_history(&self, steps_max: usize) -> String {
         write(
             &self.start,
@@ -254,56 +265,52 @@ impl Lab {
         )
     }
 
-    /// Returns a notice that says where an earlier version may have saved a mask in place of a word. The
-    /// lab counts as whole from then on, so there is one notice at most.
+    /// Returns a warning if this lab was saved by an earlier release that masked anything that
+    /// looked like a password, which may have damaged its files or shell state. The lab is then
+    /// marked as intact, so the warning appears at most once.
     pub fn take_mask_notice(&mut self) -> Option<String> {
-        for snapshot in self
-            .history
-            .snapshots_mut()
-            .filter(|snapshot| !snapshot.state.world.whole)
-        {
-            Rc::make_mut(&mut snapshot.state).world.whole = true;
+        for snapshot in self.history.snapshots_mut() {
+            if !snapshot.state.world.whole {
+                Rc::make_mut(&mut snapshot.state).world.whole = true;
+            }
         }
-        let World {
-            whole,
-            instance,
-            laptop,
-            ..
-        } = &mut self.state.world;
-        if std::mem::replace(whole, true) {
+        let world = &mut self.state.world;
+        if world.whole {
             return None;
         }
-        let files = [instance.files.masked_paths(), laptop.files.masked_paths()]
-            .concat()
-            .join(", ");
+        world.whole = true;
+
+        let mut paths = world.instance.files.masked_paths();
+        paths.extend(world.laptop.files.masked_paths());
+        let files = paths.join(", ");
+
         let mut advice = String::new();
         if !files.is_empty() {
             advice += &format!(" Check these files and restore any missing text: {files}.");
         }
         if has_mask(saved::write(&self.state.sessions).as_bytes()) {
-            advice += " Check your shell variables and history, and press Ctrl-C to cancel any unfinished command.";
+            advice += " Check your shell variables and history, and press Ctrl-C to cancel any \
+                       unfinished command.";
         }
-        (!advice.is_empty()).then(|| {
-            format!(
-                "This lab was saved by an earlier version of HSM Dojo, which replaced anything that looked like a \
-                 password with {MASK}.{advice}"
-            )
-        })
+        if advice.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "This lab was saved by an earlier version of HSM Dojo, which replaced anything that \
+             looked like a password with {MASK}.{advice}"
+        ))
     }
 
-    /// Replaces the undo history by a saved one.
+    /// Replaces the undo history with one that [`Lab::save_undo_history`] saved. A history that's
+    /// older than the lab is ignored.
     ///
     /// # Errors
-    /// [`LoadError`], also if the history belongs to another lab. Nothing is changed then.
+    /// Fails without changing anything if the history is invalid or belongs to another lab.
     pub fn load_undo_history(&mut self, text: &str) -> Result<(), LoadError> {
         let tree = saved::parse(text).map_err(LoadError::Unreadable)?;
-        let Saved {
-            start,
-            state: history,
-            tally,
-            ..
-        } = read::<UndoHistory>(&tree)?;
-        self.replace_undo_history(&start, &tally, history)
+        let history = read::<UndoHistory>(&tree)?;
+        self.replace_undo_history(&history.start, &history.tally, history.state)
     }
 
     pub(super) fn replace_undo_history(
@@ -313,53 +320,66 @@ impl Lab {
         mut history: UndoHistory,
     ) -> Result<(), LoadError> {
         if *start != self.start {
-            return Err(damaged("the undo history belongs to another lab"));
+            return Err(corrupted("the undo history belongs to another lab"));
         }
-        // The lab has gone on since, so an undo would skip commands. The first records have no counts.
+        // A different tally means that the lab has moved on since the history was saved, so undo
+        // would skip commands. Histories from the earliest releases have no tally to compare.
         if *tally != self.tally && *tally != Tally::default() {
             return Ok(());
         }
+
         for snapshot in history.snapshots_mut() {
             Rc::make_mut(&mut snapshot.state).serve_files();
         }
-        let is_sound = |Snapshot { state, .. }: &Snapshot| {
-            state.is_sound() && state.progress.is_some() == self.state.progress.is_some()
+        let is_valid = |Snapshot { state, .. }: &Snapshot| {
+            state.is_valid() && state.progress.is_some() == self.state.progress.is_some()
         };
-        if !history.snapshots().all(is_sound) {
-            return Err(damaged("one of its terminals has no running program"));
+        if !history.snapshots().all(is_valid) {
+            return Err(corrupted("one of its terminals has no running program"));
         }
+
         history.renumber(self.history.last_number());
         self.history = history;
         Ok(())
     }
 }
 
-fn write_lab(start: &Start, state: &State, tally: &Tally, own: Option<Rc<Own>>) -> String {
-    if parts::needs_bundle(&state.world) {
-        parts::write_bundle(start, state, tally, own)
+fn write_lab(
+    start: &Start,
+    state: &State,
+    tally: &Tally,
+    custom_lesson: Option<Rc<Own>>,
+) -> String {
+    if chunked::needs_bundle(&state.world) {
+        chunked::write_bundle(start, state, tally, custom_lesson)
     } else {
-        write(start, state, tally, own)
+        write(start, state, tally, custom_lesson)
     }
 }
 
-fn write(start: &Start, state: &impl Serialize, tally: &Tally, own: Option<Rc<Own>>) -> String {
+fn write(
+    start: &Start,
+    state: &impl Serialize,
+    tally: &Tally,
+    custom_lesson: Option<Rc<Own>>,
+) -> String {
     let saved = Saved {
         program: PROGRAM.to_owned(),
         format: SAVE_FORMAT,
         start,
         state,
         tally: tally.clone(),
-        own,
+        custom_lesson,
     };
     saved::write(&saved)
 }
 
 fn read<T: DeserializeOwned>(tree: &saved::Value) -> Result<Saved<Start, T>, LoadError> {
-    let head: SavedHead = saved::read_tree(tree).map_err(|_| LoadError::Foreign)?;
-    if head.program != PROGRAM || head.kind.is_some() {
+    let header: SavedHeader = saved::read_tree(tree).map_err(|_| LoadError::Foreign)?;
+    if header.program != PROGRAM || header.kind.is_some() {
         return Err(LoadError::Foreign);
     }
-    if let Some(error) = LoadError::of_format(head.format.into()) {
+    if let Some(error) = LoadError::of_format(header.format.into()) {
         return Err(error);
     }
     saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))

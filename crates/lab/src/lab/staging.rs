@@ -1,7 +1,7 @@
 //! Applies a lesson's or drill's scripted changes to a preset world.
 //!
-//! Most changes are applied directly and leave no audit events. Scripted commands and logins from other clients are
-//! logged as usual.
+//! Most changes are applied directly and leave no audit events. Scripted commands and logins from
+//! other clients are logged as usual.
 
 use std::fmt;
 
@@ -23,63 +23,70 @@ use crate::{
 /// Simulated time between scripted commands, in microseconds.
 const TYPING_MICROS: u64 = 20_000_000;
 
-/// How many ticks a scripted command gets before it's interrupted. A custom lesson could contain an infinite loop.
-const TURNS_MAX: usize = 100;
+/// How many ticks a scripted command gets before it's interrupted. A custom lesson could contain an
+/// infinite loop.
+const TICKS_MAX: usize = 100;
 
-/// The name of the issuing certificate on today's pages (`docs/reference/cloudhsm-cli.md` 14).
+/// The issuing certificate's name in current AWS documentation
+/// (`docs/reference/cloudhsm-cli.md` 14).
 const NEW_CUSTOMER_CA: &str = "customerRootCA.crt";
 
-/// Makes the changes of a lesson that are due. `is_due` is given the step after which a change comes. A planned fault
-/// is left out if the step that it belongs to `is_over`.
+/// Applies the lesson's changes that are due.
+///
+/// `is_due` receives the ID of the step that triggers a change, or `None` for a change at the start
+/// of the lesson. A fault that lasts until a certain step is skipped if that step `is_completed`.
 pub(super) fn apply_due(
     lesson: &Lesson,
     is_due: impl Fn(Option<&str>) -> bool,
-    is_over: impl Fn(&str) -> bool,
+    is_completed: impl Fn(&str) -> bool,
     world: &mut World,
 ) {
-    let due = lesson
-        .changes
-        .iter()
-        .filter(|change| is_due(change.after.as_deref()));
-    for change in due.filter(|change| !change.until.as_deref().is_some_and(&is_over)) {
-        // The learner may have removed the HSM or user that a later change is about. The lesson continues without it.
-        _ = apply(change, world);
+    for change in &lesson.changes {
+        if is_due(change.after.as_deref()) && !change.until.as_deref().is_some_and(&is_completed) {
+            // The learner may have removed the HSM or user that the change refers to. The lesson
+            // continues without the change.
+            _ = apply(change, world);
+        }
     }
 }
 
-/// Ends what is left of the planned faults that belong to steps that are reached.
-pub(super) fn end_planned(lesson: &Lesson, is_reached: impl Fn(&str) -> bool, world: &mut World) {
-    for change in lesson
-        .changes
-        .iter()
-        .filter(|change| change.until.as_deref().is_some_and(&is_reached))
-    {
-        if let (WorldChange::HasFault(fault), Some(server)) = (&change.what, &change.server) {
+/// Clears any remaining faults that were meant to last only until a now-completed step.
+pub(super) fn clear_step_faults(
+    lesson: &Lesson,
+    is_completed: impl Fn(&str) -> bool,
+    world: &mut World,
+) {
+    for change in &lesson.changes {
+        if change.until.as_deref().is_some_and(&is_completed)
+            && let WorldChange::HasFault(fault) = &change.what
+            && let Some(server) = &change.server
+        {
             world.cluster.end_fault(server, fault);
         }
     }
 }
 
-/// Why a lesson's change couldn't be made.
+/// The reason that a lesson's scripted change couldn't be applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StagingError {
     /// The change is for every HSM, but the cluster has none.
     NoHsms,
-    /// The cluster has no HSM at this address.
+    /// The cluster has no HSM at this IP address.
     NoHsmAt(String),
-    /// This text doesn't describe a fault.
+    /// This string isn't a valid fault description.
     InvalidFault(String),
-    /// This text isn't a user type.
+    /// This string isn't a valid user type.
     InvalidUserType(String),
-    /// The change is about a user who doesn't exist.
+    /// The change refers to a user who doesn't exist.
     NoSuchUser(UserType, String),
     /// The user with this name exists but can't log in.
     LoginRejected(String),
-    /// This text doesn't describe a key.
+    /// This string isn't a valid key description.
     InvalidKey(String),
-    /// The key that this text describes has no owner on an HSM, or the HSM is full.
+    /// An HSM rejected the key with this description, because the owner doesn't exist or the HSM is
+    /// full.
     KeyRejected(String),
-    /// Something that this stage builds on is missing.
+    /// A prerequisite of this cluster setup stage is missing.
     Stage(Stage),
     /// The file at this path couldn't be written.
     File(String),
@@ -92,8 +99,8 @@ impl fmt::Display for StagingError {
             Self::NoHsmAt(address) => write!(f, "there's no HSM at {address}"),
             Self::InvalidFault(text) => write!(
                 f,
-                "\"{text}\" isn't a valid fault (use \"slow\", \"unreachable\", \"healthy\", or a planned fault that \
-                 starts with \"fails\" or \"drops\")"
+                "\"{text}\" isn't a valid fault (use \"slow\", \"unreachable\", \"healthy\", or a \
+                 planned fault that starts with \"fails\" or \"drops\")"
             ),
             Self::InvalidUserType(text) => write!(
                 f,
@@ -101,27 +108,31 @@ impl fmt::Display for StagingError {
             ),
             Self::NoSuchUser(user_type, name) => write!(
                 f,
-                "the {} user \"{name}\" doesn't exist; create the user with an earlier change that sets a password",
+                "the {} user \"{name}\" doesn't exist; create the user with an earlier change that \
+                 sets a password",
                 user_type_word(*user_type)
             ),
             Self::LoginRejected(name) => {
                 write!(
                     f,
-                    "\"{name}\" can't log in; the user is locked out, already logged in, or the appliance user"
+                    "\"{name}\" can't log in; the user is locked out, already logged in, or the \
+                     appliance user"
                 )
             }
             Self::InvalidKey(text) => write!(
                 f,
-                "key: couldn't create a key from \"{text}\"; check that the value has the form \"MATERIAL LABEL OWNER \
-                 NAME=VALUE\""
+                "key: couldn't create a key from \"{text}\"; check that the value has the form \
+                 \"MATERIAL LABEL OWNER NAME=VALUE\""
             ),
             Self::KeyRejected(text) => write!(
                 f,
-                "key: couldn't create a key from \"{text}\"; check that the owner exists and that the HSM isn't full"
+                "key: couldn't create a key from \"{text}\"; check that the owner exists and that \
+                 the HSM isn't full"
             ),
             Self::Stage(stage) => write!(
                 f,
-                "road: this scenario can't complete the \"{stage}\" stage; check that the stages it depends on come first"
+                "road: this scenario can't complete the \"{stage}\" stage; check that the stages \
+                 it depends on come first"
             ),
             Self::File(path) => write!(f, "file: couldn't write \"{path}\" on the client instance"),
         }
@@ -130,13 +141,14 @@ impl fmt::Display for StagingError {
 
 impl std::error::Error for StagingError {}
 
-/// Makes a change.
+/// Applies one scripted change to a world.
 ///
 /// # Errors
-/// The first problem. A change that's meant for several HSMs is still made on those where it's possible.
+/// Returns the first error that occurs. A change that targets several HSMs is still applied to the
+/// ones where it succeeds.
 pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
     match &change.what {
-        WorldChange::WasTyped(lines) => type_lines(lines, world),
+        WorldChange::WasTyped(lines) => run_script(lines, world),
         WorldChange::Lists(addresses) => {
             let addresses: Vec<&str> = addresses.iter().map(String::as_str).collect();
             for (path, text) in world.instance.configurations_for(&addresses) {
@@ -159,9 +171,9 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
             }
         }
         WorldChange::HasFile { name, text } => put_file(name, text.clone(), world)?,
-        WorldChange::HasKey(words) => {
-            let keys = keys::from_description(words, world)
-                .ok_or_else(|| StagingError::InvalidKey(words.clone()))?;
+        WorldChange::HasKey(description) => {
+            let keys = keys::from_description(description, world)
+                .ok_or_else(|| StagingError::InvalidKey(description.clone()))?;
             on_each_hsm(change, world, |address, world| {
                 let is_added = world
                     .cluster
@@ -169,7 +181,7 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
                 if is_added == Some(true) {
                     Ok(())
                 } else {
-                    Err(StagingError::KeyRejected(words.clone()))
+                    Err(StagingError::KeyRejected(description.clone()))
                 }
             })?;
         }
@@ -194,22 +206,12 @@ pub fn apply(change: &Change, world: &mut World) -> Result<(), StagingError> {
         } => {
             let user_type = parse_user_type(user_type)
                 .ok_or_else(|| StagingError::InvalidUserType(user_type.clone()))?;
-            on_each_hsm(
-                change,
-                world,
-                |address,
-                 World {
-                     cluster,
-                     salt,
-                     clock,
-                     ..
-                 }| {
-                    let changed = cluster.change_device(address, |hsm| {
-                        change_user(hsm, user_type, name, with, salt, *clock)
-                    });
-                    changed.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
-                },
-            )?;
+            on_each_hsm(change, world, |address, world| {
+                let result = world.cluster.change_device(address, |hsm| {
+                    change_user(hsm, user_type, name, with, &world.salt, world.clock)
+                });
+                result.unwrap_or_else(|| Err(StagingError::NoHsmAt(address.to_owned())))
+            })?;
         }
         WorldChange::TokensExpired => on_each_hsm(change, world, |address, world| {
             let later = world.clock.plus_micros(VALIDITY * 1_000_000);
@@ -228,14 +230,17 @@ fn put_file(path: &str, text: String, world: &mut World) -> Result<(), StagingEr
         .map_err(|_| StagingError::File(path.to_owned()))
 }
 
-/// Calls `act` with the address of every HSM that the change is for, even after one fails.
+/// Calls `action` with the IP address of every HSM that `change` targets, even after a call fails.
 fn on_each_hsm(
     change: &Change,
     world: &mut World,
-    mut act: impl FnMut(&str, &mut World) -> Result<(), StagingError>,
+    mut action: impl FnMut(&str, &mut World) -> Result<(), StagingError>,
 ) -> Result<(), StagingError> {
-    let all = world.cluster.nodes().iter().map(|node| node.eni_ip.clone());
-    let addresses: Vec<_> = all
+    let addresses: Vec<_> = world
+        .cluster
+        .nodes()
+        .iter()
+        .map(|node| node.eni_ip.clone())
         .filter(|ip| change.server.as_ref().is_none_or(|server| server == ip))
         .collect();
     if addresses.is_empty() {
@@ -244,9 +249,10 @@ fn on_each_hsm(
             .clone()
             .map_or(StagingError::NoHsms, StagingError::NoHsmAt));
     }
+
     let results: Vec<_> = addresses
         .iter()
-        .map(|address| act(address, world))
+        .map(|address| action(address, world))
         .collect();
     results.into_iter().collect()
 }
@@ -279,19 +285,23 @@ fn change_user(
     }
 }
 
-/// Types lines in a terminal of another person. Programs that still run at the end keep their device sessions. There
-/// are no certificates of devices, so the start of a lab does not depend on what a page has fetched.
-fn type_lines(lines: &[String], world: &mut World) {
+/// Runs commands on the client instance as if someone else had typed them. Programs that are still
+/// running afterward keep their HSM sessions.
+///
+/// The commands have no access to the HSMs' certificates, so a lab's starting state doesn't depend
+/// on what the web app has downloaded.
+fn run_script(lines: &[String], world: &mut World) {
     let mut session = Session::shell(Client::ELSEWHERE, MachineId::Instance, world);
     for line in lines {
         world.clock = world.clock.plus_micros(TYPING_MICROS);
         session.line(line, world, &mut Console::default());
-        for turn in 0..=TURNS_MAX {
+        for tick in 0..=TICKS_MAX {
             let Some(due) = session.due(world) else { break };
             world.clock = due;
-            match turn {
-                TURNS_MAX => session.interrupt(world, &mut Console::default()),
-                _ => session.tick(world, &mut Console::default()),
+            if tick == TICKS_MAX {
+                session.interrupt(world, &mut Console::default());
+            } else {
+                session.tick(world, &mut Console::default());
             }
         }
     }
@@ -306,26 +316,21 @@ mod tests {
     };
 
     #[test]
-    fn a_planned_fault_of_a_step_that_is_over_is_left_out() {
+    fn skips_fault_whose_step_is_already_completed() {
         let lesson = course::built_in("several-hsms").unwrap();
         let fault = "fails changePswd payments 1 invalid-input";
-        for over in [false, true] {
+        for retry_completed in [false, true] {
             let mut world = Preset::ThreeHsms.world(Flavour::Linux, 1);
-            let is_over = |step: &str| over && step == "retry";
+            let is_completed = |step: &str| retry_completed && step == "retry";
             apply_due(
                 &lesson,
                 |after| after == Some("repair"),
-                is_over,
+                is_completed,
                 &mut world,
             );
-            assert_eq!(
-                world
-                    .cluster
-                    .faults("10.0.1.12")
-                    .unwrap()
-                    .has_planned(fault),
-                !over
-            );
+
+            let faults = world.cluster.faults("10.0.1.12").unwrap();
+            assert_eq!(faults.has_planned(fault), !retry_completed);
         }
     }
 }

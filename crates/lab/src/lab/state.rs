@@ -1,4 +1,4 @@
-//! Where a lab starts, and the state that undo restores.
+//! A lab's starting parameters, and the mutable state that undo restores.
 
 use std::collections::BTreeMap;
 
@@ -16,32 +16,33 @@ use crate::{
     host::{Flavour, MachineId, Preset, Session, Software, World},
 };
 
-/// Where a lab starts. The same start gives the same lab.
+/// The parameters that determine a lab's starting state. Equal values produce identical labs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Start {
-    /// Id of the lesson or drill; `None` in the sandbox.
+    /// The ID of the lesson or drill, or `None` in the sandbox.
     pub lesson: Option<String>,
-    /// The preset of the world.
+    /// The scenario that the world is built from.
     pub preset: Preset,
-    /// Flavour of the machines.
+    /// The operating system of both machines.
     pub flavour: Flavour,
-    /// Seed of everything random.
+    /// The seed for every pseudo-random value, such as cluster and HSM IDs.
     pub seed: u64,
-    /// Lab time moves only by what happens in the lab, and not with real time. A front end without such a clock ignores
-    /// it.
+    /// If `true`, lab time advances only with simulated activity instead of following real time.
+    /// It's up to the front end to honor this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fixed_clock: bool,
-    /// When it begins; `None` for the earliest time of its era.
+    /// The initial lab time, or `None` for the beginning of the preset's era.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub begins: Option<LabTime>,
-    /// The minutes of an examination, which has no help and no undo. The front end keeps the time.
+    /// The time limit in minutes if this is an exam. The lab disables help and undo, and the front
+    /// end enforces the limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<u32>,
 }
 
 impl Start {
-    /// Returns the start of a lesson or a drill: at the learner's own computer. `None` if this program does not have
-    /// the preset or the flavour that the lesson names.
+    /// Creates the start of a lesson or drill, which opens on the laptop. Returns `None` if the
+    /// lesson names an unknown preset or operating system.
     pub fn lesson(exercise: Exercise, seed: u64) -> Option<Self> {
         let preset = Preset::find(exercise.entry.world)?;
         let flavour = Flavour::find(exercise.entry.host)?;
@@ -51,7 +52,7 @@ impl Start {
         })
     }
 
-    /// Returns the start of the sandbox: on the client instance.
+    /// Creates the start of a sandbox, which has no lesson and opens on the client instance.
     pub fn sandbox(preset: Preset, flavour: Flavour, seed: u64) -> Self {
         Self {
             lesson: None,
@@ -64,38 +65,39 @@ impl Start {
         }
     }
 
-    /// Returns the same start at a real date, in Unix seconds. Only a lab of today with a running clock has one.
+    /// Sets the initial lab time to the real date `today`, in Unix seconds. This only applies to
+    /// [`Preset::EmptyAccount`] without a fixed clock. Any other lab starts at its default time.
     #[must_use]
     pub fn on(self, today: u64) -> Self {
-        let has_date = self.preset.empty_in() == Some(Era::Y2026) && !self.fixed_clock;
-        Self {
-            begins: has_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning())),
-            ..self
-        }
+        let uses_real_date = self.preset.empty_in() == Some(Era::Y2026) && !self.fixed_clock;
+        let begins =
+            uses_real_date.then(|| LabTime::from_unix_seconds(today).max(Era::Y2026.beginning()));
+        Self { begins, ..self }
     }
 
-    /// Panics where a lesson is not the one that this start names.
-    pub(super) fn assert_own(&self, lesson: Option<&Lesson>) {
+    /// Panics unless `lesson` is the one that this start names.
+    pub(super) fn assert_lesson_matches(&self, lesson: Option<&Lesson>) {
         let id = lesson.map(|lesson| lesson.id.as_str());
         assert!(
             id == self.lesson.as_deref(),
-            "a lab of {:?} was given the lesson {id:?}",
+            "expected lesson {:?}, but got {id:?}",
             self.lesson
         );
     }
 
     /// Builds the initial state, including the lesson's initial changes.
-    pub(super) fn state(&self, lesson: Option<&Lesson>) -> State {
+    pub(super) fn initial_state(&self, lesson: Option<&Lesson>) -> State {
         let software = lesson
             .and_then(|lesson| Software::find(&lesson.client))
             .unwrap_or_default();
         let mut world = self.preset.world_with(software, self.flavour, self.seed);
-        self.begins
-            .into_iter()
-            .for_each(|time| world.begin_at(time));
+        if let Some(time) = self.begins {
+            world.begin_at(time);
+        }
         if let Some(lesson) = lesson {
             staging::apply_due(lesson, |after| after.is_none(), |_| false, &mut world);
         }
+
         let machine = if self.lesson.is_some() {
             MachineId::Laptop
         } else {
@@ -116,11 +118,11 @@ impl Start {
     }
 }
 
-/// Numbers of saved terminals are below this. A person cannot open so many, so the next number is always free, and is
-/// never that of [`Client::ELSEWHERE`].
+/// The exclusive upper bound for terminal IDs in a saved lab. Nobody can open this many terminals,
+/// so the next ID is always free and never collides with [`Client::ELSEWHERE`].
 const TERMINAL_LIMIT: TerminalId = 1 << 31;
 
-/// Everything that undo restores. Devices are shared with other states until they change, so a copy is cheap.
+/// Everything that undo restores. Cloning is cheap, because HSMs are copy-on-write.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct State {
     pub world: World,
@@ -129,7 +131,7 @@ pub(super) struct State {
 }
 
 impl State {
-    /// Replaces the world. New audit events do not count as done by the learner.
+    /// Replaces the world without attributing its new audit events to the learner.
     pub fn set_world(&mut self, world: World) {
         self.world = world;
         if let Some(progress) = &mut self.progress {
@@ -140,7 +142,7 @@ impl State {
         }
     }
 
-    /// Returns what a lesson sees at a terminal.
+    /// Returns the view of the world and one terminal that lesson goals are evaluated against.
     pub fn scene(&self, id: TerminalId) -> Scene<'_> {
         Scene {
             world: &self.world,
@@ -148,8 +150,9 @@ impl State {
         }
     }
 
-    /// Returns the effect for what a terminal waits for.
-    pub fn waiting(&self, id: TerminalId) -> Option<Effect> {
+    /// Returns the effect that requests whatever a terminal is waiting for, such as a prompt or a
+    /// wake-up. Returns `None` if there's no such terminal or the front end can't unblock it.
+    pub fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
         match self.sessions.get(&id)?.waiting(&self.world)? {
             Waiting::Line(prompt) => Some(Effect::Prompt(prompt)),
             Waiting::Time(due) => Some(Effect::WakeAt(due)),
@@ -171,22 +174,23 @@ impl State {
         }
     }
 
-    /// Serves file requests that are pending in the terminals of a saved state.
+    /// Completes any file requests that were pending when the state was saved.
     pub fn serve_files(&mut self) {
         for session in self.sessions.values_mut() {
             session.serve_files(&mut self.world);
         }
     }
 
-    /// Returns true if the first terminal exists, every number leaves room for another terminal, and every terminal
-    /// waits for something.
-    pub fn is_sound(&self) -> bool {
-        let is_sound = |id: &TerminalId| *id < TERMINAL_LIMIT && self.waiting(*id).is_some();
-        self.sessions.contains_key(&FIRST_TERMINAL) && self.sessions.keys().all(is_sound)
+    /// Checks the invariants of a loaded state: the first terminal exists, every terminal ID is
+    /// below [`TERMINAL_LIMIT`], and every terminal is waiting for the front end.
+    pub fn is_valid(&self) -> bool {
+        let is_usable =
+            |id: &TerminalId| *id < TERMINAL_LIMIT && self.waiting_effect(*id).is_some();
+        self.sessions.contains_key(&FIRST_TERMINAL) && self.sessions.keys().all(is_usable)
     }
 
-    /// Opens the terminals of another state that this one does not have. Undo does not close terminals. What ran in
-    /// them belongs to the other state, so each starts again.
+    /// Opens every terminal that exists in `other` but not here, so that undo never closes a
+    /// terminal. Each gets a fresh shell, because its programs belong to the other state.
     pub fn reopen_terminals(&mut self, other: &Self) {
         for (id, session) in &other.sessions {
             if let Some(reopened) = session.reopened(&self.world) {

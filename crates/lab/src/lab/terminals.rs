@@ -1,11 +1,10 @@
-//! The terminals of a lab: opening and closing them, and passing input to their programs.
+//! Opening and closing a lab's terminals, and passing input to the programs that run in them.
 
 use dojo_base::{
     console::{Console, Editing, Effect, Prompt, PromptKind},
     event::ToolEvent,
     program::{InputKind, Waiting},
-    text,
-    text::{Meaning, Text},
+    text::{self, Meaning, Text},
 };
 use dojo_cluster::{cloudhsm_cli::Environment, hsm::Client};
 
@@ -17,44 +16,44 @@ use crate::{
     host::{MachineId, Session, Tool, World},
 };
 
-/// Characters of a label of a command.
+/// The maximum length of an undo label, in characters.
 const LABEL_MAX: usize = 80;
 
 impl Lab {
-    /// Returns the session of a terminal: its stack of programs.
+    /// Returns the processes running in a terminal, or `None` if the terminal isn't open.
     pub fn session(&self, terminal: TerminalId) -> Option<&Session> {
         self.state.sessions.get(&terminal)
     }
 
-    /// Returns the numbers of the terminals, in rising order.
+    /// Returns the IDs of the open terminals in ascending order.
     pub fn terminals(&self) -> impl Iterator<Item = TerminalId> {
         self.state.sessions.keys().copied()
     }
 
-    /// Returns the prompt of a terminal; `None` while a program is busy.
+    /// Returns a terminal's current prompt, or `None` while a program is busy.
     pub fn prompt(&self, terminal: TerminalId) -> Option<Prompt> {
         self.session(terminal)?.prompt(&self.state.world)
     }
 
-    /// Returns the file that a program of a terminal has opened in the editor of the front end.
+    /// Returns the file that a program in this terminal has opened in the front end's editor.
     pub fn editing(&self, terminal: TerminalId) -> Option<Editing> {
         self.session(terminal)?.editing(&self.state.world)
     }
 
-    /// Applies [`Input::Draft`].
+    /// Stores the editor's unsaved text in the lab. Shorthand for [`Input::Draft`].
     pub fn keep_draft(&mut self, terminal: TerminalId, text: String) {
         self.apply(self.world().clock, terminal, Input::Draft(text));
     }
 
-    /// Returns the completions of a line that is being typed.
+    /// Returns the tab completions for a partially typed line.
     pub fn complete(&self, terminal: TerminalId, line: &str) -> Vec<String> {
         self.session(terminal).map_or_else(Vec::new, |session| {
             session.complete(line, &self.state.world)
         })
     }
 
-    /// Opens a terminal with the management utility and no shell, started with `args`. Its files are those of the front
-    /// end. `client` names the process that holds its device sessions.
+    /// Opens a terminal that runs CMU without a shell. Shorthand for [`Lab::open_tool`] with no
+    /// environment variables.
     pub fn open_cmu(
         &mut self,
         terminal: TerminalId,
@@ -64,8 +63,11 @@ impl Lab {
         self.open_tool(terminal, client, Tool::Cmu, args, Environment::default())
     }
 
-    /// Opens a terminal with a tool and no shell, started with `args` and environment variables. One that has nothing
-    /// to ask has ended already; the last effect is its exit status then.
+    /// Opens a terminal that runs a tool without a shell. The front end serves the tool's file
+    /// requests, and `client` identifies the process that owns its HSM sessions.
+    ///
+    /// If the tool needs no input, it has exited by the time this returns, and the last effect is
+    /// its exit status.
     pub fn open_tool(
         &mut self,
         terminal: TerminalId,
@@ -75,7 +77,7 @@ impl Lab {
         environment: Environment,
     ) -> Vec<Effect> {
         let mut console = Console::default();
-        let opened = Session::alone(
+        let session = Session::alone(
             tool,
             client,
             args,
@@ -83,19 +85,20 @@ impl Lab {
             &mut self.state.world,
             &mut console,
         );
-        self.state.sessions.insert(terminal, opened);
+        self.state.sessions.insert(terminal, session);
         self.finish_input(terminal, console, Cause::Other)
     }
 
-    /// Opens a terminal with a shell on the client instance. `client` names the process that holds its device sessions.
+    /// Opens a terminal with a shell on the client instance. `client` identifies the process that
+    /// owns its HSM sessions.
     pub fn open_shell_of(&mut self, terminal: TerminalId, client: Client) {
         let session = Session::shell(client, MachineId::Instance, &self.state.world);
         self.state.sessions.insert(terminal, session);
     }
 
-    /// Applies [`Input::OpenTerminal`] to the next free terminal, and returns its number.
+    /// Opens a new terminal with [`Input::OpenTerminal`] and returns its ID.
     pub fn open_shell(&mut self) -> TerminalId {
-        // Saved numbers are far below the largest one (`State::is_sound`).
+        // This never saturates, because `State::is_valid` rejects saved labs with huge IDs.
         let id = self
             .terminals()
             .last()
@@ -108,6 +111,7 @@ impl Lab {
         if self.session(id).is_some() {
             return;
         }
+
         let connected = self
             .session(FIRST_TERMINAL)
             .is_some_and(|session| session.is_connected());
@@ -122,10 +126,14 @@ impl Lab {
         self.record(id, Done::Open(machine));
     }
 
-    /// Returns where a line of a lesson is typed while the learner is at `terminal`, and the line without its mark.
-    /// `$ ` marks a command for a shell of the client instance, and `> ` an answer to a program that runs there. While
-    /// a tool has this terminal, both go to another one, which is opened if there is none. `None` for an answer that no
-    /// program waits for.
+    /// Chooses the terminal for a line of a lesson's solution, and strips the line's prefix.
+    ///
+    /// `$ ` marks a command for a shell on the client instance, and `> ` marks an answer to a
+    /// program that's running there. If `terminal` can't take the line, for example because it's
+    /// running an HSM tool, the line goes to another terminal, and a command opens a new one if
+    /// necessary. A line without a prefix always goes to `terminal`.
+    ///
+    /// Returns `None` for an answer that no program is waiting for.
     pub fn place_line<'a>(
         &mut self,
         terminal: TerminalId,
@@ -136,27 +144,30 @@ impl Lab {
             Some(("> ", rest)) => (true, rest),
             _ => return Some((terminal, line)),
         };
-        let is_meant = |id: &TerminalId| {
+        let accepts_line = |id: &TerminalId| {
             let Some(session) = self.session(*id).filter(|session| session.is_connected()) else {
                 return false;
             };
-            let is_tool = !session.logins(self.world()).is_empty();
-            let is_free = session.is_at_shell() && session.input_kind() == Some(InputKind::Command);
-            !is_tool && is_free != is_answer
+            let runs_tool = !session.logins(self.world()).is_empty();
+            let is_idle = session.is_at_shell() && session.input_kind() == Some(InputKind::Command);
+            // A command needs an idle shell, and an answer needs a running program.
+            !runs_tool && is_idle != is_answer
         };
-        // Of several programs that ask something, the one in the newest terminal was started last.
-        let others: Vec<_> = self.terminals().collect();
-        let found = [terminal]
+
+        // If several programs are prompting, the one in the newest terminal started last.
+        let open_terminals: Vec<_> = self.terminals().collect();
+        let target = [terminal]
             .into_iter()
-            .chain(others.into_iter().rev())
-            .find(is_meant);
-        match found {
+            .chain(open_terminals.into_iter().rev())
+            .find(accepts_line);
+        match target {
+            Some(id) => Some((id, rest)),
             None if is_answer => None,
-            found => Some((found.unwrap_or_else(|| self.open_shell()), rest)),
+            None => Some((self.open_shell(), rest)),
         }
     }
 
-    /// Applies [`Input::CloseTerminal`].
+    /// Closes a terminal other than the first. Shorthand for [`Input::CloseTerminal`].
     pub fn close_shell(&mut self, terminal: TerminalId) {
         self.apply(self.world().clock, terminal, Input::CloseTerminal);
     }
@@ -171,15 +182,17 @@ impl Lab {
         }
     }
 
-    /// Ends the device sessions of clients that are not `alive`. Those from elsewhere stay.
+    /// Ends the HSM sessions of every client for which `alive` returns `false`. The simulated
+    /// sessions of [`Client::ELSEWHERE`] stay open.
     pub fn drop_lost_clients(&mut self, alive: impl Fn(Client) -> bool) {
         self.state.world.drop_lost_clients(alive);
     }
 
-    /// Passes an input to the topmost program of a terminal.
+    /// Passes an input to the foreground program in a terminal.
     pub(super) fn pass_to_program(&mut self, id: TerminalId, input: Input, console: &mut Console) {
         self.snapshot_before_command(id, &input);
         self.count_line(id, &input);
+
         let State {
             world, sessions, ..
         } = &mut self.state;
@@ -190,6 +203,7 @@ impl Lab {
         world.certificates.clone_from(&self.certificates);
         world.real_time = self.real_time;
         let had_token = has_token(session, world);
+
         match input {
             Input::Line(_) | Input::Show(_) if prompt.is_none() => {
                 console.notice("The program is still running, so your input was ignored.");
@@ -202,9 +216,9 @@ impl Lab {
                     newline,
                 });
                 if self.lesson.is_some() {
-                    typing_mistakes(line, session, world)
-                        .into_iter()
-                        .for_each(|slip| console.report(slip));
+                    for mistake in typing_mistakes(line, session, world) {
+                        console.report(mistake);
+                    }
                 }
                 session.line(line, world, console);
             }
@@ -228,7 +242,7 @@ impl Lab {
                 }
                 _ => session.tick(world, console),
             },
-            Input::Job(job, answer) => session.job(&job, answer, world, console),
+            Input::Job(job, output) => session.job(&job, output, world, console),
             Input::Connect => session.connect(world, console),
             Input::File(file)
                 if matches!(
@@ -240,6 +254,7 @@ impl Lab {
             }
             _ => {}
         }
+
         world.certificates = None;
         world.real_time = None;
         if had_token && !has_token(session, world) {
@@ -247,18 +262,20 @@ impl Lab {
         }
     }
 
-    /// Returns the effect for what a terminal waits for. A job that the lab itself runs is done in the next turn, so
-    /// that the front end can show what was printed, and hears Ctrl-C.
-    pub(super) fn waiting(&self, id: TerminalId) -> Option<Effect> {
-        match self.state.waiting(id) {
+    /// Returns the effect that requests whatever a terminal is waiting for. If the lab runs jobs
+    /// itself, it defers a job to the next tick, so that the front end can first display pending
+    /// output and handle Ctrl-C.
+    pub(super) fn waiting_effect(&self, id: TerminalId) -> Option<Effect> {
+        match self.state.waiting_effect(id) {
             Some(Effect::RunJob(_)) if self.run_job.is_some() => {
                 Some(Effect::WakeAt(self.state.world.clock))
             }
-            waiting => waiting,
+            effect => effect,
         }
     }
 
-    /// Takes a snapshot before a command, so that the whole command can be undone.
+    /// Takes an undo snapshot if this input starts a command or interrupts a program. Answers to a
+    /// command's prompts don't get their own snapshots, so the command is undone as a whole.
     fn snapshot_before_command(&mut self, id: TerminalId, input: &Input) {
         let Some(session) = self.session(id).filter(|session| !session.has_no_shell()) else {
             return;
@@ -269,7 +286,7 @@ impl Lab {
             .is_some_and(|prompt| prompt.kind == PromptKind::Command);
         let label = match input {
             Input::Line(line) | Input::Show(line) if at_command && !line.trim().is_empty() => {
-                self.label(id, line)
+                self.undo_label(id, line)
             }
             Input::EndOfInput if at_command => "Ctrl-D".to_owned(),
             Input::Connect if at_command => "Connect to the client instance".to_owned(),
@@ -279,20 +296,21 @@ impl Lab {
         self.push_undo(label);
     }
 
-    /// Returns the label of a command: the line with secrets masked, shortened.
-    fn label(&self, id: TerminalId, line: &str) -> String {
+    /// Formats a command line for the undo history, with passwords masked and long lines truncated.
+    fn undo_label(&self, id: TerminalId, line: &str) -> String {
         let echo = self
             .session(id)
             .map_or_else(Text::default, |session| session.echo(line, self.world()));
-        let shown = visible(echo).masked().plain();
-        match shown.chars().count() > LABEL_MAX {
-            true => shown.chars().take(LABEL_MAX - 1).chain(['…']).collect(),
-            false => shown,
+        let label = visible(echo).masked().plain();
+        if label.chars().count() > LABEL_MAX {
+            label.chars().take(LABEL_MAX - 1).chain(['…']).collect()
+        } else {
+            label
         }
     }
 }
 
-/// Returns true if an HSM has a quorum token of this terminal.
+/// Returns `true` if any HSM holds a quorum token that belongs to this terminal.
 fn has_token(session: &Session, world: &World) -> bool {
     world
         .cluster
@@ -301,15 +319,17 @@ fn has_token(session: &Session, world: &World) -> bool {
         .any(|node| node.hsm().tokens_of(session.client()).next().is_some())
 }
 
-/// Returns the text before the first line break. A submitted line ends there, even if a front end passes on more.
+/// Returns the text before the first line break. A submitted line ends there, even if the front end
+/// passes more.
 pub(super) fn first_line(line: &str) -> &str {
     line.split('\n').next().unwrap_or_default()
 }
 
-/// Makes the control characters of echoed text visible.
+/// Escapes the control characters in echoed text.
 fn visible(text: Text) -> Text {
-    let spans = text.0.into_iter();
-    spans.fold(Text::default(), |shown, span| {
-        shown.with(span.meaning, text::visible(&span.text))
-    })
+    let mut escaped = Text::default();
+    for span in text.0 {
+        escaped = escaped.with(span.meaning, text::visible(&span.text));
+    }
+    escaped
 }

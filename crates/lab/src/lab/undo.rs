@@ -1,6 +1,7 @@
-//! Undo, redo and reset: snapshots of the state, taken before each command.
+//! Undo, redo, and starting over.
 //!
-//! A snapshot is a value, so nothing that was typed is replayed.
+//! The lab takes a snapshot of its state before each command. Undo restores that snapshot and never
+//! replays any input.
 
 use std::rc::Rc;
 
@@ -10,37 +11,45 @@ use serde::{Deserialize, Serialize};
 use super::{Lab, TerminalId, state::State};
 use crate::course::{Counter, Tally};
 
-/// Number of commands that can be undone.
+/// The maximum number of commands that can be undone.
 const UNDO_MAX: usize = 100;
 
-/// Bytes that the snapshots for undo have in memory beside the present state. The next one stays in any case.
+/// The memory budget for undo snapshots, in bytes, not counting data that they share with the
+/// current state. The newest snapshot is always kept.
 const BYTES_MAX: usize = 16_000_000;
 
-/// A state, with the label of the command that follows it.
+/// A copy of the state on one side of a command, labeled with that command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Snapshot {
-    /// Unique in a lab. A front end may keep its own data under it.
+    /// Unique within the lab, so a front end can use it as a key for its own data.
     number: u64,
     label: String,
     pub state: Rc<State>,
-    /// The counts of an attempt that a reset has ended. `None` within an attempt, because undo does not take counts
-    /// back.
+    /// The tally to restore if this snapshot belongs to a different attempt, on the other side of a
+    /// reset. It's `None` within an attempt, because undo doesn't roll back the tally.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     tally: Option<Tally>,
 }
 
-/// The snapshots for undo and for redo, each with the next one last.
+impl Snapshot {
+    /// Returns `true` if restoring this snapshot stays within the current attempt.
+    pub fn is_same_attempt(&self) -> bool {
+        self.tally.is_none()
+    }
+}
+
+/// The undo and redo stacks. In each, the last snapshot is the next to be restored.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct UndoHistory {
     undo: Vec<Snapshot>,
     redo: Vec<Snapshot>,
-    /// Number of the snapshot that was taken last.
+    /// The number given to the most recent snapshot.
     #[serde(skip)]
     last_number: u64,
 }
 
 impl UndoHistory {
-    /// Adds a snapshot for undo, and removes the snapshots for redo.
+    /// Pushes a snapshot onto the undo stack and clears the redo stack.
     fn push(&mut self, label: String, state: &State, tally: Option<Tally>) {
         if self.undo.len() == UNDO_MAX {
             self.undo.remove(0);
@@ -53,47 +62,52 @@ impl UndoHistory {
             tally,
         });
         self.redo.clear();
-        self.bound_bytes();
+        self.enforce_memory_limit();
     }
 
-    /// Drops the oldest snapshots for undo where they have too many bytes that later ones do not share.
-    fn bound_bytes(&mut self) {
+    /// Drops the oldest undo snapshots until the rest fit in [`BYTES_MAX`].
+    fn enforce_memory_limit(&mut self) {
         let mut bytes = 0;
-        let too_old = self.undo.windows(2).rposition(|pair| {
+        let newest_to_drop = self.undo.windows(2).rposition(|pair| {
             bytes += pair[0].state.world.bytes_apart(&pair[1].state.world);
             bytes > BYTES_MAX
         });
-        self.undo.drain(..too_old.map_or(0, |index| index + 1));
+        if let Some(index) = newest_to_drop {
+            self.undo.drain(..=index);
+        }
     }
 
-    /// Returns whether the next undo or redo stays within the attempt; `None` where there is none.
-    pub fn stays_in_attempt(&self, is_undo: bool) -> Option<bool> {
-        (if is_undo { &self.undo } else { &self.redo })
-            .last()
-            .map(|snapshot| snapshot.tally.is_none())
+    /// Returns the snapshot that undo would restore.
+    pub fn next_undo(&self) -> Option<&Snapshot> {
+        self.undo.last()
     }
 
-    /// Returns all snapshots.
+    /// Returns the snapshot that redo would restore.
+    pub fn next_redo(&self) -> Option<&Snapshot> {
+        self.redo.last()
+    }
+
+    /// Iterates over the undo stack and then the redo stack.
     pub fn snapshots(&self) -> impl Iterator<Item = &Snapshot> {
         self.undo.iter().chain(&self.redo)
     }
 
-    /// Returns all snapshots, to be changed: first those for undo, then those for redo.
+    /// Iterates mutably over the undo stack and then the redo stack.
     pub fn snapshots_mut(&mut self) -> impl Iterator<Item = &mut Snapshot> {
         self.undo.iter_mut().chain(&mut self.redo)
     }
 
-    /// Returns the next `steps_max` snapshots of each kind.
+    /// Returns a copy with only the top `steps_max` snapshots of each stack.
     pub fn truncated(&self, steps_max: usize) -> Self {
-        let next = |list: &[Snapshot]| list[list.len().saturating_sub(steps_max)..].to_vec();
+        let top = |stack: &[Snapshot]| stack[stack.len().saturating_sub(steps_max)..].to_vec();
         Self {
-            undo: next(&self.undo),
-            redo: next(&self.redo),
+            undo: top(&self.undo),
+            redo: top(&self.redo),
             last_number: self.last_number,
         }
     }
 
-    /// Gives the snapshots new numbers, after `last_number`.
+    /// Assigns new numbers to all snapshots, starting at `last_number + 1`.
     pub fn renumber(&mut self, last_number: u64) {
         self.last_number = last_number;
         for snapshot in self.undo.iter_mut().chain(&mut self.redo) {
@@ -102,14 +116,14 @@ impl UndoHistory {
         }
     }
 
-    /// Returns the number of the snapshot that was taken last.
     pub fn last_number(&self) -> u64 {
         self.last_number
     }
 }
 
 impl Lab {
-    /// Returns the labels of the commands that can be undone, the last command first. Secrets are masked.
+    /// Returns the labels of the commands that can be undone, most recent first. Passwords are
+    /// masked.
     pub fn undo_labels(&self) -> impl Iterator<Item = &str> {
         self.history
             .undo
@@ -118,7 +132,7 @@ impl Lab {
             .map(|snapshot| snapshot.label.as_str())
     }
 
-    /// Returns the labels of the commands that can be redone, the next command first.
+    /// Returns the labels of the commands that can be redone, in the order that redo restores them.
     pub fn redo_labels(&self) -> impl Iterator<Item = &str> {
         self.history
             .redo
@@ -127,31 +141,33 @@ impl Lab {
             .map(|snapshot| snapshot.label.as_str())
     }
 
-    /// Returns the numbers of the snapshots for undo and of those for redo, in each list the next one first.
+    /// Returns the snapshot numbers as `[undo, redo]`. Each list starts with the snapshot that
+    /// would be restored next.
     pub fn snapshot_numbers(&self) -> [Vec<u64>; 2] {
         [&self.history.undo, &self.history.redo]
             .map(|list| list.iter().rev().map(|snapshot| snapshot.number).collect())
     }
 
-    /// Returns the number of the snapshot that the next undo restores. A snapshot keeps its number when it is undone or
-    /// redone.
+    /// Returns the number of the snapshot that the next undo restores. A snapshot keeps its number
+    /// when it moves between the undo and redo stacks.
     pub fn last_snapshot(&self) -> Option<u64> {
-        self.history.undo.last().map(|snapshot| snapshot.number)
+        self.history.next_undo().map(|snapshot| snapshot.number)
     }
 
     /// Returns the number of the snapshot that the next redo restores.
     pub fn next_snapshot(&self) -> Option<u64> {
-        self.history.redo.last().map(|snapshot| snapshot.number)
+        self.history.next_redo().map(|snapshot| snapshot.number)
     }
 
-    /// Returns true if a snapshot of this number can be restored.
+    /// Returns `true` if the snapshot with this number is still on the undo or redo stack.
     pub fn has_snapshot(&self, number: u64) -> bool {
         self.history
             .snapshots()
             .any(|snapshot| snapshot.number == number)
     }
 
-    /// Forgets all snapshots. Another process has changed the world since, and restoring them would undo that, too.
+    /// Clears the undo and redo stacks. Call this after another process changes the world, because
+    /// restoring a snapshot would also undo that process's changes.
     pub fn forget_history(&mut self) {
         let last_number = self.history.last_number;
         self.history = UndoHistory {
@@ -160,7 +176,7 @@ impl Lab {
         };
     }
 
-    /// Takes a snapshot before a change.
+    /// Takes a snapshot so that the upcoming change can be undone. Does nothing during an exam.
     pub(super) fn push_undo(&mut self, label: String) {
         if !self.is_exam() {
             self.history.push(label, &self.state, None);
@@ -169,61 +185,66 @@ impl Lab {
 
     pub(super) fn undo(&mut self, terminal: TerminalId, console: &mut Console) {
         let Some(snapshot) = self.history.undo.pop() else {
-            return console.notice("There's nothing to undo.");
+            console.notice("There's nothing to undo.");
+            return;
         };
         console.notice(format!("Undone: {}", snapshot.label));
-        let left = self.restore(snapshot, terminal);
-        let is_within_attempt = left.tally.is_none();
-        self.history.redo.push(left);
-        self.count(Counter::TakenBack, usize::from(is_within_attempt));
+
+        let replaced = self.restore(snapshot, terminal);
+        if replaced.is_same_attempt() {
+            self.count(Counter::TakenBack, 1);
+        }
+        self.history.redo.push(replaced);
         console.ask(Effect::Progress);
     }
 
     pub(super) fn redo(&mut self, terminal: TerminalId, console: &mut Console) {
         let Some(snapshot) = self.history.redo.pop() else {
-            return console.notice("There's nothing to redo.");
+            console.notice("There's nothing to redo.");
+            return;
         };
         console.notice(format!("Redone: {}", snapshot.label));
-        let left = self.restore(snapshot, terminal);
-        self.history.undo.push(left);
+
+        let replaced = self.restore(snapshot, terminal);
+        self.history.undo.push(replaced);
         console.ask(Effect::Progress);
     }
 
-    /// Restores a snapshot. Returns the state before that, under the same label and number.
-    fn restore(
-        &mut self,
-        Snapshot {
-            number,
-            label,
-            state,
-            tally,
-        }: Snapshot,
-        terminal: TerminalId,
-    ) -> Snapshot {
+    /// Restores a snapshot and returns the state that it replaced, with the same label and number.
+    fn restore(&mut self, snapshot: Snapshot, terminal: TerminalId) -> Snapshot {
         self.record_outcome();
-        let left = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(state));
-        self.state.reopen_terminals(&left);
-        let tally = tally.map(|other| std::mem::replace(&mut self.tally, other));
-        if tally.is_some() {
-            self.record_change_of_attempt(terminal, false);
+        let replaced = std::mem::replace(&mut self.state, Rc::unwrap_or_clone(snapshot.state));
+        self.state.reopen_terminals(&replaced);
+
+        let replaced_tally = snapshot
+            .tally
+            .map(|tally| std::mem::replace(&mut self.tally, tally));
+        if replaced_tally.is_some() {
+            self.switch_attempt(terminal, false);
         }
+
         Snapshot {
-            number,
-            label,
-            state: Rc::new(left),
-            tally,
+            number: snapshot.number,
+            label: snapshot.label,
+            state: Rc::new(replaced),
+            tally: replaced_tally,
         }
     }
 
-    /// Starts the lab over, with a new attempt at the lesson.
+    /// Returns the lab to its starting state and begins a new attempt.
     pub(super) fn reset(&mut self, terminal: TerminalId, console: &mut Console) {
         self.record_outcome();
         let tally = std::mem::take(&mut self.tally);
         self.history
             .push("Start over".to_owned(), &self.state, Some(tally));
-        let prepared = self.own.as_ref().and_then(|own| own.state.clone());
-        self.state = prepared.unwrap_or_else(|| self.start.state(self.lesson.as_deref()));
-        self.record_change_of_attempt(terminal, true);
+
+        let task_state = self
+            .custom_lesson
+            .as_ref()
+            .and_then(|custom| custom.state.clone());
+        self.state = task_state.unwrap_or_else(|| self.start.initial_state(self.lesson.as_deref()));
+        self.switch_attempt(terminal, true);
+
         console.notice("The lab was reset to its starting state. You can undo this.");
         console.ask(Effect::Clear);
         console.ask(Effect::Progress);

@@ -1,8 +1,9 @@
-//! Content-addressed storage for the parts of a world that grow: audit logs, users, keys and backups.
+//! Content-addressed storage for the data in a world that keeps growing: audit logs, users, keys,
+//! and backups.
 //!
-//! Each of these is saved as *chunks*: JSON texts named by their own digest. Equal data has the same name, so HSMs,
-//! backups, clusters and undo snapshots share it, and a save only writes the chunks that are new. Browser storage and
-//! state files use the same chunks.
+//! This data is saved as *chunks*, which are JSON documents named by their own digest. Equal data
+//! has the same name, so HSMs, backups, clusters, and undo snapshots share it, and a save writes
+//! only the chunks that are new. Browser storage and state files use the same chunks.
 //!
 //! | Chunk | Holds | Refers to |
 //! | --- | --- | --- |
@@ -11,14 +12,16 @@
 //! | key page | up to 64 keys with neighboring IDs | nothing |
 //! | key index | nothing else | one HSM's key pages |
 //! | backup | a cluster's certificates and settings | its user pages and key index |
-//! | backup list | the ID, dates and tags of every backup | the backups |
+//! | backup list | the ID, dates, and tags of every backup | the backups |
 //!
-//! Because of this sharing, a backup of 16,666 unchanged keys adds only one small chunk. Backups stay inline as long as
-//! there are at most four and none has more than 64 users or keys. Past that point, or once an HSM has more than 64
-//! keys, a lab that's saved to a file becomes a bundle (see [`parts`](super::parts)).
+//! Because of this sharing, a backup of 16,666 unchanged keys adds only one small chunk. Backups
+//! stay inline as long as there are at most four and none has more than 64 users or keys. Past that
+//! point, or once an HSM has more than 64 keys, a lab that's saved to a file becomes a *bundle*,
+//! which embeds its chunks.
 //!
-//! A [`ChunkWriter`] detaches this data from a world and returns references to it. A [`ChunkSource`], such as a
-//! [`ChunkReader`], attaches it again. A chunk's name covers the names it refers to, so references can't form a cycle.
+//! A [`ChunkWriter`] detaches this data from a world and returns references to it. A
+//! [`ChunkSource`], such as a [`ChunkReader`], attaches it again. A chunk's digest covers the names
+//! that it refers to, so references can't form a cycle.
 
 mod reader;
 mod writer;
@@ -40,7 +43,7 @@ pub use writer::ChunkWriter;
 
 use super::LoadError;
 
-/// Bytes of the digest that a chunk is named by.
+/// How many bytes of a chunk's SHA-256 digest are used as its name.
 const KEY_BYTES: usize = 16;
 
 /// The name of a chunk: a digest of its text, in hex.
@@ -55,7 +58,7 @@ impl ChunkKey {
         Self(to_hex(&digest[..KEY_BYTES]))
     }
 
-    /// Returns the hex digits.
+    /// Returns the name as a string of hex digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -79,43 +82,43 @@ pub struct DeviceChunks {
     /// The user pages. Empty if the users fit on one page, in which case they stay in the HSM.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<ChunkKey>,
-    /// The key index, if the HSM has keys.
+    /// The key index and a summary of the keys, or `None` if the HSM has no keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<(ChunkKey, KeyCounts)>,
 }
 
 impl DeviceChunks {
-    /// Returns the user pages and the key index.
+    /// Returns the names of the user pages and the key index.
     pub fn users_and_keys(&self) -> impl Iterator<Item = &ChunkKey> {
         self.users
             .iter()
             .chain(self.keys.as_ref().map(|(index, _)| index))
     }
 
-    /// Returns every chunk that this refers to directly.
+    /// Returns the chunks that the HSM refers to directly.
     pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         self.log.iter().chain(self.users_and_keys())
     }
 }
 
-/// References to the copies of HSMs that were detached from an account.
+/// References to the backups and pending HSMs that were detached from an account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountChunks {
-    /// What each HSM that is still being created will be restored from.
+    /// The initial contents of each HSM that's still being created.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<DeviceChunks>,
-    /// The backup list, if there are any backups.
+    /// The backup list and a summary of it, or `None` if there are no backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<(ChunkKey, BackupSummary)>,
 }
 
 impl AccountChunks {
-    /// Returns the name of the backup list.
+    /// Returns the name of the backup list, or `None` if there are no backups.
     pub fn backup_list(&self) -> Option<&ChunkKey> {
         self.backups.as_ref().map(|(list, _)| list)
     }
 
-    /// Returns every chunk that this refers to directly.
+    /// Returns the chunks that the account refers to directly.
     pub fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         self.pending
             .iter()
@@ -124,7 +127,7 @@ impl AccountChunks {
     }
 }
 
-// A chunk's first field tells its kind, so the order of these fields is part of the saved format.
+// A chunk's first field identifies its kind, so the field order below is part of the saved format.
 
 #[derive(Serialize, Deserialize)]
 struct LogChunk<E> {
@@ -149,7 +152,8 @@ struct KeyIndex {
 
 #[derive(Serialize, Deserialize)]
 struct BackupChunk<C> {
-    devices: Vec<DeviceChunks>,
+    #[serde(rename = "devices")]
+    hsms: Vec<DeviceChunks>,
     cluster: C,
 }
 
@@ -160,19 +164,19 @@ struct BackupListChunk<D> {
     details: D,
 }
 
-/// A parsed log chunk.
+/// A parsed audit log chunk, with the name of the chunk before it.
 #[derive(Clone, Debug)]
-struct Linked {
+struct LinkedLogChunk {
     previous: Option<ChunkKey>,
     events: Rc<AuditChunk>,
 }
 
-impl Linked {
+impl LinkedLogChunk {
     fn read(key: &ChunkKey, text: &str) -> Result<Self, LoadError> {
         let LogChunk { previous, events } = parse(key, text)?;
         Ok(Self {
             previous,
-            events: AuditChunk::new(events).ok_or_else(damaged)?,
+            events: AuditChunk::new(events).ok_or_else(corrupted)?,
         })
     }
 
@@ -183,30 +187,31 @@ impl Linked {
         })
     }
 
+    /// Returns `false` for a placeholder whose records haven't been loaded.
     fn is_in_memory(&self) -> bool {
         !self.events.events().is_empty()
     }
 }
 
-/// Returns `true` if this is the text of a log chunk.
+/// Returns `true` if `text` is an audit log chunk. Only its prefix is checked.
 pub fn is_log_chunk(text: &str) -> bool {
     text.starts_with(r#"{"previous":"#)
 }
 
-/// Returns the chunks that a chunk refers to directly. Pages and audit records aren't parsed to find out.
+/// Returns the chunks that a chunk refers to directly, without parsing any pages or audit records.
 ///
 /// # Errors
-/// The chunk has references, and it's damaged.
+/// Fails if the chunk is a kind that has references and it's corrupted.
 pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError> {
     if let Some(rest) = text.strip_prefix(r#"{"previous":""#) {
-        let (previous, _) = rest.split_once('"').ok_or_else(damaged)?;
+        let (previous, _) = rest.split_once('"').ok_or_else(corrupted)?;
         Ok(vec![previous.into()])
     } else if text.starts_with(r#"{"key_pages":"#) {
         Ok(parse::<KeyIndex>(key, text)?.key_pages)
     } else if text.starts_with(r#"{"devices":"#) {
         let backup: BackupChunk<IgnoredAny> = parse(key, text)?;
         Ok(backup
-            .devices
+            .hsms
             .iter()
             .flat_map(DeviceChunks::roots)
             .cloned()
@@ -218,10 +223,11 @@ pub fn references(key: &ChunkKey, text: &str) -> Result<Vec<ChunkKey>, LoadError
     }
 }
 
-/// Returns `roots` and everything they refer to, directly or indirectly. `references` is called once per chunk.
+/// Returns `roots` and everything they refer to, directly or indirectly. `references` is called
+/// once per chunk.
 ///
 /// # Errors
-/// The first error that `references` returns.
+/// Returns the first error from `references`.
 pub fn reachable<'a, E>(
     roots: impl IntoIterator<Item = &'a ChunkKey>,
     mut references: impl FnMut(&ChunkKey) -> Result<Vec<ChunkKey>, E>,
@@ -240,12 +246,12 @@ pub fn reachable<'a, E>(
 /// Parses a chunk after checking that its text matches its name.
 fn parse<T: DeserializeOwned>(key: &ChunkKey, text: &str) -> Result<T, LoadError> {
     if ChunkKey::of(text) != *key {
-        return Err(damaged());
+        return Err(corrupted());
     }
-    serde_json::from_str(text).map_err(|_| damaged())
+    serde_json::from_str(text).map_err(|_| corrupted())
 }
 
-fn damaged() -> LoadError {
+fn corrupted() -> LoadError {
     LoadError::Damaged(
         "some of its audit records, users, keys, or backups are missing or corrupted".to_owned(),
     )

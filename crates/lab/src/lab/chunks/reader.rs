@@ -1,4 +1,4 @@
-//! Puts a world back together from its chunks.
+//! Reassembles a world from its chunks.
 
 use std::{collections::BTreeMap, rc::Rc};
 
@@ -11,14 +11,15 @@ use dojo_cluster::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage, Linked,
-    UserPage, damaged, parse, references,
+    AccountChunks, BackupChunk, BackupListChunk, ChunkKey, DeviceChunks, KeyIndex, KeyPage,
+    LinkedLogChunk, UserPage, corrupted, parse, references,
 };
 use crate::lab::LoadError;
 
-/// Resolves references to chunks. An implementation may put off parsing keys and backups until they're used.
+/// Resolves references to chunks. An implementation may defer parsing keys and backups until
+/// they're used.
 ///
-/// Every method fails if a chunk that it reads is missing or damaged.
+/// Every method fails if a chunk that it reads is missing or corrupted.
 pub trait ChunkSource {
     /// Returns the `count` sealed chunks of the audit log that ends with `last`, oldest first.
     fn log(
@@ -40,13 +41,14 @@ pub trait ChunkSource {
         summary: BackupSummary,
     ) -> Result<BackupList, LoadError>;
 
-    /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in the same order.
+    /// Reverses [`ChunkWriter::detach_device`](super::ChunkWriter::detach_device) for each HSM, in
+    /// the same order.
     fn attach_devices<'a>(
         &mut self,
-        devices: impl Iterator<Item = &'a mut Hsm>,
+        hsms: impl Iterator<Item = &'a mut Hsm>,
         chunks: &[DeviceChunks],
     ) -> Result<(), LoadError> {
-        for (hsm, chunks) in pair_up(devices, chunks)? {
+        for (hsm, chunks) in pair_up(hsms, chunks)? {
             hsm.attach_sealed(self.log(chunks.log.as_ref(), chunks.log_chunks)?);
             if !chunks.users.is_empty() {
                 hsm.attach_users(Rc::new(self.users(&chunks.users)?));
@@ -68,7 +70,7 @@ pub trait ChunkSource {
             return if *chunks == AccountChunks::default() {
                 Ok(())
             } else {
-                Err(damaged())
+                Err(corrupted())
             };
         };
         self.attach_devices(account.pending_devices_mut(), &chunks.pending)?;
@@ -79,25 +81,26 @@ pub trait ChunkSource {
     }
 }
 
-/// Pairs each item with its saved reference. It's an error if there isn't exactly one for each.
+/// Pairs each item with its saved reference. Fails unless the two have the same length.
 fn pair_up<T, R>(
     items: impl Iterator<Item = T>,
     references: &[R],
 ) -> Result<impl Iterator<Item = (T, &R)>, LoadError> {
     let items: Vec<T> = items.collect();
     if items.len() != references.len() {
-        return Err(damaged());
+        return Err(corrupted());
     }
     Ok(items.into_iter().zip(references))
 }
 
-/// Returns the text of a chunk, if the storage has it.
+/// A callback that looks up a chunk's text in storage, returning `None` if it's missing.
 type ChunkText<'a> = dyn Fn(&ChunkKey) -> Option<String> + 'a;
 
-/// Reads chunks right away. Each one is parsed once and shared by everything that refers to it.
+/// A [`ChunkSource`] that parses chunks eagerly. Each chunk is parsed once and shared by everything
+/// that refers to it.
 pub struct ChunkReader<'a> {
     text: Box<ChunkText<'a>>,
-    logs: BTreeMap<ChunkKey, Linked>,
+    logs: BTreeMap<ChunkKey, LinkedLogChunk>,
     pub(super) user_pages: BTreeMap<ChunkKey, Rc<[Rc<User>]>>,
     pub(super) key_pages: BTreeMap<ChunkKey, Rc<[Rc<Key>]>>,
     key_lists: BTreeMap<ChunkKey, KeyList>,
@@ -117,13 +120,17 @@ impl<'a> ChunkReader<'a> {
         }
     }
 
+    fn fetch(&self, key: &ChunkKey) -> Result<String, LoadError> {
+        (self.text)(key).ok_or_else(corrupted)
+    }
+
     fn read<T: DeserializeOwned>(&self, key: &ChunkKey) -> Result<T, LoadError> {
-        parse(key, &(self.text)(key).ok_or_else(damaged)?)
+        parse(key, &self.fetch(key)?)
     }
 
     /// Returns the chunks that a chunk refers to directly.
     pub(in crate::lab) fn references(&self, key: &ChunkKey) -> Result<Vec<ChunkKey>, LoadError> {
-        references(key, &(self.text)(key).ok_or_else(damaged)?)
+        references(key, &self.fetch(key)?)
     }
 
     /// Returns the keys on these pages.
@@ -142,7 +149,7 @@ impl<'a> ChunkReader<'a> {
     /// Returns the backups in a backup list, getting the contents of each from `contents`.
     ///
     /// # Errors
-    /// The list is missing, damaged or doesn't match `summary`, or `contents` fails.
+    /// Fails if the list is missing, corrupted, or doesn't match `summary`, or if `contents` fails.
     pub fn backups(
         &mut self,
         list: &ChunkKey,
@@ -159,21 +166,18 @@ impl<'a> ChunkReader<'a> {
         if BackupSummary::of(&details) == summary {
             Ok(details)
         } else {
-            Err(damaged())
+            Err(corrupted())
         }
     }
 
-    /// Returns the contents of one backup.
+    /// Returns the copy of the cluster that a backup chunk contains.
     ///
     /// # Errors
-    /// One of its chunks is missing or damaged.
+    /// Fails if the chunk, or one that it refers to, is missing or corrupted.
     pub fn backup(&mut self, key: &ChunkKey) -> Result<Lazy<Cluster>, LoadError> {
         if !self.backups.contains_key(key) {
-            let BackupChunk {
-                devices,
-                mut cluster,
-            } = self.read::<BackupChunk<Cluster>>(key)?;
-            self.attach_devices(cluster.devices_mut(), &devices)?;
+            let BackupChunk { hsms, mut cluster } = self.read::<BackupChunk<Cluster>>(key)?;
+            self.attach_devices(cluster.devices_mut(), &hsms)?;
             let contents = Lazy::new(cluster);
             contents.set_digest(key.as_str());
             self.backups.insert(key.clone(), contents);
@@ -182,7 +186,7 @@ impl<'a> ChunkReader<'a> {
     }
 
     /// Returns a log chunk and all the chunks before it, oldest first.
-    pub(in crate::lab) fn chain(
+    pub(in crate::lab) fn log_chain(
         &mut self,
         last: Option<&ChunkKey>,
     ) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
@@ -190,10 +194,10 @@ impl<'a> ChunkReader<'a> {
         let mut next = last.cloned();
         while let Some(key) = next {
             if !self.logs.contains_key(&key) {
-                let linked = Linked::read(&key, &(self.text)(&key).ok_or_else(damaged)?)?;
+                let linked = LinkedLogChunk::read(&key, &self.fetch(&key)?)?;
                 self.logs.insert(key.clone(), linked);
             }
-            let Linked { previous, events } = self.logs[&key].clone();
+            let LinkedLogChunk { previous, events } = self.logs[&key].clone();
             chain.push(events);
             next = previous;
         }
@@ -202,18 +206,17 @@ impl<'a> ChunkReader<'a> {
     }
 }
 
-/// Appends a page, whose numbers must continue upward. Otherwise a file could name one page until memory runs out.
+/// Appends a page of users or keys, whose IDs must be higher than those before it. Without this
+/// check, a crafted file could repeat one page until memory runs out.
 fn append_page<T>(
     items: &mut Vec<Rc<T>>,
     page: &[Rc<T>],
-    number: fn(&T) -> u32,
+    id: fn(&T) -> u32,
 ) -> Result<(), LoadError> {
-    if items
-        .last()
-        .zip(page.first())
-        .is_some_and(|(last, first)| number(last) >= number(first))
+    if let (Some(last), Some(first)) = (items.last(), page.first())
+        && id(last) >= id(first)
     {
-        return Err(damaged());
+        return Err(corrupted());
     }
     items.extend_from_slice(page);
     Ok(())
@@ -225,11 +228,11 @@ impl ChunkSource for ChunkReader<'_> {
         last: Option<&ChunkKey>,
         count: usize,
     ) -> Result<Vec<Rc<AuditChunk>>, LoadError> {
-        let chain = self.chain(last)?;
+        let chain = self.log_chain(last)?;
         if chain.len() == count {
             Ok(chain)
         } else {
-            Err(damaged())
+            Err(corrupted())
         }
     }
 
@@ -258,7 +261,7 @@ impl ChunkSource for ChunkReader<'_> {
         if list.counts() == counts {
             Ok(list.clone())
         } else {
-            Err(damaged())
+            Err(corrupted())
         }
     }
 

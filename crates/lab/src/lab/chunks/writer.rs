@@ -15,24 +15,26 @@ use dojo_cluster::{
 
 use super::{
     AccountChunks, BackupChunk, BackupListChunk, ChunkKey, ChunkReader, DeviceChunks, KeyIndex,
-    KeyPage, Linked, UserPage, reachable,
+    KeyPage, LinkedLogChunk, UserPage, reachable,
 };
 use crate::lab::LoadError;
 
-/// Turns data into chunks and remembers them, so that data that hasn't changed isn't serialized or hashed again.
+/// Turns data into chunks and caches them, so that unchanged data isn't serialized or hashed again.
 #[derive(Debug, Default)]
 pub struct ChunkWriter {
-    logs: BTreeMap<ChunkKey, Linked>,
-    /// Log chunks by their address in memory. Holding on to each one keeps its address from being reused.
-    logs_by_address: BTreeMap<*const AuditChunk, (ChunkKey, Linked)>,
+    logs: BTreeMap<ChunkKey, LinkedLogChunk>,
+    /// Log chunks by their address in memory. Holding on to each one keeps its address from being
+    /// reused.
+    logs_by_address: BTreeMap<*const AuditChunk, (ChunkKey, LinkedLogChunk)>,
     user_pages: Pages<User>,
     key_pages: Pages<Key>,
-    /// Key indexes, backups and backup lists.
+    /// Key indexes, backups, and backup lists.
     branches: BTreeMap<ChunkKey, Branch>,
     /// Chunks that the storage already has, along with everything they refer to.
     stored: BTreeSet<ChunkKey>,
 }
 
+/// A chunk that refers to other chunks, cached in serialized form.
 #[derive(Debug)]
 struct Branch {
     text: String,
@@ -53,20 +55,20 @@ impl ChunkWriter {
         }
     }
 
-    /// Forgets all chunks except these.
+    /// Evicts all cached chunks except those in `keys`.
     pub fn retain(&mut self, keys: &[ChunkKey]) {
-        let kept: BTreeSet<&ChunkKey> = keys.iter().collect();
-        self.logs.retain(|key, _| kept.contains(key));
+        let live: BTreeSet<&ChunkKey> = keys.iter().collect();
+        self.logs.retain(|key, _| live.contains(key));
         self.logs_by_address
-            .retain(|_, (key, _)| kept.contains(key));
-        self.user_pages.retain(&kept);
-        self.key_pages.retain(&kept);
-        self.branches.retain(|key, _| kept.contains(key));
-        self.stored.retain(|key| kept.contains(key));
+            .retain(|_, (key, _)| live.contains(key));
+        self.user_pages.retain(&live);
+        self.key_pages.retain(&live);
+        self.branches.retain(|key, _| live.contains(key));
+        self.stored.retain(|key| live.contains(key));
     }
 
-    /// Notes that the storage has a chunk and everything it refers to. Data with that digest is then saved by reference
-    /// without being parsed.
+    /// Records that the storage has a chunk and everything it refers to. Data with that digest is
+    /// then saved by reference without being parsed.
     pub fn mark_stored(&mut self, key: ChunkKey) {
         self.stored.insert(key);
     }
@@ -76,7 +78,7 @@ impl ChunkWriter {
         self.stored.contains(key)
     }
 
-    /// Takes over the pages that a reader has parsed, so that saving recognizes the ones that haven't changed.
+    /// Caches the pages that `reader` has parsed, so that the next save recognizes unchanged ones.
     pub fn learn_pages(&mut self, reader: &ChunkReader<'_>) {
         for (key, page) in &reader.user_pages {
             self.user_pages.insert(key, page);
@@ -86,27 +88,29 @@ impl ChunkWriter {
         }
     }
 
-    /// Returns `roots` and every chunk they refer to, each once.
+    /// Returns `roots` and every chunk that they refer to, without duplicates.
     pub fn reachable<'a>(&self, roots: impl IntoIterator<Item = &'a ChunkKey>) -> Vec<ChunkKey> {
-        let Ok(found) = reachable::<Infallible>(roots, |key| {
-            Ok(match self.branches.get(key) {
-                Some(branch) => branch.references.clone(),
-                None => self
-                    .logs
-                    .get(key)
-                    .and_then(|linked| linked.previous.clone())
-                    .into_iter()
-                    .collect(),
-            })
-        });
+        let Ok(found) = reachable::<Infallible>(roots, |key| Ok(self.references(key)));
         found.into_iter().collect()
     }
 
-    /// Moves an HSM's sealed audit records, its keys and, if there are many, its users into chunks.
+    /// Returns the chunks that a cached chunk refers to directly.
+    fn references(&self, key: &ChunkKey) -> Vec<ChunkKey> {
+        if let Some(branch) = self.branches.get(key) {
+            branch.references.clone()
+        } else if let Some(linked) = self.logs.get(key) {
+            linked.previous.iter().cloned().collect()
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Moves an HSM's sealed audit records and its keys into chunks. Users are moved too if they
+    /// don't fit on one page.
     pub fn detach_device(&mut self, hsm: &mut Hsm) -> DeviceChunks {
         let log = hsm.detach_sealed();
         let mut chunks = DeviceChunks {
-            log: self.seal_end(&log),
+            log: self.add_log(&log),
             log_chunks: log.len(),
             ..DeviceChunks::default()
         };
@@ -145,7 +149,7 @@ impl ChunkWriter {
     }
 
     fn key_index(&mut self, keys: &KeyList) -> ChunkKey {
-        if let Some(key) = self.known(keys.contents()) {
+        if let Some(key) = self.existing_key(keys.contents()) {
             return key;
         }
         let index = KeyIndex {
@@ -163,7 +167,7 @@ impl ChunkWriter {
     }
 
     fn backup_list(&mut self, list: &BackupList) -> ChunkKey {
-        if let Some(key) = self.known(list.contents()) {
+        if let Some(key) = self.existing_key(list.contents()) {
             return key;
         }
         let mut details = list.to_vec();
@@ -182,30 +186,27 @@ impl ChunkWriter {
     }
 
     fn backup(&mut self, contents: &Lazy<Cluster>) -> ChunkKey {
-        if let Some(key) = self.known(contents) {
+        if let Some(key) = self.existing_key(contents) {
             return key;
         }
         let mut cluster = contents.get().clone();
-        let devices: Vec<_> = cluster
+        let hsms: Vec<_> = cluster
             .devices_mut()
             .map(|hsm| self.detach_device(hsm))
             .collect();
-        let references = devices
-            .iter()
-            .flat_map(DeviceChunks::roots)
-            .cloned()
-            .collect();
+        let references = hsms.iter().flat_map(DeviceChunks::roots).cloned().collect();
         self.add_branch(
             contents,
             Branch {
-                text: saved::write(&BackupChunk { devices, cluster }),
+                text: saved::write(&BackupChunk { hsms, cluster }),
                 references,
             },
         )
     }
 
-    /// Returns the name of a value that hasn't changed since it became a chunk that is still available.
-    fn known<T>(&self, value: &Lazy<T>) -> Option<ChunkKey> {
+    /// Returns the name of the chunk that already holds `value`, if the value hasn't changed since
+    /// and the chunk is still cached or stored.
+    fn existing_key<T>(&self, value: &Lazy<T>) -> Option<ChunkKey> {
         let key = ChunkKey::from(value.digest()?);
         (self.stored.contains(&key) || self.branches.contains_key(&key)).then_some(key)
     }
@@ -217,60 +218,65 @@ impl ChunkWriter {
         key
     }
 
-    /// Returns the name of the last chunk of a log. Only the chunks after the last known one are looked at, so the
-    /// earlier ones don't have to be in memory.
-    pub fn seal_end(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
+    /// Caches the new chunks of an audit log and returns the name of the last one. Only the chunks
+    /// after the last cached one are read, so earlier ones don't have to be in memory.
+    pub fn add_log(&mut self, log: &[Rc<AuditChunk>]) -> Option<ChunkKey> {
         let key_of = |chunk: &Rc<AuditChunk>| {
             self.logs_by_address
                 .get(&Rc::as_ptr(chunk))
                 .map(|(key, _)| key.clone())
         };
-        let known = log
+        let last_cached = log
             .iter()
             .rposition(|chunk| key_of(chunk).is_some() || chunk.events().is_empty());
-        let mut last = known.and_then(|index| key_of(&log[index]));
-        for events in &log[known.map_or(0, |index| index + 1)..] {
-            let linked = Linked {
+        let first_new = last_cached.map_or(0, |index| index + 1);
+
+        let mut last = last_cached.and_then(|index| key_of(&log[index]));
+        for events in &log[first_new..] {
+            let linked = LinkedLogChunk {
                 previous: last,
                 events: Rc::clone(events),
             };
             let key = ChunkKey::of(&linked.text());
-            self.remember_log(&key, linked);
+            self.cache_log(&key, linked);
             last = Some(key);
         }
         last
     }
 
-    fn remember_log(&mut self, key: &ChunkKey, linked: Linked) {
+    fn cache_log(&mut self, key: &ChunkKey, linked: LinkedLogChunk) {
         self.logs_by_address
             .insert(Rc::as_ptr(&linked.events), (key.clone(), linked.clone()));
         self.logs.insert(key.clone(), linked);
     }
 
-    /// Parses a stored log chunk, so that [`ChunkWriter::log`] can return its records.
+    /// Parses and caches a stored log chunk, so that [`ChunkWriter::log`] can return its records.
     ///
     /// # Errors
-    /// The text doesn't match the name, or isn't a log chunk.
+    /// Fails if `text` doesn't match `key` or isn't a log chunk.
     pub fn learn(&mut self, key: &ChunkKey, text: &str) -> Result<(), LoadError> {
-        Linked::read(key, text).map(|linked| self.remember_log(key, linked))
+        LinkedLogChunk::read(key, text).map(|linked| self.cache_log(key, linked))
     }
 
-    /// Returns the `count` chunks of the log that ends with `last`. Chunks that haven't been learned have no records.
+    /// Returns the `count` chunks of the audit log that ends with `last`, oldest first. Chunks that
+    /// aren't cached are returned as placeholders with no records.
     pub fn log(&mut self, last: Option<&ChunkKey>, count: usize) -> Vec<Rc<AuditChunk>> {
         let mut log = Vec::with_capacity(count);
         let mut next = last.cloned();
-        while let Some(key) = next.filter(|_| log.len() < count) {
+        while let Some(key) = next
+            && log.len() < count
+        {
             if !self.logs.contains_key(&key) {
                 // The placeholder keeps the name, so that the log can be continued.
-                self.remember_log(
+                self.cache_log(
                     &key,
-                    Linked {
+                    LinkedLogChunk {
                         previous: None,
                         events: AuditChunk::absent(),
                     },
                 );
             }
-            let Linked { previous, events } = self.logs[&key].clone();
+            let LinkedLogChunk { previous, events } = self.logs[&key].clone();
             log.push(events);
             next = previous;
         }
@@ -280,7 +286,7 @@ impl ChunkWriter {
     }
 }
 
-/// A user or a key: something that is saved in pages, ordered by its number.
+/// A user or a key. Both are saved in pages, ordered by their ID or handle.
 trait Numbered: Eq {
     fn number(&self) -> u32;
 }
@@ -297,7 +303,7 @@ impl Numbered for Key {
     }
 }
 
-/// The pages of users or keys that have been named so far.
+/// A cache of user or key pages, searchable by name and by contents.
 #[derive(Debug)]
 struct Pages<T> {
     by_key: BTreeMap<ChunkKey, Rc<[Rc<T>]>>,
@@ -345,10 +351,10 @@ impl<T: Numbered> Pages<T> {
         }
     }
 
-    fn retain(&mut self, kept: &BTreeSet<&ChunkKey>) {
-        self.by_key.retain(|key, _| kept.contains(key));
+    fn retain(&mut self, live: &BTreeSet<&ChunkKey>) {
+        self.by_key.retain(|key, _| live.contains(key));
         self.by_shape.retain(|_, keys| {
-            keys.retain(|key| kept.contains(key));
+            keys.retain(|key| live.contains(key));
             !keys.is_empty()
         });
     }

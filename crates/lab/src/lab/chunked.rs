@@ -1,10 +1,11 @@
-//! A lab saved in parts: a head that is rewritten on every save, and [chunks](super::chunks) that are written once.
+//! Chunked saving, which splits a lab into a *head* that's rewritten on every save and
+//! [chunks](super::chunks) that are written once.
 //!
-//! The head only holds references to audit logs, keys and backups, so its size doesn't depend on how much of them there
-//! is. A lab that has no chunks is saved exactly as [`Lab::save`] writes it.
+//! The head holds only references to audit logs, keys, and backups, so it stays small as they grow.
+//! A lab that has no chunks is saved exactly as [`Lab::save`] writes it.
 //!
-//! A *bundle* is a head that carries its chunks with it. [`Lab::save`] writes one for a lab with many keys or bulky
-//! backups, which would otherwise repeat every key once per HSM and once per backup.
+//! A *bundle* is a head with its chunks embedded. [`Lab::save`] writes one for a lab with many keys
+//! or bulky backups, which would otherwise repeat every key once per HSM and once per backup.
 
 use std::{collections::BTreeMap, rc::Rc};
 
@@ -22,14 +23,14 @@ use serde::{
 use super::{
     Lab, Own, Start,
     chunks::{AccountChunks, ChunkKey, ChunkReader, ChunkSource, ChunkWriter, reachable},
-    save::{BACKUPS_FORMAT, LoadError, PARTS_FORMAT, SavedHead, SavedLab},
+    save::{BACKUPS_FORMAT, CHUNKED_FORMAT, LoadError, SavedHeader, SavedLab},
     state::State,
     undo::UndoHistory,
 };
 use crate::{course::Tally, handed::PROGRAM, host::World};
 
-/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per state. `O` is
-/// the custom lesson or task, which a reader can skip.
+/// The saved form of a head. `T` is one state or an undo history, and each list has one entry per
+/// state. `O` is the custom lesson or task, which a reader can skip.
 #[derive(Serialize, Deserialize)]
 struct Head<S, T, O = Rc<Own>> {
     program: String,
@@ -40,15 +41,15 @@ struct Head<S, T, O = Rc<Own>> {
     tally: Tally,
     /// The last sealed log chunk of each HSM.
     sealed: Vec<Vec<Option<ChunkKey>>>,
-    /// The key pages of each HSM. Left out if no state has any keys.
+    /// The key pages of each HSM. Omitted if no state has any keys.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     keys: Vec<Vec<Vec<ChunkKey>>>,
-    /// The backups, for the states whose backups are bulky. Left out if there are no such states.
+    /// The backups of each state whose backups are bulky. Omitted if there are no such states.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     accounts: Vec<Option<AccountChunks>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    own: Option<O>,
-    /// The text of every chunk, in a bundle.
+    #[serde(rename = "own", skip_serializing_if = "Option::is_none")]
+    custom_lesson: Option<O>,
+    /// The text of every chunk. Present only in a bundle.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     chunks: Option<BTreeMap<ChunkKey, String>>,
 }
@@ -58,30 +59,29 @@ impl<S, T, O> Head<S, T, O> {
     fn roots(&self) -> impl Iterator<Item = &ChunkKey> {
         let logs = self.sealed.iter().flatten().flatten();
         let keys = self.keys.iter().flatten().flatten();
-        logs.chain(keys).chain(
-            self.accounts
-                .iter()
-                .flatten()
-                .flat_map(AccountChunks::roots),
-        )
+        let accounts = self
+            .accounts
+            .iter()
+            .flatten()
+            .flat_map(AccountChunks::roots);
+        logs.chain(keys).chain(accounts)
     }
 }
 
 impl<S, T> Head<S, T> {
-    /// Serializes the head and lists its chunks. If it has none, the text comes from `one_text` instead.
-    fn into_parts(self, writer: &ChunkWriter, one_text: impl FnOnce() -> String) -> SavedParts
+    /// Serializes the head and lists its chunks. If there are no chunks, `save_inline` provides the
+    /// text instead.
+    fn finish(self, writer: &ChunkWriter, save_inline: impl FnOnce() -> String) -> SavedParts
     where
         Self: Serialize,
     {
         let chunks = writer.reachable(self.roots());
-        SavedParts {
-            head: if chunks.is_empty() {
-                one_text()
-            } else {
-                saved::write(&self)
-            },
-            chunks,
-        }
+        let head = if chunks.is_empty() {
+            save_inline()
+        } else {
+            saved::write(&self)
+        };
+        SavedParts { head, chunks }
     }
 
     /// Separates the references from the rest of the head.
@@ -94,7 +94,7 @@ impl<S, T> Head<S, T> {
     }
 }
 
-/// What was detached from each of a head's states.
+/// References to the data that was detached from a head's states, with one entry per state.
 #[derive(Default)]
 struct Detached {
     sealed: Vec<Vec<Option<ChunkKey>>>,
@@ -103,12 +103,12 @@ struct Detached {
 }
 
 impl Detached {
-    /// Moves a state's audit logs, keys and bulky backups into chunks.
+    /// Moves a state's audit logs, keys, and bulky backups into chunks.
     fn add(&mut self, state: &mut State, writer: &mut ChunkWriter) {
         let mut sealed = Vec::new();
         let mut keys = Vec::new();
         for hsm in state.world.devices_mut() {
-            sealed.push(writer.seal_end(&hsm.detach_sealed()));
+            sealed.push(writer.add_log(&hsm.detach_sealed()));
             keys.push(
                 key_pages(hsm.detach_keys().as_slice())
                     .map(|page| writer.key_page(page))
@@ -117,22 +117,25 @@ impl Detached {
         }
         self.sealed.push(sealed);
         self.keys.push(keys);
+
         let is_bulky = state
             .world
             .account()
             .is_some_and(Account::has_bulky_backups);
-        let account = state.world.cluster.account_mut().filter(|_| is_bulky);
-        self.accounts
-            .push(account.map(|account| writer.detach_account(account)));
+        let account_chunks = match state.world.cluster.account_mut() {
+            Some(account) if is_bulky => Some(writer.detach_account(account)),
+            _ => None,
+        };
+        self.accounts.push(account_chunks);
     }
 
-    /// Returns the head for what is left of the states, in the oldest format that can express it.
+    /// Builds the head for what remains of the states, in the oldest format that can express it.
     fn into_head<'a, T>(
         self,
         start: &'a Start,
         state: T,
         tally: &Tally,
-        own: Option<Rc<Own>>,
+        custom_lesson: Option<Rc<Own>>,
     ) -> Head<&'a Start, T> {
         let Self {
             sealed,
@@ -145,10 +148,11 @@ impl Detached {
         if accounts.iter().all(Option::is_none) {
             accounts.clear();
         }
+
         Head {
             program: PROGRAM.to_owned(),
             format: if accounts.is_empty() {
-                PARTS_FORMAT
+                CHUNKED_FORMAT
             } else {
                 BACKUPS_FORMAT
             },
@@ -158,7 +162,7 @@ impl Detached {
             sealed,
             keys,
             accounts,
-            own,
+            custom_lesson,
             chunks: None,
         }
     }
@@ -169,23 +173,25 @@ impl Detached {
         states: Vec<&mut State>,
         chunks: &mut ChunkReader<'_>,
     ) -> Result<(), LoadError> {
-        same_length(states.len(), self.sealed.len())?;
-        for optional in [self.keys.len(), self.accounts.len()] {
-            if optional > 0 {
-                same_length(states.len(), optional)?;
-            }
+        ensure_same_length(states.len(), self.sealed.len())?;
+        if !self.keys.is_empty() {
+            ensure_same_length(states.len(), self.keys.len())?;
         }
+        if !self.accounts.is_empty() {
+            ensure_same_length(states.len(), self.accounts.len())?;
+        }
+
         for (index, state) in states.into_iter().enumerate() {
-            let mut devices: Vec<_> = state.world.devices_mut().collect();
+            let mut hsms: Vec<_> = state.world.devices_mut().collect();
             if let Some(pages) = self.keys.get(index) {
-                same_length(devices.len(), pages.len())?;
-                for (hsm, pages) in devices.iter_mut().zip(pages) {
+                ensure_same_length(hsms.len(), pages.len())?;
+                for (hsm, pages) in hsms.iter_mut().zip(pages) {
                     hsm.attach_keys(chunks.keys(pages)?.into());
                 }
             }
-            same_length(devices.len(), self.sealed[index].len())?;
-            for (hsm, last) in devices.into_iter().zip(&self.sealed[index]) {
-                hsm.attach_sealed(chunks.chain(last.as_ref())?);
+            ensure_same_length(hsms.len(), self.sealed[index].len())?;
+            for (hsm, last) in hsms.into_iter().zip(&self.sealed[index]) {
+                hsm.attach_sealed(chunks.log_chain(last.as_ref())?);
             }
             if let Some(Some(account)) = self.accounts.get(index) {
                 chunks.attach_account(state.world.cluster.account_mut(), account)?;
@@ -195,32 +201,37 @@ impl Detached {
     }
 }
 
-fn same_length(one: usize, other: usize) -> Result<(), LoadError> {
-    let damaged =
-        || LoadError::Damaged("its audit logs, keys, or backups don't match its HSMs".to_owned());
-    (one == other).then_some(()).ok_or_else(damaged)
+fn ensure_same_length(expected: usize, actual: usize) -> Result<(), LoadError> {
+    if expected == actual {
+        Ok(())
+    } else {
+        Err(LoadError::Damaged(
+            "its audit logs, keys, or backups don't match its HSMs".to_owned(),
+        ))
+    }
 }
 
-/// A head, and the keys of all chunks that belong to it.
+/// The result of a chunked save. Store the head along with the text of each chunk, which
+/// [`ChunkWriter::text`] provides.
 pub struct SavedParts {
-    /// The head.
+    /// The JSON for everything that isn't in a chunk.
     pub head: String,
-    /// The chunks that the head names, directly or through other chunks. Each is there once.
+    /// Every chunk that the head refers to, directly or indirectly, without duplicates.
     pub chunks: Vec<ChunkKey>,
 }
 
-/// Returns the head of a single state.
+/// Builds the head for a single state, adding the state's chunks to `writer`.
 fn lab_head<'a>(
     start: &'a Start,
     state: &State,
     tally: &Tally,
-    own: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<Own>>,
     writer: &mut ChunkWriter,
 ) -> Head<&'a Start, State> {
     let mut state = state.clone();
     let mut detached = Detached::default();
     detached.add(&mut state, writer);
-    detached.into_head(start, state, tally, own)
+    detached.into_head(start, state, tally, custom_lesson)
 }
 
 /// Returns `true` if writing everything inline would repeat a lot of data.
@@ -230,15 +241,15 @@ pub(super) fn needs_bundle(world: &World) -> bool {
         || nodes.any(|node| node.hsm().key_list().len() > PAGE_SIZE as usize)
 }
 
-/// Returns a lab as a bundle.
+/// Serializes a lab as a bundle, which is a head with its chunks embedded.
 pub(super) fn write_bundle(
     start: &Start,
     state: &State,
     tally: &Tally,
-    own: Option<Rc<Own>>,
+    custom_lesson: Option<Rc<Own>>,
 ) -> String {
     let mut writer = ChunkWriter::default();
-    let mut head = lab_head(start, state, tally, own, &mut writer);
+    let mut head = lab_head(start, state, tally, custom_lesson, &mut writer);
     let keys = writer.reachable(head.roots());
     head.format = BACKUPS_FORMAT;
     head.chunks = Some(
@@ -250,32 +261,32 @@ pub(super) fn write_bundle(
 }
 
 impl SavedLab {
-    /// Reads a saved lab from its head and its chunks. The single text of [`Lab::save`] is a head, too.
+    /// Reads a saved lab from its head and chunks. The output of [`Lab::save`] is also accepted as
+    /// a head.
     ///
     /// # Errors
-    /// [`LoadError`], also where a chunk is missing or damaged.
+    /// Fails if the head isn't a valid saved lab, or if a chunk is missing or corrupted.
     pub fn read_parts(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Self, LoadError> {
         let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
-        if names_outside_chunks(&tree) {
+        if has_external_chunks(&tree) {
             Self::from_head(read_head(&tree)?, chunks)
         } else {
             Self::read_tree(&tree)
         }
     }
 
-    /// Returns the lab in parts.
+    /// Saves the lab as a head and chunks, like [`Lab::save_parts`].
     pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
         let head = lab_head(
             &self.start,
             &self.state,
             &self.tally,
-            self.own.clone(),
+            self.custom_lesson.clone(),
             chunk_writer,
         );
-        head.into_parts(chunk_writer, || self.save())
+        head.finish(chunk_writer, || self.save())
     }
 
-    /// Reads a bundle.
     pub(super) fn read_bundle(tree: &Value) -> Result<Self, LoadError> {
         let mut head = read_head(tree)?;
         let texts = head.chunks.take().unwrap_or_default();
@@ -287,24 +298,24 @@ impl SavedLab {
         chunks: &mut ChunkReader<'_>,
     ) -> Result<Self, LoadError> {
         head.take_detached().attach(vec![&mut head.state], chunks)?;
-        Self::checked(head.start, head.state, head.tally, head.own)
+        Self::validated(head.start, head.state, head.tally, head.custom_lesson)
     }
 }
 
 impl Lab {
-    /// Returns the lab in parts, without its undo history ([`Lab::save_undo_parts`]).
+    /// Saves the lab as a head and chunks. Use [`Lab::save_undo_parts`] to save the undo history.
     pub fn save_parts(&self, chunk_writer: &mut ChunkWriter) -> SavedParts {
         let head = lab_head(
             &self.start,
             &self.state,
             &self.tally,
-            self.own.clone(),
+            self.custom_lesson.clone(),
             chunk_writer,
         );
-        head.into_parts(chunk_writer, || self.save())
+        head.finish(chunk_writer, || self.save())
     }
 
-    /// Returns the undo history in parts: the next `steps_max` snapshots for undo and for redo.
+    /// Saves up to `steps_max` undo steps and as many redo steps as a head and chunks.
     pub fn save_undo_parts(&self, steps_max: usize, chunk_writer: &mut ChunkWriter) -> SavedParts {
         let mut history = self.history.truncated(steps_max);
         let mut detached = Detached::default();
@@ -312,23 +323,25 @@ impl Lab {
             detached.add(Rc::make_mut(&mut snapshot.state), chunk_writer);
         }
         let head = detached.into_head(&self.start, history, &self.tally, None);
-        head.into_parts(chunk_writer, || self.save_undo_history(steps_max))
+        head.finish(chunk_writer, || self.save_undo_history(steps_max))
     }
 
-    /// Replaces the undo history by one that was saved in parts. Logs share the chunks that they have in common, also
-    /// with a lab that was read by the same reader.
+    /// Replaces the undo history with one that [`Lab::save_undo_parts`] saved. Pass the reader that
+    /// loaded the lab, so that the lab and its snapshots share chunks in memory.
     ///
     /// # Errors
-    /// [`LoadError`], also where it belongs to another lab, or a chunk is missing. Nothing changes then.
+    /// Fails without changing anything if the history is invalid, belongs to another lab, or refers
+    /// to a missing chunk.
     pub fn load_undo_parts(
         &mut self,
         head: &str,
         chunks: &mut ChunkReader<'_>,
     ) -> Result<(), LoadError> {
         let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
-        if !names_outside_chunks(&tree) {
+        if !has_external_chunks(&tree) {
             return self.load_undo_history(head);
         }
+
         let mut head = read_head::<UndoHistory, Rc<Own>>(&tree)?;
         let detached = head.take_detached();
         let states = head
@@ -343,22 +356,22 @@ impl Lab {
 /// Returns `true` for a head whose chunks are stored separately.
 pub fn is_in_parts(head: &str) -> bool {
     saved::parse(head).is_ok_and(|tree| {
-        names_outside_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok()
+        has_external_chunks(&tree) && read_head::<IgnoredAny, Rc<Own>>(&tree).is_ok()
     })
 }
 
 fn is_head(tree: &Value) -> bool {
-    saved::read_tree::<SavedHead>(tree).is_ok_and(|head| {
-        head.program == PROGRAM && [PARTS_FORMAT, BACKUPS_FORMAT].contains(&head.format)
+    saved::read_tree::<SavedHeader>(tree).is_ok_and(|header| {
+        header.program == PROGRAM && [CHUNKED_FORMAT, BACKUPS_FORMAT].contains(&header.format)
     })
 }
 
-/// Returns `true` for a head that carries its chunks with it.
+/// Returns `true` for a head with its chunks embedded.
 pub(super) fn is_bundle(tree: &Value) -> bool {
     is_head(tree) && tree.get("chunks").is_some()
 }
 
-fn names_outside_chunks(tree: &Value) -> bool {
+fn has_external_chunks(tree: &Value) -> bool {
     is_head(tree) && !is_bundle(tree)
 }
 
@@ -368,17 +381,17 @@ fn read_head<T: DeserializeOwned, O: DeserializeOwned>(
     saved::read_tree(tree).map_err(|error| LoadError::Damaged(error.to_string()))
 }
 
-/// Returns the keys of all chunks that a saved lab or undo history names, directly or through other chunks.
+/// Lists every chunk that a saved lab or undo history refers to, directly or indirectly.
 ///
 /// # Errors
-/// [`LoadError`] where the head cannot be read, or a chunk is missing or damaged.
+/// Fails if the head can't be parsed, or if a chunk is missing or corrupted.
 pub fn named_chunks(head: &str, chunks: &mut ChunkReader<'_>) -> Result<Vec<ChunkKey>, LoadError> {
     let tree = saved::parse(head).map_err(LoadError::Unreadable)?;
-    if !names_outside_chunks(&tree) {
+    if !has_external_chunks(&tree) {
         return Ok(Vec::new());
     }
-    let named = reachable(read_head::<IgnoredAny, IgnoredAny>(&tree)?.roots(), |key| {
-        chunks.references(key)
-    })?;
-    Ok(named.into_iter().collect())
+
+    let head = read_head::<IgnoredAny, IgnoredAny>(&tree)?;
+    let keys = reachable(head.roots(), |key| chunks.references(key))?;
+    Ok(keys.into_iter().collect())
 }

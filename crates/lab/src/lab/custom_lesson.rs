@@ -1,0 +1,319 @@
+//! Custom lessons and tasks, which aren't in the catalog and are saved with their labs instead.
+//!
+//! A custom lesson can come from anywhere, so it's validated when it's loaded. Its ID is a digest
+//! of its contents, so an edited lesson counts as a new one, with its own lab and results.
+
+use std::{collections::BTreeSet, rc::Rc};
+
+use dojo_base::{
+    bytes::to_hex,
+    saved::{self, Value},
+};
+use dojo_cluster::hsm::Client;
+use serde::{Deserialize, Serialize, Serializer};
+use sha2::{Digest, Sha256};
+
+use super::{FIRST_TERMINAL, Lab, Start, state::State};
+use crate::{
+    course::{Lesson, Progress, WorldChange},
+    host::{Flavour, MachineId, Preset, Session},
+};
+
+/// The prefix of every custom lesson's ID. It's followed by 12 hex digits.
+pub const OWN_PREFIX: &str = "own-";
+
+/// The size limit for a custom lesson's JSON, in bytes. Browser storage holds two copies: one on
+/// its own and one inside the lab.
+const BYTES_MAX: usize = 1_000_000;
+
+/// The nesting limit for a custom lesson's JSON. The records that embed it add a few more levels.
+const DEPTH_MAX: usize = 100;
+
+/// The maximum number of steps, and separately of changes. Each scripted line counts as a change.
+const ITEMS_MAX: usize = 200;
+
+/// A validated custom lesson or task. A task is a lesson that starts from a snapshot of its
+/// author's lab instead of from a preset.
+#[derive(Debug, Deserialize)]
+#[serde(try_from = "Value")]
+pub struct Own {
+    /// The original JSON. It's saved unchanged, so the ID stays the same across releases.
+    json: Value,
+    lesson: Rc<Lesson>,
+    preset: Preset,
+    flavour: Flavour,
+    /// The starting state of a task, or `None` for a lesson that starts from its preset.
+    pub(super) state: Option<State>,
+    has_faults: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Saved {
+    lesson: Lesson,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    state: Option<State>,
+    #[serde(default, skip_serializing_if = "saved::is_default")]
+    faults: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    screens: Option<Value>,
+}
+
+/// Options for how much of a task's setup the learner gets to see.
+#[derive(Clone, Debug, Default)]
+pub struct Preparation {
+    /// The saved screens of the author's terminals. If `None`, the task starts in a fresh terminal.
+    pub screens: Option<Value>,
+    /// Whether the learner can view and change the HSMs' faults.
+    pub has_faults: bool,
+}
+
+impl Serialize for Own {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.json.serialize(serializer)
+    }
+}
+
+impl PartialEq for Own {
+    fn eq(&self, other: &Self) -> bool {
+        self.id() == other.id()
+    }
+}
+
+impl TryFrom<Value> for Own {
+    type Error = String;
+
+    fn try_from(json: Value) -> Result<Self, String> {
+        let mut sorted = json.clone();
+        sorted.sort_all_objects();
+        let text = saved::write(&sorted);
+        if text.len() > BYTES_MAX {
+            return Err(format!(
+                "the exercise is too large: its size is {} KB, and the limit is {} KB",
+                text.len() / 1_000,
+                BYTES_MAX / 1_000
+            ));
+        }
+        if depth(&json) > DEPTH_MAX {
+            return Err("the exercise's goal conditions are nested too deeply".to_owned());
+        }
+
+        let Saved {
+            mut lesson,
+            mut state,
+            faults,
+            ..
+        } = saved::read_tree(&json).map_err(|error| error.to_string())?;
+        let (preset, flavour) = validate(&lesson)?;
+        if let Some(state) = &mut state {
+            state.serve_files();
+            if !state.is_valid() || state.progress.is_none() {
+                return Err("state: the terminal has no running program".to_owned());
+            }
+        }
+
+        lesson.id = OWN_PREFIX.to_owned() + &to_hex(&Sha256::digest(&text)[..6]);
+        Ok(Self {
+            json,
+            lesson: Rc::new(lesson),
+            preset,
+            flavour,
+            state,
+            has_faults: faults,
+        })
+    }
+}
+
+fn depth(json: &Value) -> usize {
+    1 + match json {
+        Value::Array(items) => items.iter().map(depth).max().unwrap_or(0),
+        Value::Object(fields) => fields.values().map(depth).max().unwrap_or(0),
+        _ => 0,
+    }
+}
+
+/// Checks the assumptions that a lab makes about a lesson, and returns the lesson's preset and
+/// operating system.
+fn validate(lesson: &Lesson) -> Result<(Preset, Flavour), String> {
+    let presets = Preset::ALL
+        .into_iter()
+        .filter(|preset| *preset != Preset::Big);
+    let Some(preset) = presets.clone().find(|preset| preset.id() == lesson.world) else {
+        return Err(format!(
+            "world: the value must be one of {}, not \"{}\"",
+            presets
+                .map(|preset| format!("\"{}\"", preset.id()))
+                .collect::<Vec<_>>()
+                .join(", "),
+            lesson.world
+        ));
+    };
+    let flavour =
+        Flavour::find(&lesson.host).ok_or("host: the value must be \"linux\" or \"windows\"")?;
+
+    let mut ids = BTreeSet::new();
+    if let Some(duplicate) = lesson.steps.iter().find(|step| !ids.insert(&step.id)) {
+        return Err(format!(
+            "steps.id: the ID \"{}\" is used more than once",
+            duplicate.id
+        ));
+    }
+    if lesson.steps.iter().all(|step| step.optional) {
+        return Err("steps: a lesson needs at least one required step".to_owned());
+    }
+    if lesson.steps.len() > ITEMS_MAX {
+        return Err(format!(
+            "steps: a lesson can have at most {ITEMS_MAX} steps"
+        ));
+    }
+
+    let expanded_changes: usize = lesson
+        .changes
+        .iter()
+        .map(|change| match &change.what {
+            WorldChange::WasTyped(lines) => lines.len(),
+            _ => 1,
+        })
+        .sum();
+    if lesson.changes.len().max(expanded_changes) > ITEMS_MAX {
+        return Err(format!(
+            "changes: a lesson can have at most {ITEMS_MAX} changes (each line in `typed` counts \
+             as one change)"
+        ));
+    }
+
+    Ok((preset, flavour))
+}
+
+impl Own {
+    /// Creates a custom lesson that starts from its preset.
+    ///
+    /// # Errors
+    /// Returns a message for the author if the lesson is too large or has an invalid field.
+    pub fn of_lesson(lesson: Lesson) -> Result<Self, String> {
+        saved::write_tree(&Saved {
+            lesson,
+            state: None,
+            faults: false,
+            screens: None,
+        })
+        .try_into()
+    }
+
+    /// Creates a task that starts from the current state of `lab`.
+    ///
+    /// # Errors
+    /// Returns a message for the author if the task is too large or has an invalid field.
+    pub fn of_task(lesson: Lesson, lab: &Lab, options: Preparation) -> Result<Self, String> {
+        let Preparation {
+            screens,
+            has_faults,
+        } = options;
+
+        let mut state = lab.state.clone();
+        if screens.is_none() {
+            state.world.drop_lost_clients(|_| false);
+            let session = Session::shell(Client(FIRST_TERMINAL), MachineId::Instance, &state.world);
+            state.sessions = [(FIRST_TERMINAL, session)].into();
+        }
+        state.progress = Some(Progress::begin(&state.scene(FIRST_TERMINAL)));
+
+        saved::write_tree(&Saved {
+            lesson,
+            state: Some(state),
+            faults: has_faults,
+            screens,
+        })
+        .try_into()
+    }
+
+    /// Returns the ID, which is [`OWN_PREFIX`] followed by a digest of the contents.
+    pub fn id(&self) -> &str {
+        &self.lesson.id
+    }
+
+    /// Returns the lesson definition, with its steps, goals, and coach notes.
+    pub fn lesson(&self) -> &Rc<Lesson> {
+        &self.lesson
+    }
+
+    /// Returns `true` if this is a task, which starts from a prepared lab instead of a preset.
+    pub fn is_task(&self) -> bool {
+        self.state.is_some()
+    }
+
+    /// Returns the terminal screens that a task starts with, if its author included them.
+    pub fn screens(&self) -> Option<&Value> {
+        self.json.get("screens")
+    }
+
+    /// Returns the starting parameters for a new lab that runs this lesson.
+    pub fn start(&self, seed: u64) -> Start {
+        Start {
+            lesson: Some(self.id().to_owned()),
+            ..Start::sandbox(self.preset, self.flavour, seed)
+        }
+    }
+
+    /// Returns `true` if `start` names this lesson, its preset, and its operating system.
+    pub fn has_start(&self, start: &Start) -> bool {
+        start.lesson.as_deref() == Some(self.id())
+            && start.preset == self.preset
+            && start.flavour == self.flavour
+    }
+}
+
+impl Lab {
+    /// Creates a lab in the starting state of a custom lesson or task.
+    ///
+    /// # Panics
+    /// Panics if `start` names a different lesson.
+    pub fn of_own(start: Start, custom: Rc<Own>) -> Self {
+        start.assert_lesson_matches(Some(&custom.lesson));
+        let state = custom
+            .state
+            .clone()
+            .unwrap_or_else(|| start.initial_state(Some(&custom.lesson)));
+        let lab = Self::with_state(start, Some(Rc::clone(&custom.lesson)), state);
+        Self {
+            custom_lesson: Some(custom),
+            ..lab
+        }
+    }
+
+    /// Returns the lab's custom lesson or task, or `None` for a built-in lesson or the sandbox.
+    pub fn own(&self) -> Option<&Rc<Own>> {
+        self.custom_lesson.as_ref()
+    }
+
+    /// Returns `true` if the learner can view and change the HSMs' faults, which is the case in the
+    /// sandbox and in tasks that allow it.
+    pub fn offers_faults(&self) -> bool {
+        self.lesson.is_none()
+            || self
+                .custom_lesson
+                .as_ref()
+                .is_some_and(|custom| custom.has_faults)
+    }
+
+    /// Returns a copy of this lab that uses an edited version of its lesson, so that the author can
+    /// continue from the same point. Returns `None` if the edit changed the lesson's scenario.
+    pub fn with_version(&self, custom: Rc<Own>) -> Option<Self> {
+        let scenario = |lesson: &Lesson| {
+            saved::write(&(&lesson.world, &lesson.host, &lesson.client, &lesson.changes))
+        };
+        if scenario(self.lesson()?) != scenario(&custom.lesson) {
+            return None;
+        }
+
+        let start = Start {
+            lesson: Some(custom.id().to_owned()),
+            ..self.start.clone()
+        };
+        let lab = Self::with_state(start, Some(Rc::clone(&custom.lesson)), self.state.clone());
+        Some(Self {
+            custom_lesson: Some(custom),
+            tally: self.tally.clone(),
+            ..lab
+        })
+    }
+}
