@@ -1,25 +1,29 @@
-//! The date and the time of day, by the clock of this computer.
+//! Wall-clock time from the learner's computer.
 
 use js_sys::Date;
 
-/// Returns the present time in UTC, as ISO 8601 writes it.
+/// Returns the current UTC time as an ISO 8601 string.
 pub fn now() -> String {
     Date::new_0().to_iso_string().into()
 }
 
-/// Returns the present Unix time in milliseconds.
+/// Returns the current Unix time in milliseconds.
 pub fn now_millis() -> u64 {
     // The cast saturates.
     Date::now() as u64
 }
 
-/// Returns such a time in the zone of this computer, to the minute. Any other text stays as it is.
+/// Formats an ISO 8601 timestamp as `YYYY-MM-DD HH:MM` in the local time zone. Text that isn't a
+/// timestamp is returned unchanged.
 pub fn local_time(time: &str) -> String {
     let date = Date::new(&time.into());
     if date.get_time().is_nan() {
         return time.to_owned();
     }
-    let (year, month, day) = (date.get_full_year(), date.get_month() + 1, date.get_date());
+
+    let year = date.get_full_year();
+    let month = date.get_month() + 1;
+    let day = date.get_date();
     format!(
         "{year}-{month:02}-{day:02} {:02}:{:02}",
         date.get_hours(),

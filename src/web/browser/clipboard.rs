@@ -6,17 +6,19 @@ use web_sys::Clipboard;
 
 use super::promise::when_settled;
 
-/// Copies a text, then reports whether that has worked.
-pub fn copy(text: &str, then: impl FnOnce(bool) + 'static) {
-    let navigator = web_sys::window().map(|window| window.navigator());
-    // A page without a secure connection has no clipboard, although the types say that it is always there.
-    let clipboard = navigator
-        .and_then(|navigator| Reflect::get(&navigator, &JsValue::from_str("clipboard")).ok());
-    let written = clipboard
-        .filter(JsValue::is_object)
-        .map(|clipboard| clipboard.unchecked_into::<Clipboard>().write_text(text));
-    match written {
-        Some(written) => when_settled(written.unchecked_into(), |written| then(written.is_ok())),
-        None => then(false),
-    }
+/// Copies `text` to the clipboard, then calls `on_done` with `true` if that succeeded.
+pub fn copy(text: &str, on_done: impl FnOnce(bool) + 'static) {
+    let Some(clipboard) = clipboard() else {
+        return on_done(false);
+    };
+    when_settled(clipboard.write_text(text).unchecked_into(), |result| {
+        on_done(result.is_ok());
+    });
+}
+
+fn clipboard() -> Option<Clipboard> {
+    let navigator = web_sys::window()?.navigator();
+    // `web_sys` assumes that `navigator.clipboard` exists, but it's undefined without HTTPS.
+    let clipboard = Reflect::get(&navigator, &JsValue::from_str("clipboard")).ok()?;
+    clipboard.is_object().then(|| clipboard.unchecked_into())
 }

@@ -1,25 +1,25 @@
-//! Dialogs: that for printing, and `<dialog>` elements of the page.
+//! The browser's print dialog and the app's `<dialog>` elements.
 
 use web_sys::HtmlDialogElement;
 
 use super::typed;
 
-/// Opens the browser's dialog for printing.
+/// Opens the browser's print dialog.
 pub fn print() {
     if let Some(window) = web_sys::window() {
-        // The browser itself reports a missing printer.
+        // The browser reports printing problems itself.
         _ = window.print();
     }
 }
 
-/// Opens the dialog with this id. An open dialog stays as it is.
+/// Opens the `<dialog>` with this ID as a modal. Does nothing if it's already open.
 pub fn open_dialog(id: &str) {
     if let Some(dialog) = typed::<HtmlDialogElement>(id) {
         _ = dialog.show_modal();
     }
 }
 
-/// Closes the dialog with this id.
+/// Closes the `<dialog>` with this ID, if it exists.
 pub fn close_dialog(id: &str) {
     if let Some(dialog) = typed::<HtmlDialogElement>(id) {
         dialog.close();

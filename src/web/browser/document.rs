@@ -1,4 +1,4 @@
-//! The elements of the document: finding them, the focus, the selection, and what fields hold.
+//! DOM helpers for element lookup, focus, text selection, and form fields.
 
 use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue};
@@ -12,27 +12,27 @@ fn document() -> Option<Document> {
     web_sys::window()?.document()
 }
 
-/// Returns the element with this id.
+/// Looks up an element by its ID.
 pub fn element(id: &str) -> Option<Element> {
     document()?.get_element_by_id(id)
 }
 
-/// Returns the element with this id, if it is of this type.
+/// Looks up an element by its ID. Returns `None` if it doesn't exist or isn't a `T`.
 pub fn typed<T: JsCast>(id: &str) -> Option<T> {
     element(id)?.dyn_into().ok()
 }
 
-/// Returns the id of the input of a terminal.
+/// Returns the element ID of a terminal's input field.
 pub fn terminal_input(terminal: TerminalId) -> String {
     format!("terminal-{terminal}-input")
 }
 
-/// Moves the focus into a terminal.
+/// Focuses a terminal's input field, scrolling it into view if necessary.
 pub fn focus_terminal(terminal: TerminalId) {
     focus(&terminal_input(terminal));
 }
 
-/// The same without scrolling: what is in view stays there until something is typed.
+/// Focuses a terminal's input field without scrolling.
 pub fn focus_terminal_in_place(terminal: TerminalId) {
     if let Some(input) = typed::<HtmlElement>(&terminal_input(terminal)) {
         let options = FocusOptions::new();
@@ -41,22 +41,21 @@ pub fn focus_terminal_in_place(terminal: TerminalId) {
     }
 }
 
-/// Moves the focus to the element with this id, if there is one.
+/// Focuses the element with this ID. Does nothing if it doesn't exist or can't be focused.
 pub fn focus(id: &str) {
     if let Some(element) = typed::<HtmlElement>(id) {
-        // An element that cannot have the focus stays as it is.
         _ = element.focus();
     }
 }
 
-/// Returns true while the focus is on the element with this id, or inside it.
+/// Returns `true` if the element with this ID, or one of its descendants, has focus.
 pub fn focus_is_within(id: &str) -> bool {
     let active = document().and_then(|document| document.active_element());
     element(id)
         .is_some_and(|element| element.contains(active.as_ref().map(|active| active.as_ref())))
 }
 
-/// Returns true while the focus is in a field that takes text.
+/// Returns `true` if an `<input>`, `<textarea>`, or `<select>` has focus.
 pub fn is_writing() -> bool {
     let active = document().and_then(|document| document.active_element());
     active.is_some_and(|element| {
@@ -64,23 +63,25 @@ pub fn is_writing() -> bool {
     })
 }
 
-/// Returns true while a dialog is open.
+/// Returns `true` if any `<dialog>` is open.
 pub fn in_dialog() -> bool {
     let dialog = document().and_then(|document| document.query_selector("dialog[open]").ok());
     dialog.is_some_and(|dialog| dialog.is_some())
 }
 
-/// Scrolls the element with this id into view. Returns false where there is none, or its pane is not shown.
+/// Scrolls the element with this ID into view. Returns `false` if it doesn't exist or is hidden.
 pub fn show(id: &str) -> bool {
-    let shown = element(id).filter(|element| {
-        element
-            .dyn_ref::<HtmlElement>()
-            .is_some_and(|element| element.offset_parent().is_some())
-    });
-    shown.map(|element| element.scroll_into_view()).is_some()
+    let Some(element) = typed::<HtmlElement>(id) else {
+        return false;
+    };
+    let is_visible = element.offset_parent().is_some();
+    if is_visible {
+        element.scroll_into_view();
+    }
+    is_visible
 }
 
-/// Returns the address of the icon that the page names.
+/// Returns the URL of the page's favicon.
 pub fn icon() -> Option<String> {
     document()?
         .query_selector("link[rel=icon]")
@@ -88,7 +89,7 @@ pub fn icon() -> Option<String> {
         .get_attribute("href")
 }
 
-/// Returns the address of a script that the page names in an attribute `data-<purpose>`.
+/// Returns the script URL that the HTML page declares in a `data-<purpose>` attribute.
 pub fn script(purpose: &str) -> Option<String> {
     let attribute = "data-".to_owned() + purpose;
     document()?
@@ -97,33 +98,33 @@ pub fn script(purpose: &str) -> Option<String> {
         .get_attribute(&attribute)
 }
 
-/// Sets the title of the window.
+/// Sets the title that the browser shows for this tab.
 pub fn set_title(title: &str) {
     if let Some(document) = document() {
         document.set_title(title);
     }
 }
 
-/// Sets the attribute `data-<name>` of the root element.
-pub fn mark_root(name: &str, word: &str) {
+/// Sets the root element's `data-<name>` attribute.
+pub fn mark_root(name: &str, value: &str) {
     if let Some(root) = document().and_then(|document| document.document_element()) {
-        // The names come from the table of settings and are valid.
-        _ = root.set_attribute(&format!("data-{name}"), word);
+        // This fails only for an invalid name, and the names come from the settings table.
+        _ = root.set_attribute(&format!("data-{name}"), value);
     }
 }
 
-/// Returns the attribute `data-<name>` of the root element.
+/// Returns the value of the root element's `data-<name>` attribute.
 pub fn root_mark(name: &str) -> Option<String> {
     document()?
         .document_element()?
         .get_attribute(&("data-".to_owned() + name))
 }
 
-/// Adds a link to those at the top of the page. It stays there.
-pub fn add_page_link(text: &str, address: &str) -> Option<web_sys::Node> {
+/// Appends a link to the header's navigation bar, where it stays for the life of the page.
+pub fn add_page_link(text: &str, url: &str) -> Option<web_sys::Node> {
     let link = document()?.create_element("a").ok()?;
     link.set_text_content(Some(text));
-    link.set_attribute("href", address).ok()?;
+    link.set_attribute("href", url).ok()?;
     document()?
         .query_selector("header nav")
         .ok()??
@@ -131,32 +132,33 @@ pub fn add_page_link(text: &str, address: &str) -> Option<web_sys::Node> {
         .ok()
 }
 
-/// Sets the style property `--<name>` of the root element; an empty value removes it. The policy of the page allows no
-/// styles in the document, but it allows this.
+/// Sets the CSS custom property `--<name>` on the root element. An empty value removes it.
+///
+/// The Content Security Policy blocks inline styles in the markup, but it allows this.
 pub fn set_root_style(name: &str, value: &str) {
     let root = document()
         .and_then(|document| document.document_element())
-        .and_then(|root| root.dyn_into().ok());
-    if let Some(root) = root as Option<HtmlElement> {
-        // The names are valid, and the style sheets have a value for a wrong one.
+        .and_then(|root| root.dyn_into::<HtmlElement>().ok());
+    if let Some(root) = root {
+        // If the property can't be set, the style sheets fall back to a default.
         _ = root.style().set_property(&("--".to_owned() + name), value);
     }
 }
 
-/// Returns true if nothing on the page may move.
+/// Returns `true` if animations are turned off, either in the app's settings or by the system.
 pub fn keeps_still(settings: Settings) -> bool {
-    let system = || {
+    let media_query = || {
         web_sys::window()?
             .match_media("(prefers-reduced-motion: reduce)")
             .ok()?
     };
     match settings.word("motion") {
-        "system" => system().is_some_and(|query| query.matches()),
-        word => word == "still",
+        "system" => media_query().is_some_and(|query| query.matches()),
+        value => value == "still",
     }
 }
 
-/// Returns true when some text of the page is selected.
+/// Returns `true` if any text on the page is selected.
 pub fn has_selection() -> bool {
     let selection = web_sys::window()
         .and_then(|window| window.get_selection().ok())
@@ -164,23 +166,27 @@ pub fn has_selection() -> bool {
     selection.is_some_and(|selection| !selection.is_collapsed())
 }
 
-/// Returns the selected characters exactly as the document holds them; `None` where nothing is selected.
+/// Returns the selected text exactly as it appears in the DOM, or `None` if nothing is selected.
 pub fn selected_text() -> Option<String> {
     let selection = web_sys::window()?.get_selection().ok()??;
-    let ranges =
-        (0..selection.range_count()).filter_map(|index| selection.get_range_at(index).ok());
-    let texts = ranges.filter_map(|range| range.clone_contents().ok()?.text_content());
-    (!selection.is_collapsed()).then(|| texts.collect())
+    if selection.is_collapsed() {
+        return None;
+    }
+    let text = (0..selection.range_count())
+        .filter_map(|index| selection.get_range_at(index).ok())
+        .filter_map(|range| range.clone_contents().ok()?.text_content())
+        .collect();
+    Some(text)
 }
 
-/// Returns the value of the field in which an event happened.
+/// Returns the value of the form field that an event targets, or an empty string if it has none.
 pub fn event_value(event: &Event) -> String {
     event
         .target()
         .map_or_else(String::new, |field| field_value(&field))
 }
 
-/// Returns the value of a field of any type.
+/// Returns the `value` property of any kind of form field, or an empty string if it has none.
 pub fn field_value(field: &JsValue) -> String {
     let value = Reflect::get(field, &JsValue::from_str("value")).ok();
     value
@@ -188,32 +194,35 @@ pub fn field_value(field: &JsValue) -> String {
         .unwrap_or_default()
 }
 
-/// Returns true while the editor has a text that the lab does not have.
+/// Returns `true` if the editor in the Files tab has changes that haven't been saved to the lab.
 pub fn has_draft() -> bool {
-    let field = document()
-        .and_then(|document| document.query_selector(".dock-panel textarea").ok())
-        .flatten();
-    let field = field.and_then(|field| field.dyn_into::<HtmlTextAreaElement>().ok());
-    field.is_some_and(|field| {
-        field.value() != as_in_field(&field.text_content().unwrap_or_default())
+    let editor = document()
+        .and_then(|document| {
+            document
+                .query_selector(".dock-panel textarea")
+                .ok()
+                .flatten()
+        })
+        .and_then(|element| element.dyn_into::<HtmlTextAreaElement>().ok());
+    editor.is_some_and(|editor| {
+        editor.value() != as_in_field(&editor.text_content().unwrap_or_default())
     })
 }
 
-/// Returns a text as a field has it: without carriage returns.
+/// Converts all line endings to `\n`, as a `<textarea>` does with its value.
 pub fn as_in_field(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
 }
 
-/// Replaces the text of an input, and tells the listeners of the page, as if the learner had written it.
+/// Sets an input's value and fires an `input` event, as if the learner had typed it.
 pub fn write(input: &HtmlInputElement, text: &str) {
     input.set_value(text);
     if let Ok(event) = Event::new("input") {
-        // The input has the text even if no listener handles the event.
         _ = input.dispatch_event(&event);
     }
 }
 
-/// Returns the value of the input with this id.
+/// Returns the value of the `<input>` with this ID, or an empty string if it doesn't exist.
 pub fn input_value(id: &str) -> String {
     typed::<HtmlInputElement>(id).map_or_else(String::new, |input| input.value())
 }

@@ -9,11 +9,12 @@ use web_sys::{Event, HtmlElement, HtmlInputElement};
 use super::promise::when_settled;
 use crate::handed;
 
-/// The URL of a file that the page has made. The file is dropped with it.
+/// A `blob:` URL for a generated file. Dropping it revokes the URL.
 pub type FileUrl = ObjectUrl;
 
-/// Returns the files that were chosen in the input of an event, and empties the input, so that the same ones can be
-/// chosen again.
+/// Returns the files selected in the file input that an event targets.
+///
+/// This also clears the input, so that selecting the same files again fires another event.
 pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
     let Some(input) = event
         .target()
@@ -30,37 +31,39 @@ pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
     files
 }
 
-/// Returns the first of them.
+/// Like [`chosen_files`], but returns only the first file.
 pub fn chosen_file(event: &Event) -> Option<File> {
     chosen_files(event).into_iter().next().map(File::from)
 }
 
-/// Reads a result, a task or a lesson as text.
+/// Reads a result, task, or lesson file as text.
 ///
 /// # Errors
-/// Why it cannot be read, or is no text.
+///
+/// Returns a message for the learner if the file is unreadable, too large, or not text.
 pub async fn read_handed(file: &web_sys::File) -> Result<String, String> {
-    // A file that is too large is not read to its end.
-    let start = file.slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64);
-    let unread = |_| "your browser couldn't read the file".to_owned();
-    let bytes = JsFuture::from(start.map_err(unread)?.array_buffer())
+    let read_error = |_| "your browser couldn't read the file".to_owned();
+    // One byte past the limit is enough to detect an oversized file.
+    let blob = file
+        .slice_with_f64_and_f64(0.0, (handed::BYTES_MAX + 1) as f64)
+        .map_err(read_error)?;
+    let bytes = JsFuture::from(blob.array_buffer())
         .await
-        .map_err(unread)?;
+        .map_err(read_error)?;
     handed::text(&Uint8Array::new(&bytes).to_vec())
 }
 
-/// Reads a file as text; `None` where the browser cannot read it.
-pub fn read_text(file: &File, then: impl FnOnce(Option<String>) + 'static) {
+/// Reads a file as text and passes it to `on_done`, or passes `None` if the read fails.
+pub fn read_text(file: &File, on_done: impl FnOnce(Option<String>) + 'static) {
     let blob: &web_sys::Blob = file.as_ref();
     when_settled(blob.text().unchecked_into(), |text| {
-        then(text.ok().and_then(|text| text.as_string()))
+        on_done(text.ok().and_then(|text| text.as_string()));
     });
 }
 
-/// Offers a text as a download.
+/// Has the browser download `text` as a file called `name`.
 pub fn download(name: &str, text: &str) {
     let url = FileUrl::from(Blob::new(text));
-    // Without a link there is no download.
     _ = click_link(&url, name);
 }
 
@@ -77,7 +80,7 @@ fn click_link(url: &str, name: &str) -> Option<()> {
     Some(())
 }
 
-/// Returns the URL of a file with this text.
+/// Creates a URL that serves `text` until the URL is dropped.
 pub fn file_url(text: &str) -> FileUrl {
     FileUrl::from(Blob::new(text))
 }

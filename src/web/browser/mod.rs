@@ -1,4 +1,7 @@
-//! Access to the browser. Every function also works in a browser that lacks the feature, and says so in its result.
+//! Thin wrappers around browser APIs.
+//!
+//! If the browser lacks or blocks a feature, these functions return `None` or a default value, or
+//! do nothing, instead of panicking.
 
 mod calendar;
 mod clipboard;
@@ -23,7 +26,7 @@ pub use files::{FileUrl, chosen_file, chosen_files, download, file_url, read_han
 pub use network::fetch_text;
 pub use promise::{called_back, when_settled};
 pub use window::{
-    WIDE, follow_keyboard, go, hash, is_wide, micros, page_address, parameter, reload, replace,
-    restart_at_home, seed, width,
+    WIDE_MIN_WIDTH, follow_keyboard, go, hash, is_wide, micros, page_address, parameter, reload,
+    replace, restart_at_home, seed, width,
 };
 pub use worker::Worker;

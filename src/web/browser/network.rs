@@ -1,39 +1,36 @@
-//! Fetching files of the app from its host.
+//! Fetches the app's own files from its web server.
 //!
-//! `gloo-net` would bring the crate `http` for these few lines.
+//! We don't use `gloo-net` because it would pull in the `http` crate for these few lines.
 
 use wasm_bindgen::JsCast;
 use web_sys::{AbortSignal, RequestInit, Response};
 
 use super::promise::when_settled;
 
-/// Milliseconds after which a host that does not answer is given up.
-const LIMIT: u32 = 30_000;
+const TIMEOUT_MILLIS: u32 = 30_000;
 
-/// Fetches a file as text, by its name relative to the page. The error is the status of the host's answer; `None` where
-/// no answer came.
-pub fn fetch_text(file: &str, then: impl FnOnce(Result<String, Option<u16>>) + 'static) {
+/// Fetches a text file, relative to the page's URL, and passes the result to `on_done`.
+///
+/// The error is the HTTP status code, or `None` if the request timed out or the network failed.
+pub fn fetch_text(file: &str, on_done: impl FnOnce(Result<String, Option<u16>>) + 'static) {
     let Some(window) = web_sys::window() else {
-        return then(Err(None));
+        return on_done(Err(None));
     };
-    let request = RequestInit::new();
-    request.set_signal(Some(&AbortSignal::timeout_with_u32(LIMIT)));
-    when_settled(
-        window
-            .fetch_with_str_and_init(file, &request)
-            .unchecked_into(),
-        |answer| match answer {
-            Ok(response) => read_text(&response.unchecked_into(), then),
-            Err(_) => then(Err(None)),
-        },
-    );
+
+    let options = RequestInit::new();
+    options.set_signal(Some(&AbortSignal::timeout_with_u32(TIMEOUT_MILLIS)));
+    let promise = window.fetch_with_str_and_init(file, &options);
+    when_settled(promise.unchecked_into(), |result| match result {
+        Ok(response) => read_body(&response.unchecked_into(), on_done),
+        Err(_) => on_done(Err(None)),
+    });
 }
 
-fn read_text(response: &Response, then: impl FnOnce(Result<String, Option<u16>>) + 'static) {
+fn read_body(response: &Response, on_done: impl FnOnce(Result<String, Option<u16>>) + 'static) {
     match response.text() {
-        Ok(text) if response.ok() => when_settled(text.unchecked_into(), |text| {
-            then(text.ok().and_then(|text| text.as_string()).ok_or(None));
+        Ok(promise) if response.ok() => when_settled(promise.unchecked_into(), |result| {
+            on_done(result.ok().and_then(|text| text.as_string()).ok_or(None));
         }),
-        _ => then(Err(Some(response.status()))),
+        _ => on_done(Err(Some(response.status()))),
     }
 }

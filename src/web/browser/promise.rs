@@ -1,29 +1,29 @@
-//! Waiting for what the browser has promised.
+//! Adapters between JavaScript promises, callbacks, and futures.
 
 use js_sys::Promise;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
-/// What became of a promise.
+/// The value that a promise was fulfilled or rejected with.
 pub type Settled = Result<JsValue, JsValue>;
 
-/// Acts when a promise is settled.
-pub fn when_settled(promise: Promise, then: impl FnOnce(Settled) + 'static) {
-    wait(promise, Box::new(then));
+/// Calls `on_done` once `promise` is fulfilled or rejected.
+pub fn when_settled(promise: Promise, on_done: impl FnOnce(Settled) + 'static) {
+    wait(promise, Box::new(on_done));
 }
 
-// One future for all callers.
-fn wait(promise: Promise, then: Box<dyn FnOnce(Settled)>) {
-    yew::platform::spawn_local(async move { then(JsFuture::from(promise).await) });
+// The callback is boxed so that the future is compiled once instead of once per caller.
+fn wait(promise: Promise, on_done: Box<dyn FnOnce(Settled)>) {
+    yew::platform::spawn_local(async move { on_done(JsFuture::from(promise).await) });
 }
 
-/// Starts something that calls back with a text, and returns that text.
+/// Passes a callback to `start`, waits until it's called, and returns its argument.
 pub async fn called_back(start: impl FnOnce(Box<dyn FnOnce(Option<String>)>)) -> Option<String> {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {
         if let Some(start) = start.take() {
             start(Box::new(move |text| {
-                _ = resolve.call1(&JsValue::NULL, &text.into())
+                _ = resolve.call1(&JsValue::NULL, &text.into());
             }));
         }
     });

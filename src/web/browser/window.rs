@@ -1,24 +1,26 @@
-//! The window: time, randomness, address and size.
+//! The browser window's clock, random number generator, URL, and size.
 
 use gloo::events::EventListener;
 use web_sys::{Event, UrlSearchParams, VisualViewport};
 
 use super::set_root_style;
 
-/// Width in CSS pixels from which the terminal takes the focus by itself. On narrower screens the focus opens an
-/// on-screen keyboard.
-pub const WIDE: f64 = 768.0;
+/// The narrowest window, in CSS pixels, in which the terminal is focused automatically. On narrower
+/// screens, focusing it would open the on-screen keyboard.
+pub const WIDE_MIN_WIDTH: f64 = 768.0;
 
-/// Returns the microseconds since the page was opened.
+/// Returns the time since the page was opened, in microseconds.
 pub fn micros() -> u64 {
     let millis = web_sys::window()
         .and_then(|window| window.performance())
         .map_or(0.0, |performance| performance.now());
-    // The cast saturates: NaN becomes 0.
+    // The cast saturates, and NaN becomes 0.
     (millis * 1000.0) as u64
 }
 
-/// Returns a new seed. This is the only randomness in the app.
+/// Generates a random seed, falling back to the clock if the browser can't provide random bytes.
+///
+/// This is the app's only source of randomness.
 pub fn seed() -> u64 {
     let mut bytes = [0; 8];
     let crypto = web_sys::window().and_then(|window| window.crypto().ok());
@@ -28,53 +30,51 @@ pub fn seed() -> u64 {
     }
 }
 
-/// Returns the part of the address from its `#` on.
+/// Returns the URL fragment, including the `#`, or an empty string if there is none.
 pub fn hash() -> String {
     web_sys::window()
         .and_then(|window| window.location().hash().ok())
         .unwrap_or_default()
 }
 
-/// Returns a parameter of the address that comes before its `#`.
+/// Returns a parameter from the URL's query string. Parameters after the `#` don't count.
 pub fn parameter(name: &str) -> Option<String> {
     let search = web_sys::window()?.location().search().ok()?;
     UrlSearchParams::new_with_str(&search).ok()?.get(name)
 }
 
-/// Goes to an address of the app.
+/// Navigates to a `#` route, adding a history entry.
 pub fn go(hash: &str) {
     if let Some(window) = web_sys::window() {
         _ = window.location().set_hash(hash);
     }
 }
 
-/// Goes to a URL or a `#` route, replacing the current history entry so that Back doesn't return here.
+/// Navigates to a URL or a `#` route, replacing the current history entry so that Back doesn't
+/// return here.
 pub fn replace(url: &str) {
     if let Some(window) = web_sys::window() {
         _ = window.location().replace(url);
     }
 }
 
-/// Returns the address of the page for others: without the part from `#` on, and without a platform's parameters.
+/// Returns the base URL for shared links. It omits the fragment and the query string, which can
+/// contain a learning platform's parameters.
 pub fn page_address() -> String {
-    let whole = web_sys::window()
+    let url = web_sys::window()
         .and_then(|window| window.location().href().ok())
         .unwrap_or_default();
-    whole
-        .split(['?', '#'])
-        .next()
-        .unwrap_or_default()
-        .to_owned()
+    url.split(['?', '#']).next().unwrap_or_default().to_owned()
 }
 
-/// Loads the page again.
+/// Reloads the page, discarding everything in memory.
 pub fn reload() {
     if let Some(window) = web_sys::window() {
         _ = window.location().reload();
     }
 }
 
-/// Loads the first page again, without anything that this page holds in memory.
+/// Goes to the home page and reloads it, discarding everything in memory.
 pub fn restart_at_home() {
     go("");
     reload();
@@ -85,50 +85,53 @@ pub fn width() -> f64 {
     let width = web_sys::window()
         .and_then(|window| window.inner_width().ok())
         .and_then(|width| width.as_f64());
-    width.unwrap_or(WIDE)
+    width.unwrap_or(WIDE_MIN_WIDTH)
 }
 
-/// Keeps the page of a lab in the part of the window that an on-screen keyboard leaves, as long as the page is open.
+/// Installs a permanent listener that keeps the lab page from being covered by an on-screen
+/// keyboard.
 pub fn follow_keyboard() {
     if let Some(viewport) = web_sys::window().and_then(|window| window.visual_viewport()) {
         EventListener::new(&viewport.clone(), "resize", move |_| {
-            keep_visible(&viewport)
+            fit_to_viewport(&viewport);
         })
         .forget();
     }
 }
 
-/// Makes the page of a lab as high as the part of the window that an on-screen keyboard leaves. While the learner has
-/// zoomed in, it stays as it is.
-fn keep_visible(viewport: &VisualViewport) {
+/// Limits the lab page's height to the area above the on-screen keyboard. The limit is removed if
+/// there's no keyboard or the learner has zoomed in.
+fn fit_to_viewport(viewport: &VisualViewport) {
     let Some(window) = web_sys::window() else {
         return;
     };
-    let whole = window
+
+    let window_height = window
         .inner_height()
         .ok()
         .and_then(|height| height.as_f64())
         .unwrap_or_default();
-    let is_covered = viewport.scale() == 1.0 && viewport.height() < whole - 1.0;
-    // The cast saturates. Fractions of a pixel do not matter.
+    let is_covered = viewport.scale() == 1.0 && viewport.height() < window_height - 1.0;
+    // Fractions of a pixel don't matter, so the cast can truncate.
     let height = if is_covered {
         (viewport.height() as u32).to_string() + "px"
     } else {
         String::new()
     };
     set_root_style("visible-height", &height);
+
     if is_covered {
-        // Some browsers scroll to the field that has the focus. Now the whole page is in view. Other changes of the
-        // size, such as that of a phone's address bar, leave a page of text where the reader has scrolled it.
+        // Some browsers scroll to the focused field, which is unnecessary now that the whole page
+        // fits. Other resizes, such as a phone hiding its address bar, must not scroll the page.
         window.scroll_to_with_x_and_y(0.0, 0.0);
     }
     if let Ok(event) = Event::new("resize") {
-        // The terminal follows its last line when the window changes.
+        // The terminal scrolls to its last line on this event.
         _ = window.dispatch_event(&event);
     }
 }
 
-/// Returns true when the window is wide enough to show the terminal beside the lesson.
+/// Returns `true` if the window is wide enough to show the terminal next to the lesson.
 pub fn is_wide() -> bool {
-    width() >= WIDE
+    width() >= WIDE_MIN_WIDTH
 }

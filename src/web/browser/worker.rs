@@ -1,6 +1,7 @@
-//! The web worker that the page names.
+//! A handle to the web worker whose script the HTML page declares in `data-worker`.
 //!
-//! `gloo-worker` would bring bincode and futures, for messages that are texts.
+//! We don't use `gloo-worker` because it pulls in `bincode` and `futures`, and our messages are
+//! plain strings.
 
 use gloo::events::EventListener;
 use wasm_bindgen::{JsCast, JsValue};
@@ -8,23 +9,24 @@ use web_sys::MessageEvent;
 
 use super::script;
 
-/// A running worker. It ends when this is dropped.
+/// A running web worker. Dropping it terminates the worker.
 pub struct Worker {
     worker: web_sys::Worker,
     _listeners: [EventListener; 2],
 }
 
 impl Worker {
-    /// Starts the worker. `hear` gets each of its messages, and `None` for a failure. Returns `None` where the browser
-    /// refuses to start it.
-    pub fn start(hear: impl Fn(Option<String>) + Clone + 'static) -> Option<Self> {
+    /// Starts the worker, or returns `None` if the browser won't start it.
+    ///
+    /// `on_message` receives each message from the worker, or `None` if the worker fails.
+    pub fn start(on_message: impl Fn(Option<String>) + Clone + 'static) -> Option<Self> {
         let worker = web_sys::Worker::new(&script("worker")?).ok()?;
-        let fail = hear.clone();
+        let on_error = on_message.clone();
         let listeners = [
             EventListener::new(&worker, "message", move |event| {
-                hear(event.unchecked_ref::<MessageEvent>().data().as_string());
+                on_message(event.unchecked_ref::<MessageEvent>().data().as_string());
             }),
-            EventListener::new(&worker, "error", move |_| fail(None)),
+            EventListener::new(&worker, "error", move |_| on_error(None)),
         ];
         Some(Self {
             worker,
@@ -32,9 +34,9 @@ impl Worker {
         })
     }
 
-    /// Sends the worker a message.
+    /// Posts a message to the worker. Any reply goes to the callback passed to [`Worker::start`].
     pub fn tell(&self, text: &str) {
-        // A text can always be sent.
+        // This fails only for values that can't be cloned, and a string always can be.
         _ = self.worker.post_message(&JsValue::from_str(text));
     }
 }
