@@ -1,4 +1,4 @@
-//! The address of a lab, and the name under which the lab is stored.
+//! Identifies a lab in URLs and in browser storage.
 
 use crate::{
     authoring::EXAM_MINUTES,
@@ -7,46 +7,53 @@ use crate::{
     lab::{OWN_PREFIX, Start},
 };
 
-/// The address of a lab.
+/// Identifies a lab. Each address has its own URL and its own saved state.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum LabAddress {
-    /// A lesson or a drill. [`LabAddress::lesson`] makes it, so its world is one that this program has.
+    /// A lesson from the catalog, or a drill. Create it with [`LabAddress::lesson`], which looks up
+    /// the preset and operating system.
     Lesson {
-        /// The lesson or drill.
+        /// The lesson or drill to open.
         exercise: Exercise,
-        /// Its world.
+        /// The preset that the exercise starts from.
         preset: Preset,
-        /// Flavour of its machines.
+        /// The operating system that the exercise is written for.
         flavour: Flavour,
-        /// The minutes, if it is an examination.
+        /// The time limit in minutes, if the exercise is taken as an exam.
         exam: Option<u32>,
     },
-    /// A task or a lesson that is not in the catalogue. The browser keeps it, and only that says what its world is.
+    /// A task or custom lesson. Its preset and operating system aren't part of the address, because
+    /// they're stored in the browser with the lesson.
     Own {
-        /// The number in its id.
+        /// The number that follows the prefix in the lesson's ID, where it's in hexadecimal.
         number: u64,
-        /// The minutes, if it is an examination.
+        /// The time limit in minutes, if the lesson is taken as an exam.
         exam: Option<u32>,
     },
-    /// The sandbox with one of its worlds.
+    /// A lab with no lesson.
     Sandbox {
-        /// The world.
+        /// The URL's `preset` parameter.
         preset: Preset,
-        /// Flavour of the machines.
+        /// The URL's `host` parameter.
         flavour: Flavour,
     },
 }
 
 impl LabAddress {
-    /// Returns the address of a lesson; `None` if there is no such lesson, or this program lacks its world.
+    /// Returns the address of the lesson or drill with this ID, or `None` if this version doesn't
+    /// have the lesson or its preset.
+    ///
+    /// Any well-formed custom lesson ID is accepted, even if the browser doesn't have that lesson.
     pub fn lesson(id: &str) -> Option<Self> {
         if let Some(digits) = id.strip_prefix(OWN_PREFIX) {
-            let own = Self::Own {
+            let custom = Self::Own {
                 number: u64::from_str_radix(digits, 16).ok()?,
                 exam: None,
             };
-            return (own.id()? == id).then_some(own);
+            // Reject other spellings of the same number, such as uppercase digits.
+            return (custom.id()? == id).then_some(custom);
         }
+
         let exercise = Exercise::find(id)?;
         let Start {
             preset, flavour, ..
@@ -59,7 +66,7 @@ impl LabAddress {
         })
     }
 
-    /// Returns the address of the same lesson as an examination of so many minutes, or as none.
+    /// Sets or removes the exam time limit. A sandbox address is returned unchanged.
     #[must_use]
     pub fn with_exam(mut self, minutes: Option<u32>) -> Self {
         if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = &mut self {
@@ -68,20 +75,22 @@ impl LabAddress {
         self
     }
 
-    /// Returns the address with what a query adds to it. A wrong examination must not become an exercise with help.
+    /// Applies the `exam` parameter of a URL query, if there is one.
+    ///
+    /// Returns `None` if the parameter is invalid or this is a sandbox. Ignoring an invalid value
+    /// would open the exam as a regular exercise, with hints.
     pub fn with_query(self, query: &str) -> Option<Self> {
-        let Some(minutes) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
+        let Some(rest) = query.split('&').find_map(|pair| pair.strip_prefix("exam")) else {
             return Some(self);
         };
-        let minutes = minutes
-            .strip_prefix('=')?
-            .parse()
-            .ok()
-            .filter(|minutes| EXAM_MINUTES.contains(minutes))?;
-        self.id().map(|_| self.with_exam(Some(minutes)))
+        let minutes = rest.strip_prefix('=')?.parse().ok()?;
+        if !EXAM_MINUTES.contains(&minutes) || self.id().is_none() {
+            return None;
+        }
+        Some(self.with_exam(Some(minutes)))
     }
 
-    /// Returns the minutes of an examination.
+    /// Returns the time limit in minutes, or `None` if the lab isn't an exam.
     pub fn exam(self) -> Option<u32> {
         if let Self::Lesson { exam, .. } | Self::Own { exam, .. } = self {
             exam
@@ -90,7 +99,7 @@ impl LabAddress {
         }
     }
 
-    /// Returns the id of its lesson; `None` for the sandbox.
+    /// Returns the lesson's ID, or `None` for a sandbox.
     pub fn id(self) -> Option<String> {
         match self {
             Self::Lesson { exercise, .. } => Some(exercise.id().into_owned()),
@@ -99,10 +108,12 @@ impl LabAddress {
         }
     }
 
-    /// Returns the address of the sandbox that a query asks for. What the query does not mention has a default; what it
-    /// mentions must exist.
+    /// Parses a sandbox's URL query, using defaults for missing parameters.
+    ///
+    /// Returns `None` if the query names an unknown preset or operating system.
     pub fn sandbox(query: &str) -> Option<Self> {
-        let (mut preset, mut flavour) = (Preset::default(), Flavour::Linux);
+        let mut preset = Preset::default();
+        let mut flavour = Flavour::Linux;
         for (key, value) in query.split('&').filter_map(|pair| pair.split_once('=')) {
             match (key, value) {
                 ("preset", id) => preset = Preset::find(id)?,
@@ -113,7 +124,8 @@ impl LabAddress {
         Some(Self::Sandbox { preset, flavour })
     }
 
-    /// Returns the address to which a lab with this start belongs.
+    /// Returns the address of a lab that was created from `start`, or `None` if no address in this
+    /// version matches it.
     pub fn of(start: &Start) -> Option<Self> {
         let address = match start.lesson.as_deref() {
             Some(id) => Self::lesson(id)?.with_exam(start.exam),
@@ -125,33 +137,31 @@ impl LabAddress {
         address.owns(start).then_some(address)
     }
 
-    /// Returns the name under which the lab is stored.
+    /// Returns the name that identifies the lab in storage keys, such as `activate-linux`.
     pub fn name(self) -> String {
-        match (self, self.id().unwrap_or_default(), self.exam()) {
-            (Self::Sandbox { preset, flavour }, ..) => {
-                format!("sandbox.{}.{}", preset.id(), flavour.id())
-            }
-            (_, id, Some(minutes)) => format!("exam-{minutes}.{id}"),
-            (_, id, None) => id,
+        if let Self::Sandbox { preset, flavour } = self {
+            return format!("sandbox.{}.{}", preset.id(), flavour.id());
+        }
+        let id = self.id().unwrap_or_default();
+        match self.exam() {
+            Some(minutes) => format!("exam-{minutes}.{id}"),
+            None => id,
         }
     }
 
-    /// Returns the part of the page's address from its `#` on.
+    /// Returns the lab's URL fragment, including the `#`.
     pub fn hash(self) -> String {
-        match (
-            self,
-            lesson_hash(&self.id().unwrap_or_default()),
-            self.exam(),
-        ) {
-            (Self::Sandbox { preset, flavour }, ..) => {
-                format!("#/sandbox?preset={}&host={}", preset.id(), flavour.id())
-            }
-            (_, hash, Some(minutes)) => format!("{hash}?exam={minutes}"),
-            (_, hash, None) => hash,
+        if let Self::Sandbox { preset, flavour } = self {
+            return format!("#/sandbox?preset={}&host={}", preset.id(), flavour.id());
+        }
+        let hash = lesson_hash(&self.id().unwrap_or_default());
+        match self.exam() {
+            Some(minutes) => format!("{hash}?exam={minutes}"),
+            None => hash,
         }
     }
 
-    /// Returns the title of the page.
+    /// Returns the lab's name for the window title.
     pub fn title(self) -> String {
         match self {
             Self::Lesson { exercise, .. } => exercise.title().into_owned(),
@@ -160,7 +170,8 @@ impl LabAddress {
         }
     }
 
-    /// Returns where its lab starts.
+    /// Returns the [`Start`] for a new lab at this address. For a custom lesson, the preset and
+    /// operating system are only defaults.
     pub fn start(self, seed: u64) -> Start {
         let (preset, flavour) = match self {
             Self::Lesson {
@@ -176,7 +187,8 @@ impl LabAddress {
         }
     }
 
-    /// Returns true if its lab is stored. The largest cluster does not fit into a browser's storage.
+    /// Returns `true` if the lab is saved in the browser. Only the `big` preset's sandbox isn't,
+    /// because it doesn't fit.
     pub fn is_stored(self) -> bool {
         !matches!(
             self,
@@ -187,32 +199,28 @@ impl LabAddress {
         )
     }
 
-    /// Returns true if a lab with this start belongs here. Its clock does not matter.
+    /// Returns `true` if a lab that was created from `start` belongs at this address. The seed and
+    /// the clock settings are ignored.
     pub fn owns(self, start: &Start) -> bool {
-        let own = Start {
+        let mut expected = Start {
             fixed_clock: start.fixed_clock,
             begins: start.begins,
             ..self.start(start.seed)
         };
-        match self {
-            Self::Own { .. } => {
-                Start {
-                    preset: start.preset,
-                    flavour: start.flavour,
-                    ..own
-                } == *start
-            }
-            _ => own == *start,
+        if matches!(self, Self::Own { .. }) {
+            expected.preset = start.preset;
+            expected.flavour = start.flavour;
         }
+        expected == *start
     }
 }
 
-/// Returns the address of a lesson by its id.
+/// Returns the URL fragment that opens the lesson with this ID.
 pub fn lesson_hash(id: &str) -> String {
     "#/lesson/".to_owned() + id
 }
 
-/// Returns the address of the learner's result in a lesson, by its id.
+/// Returns the URL fragment of the learner's result page for the lesson with this ID.
 pub fn result_hash(id: &str) -> String {
     "#/result/".to_owned() + id
 }

@@ -1,4 +1,7 @@
-//! The addresses of the app: the part after the `#` names the page, so that the app works below any path.
+//! URL routing.
+//!
+//! The URL fragment (the hash) selects the page, so the app can be hosted under any path. [`Route`]
+//! is a parsed hash, and [`LabAddress`] identifies a lab both in URLs and in storage.
 
 mod lab;
 mod route;

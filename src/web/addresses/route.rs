@@ -1,4 +1,4 @@
-//! The pages, and which of them an address names.
+//! Parses the URL fragment into the page to show.
 
 use gloo::events::EventListener;
 use yew::prelude::*;
@@ -6,46 +6,47 @@ use yew::prelude::*;
 use super::LabAddress;
 use crate::web::browser;
 
-/// The address of the first page.
+/// The URL fragment of the home page.
 pub const HOME: &str = "#/";
 
-/// The address of the sandbox.
+/// The URL fragment of the default sandbox.
 pub const SANDBOX: &str = "#/sandbox";
 
-/// The address of the password worksheet.
+/// The URL fragment of the password worksheet.
 pub const WORKSHEET: &str = "#/worksheet";
 
-/// The address of the tasks and lessons that the learner was given.
+/// The URL fragment of the learner's list of tasks and custom lessons.
 pub const TASKS: &str = "#/tasks";
 
-/// The address of the first page for instructors.
+/// The URL fragment of the overview page for instructors.
 pub const INSTRUCTORS: &str = "#/instructors";
 
-/// A page.
+/// The page that a URL selects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
     /// The list of lessons.
     Home,
-    /// A lesson or the sandbox.
+    /// A lesson, drill, task, exam, or sandbox.
     Lab(LabAddress),
-    /// The password worksheet, for the cluster with this id; empty for none.
+    /// The password worksheet, with the cluster ID to fill in. The ID can be empty.
     Worksheet(String),
-    /// The learner's result in the lesson of this address.
+    /// The learner's result for a lesson.
     Result(LabAddress),
-    /// The tasks that the learner was given, or the link to one: what follows `task/`.
+    /// The learner's task list (`None`), or a shared task link with the text that follows `task/`.
     Tasks(Option<String>),
-    /// A page for instructors: what follows `instructors/`, with its query.
+    /// An instructor page, with the path and query that follow `instructors/`.
     Instructors(String),
-    /// An unknown address, as it was written.
+    /// A URL that matches no page, with its fragment for the error message.
     Unknown(String),
 }
 
 impl Route {
-    /// Reads the part of an address from its `#` on.
+    /// Parses a URL fragment, with or without the leading `#`.
     pub fn parse(hash: &str) -> Self {
-        let address = decode(hash.strip_prefix('#').unwrap_or(hash));
-        let (path, query) = address.split_once('?').unwrap_or((&address, ""));
+        let decoded = percent_decode(hash.strip_prefix('#').unwrap_or(hash));
+        let (path, query) = decoded.split_once('?').unwrap_or((&decoded, ""));
         let path = path.trim_matches('/');
+
         let lab = match path.split_once('/') {
             None if path.is_empty() => return Self::Home,
             None if path == "sandbox" => LabAddress::sandbox(query),
@@ -57,18 +58,18 @@ impl Route {
             Some(("lesson" | "result", id)) => LabAddress::lesson(id),
             _ => None,
         };
-        let page = |lab: LabAddress| {
-            if path.starts_with("result") {
-                Self::Result(lab.with_exam(None))
-            } else {
-                Self::Lab(lab)
-            }
+        let Some(lab) = lab.and_then(|lab| lab.with_query(query)) else {
+            return Self::Unknown(format!("#{decoded}"));
         };
-        lab.and_then(|lab| lab.with_query(query))
-            .map_or_else(|| Self::Unknown(format!("#{address}")), page)
+
+        if path.starts_with("result") {
+            Self::Result(lab.with_exam(None))
+        } else {
+            Self::Lab(lab)
+        }
     }
 
-    /// Returns the title of the window.
+    /// Returns the window title, such as `Your tasks · HSM Dojo`.
     pub fn title(&self) -> String {
         let page = match self {
             Self::Home => return "HSM Dojo".to_owned(),
@@ -83,12 +84,12 @@ impl Route {
     }
 }
 
-/// Decodes percent signs. Text that is not well formed stays as it is.
-fn decode(text: &str) -> String {
+/// Decodes percent-encoding. Malformed text is returned unchanged.
+fn percent_decode(text: &str) -> String {
     js_sys::decode_uri_component(text).map_or_else(|_| text.to_owned(), String::from)
 }
 
-/// Returns the page that the address names, now and after every change.
+/// Returns the current route, and renders the component again whenever it changes.
 #[hook]
 pub fn use_route() -> Route {
     let route = use_state_eq(|| Route::parse(&browser::hash()));
@@ -97,7 +98,7 @@ pub fn use_route() -> Route {
         let window = web_sys::window();
         let listener = window.map(|window| {
             EventListener::new(&window, "hashchange", move |_| {
-                setter.set(Route::parse(&browser::hash()))
+                setter.set(Route::parse(&browser::hash()));
             })
         });
         move || drop(listener)
