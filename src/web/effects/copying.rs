@@ -1,18 +1,18 @@
-//! Copying a text, with an action for each outcome.
+//! Copies text to the clipboard and reports the outcome as an action.
 
 use crate::web::{
     browser,
     state::{Action, LabHandle},
 };
 
-/// Shown where the browser does not let the page copy.
+/// The message to show when the browser blocks access to the clipboard.
 pub const NOT_COPIED: &str =
     "Your browser blocked access to the clipboard. Select the text and copy it manually.";
 
-/// Copies a text, then dispatches `done` or `refused`.
-pub fn copy_then(handle: &LabHandle, text: &str, done: Action, refused: Action) {
+/// Copies `text` to the clipboard, then dispatches `on_success` or `on_failure`.
+pub fn copy_then(handle: &LabHandle, text: &str, on_success: Action, on_failure: Action) {
     let handle = handle.clone();
     browser::copy(text, move |copied| {
-        handle.act(if copied { done } else { refused })
+        handle.act(if copied { on_success } else { on_failure });
     });
 }

@@ -1,7 +1,7 @@
-//! Types the lines of a demonstration (`Show me`) into the terminal, as slowly as a person.
+//! Types the lines of a **Show me** demonstration into the terminal at a human pace.
 //!
-//! The model holds whole lines. Single characters go straight into the input, because drawing the page for each of them
-//! would be far too slow.
+//! The model only holds whole lines. Individual characters are written directly to the input field,
+//! because rendering the page for each one would be far too slow.
 
 use std::rc::Rc;
 
@@ -22,121 +22,125 @@ use crate::{
     },
 };
 
-/// How fast lines are typed.
+/// How fast a demonstration types.
 #[derive(Clone, Copy)]
 struct Pace {
-    /// Characters that appear at a time.
-    stride: usize,
-    /// Milliseconds from one to the next.
-    millis: u32,
-    /// How many of these intervals the whole line is shown before it is entered.
-    rest: usize,
+    chars_per_tick: usize,
+    tick_millis: u32,
+    /// How many ticks the finished line stays on screen before it's submitted.
+    pause_ticks: usize,
 }
 
 impl Pace {
-    fn chosen(settings: Settings) -> Self {
+    fn from_settings(settings: Settings) -> Self {
         match settings.word("waiting") {
             "none" => Self {
-                stride: usize::MAX,
-                millis: 0,
-                rest: 0,
+                chars_per_tick: usize::MAX,
+                tick_millis: 0,
+                pause_ticks: 0,
             },
             _ if browser::keeps_still(settings) => Self {
-                stride: usize::MAX,
-                millis: 350,
-                rest: 1,
+                chars_per_tick: usize::MAX,
+                tick_millis: 350,
+                pause_ticks: 1,
             },
             "short" => Self {
-                stride: 4,
-                millis: 15,
-                rest: 10,
+                chars_per_tick: 4,
+                tick_millis: 15,
+                pause_ticks: 10,
             },
             _ => Self {
-                stride: 1,
-                millis: 35,
-                rest: 12,
+                chars_per_tick: 1,
+                tick_millis: 35,
+                pause_ticks: 12,
             },
         }
     }
 }
 
-/// Types the line that the model demonstrates.
+/// Types and submits each line of the model's demonstration, and stops if the learner takes over.
 #[hook]
 pub fn use_demonstration(handle: &LabHandle) {
-    let current = handle.model().demonstration();
-    let line =
-        current.and_then(|current| Some((current.terminal, current.number, current.line.clone()?)));
+    let current_line = handle.model().demonstration().and_then(|demonstration| {
+        let line = demonstration.line.clone()?;
+        Some((demonstration.terminal, demonstration.number, line))
+    });
     let handle = handle.clone();
-    use_effect_with(line, move |line| {
-        let line = line.clone();
-        let running = line.clone().map(|(terminal, number, line)| {
-            (
-                stop_at_key(&handle, terminal, &line),
-                type_line(handle, terminal, number, line),
-            )
+    use_effect_with(current_line, move |current_line| {
+        let current_line = current_line.clone();
+        let typing = current_line.clone().map(|(terminal, number, line)| {
+            let listeners = stop_on_learner_input(&handle, terminal, &line);
+            let timer = type_line(handle, terminal, number, line);
+            (listeners, timer)
         });
         move || {
-            drop(running);
-            if let Some((terminal, _, line)) = line {
+            drop(typing);
+            if let Some((terminal, _, line)) = current_line {
                 remove_typed(terminal, &line);
             }
         }
     });
 }
 
-/// Types a line character by character, then has it entered.
+/// Starts a timer that types `line` and then submits it.
 fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>) -> Interval {
-    let pace = Pace::chosen(handle.settings());
-    let mut typed = 0;
-    let mut rest = pace.rest;
-    let mut is_entered = false;
-    // A key has no characters to type.
+    let pace = Pace::from_settings(handle.settings());
+    // Ctrl-D has no characters to type.
     let length = if &*line == END_OF_INPUT {
         0
     } else {
         line.chars().count()
     };
-    Interval::new(pace.millis, move || {
+
+    let mut typed = 0;
+    let mut pause_ticks = pace.pause_ticks;
+    let mut is_submitted = false;
+    Interval::new(pace.tick_millis, move || {
         if typed < length {
-            typed = typed.saturating_add(pace.stride);
-            if let Some(input) = input(terminal) {
+            typed = typed.saturating_add(pace.chars_per_tick);
+            if let Some(input) = input_field(terminal) {
                 browser::write(&input, &line.chars().take(typed).collect::<String>());
             }
-        } else if rest > 0 {
-            rest -= 1;
-        } else if !is_entered {
-            // The timer keeps running while the line waits for a chunk.
-            is_entered = true;
+        } else if pause_ticks > 0 {
+            pause_ticks -= 1;
+        } else if !is_submitted {
+            // The timer keeps running while the line waits for a chunk, so submit it only once.
+            is_submitted = true;
             remove_typed(terminal, &line);
             handle.act(Action::EnterDemonstrated(number));
         }
     })
 }
 
-/// Removes from the input what was typed of a line.
+/// Clears the input field if it contains a prefix of `line`, so the learner's own text is kept.
 fn remove_typed(terminal: TerminalId, line: &str) {
-    if let Some(input) = input(terminal).filter(|input| line.starts_with(&input.value())) {
+    if let Some(input) = input_field(terminal)
+        && line.starts_with(&input.value())
+    {
         browser::write(&input, "");
     }
 }
 
-fn input(terminal: TerminalId) -> Option<HtmlInputElement> {
+fn input_field(terminal: TerminalId) -> Option<HtmlInputElement> {
     browser::typed(&browser::terminal_input(terminal))
 }
 
-/// Stops when the learner types or pastes, before the terminal sees it: what the learner writes must not be joined to
-/// what was typed for them. A key that presses a button does not stop it, and the terminal itself handles Enter.
-fn stop_at_key(
+/// Returns listeners that stop the demonstration when the learner types or pastes.
+///
+/// They run in the capture phase, before the terminal sees the event, so the learner's text isn't
+/// appended to a half-typed line.
+fn stop_on_learner_input(
     handle: &LabHandle,
     terminal: TerminalId,
     line: &Rc<str>,
 ) -> Option<[EventListener; 2]> {
     let document = web_sys::window()?.document()?;
-    let listen = |name: &'static str| {
-        let (handle, line) = (handle.clone(), line.clone());
+    let listen = |event_type: &'static str| {
+        let handle = handle.clone();
+        let line = line.clone();
         let capture = EventListenerOptions::run_in_capture_phase();
-        EventListener::new_with_options(&document, name, capture, move |event| {
-            if event.dyn_ref::<KeyboardEvent>().is_none_or(stops) {
+        EventListener::new_with_options(&document, event_type, capture, move |event| {
+            if event.dyn_ref::<KeyboardEvent>().is_none_or(is_stop_key) {
                 remove_typed(terminal, &line);
                 handle.act(Action::StopDemonstration);
             }
@@ -145,20 +149,22 @@ fn stop_at_key(
     Some([listen("keydown"), listen("paste")])
 }
 
-/// Returns true for a key with which the learner takes over. On-screen keyboards do not say which key it is, so in a
-/// field every unnamed key counts.
-fn stops(event: &KeyboardEvent) -> bool {
+/// Returns `true` if a key press means that the learner is taking over.
+fn is_stop_key(event: &KeyboardEvent) -> bool {
     let key = event.key();
-    let unmodified = !(event.ctrl_key() || event.alt_key() || event.meta_key());
-    let types = key.chars().count() == 1;
-    match browser::is_writing() {
-        true => {
-            types
-                || !matches!(
-                    key.as_str(),
-                    "Enter" | "Tab" | "Shift" | "Control" | "Alt" | "Meta" | "F6"
-                )
-        }
-        false => unmodified && (key == "Escape" || (types && key != " ")),
+    let is_unmodified = !(event.ctrl_key() || event.alt_key() || event.meta_key());
+    let is_character = key.chars().count() == 1;
+
+    if browser::is_writing() {
+        // On-screen keyboards don't report which key was pressed, so unknown keys count too. The
+        // terminal handles Enter itself.
+        is_character
+            || !matches!(
+                key.as_str(),
+                "Enter" | "Tab" | "Shift" | "Control" | "Alt" | "Meta" | "F6"
+            )
+    } else {
+        // Outside a field, Space presses the focused button.
+        is_unmodified && (key == "Escape" || (is_character && key != " "))
     }
 }

@@ -1,8 +1,8 @@
-//! Has the web worker run the cryptographic jobs for which programs wait. It starts with the first job, gets one at a
-//! time, and stays for later ones.
+//! Runs the programs' cryptographic jobs in the web worker (`crates/jobs`).
 //!
-//! The worker (`crates/jobs`) may be missing, fail, or never answer. Then it is started again, after a delay that
-//! grows. Meanwhile the programs wait, and the page says why.
+//! The worker starts when the first job is requested, handles one job at a time, and stays alive
+//! for later jobs. If it fails to load, crashes, or times out, it's restarted with exponential
+//! backoff. Meanwhile, the programs keep waiting and the page explains the delay.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -21,16 +21,16 @@ use crate::{
     },
 };
 
-/// Milliseconds in which the worker must start, or answer. It doubles with each failure.
-const PATIENCE: u32 = 10_000;
+/// How long the worker has to start up or finish a job. This doubles with each failure.
+const TIMEOUT_MILLIS: u32 = 10_000;
 
-/// Milliseconds until the worker is started again. It doubles with each failure.
-const DELAY: u32 = 1_000;
+/// How long to wait before restarting a failed worker. This doubles with each failure.
+const RESTART_DELAY_MILLIS: u32 = 1_000;
 
-/// Maximum of both, in milliseconds.
-const LIMIT: u32 = 60_000;
+/// The upper limit for both the timeout and the restart delay.
+const BACKOFF_MAX_MILLIS: u32 = 60_000;
 
-/// Returns an element that shows nothing, and has the jobs of a lab run for as long as it is there.
+/// Renders an invisible component that runs the lab's jobs for as long as it's mounted.
 pub fn jobs(handle: &LabHandle) -> Html {
     html! { <Jobs handle={handle.clone()} /> }
 }
@@ -43,142 +43,155 @@ struct JobsProps {
 #[function_component]
 fn Jobs(JobsProps { handle }: &JobsProps) -> Html {
     let runner = use_mut_ref(|| Runner::new(handle)).borrow().clone();
-    let (last, handle) = (runner.clone(), handle.clone());
+    let runner_to_stop = runner.clone();
+    let handle = handle.clone();
     use_effect(move || {
         runner.0.borrow_mut().handle = handle;
-        runner.go_on();
+        runner.run_next();
     });
-    use_effect_with((), |()| move || last.end());
+    use_effect_with((), |()| move || runner_to_stop.stop());
     Html::default()
 }
 
-/// The worker, and what it does.
-struct Work {
-    /// The lab as it was drawn last.
+struct RunnerState {
+    /// The lab as of the latest render.
     handle: LabHandle,
     worker: Option<Worker>,
-    /// The worker asks for a job.
+    /// Whether the worker has started and is ready for a job.
     is_idle: bool,
-    /// The job that the worker has, and the terminal whose program waits for it.
-    given: Option<(TerminalId, Rc<Job>)>,
-    /// The terminal that had its turn last.
-    last: TerminalId,
-    /// Failures since the last answer.
+    /// The job that the worker is running, and the terminal that's waiting for it.
+    running: Option<(TerminalId, Rc<Job>)>,
+    /// The terminal whose job was sent most recently.
+    last_terminal: TerminalId,
+    /// The number of failures since a job last succeeded.
     failures: u32,
-    /// Runs out when the worker should have said something, or when it is started again.
+    /// The response timeout, or the restart delay after a failure.
     timer: Option<Timeout>,
 }
 
-impl Work {
-    /// Returns the job that comes next, with its terminal. The terminals take turns.
-    fn next(&self) -> Option<(TerminalId, Rc<Job>)> {
-        // A result that's queued behind a chunk hasn't reached its program, which would ask for the same job again.
-        if self.handle.model().is_waiting_for_chunk() {
+impl RunnerState {
+    /// Picks the next job to run, taking the terminals in round-robin order.
+    fn next_job(&self) -> Option<(TerminalId, Rc<Job>)> {
+        let model = self.handle.model();
+        // A result that's queued behind a chunk hasn't reached its program yet, so the same job
+        // would run twice.
+        if model.is_waiting_for_chunk() {
             return None;
         }
-        let terminals = self.handle.model().terminals().iter();
-        let waiting =
-            terminals.filter_map(|terminal| Some((terminal.id, Rc::clone(terminal.job()?))));
-        waiting.min_by_key(|(id, _)| (*id <= self.last, *id))
+        model
+            .terminals()
+            .iter()
+            .filter_map(|terminal| Some((terminal.id, Rc::clone(terminal.job()?))))
+            .min_by_key(|(id, _)| (*id <= self.last_terminal, *id))
     }
 
-    /// Returns a time that doubles with each failure.
-    fn growing(&self, millis: u32) -> u32 {
-        // Far beyond the limit, and no overflow.
-        (millis << self.failures.min(8)).min(LIMIT)
+    /// Doubles `millis` for each failure, up to [`BACKOFF_MAX_MILLIS`].
+    fn backoff(&self, millis: u32) -> u32 {
+        // Eight doublings are well past the limit, and capping the shift prevents overflow.
+        (millis << self.failures.min(8)).min(BACKOFF_MAX_MILLIS)
     }
 }
 
-/// Runs the jobs of one lab.
+/// Runs one lab's jobs. Clones share their state, so timers and listeners can each hold one.
 #[derive(Clone)]
-struct Runner(Rc<RefCell<Work>>);
+struct Runner(Rc<RefCell<RunnerState>>);
 
 impl Runner {
     fn new(handle: &LabHandle) -> Self {
-        let handle = handle.clone();
-        let (worker, is_idle, given, last, failures, timer) = (None, false, None, 0, 0, None);
-        Self(Rc::new(RefCell::new(Work {
-            handle,
-            worker,
-            is_idle,
-            given,
-            last,
-            failures,
-            timer,
+        Self(Rc::new(RefCell::new(RunnerState {
+            handle: handle.clone(),
+            worker: None,
+            is_idle: false,
+            running: None,
+            last_terminal: 0,
+            failures: 0,
+            timer: None,
         })))
     }
 
-    /// Gives the next job to the worker if that asks for one. Starts the worker if there is none.
-    fn go_on(&self) {
-        let mut work = self.0.borrow_mut();
-        let Some((terminal, job)) = work.next() else {
-            if work.worker.is_none() {
-                // The learner has ended the command. The next one does not have to wait.
-                (work.failures, work.timer) = (0, None);
+    /// If a job is waiting, sends it to the idle worker, or starts a worker if there isn't one.
+    fn run_next(&self) {
+        let mut state = self.0.borrow_mut();
+        let Some((terminal, job)) = state.next_job() else {
+            if state.worker.is_none() {
+                // The learner canceled the command, so the next one shouldn't inherit its backoff.
+                state.failures = 0;
+                state.timer = None;
             }
             return;
         };
-        match &work.worker {
-            Some(worker) if work.is_idle => {
+
+        match &state.worker {
+            Some(worker) if state.is_idle => {
                 worker.tell(&saved::write(&*job));
-                (work.is_idle, work.given, work.last) = (false, Some((terminal, job)), terminal);
+                state.is_idle = false;
+                state.running = Some((terminal, job));
+                state.last_terminal = terminal;
             }
-            None if work.timer.is_none() => {
+            None if state.timer.is_none() => {
                 let runner = self.clone();
-                work.worker = Worker::start(move |said| runner.hear(said));
+                state.worker = Worker::start(move |message| runner.on_message(message));
             }
             _ => return,
         }
-        work.timer = self.after(work.growing(PATIENCE), Self::fail);
+        state.timer = Some(self.schedule(state.backoff(TIMEOUT_MILLIS), Self::fail));
     }
 
-    /// Takes what the worker says, or that it has failed.
-    fn hear(&self, said: Option<String>) {
-        let answer = said.and_then(|text| saved::read::<Option<JobOutput>>(&text).ok());
-        let given = self.0.borrow_mut().given.take();
-        match (given, answer) {
-            // It has started.
+    /// Handles a message from the worker. `None` means that the worker failed.
+    fn on_message(&self, message: Option<String>) {
+        let response = message.and_then(|text| saved::read::<Option<JobOutput>>(&text).ok());
+        let running = self.0.borrow_mut().running.take();
+        match (running, response) {
+            // The worker sends `null` once it has started.
             (None, Some(None)) => {
-                self.rest();
-                self.go_on();
+                self.set_idle();
+                self.run_next();
             }
-            // The next job follows when the page is drawn with this answer.
-            (Some((terminal, job)), Some(Some(answer))) => {
-                self.rest();
+            // This input triggers a render, which starts the next job.
+            (Some((terminal, job)), Some(Some(output))) => {
+                self.set_idle();
                 self.0.borrow_mut().failures = 0;
                 let handle = self.0.borrow().handle.at(terminal);
-                handle.input(Input::Job(Rc::unwrap_or_clone(job), answer));
+                handle.input(Input::Job(Rc::unwrap_or_clone(job), output));
             }
             _ => self.fail(),
         }
     }
 
-    fn rest(&self) {
-        let mut work = self.0.borrow_mut();
-        (work.is_idle, work.timer) = (true, None);
+    fn set_idle(&self) {
+        let mut state = self.0.borrow_mut();
+        state.is_idle = true;
+        state.timer = None;
     }
 
-    /// Ends the worker, and starts it again after a delay.
+    /// Terminates the worker, schedules a restart, and reports the failure to the model.
     fn fail(&self) {
-        self.end();
-        let mut work = self.0.borrow_mut();
-        work.timer = self.after(work.growing(DELAY), |runner| {
-            runner.0.borrow_mut().timer = None;
-            runner.go_on();
-        });
-        work.failures += 1;
-        let handle = work.handle.clone();
-        drop(work);
+        self.stop();
+
+        let mut state = self.0.borrow_mut();
+        state.timer = Some(
+            self.schedule(state.backoff(RESTART_DELAY_MILLIS), |runner| {
+                runner.0.borrow_mut().timer = None;
+                runner.run_next();
+            }),
+        );
+        state.failures += 1;
+        let handle = state.handle.clone();
+        drop(state);
+
         handle.act(Action::JobsFailed);
     }
 
-    fn after(&self, millis: u32, act: fn(&Self)) -> Option<Timeout> {
+    fn schedule(&self, millis: u32, callback: fn(&Self)) -> Timeout {
         let runner = self.clone();
-        Some(Timeout::new(millis, move || act(&runner)))
+        Timeout::new(millis, move || callback(&runner))
     }
 
-    fn end(&self) {
-        let mut work = self.0.borrow_mut();
-        (work.worker, work.is_idle, work.given, work.timer) = (None, false, None, None);
+    fn stop(&self) {
+        let mut state = self.0.borrow_mut();
+        state.worker = None;
+        state.is_idle = false;
+        state.running = None;
+        state.timer = None;
     }
 }

@@ -1,13 +1,17 @@
-//! Hooks of the lab page that run after it has been drawn: timers, typing for the learner, scrolling.
+//! The lab page's side effects, which run after rendering.
+//!
+//! [`use_waking`] runs the programs' timers, [`jobs()`] runs their cryptography in a web worker,
+//! [`use_demonstration`] types for **Show me**, and [`use_reveal`] scrolls the lesson. They read
+//! the model and change it only by dispatching actions.
 
-mod after_drawing;
+mod after_render;
 mod copying;
 mod demonstration;
 mod jobs;
 mod reveal;
 mod waking;
 
-pub use after_drawing::{focus_after_drawing, then_focus, when_drawn};
+pub use after_render::{focus_after_drawing, then_focus, when_drawn};
 pub use copying::{NOT_COPIED, copy_then};
 pub use demonstration::use_demonstration;
 pub use jobs::jobs;

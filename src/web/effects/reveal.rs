@@ -1,30 +1,39 @@
-//! Scrolls what is new in the lesson into view, and leaves the focus where it is.
+//! Scrolls the lesson pane to follow the learner's progress, without moving focus.
 
 use yew::prelude::*;
 
 use crate::web::{browser, state::LabHandle};
 
-/// Scrolls to a step when it becomes the current one, and to the lesson's result when it is complete. Another choice
-/// of panes moves everything, so it scrolls then, too. Where the lesson is not shown, it scrolls as soon as it is:
-/// `is_shown` changes then.
+/// The state that triggers a scroll when it changes.
+#[derive(Clone, PartialEq)]
+struct ScrollTrigger {
+    step_id: Option<String>,
+    is_complete: bool,
+    /// The setting that selects the visible panes. Changing it rearranges the page.
+    layout: &'static str,
+}
+
+/// Scrolls to the current step, or to the result once the lesson is complete, whenever the step or
+/// the pane layout changes.
+///
+/// If the lesson pane is hidden, the scroll is postponed until `is_visible` changes.
 #[hook]
-pub fn use_reveal(handle: &LabHandle, is_shown: bool) {
+pub fn use_reveal(handle: &LabHandle, is_visible: bool) {
     let model = handle.model();
-    let view = handle.settings().word("view");
-    let progress = (
-        model.current_step().map(|step| step.id.clone()),
-        model.lab().is_complete(),
-        view,
-    );
-    let revealed = use_mut_ref(|| progress.clone());
-    use_effect_with((progress, is_shown), move |(progress, _)| {
-        let id = if progress.1 {
+    let trigger = ScrollTrigger {
+        step_id: model.current_step().map(|step| step.id.clone()),
+        is_complete: model.lab().is_complete(),
+        layout: handle.settings().word("view"),
+    };
+    let revealed = use_mut_ref(|| trigger.clone());
+    use_effect_with((trigger, is_visible), move |(trigger, _)| {
+        let id = if trigger.is_complete {
             "lesson-result"
         } else {
             "current-step"
         };
-        if *revealed.borrow() != *progress && browser::show(id) {
-            revealed.replace(progress.clone());
+        if *revealed.borrow() != *trigger && browser::show(id) {
+            revealed.replace(trigger.clone());
         }
     });
 }

@@ -1,11 +1,11 @@
-//! Wakes running programs at the time they asked for, or earlier if the learner has chosen that.
+//! Wakes sleeping programs, shortening their delays according to the learner's settings.
 
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::web::state::{Action, LabHandle};
 
-/// Returns how many times faster than in reality the learner wants to wait.
+/// Returns the factor by which simulated delays are shortened. `u64::MAX` skips them entirely.
 pub fn waiting_speed(handle: &LabHandle) -> u64 {
     match handle.settings().word("waiting") {
         "real" => 1,
@@ -14,7 +14,7 @@ pub fn waiting_speed(handle: &LabHandle) -> u64 {
     }
 }
 
-/// Wakes the programs of a lab.
+/// Keeps a timer running that dispatches [`Action::Wake`] when the next program is due.
 #[hook]
 pub fn use_waking(handle: &LabHandle) {
     let handle = handle.clone();
