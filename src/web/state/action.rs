@@ -1,4 +1,4 @@
-//! What can happen on a lab page.
+//! The actions that components and hooks dispatch to the lab page's reducer.
 
 use std::rc::Rc;
 
@@ -7,76 +7,77 @@ use dojo_cluster::assets::Certificates;
 use super::dock::DockChange;
 use crate::lab::{Input, TerminalId};
 
-/// An action with its time and its terminal.
+/// An [`Action`] along with when and where it was dispatched.
 #[derive(Clone, Debug)]
 pub struct TimedAction {
     /// Microseconds since the page was opened.
     pub micros: u64,
-    /// The terminal.
+    /// The terminal that the action applies to, if it's specific to one.
     pub terminal: TerminalId,
-    /// What happens.
+    /// The change to make.
     pub action: Action,
 }
 
-/// Something that happens on a page.
+/// A request to change the lab page's [`Model`](super::Model).
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Submits lines, each as soon as the terminal waits for one.
+    /// Queues lines for the terminal. Each one is submitted as soon as there's a prompt.
     Submit(Vec<String>),
-    /// Hands any other input to the lab.
+    /// Passes an input other than a line to the lab.
     Input(Input),
-    /// Wakes the programs that are due.
+    /// Wakes the programs that are due next.
     Wake,
-    /// The cryptographic jobs for which programs wait could not be run. They are tried again.
+    /// Reports that the web worker failed. The jobs that are waiting will be retried.
     JobsFailed,
-    /// Undoes (below zero) or redoes this many commands.
+    /// Undoes (if negative) or redoes (if positive) this many commands.
     UndoRedo(i32),
-    /// Empties the screen; nothing else changes.
+    /// Clears the terminal's screen without changing the lab.
     ClearScreen,
-    /// Replaces the line that is being written by the previous line of the history.
+    /// Recalls the previous line from the command history. Carries the input field's current text.
     Older(String),
-    /// Replaces it by the next line of the history.
+    /// Recalls the next line from the command history.
     Newer,
-    /// Puts a text into the terminal's input.
+    /// Puts text in the terminal's input field without submitting it.
     Fill(String),
-    /// The text in the editor of the terminal's program has changed to this.
+    /// Records the current text of the editor that the terminal's program has open.
     Draft(String),
-    /// Opens another terminal and shows it.
+    /// Opens a new terminal and switches to it.
     OpenTerminal,
-    /// Shows the terminal.
+    /// Switches to the action's terminal.
     ShowTerminal,
-    /// Closes the terminal, unless it is the first.
+    /// Closes the action's terminal, unless it's the first one.
     CloseTerminal,
-    /// Shows the next hint.
+    /// Reveals the next hint.
     Hint,
-    /// Says that the current step is done, and asks what is missing.
+    /// Checks the current step at the learner's request, and shows what's still missing.
     Check,
-    /// Starts to type the solution of the current step for the learner.
+    /// Starts typing the current step's solution for the learner.
     StartDemonstration,
-    /// Enters the demonstrated line of this number, which was typed to its end.
+    /// Submits the demonstration's line with this number, once it has been fully typed.
     EnterDemonstrated(u64),
-    /// Stops the demonstration.
+    /// Cancels the demonstration, if one is running or paused.
     StopDemonstration,
-    /// Shows a notice of the simulator.
+    /// Shows a notice with fixed text.
     Notify(&'static str),
-    /// Shows one whose text is not fixed.
+    /// Shows a notice with text that was built at run time.
     Tell(String),
-    /// Shows a warning about something outside the lab, until it is dismissed.
+    /// Shows a warning about something outside the lab, such as storage, until it's dismissed.
     Warn(String),
-    /// Another tab has taken this lab over.
+    /// Reports that another browser tab has saved this lab, so this tab has stopped saving.
     OtherTabTookOver,
-    /// This tab takes the lab over again.
+    /// Keeps this browser tab's version of the lab and resumes saving it.
     TakeOver,
-    /// Removes a note.
+    /// Removes the note with this ID.
     Dismiss(u64),
-    /// Hands the lab the texts of the devices' certificates.
+    /// Gives the lab the HSM certificates once they've been fetched.
     SetCertificates(Rc<Certificates>),
-    /// Changes what the cluster pane shows.
+    /// Changes what the cluster panel shows.
     Dock(DockChange),
 }
 
 impl Action {
-    /// Returns true for what the learner does to the lab or the terminal. It ends a demonstration.
+    /// Returns `true` if the learner is acting on the lab or a terminal, which stops a
+    /// demonstration.
     pub fn is_learner_move(&self) -> bool {
         !matches!(
             self,

@@ -1,4 +1,4 @@
-//! A demonstration (`Show me`) that is under way.
+//! The state of a **Show me** demonstration.
 
 use std::rc::Rc;
 
@@ -7,26 +7,27 @@ use crate::{
     lab::TerminalId,
 };
 
-/// The line that means the key Ctrl-D.
+/// The line that stands for Ctrl-D in a step's solution.
 pub const END_OF_INPUT: &str = "^D";
 
-/// A demonstration: the simulator types the solution of a step, line by line.
+/// A demonstration in progress, in which the simulator types a step's solution line by line.
 #[derive(Clone, Debug)]
 pub struct Demonstration {
-    /// The terminal in which the line is typed.
+    /// The terminal that the current line is typed in.
     pub terminal: TerminalId,
-    /// The terminal in which it began. A line for a shell goes to another one while a tool runs here.
+    /// The terminal that the demonstration started in. While an HSM tool is running there, shell
+    /// commands go to another terminal.
     pub(super) home: TerminalId,
-    /// The line that is being typed; `None` while the program asks for none.
+    /// The line being typed, or `None` while the program isn't prompting for one.
     pub line: Option<Rc<str>>,
-    /// Rises with every line.
+    /// The number of the current line, starting at 1. It distinguishes repeats of the same text.
     pub number: u64,
-    /// Knows the way to the goal of the step.
+    /// Supplies the lines that complete the step.
     pub(super) guide: Guide,
 }
 
 impl Demonstration {
-    /// Returns the demonstration of a step in a terminal.
+    /// Creates a demonstration of `step` that hasn't picked its first line yet.
     pub fn new(terminal: TerminalId, step: &Step) -> Self {
         Self {
             terminal,

@@ -1,8 +1,8 @@
-//! What the cluster pane remembers about its tabs, so that each is found as it was left.
+//! The cluster panel's UI state, which lives in the model so that it survives switching tabs.
 
 use crate::host::MachineId;
 
-/// A tab of the cluster pane.
+/// A tab in the cluster panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DockTab {
     /// The users on the HSMs.
@@ -10,18 +10,18 @@ pub enum DockTab {
     Users,
     /// The keys on the HSMs.
     Keys,
-    /// The audit logs.
+    /// The HSMs' audit logs.
     Audit,
-    /// The files of the machines.
+    /// The files on the simulated machines.
     Files,
-    /// The commands of the tools for HSMs.
+    /// A command reference for the HSM tools.
     Commands,
-    /// The faults of the HSMs.
+    /// Controls for simulating HSM faults.
     Faults,
 }
 
 impl DockTab {
-    /// The tabs in their order.
+    /// Every tab, in display order.
     pub const ALL: [Self; 6] = [
         Self::Users,
         Self::Keys,
@@ -32,76 +32,79 @@ impl DockTab {
     ];
 }
 
-/// What the pane remembers.
+/// The cluster panel's selections, filters, and search text. None of it is saved.
 #[derive(Clone, Debug, Default)]
 pub struct DockState {
-    /// The tab that is shown.
+    /// The selected tab.
     pub tab: DockTab,
-    /// Whether the pane is wide; `None` until the learner chooses.
+    /// Whether the panel is expanded, or `None` until the learner chooses.
     pub wide: Option<bool>,
-    /// How often the learner asked for more rows.
+    /// How many extra pages of rows the learner has requested in the selected tab.
     pub more: usize,
-    /// The last message of the pane.
+    /// The panel's status message. The next change clears it.
     pub said: String,
-    /// The search text of each tab.
+    /// The search text for each tab, indexed by [`DockTab`].
     searches: [String; DockTab::ALL.len()],
-    /// The tool whose commands are shown, and the program that ran in the terminal when the learner chose it. With
-    /// another program, the choice no longer counts.
+    /// The tool selected in the Commands tab, and the program that was running when the learner
+    /// selected it. The selection applies only while that program is running.
     pub commands_tool: Option<(&'static str, &'static str)>,
-    /// Index of the HSM whose audit log is shown; `None` for all HSMs.
+    /// The index of the HSM whose audit log is shown, or `None` for all HSMs.
     pub audit_hsm: Option<usize>,
-    /// The tab of the audit logs shows refused operations only.
+    /// Whether the Audit tab shows only failed operations.
     pub audit_failed_only: bool,
-    /// The tab of the audit logs does not scroll to its end when a log grows.
+    /// Whether the learner has stopped the Audit tab from scrolling to new records.
     pub audit_follow_off: bool,
-    /// The machine whose files are shown; `None` until the learner chooses.
+    /// The machine whose files are shown, or `None` until the learner chooses.
     pub files_machine: Option<MachineId>,
-    /// Path of the open file; empty if none is open.
+    /// The path of the file that's open in the Files tab, or an empty string if there is none.
     pub files_open: String,
-    /// The open file is being edited.
+    /// Whether the open file is in the editor instead of the viewer.
     pub files_editing: bool,
 }
 
-/// A change to it.
+/// An update to the cluster panel's [`DockState`].
 #[derive(Clone, Debug)]
 pub enum DockChange {
-    /// Shows a tab.
+    /// Switches to a tab.
     Tab(DockTab),
-    /// Makes the pane wide or narrow.
+    /// Expands (`true`) or narrows (`false`) the panel.
     Wide(bool),
-    /// Searches in the tab that is shown.
+    /// Sets the selected tab's search text.
     Search(String),
-    /// Shows more rows.
+    /// Shows another page of rows.
     More,
-    /// Shows the audit log of one HSM, by its index; `None` for all HSMs.
+    /// Shows the audit log of the HSM at this index, or of all HSMs for `None`.
     AuditHsm(Option<usize>),
-    /// Switches between refused operations and all operations.
+    /// Switches the Audit tab between failed operations and all operations.
     ToggleAuditFailedOnly,
-    /// Switches scrolling to the end of the audit logs on or off.
+    /// Turns automatic scrolling to new audit records on or off.
     ToggleAuditFollow,
-    /// Shows the commands of a tool while a program runs in the terminal.
+    /// Shows a tool's commands. The fields are the tool and the program that's currently running.
     CommandsTool(&'static str, &'static str),
-    /// Shows the files of a machine.
+    /// Shows a machine's files and closes the open file.
     FilesMachine(MachineId),
-    /// Opens a file of a machine by its path. An empty path closes the open file.
+    /// Opens the file at this path on a machine. An empty path closes the open file.
     OpenFile(MachineId, String),
-    /// Starts or ends editing the open file.
+    /// Starts (`true`) or stops (`false`) editing the open file.
     EditFile(bool),
-    /// Shows a message.
+    /// Shows a status message.
     Say(String),
 }
 
 impl DockState {
-    /// Returns the search text of a tab; empty for a tab without a search field.
+    /// Returns a tab's search text, which is empty if the tab has no search field.
     pub fn search(&self, tab: DockTab) -> &str {
         &self.searches[tab as usize]
     }
 
-    /// Applies a change.
+    /// Applies a change and clears the previous status message.
     pub fn apply(&mut self, change: DockChange) {
         self.said.clear();
         match change {
-            DockChange::Tab(tab) => (self.tab, self.more) = (tab, 0),
+            DockChange::Tab(tab) => {
+                self.tab = tab;
+                self.more = 0;
+            }
             DockChange::Wide(wide) => self.wide = Some(wide),
             DockChange::Search(text) => {
                 self.searches[self.tab as usize] = text;
@@ -113,13 +116,15 @@ impl DockState {
             DockChange::ToggleAuditFollow => self.audit_follow_off = !self.audit_follow_off,
             DockChange::CommandsTool(tool, program) => self.commands_tool = Some((tool, program)),
             DockChange::FilesMachine(machine) => {
-                (self.files_machine, self.files_editing) = (Some(machine), false);
+                self.files_machine = Some(machine);
+                self.files_editing = false;
                 self.files_open.clear();
             }
-            // The machine is set, so that the open file stays the same when the terminal connects to another machine.
             DockChange::OpenFile(machine, path) => {
-                (self.files_machine, self.files_open, self.files_editing) =
-                    (Some(machine), path, false);
+                // Pin the machine so that the file stays open if the terminal connects to another.
+                self.files_machine = Some(machine);
+                self.files_open = path;
+                self.files_editing = false;
             }
             DockChange::EditFile(editing) => self.files_editing = editing,
             DockChange::Say(text) => self.said = text,

@@ -1,5 +1,4 @@
-//! The handle through which components reach a lab. They read the model and dispatch actions, and change nothing
-//! themselves.
+//! The handle that components use to read the model and dispatch actions.
 
 use yew::prelude::*;
 
@@ -10,35 +9,38 @@ use crate::{
     web::{addresses::LabAddress, browser},
 };
 
-/// A lab on a page, at one of its terminals. Two handles are equal while no action lies between their models.
+/// A component's access to the open lab, bound to one of its terminals.
+///
+/// A handle is a snapshot: it keeps the model from the render that created it. Handles from before
+/// and after an action compare unequal, so passing one as a property triggers a render.
 #[derive(Clone, PartialEq)]
 pub struct LabHandle {
     address: LabAddress,
     model: UseReducerHandle<Model>,
     settings: Settings,
-    choose: Callback<Settings>,
+    on_settings_change: Callback<Settings>,
     terminal: TerminalId,
 }
 
 impl LabHandle {
-    /// Returns a handle for the lab at `address`, at the terminal that is shown.
+    /// Creates a handle that's bound to the active terminal.
     pub fn new(
         address: LabAddress,
         model: UseReducerHandle<Model>,
         settings: Settings,
-        choose: Callback<Settings>,
+        on_settings_change: Callback<Settings>,
     ) -> Self {
         let terminal = model.shown();
         Self {
             address,
             model,
             settings,
-            choose,
+            on_settings_change,
             terminal,
         }
     }
 
-    /// Returns the same handle at another terminal.
+    /// Returns a copy of this handle that's bound to `terminal`.
     #[must_use]
     pub fn at(&self, terminal: TerminalId) -> Self {
         Self {
@@ -47,42 +49,43 @@ impl LabHandle {
         }
     }
 
-    /// Returns the settings of the page.
+    /// Returns the learner's settings, which are shared by all labs.
     pub fn settings(&self) -> Settings {
         self.settings
     }
 
-    /// Changes one setting of the page.
-    pub fn choose(&self, setting: &str, word: &str) {
-        self.choose.emit(self.settings.with(setting, word));
+    /// Changes and saves one setting.
+    pub fn choose(&self, setting: &str, value: &str) {
+        self.on_settings_change
+            .emit(self.settings.with(setting, value));
     }
 
-    /// Returns the number of its terminal.
+    /// Returns the ID of the terminal that this handle's actions apply to.
     pub fn terminal_id(&self) -> TerminalId {
         self.terminal
     }
 
-    /// Returns its terminal, or the first one if that was just closed.
+    /// Returns the handle's terminal, or the first terminal if that one was just closed.
     pub fn terminal(&self) -> &Terminal {
         let terminals = self.model.terminals();
-        // The first terminal of a lab is never closed.
+        // The first terminal can't be closed, so the list is never empty.
         terminals
             .iter()
             .find(|terminal| terminal.id == self.terminal)
             .unwrap_or(&terminals[0])
     }
 
-    /// Returns the address of the lab.
+    /// Returns the address that identifies the lab in URLs and storage.
     pub fn address(&self) -> LabAddress {
         self.address
     }
 
-    /// Returns the model as it is drawn.
+    /// Returns the model as of the render that created this handle.
     pub fn model(&self) -> &Model {
         &self.model
     }
 
-    /// Dispatches an action with the present time.
+    /// Dispatches an action, tagged with the current time and this handle's terminal.
     pub fn act(&self, action: Action) {
         self.model.dispatch(TimedAction {
             micros: browser::micros(),
@@ -91,18 +94,18 @@ impl LabHandle {
         });
     }
 
-    /// Hands an input to the lab.
+    /// Dispatches an [`Action::Input`].
     pub fn input(&self, input: Input) {
         self.act(Action::Input(input));
     }
 
-    /// Returns an event handler that dispatches an action.
+    /// Returns a click handler that dispatches `action`.
     pub fn on_click(&self, action: Action) -> Callback<MouseEvent> {
         let handle = self.clone();
         Callback::from(move |_| handle.act(action.clone()))
     }
 
-    /// Returns an event handler that hands an input to the lab.
+    /// Returns a click handler that passes `input` to the lab.
     pub fn on_click_input(&self, input: Input) -> Callback<MouseEvent> {
         self.on_click(Action::Input(input))
     }

@@ -1,31 +1,32 @@
-//! How inputs reach the lab, and what their effects change on the page.
+//! Passes inputs to the lab and applies the resulting effects to the model.
 
 use dojo_base::{clock::LabTime, crypto::Job};
 
 use super::{
     Model, NoteKind, Terminal,
     dock::{DockChange, DockTab},
-    snapshots::ends,
+    snapshots::end_positions,
 };
 use crate::{
     course::HintLadder,
     lab::{Editing, Effect, FIRST_TERMINAL, Input, TerminalId},
 };
 
-/// Number of lines that are passed to the lab at once. After that the page can draw and handle Ctrl-C.
-const LINES_AT_ONCE: usize = 200;
+/// The most queued lines that one action submits, so that a long paste doesn't block rendering or
+/// Ctrl-C.
+const LINES_PER_ACTION: usize = 200;
 
 impl Model {
-    /// Passes waiting lines to the lab while the terminal asks for one. If there are very many, the rest follows with
-    /// the next action, which [`Model::micros_to_wake`] requests.
-    pub(super) fn submit_waiting(&mut self, micros: u64, id: TerminalId) {
-        for _ in 0..LINES_AT_ONCE {
-            self.note_owner(id);
+    /// Submits a terminal's queued lines for as long as it's prompting, up to [`LINES_PER_ACTION`].
+    /// If any remain, [`Model::micros_to_wake`] requests another action to submit them.
+    pub(super) fn submit_queued(&mut self, micros: u64, id: TerminalId) {
+        for _ in 0..LINES_PER_ACTION {
+            self.sync_history(id);
             let terminal = self.terminals.iter_mut().find(|terminal| terminal.id == id);
             let Some(line) = terminal.and_then(Terminal::next_line) else {
                 break;
             };
-            self.notes.remove_passing();
+            self.notes.remove_transient();
             self.apply(micros, id, Input::Line(line));
         }
     }
@@ -35,101 +36,113 @@ impl Model {
             Input::Undo => return self.undo_redo(micros, id, -1),
             Input::Redo => return self.undo_redo(micros, id, 1),
             Input::Reset => {
-                self.terminals.iter_mut().for_each(Terminal::drop_waiting);
-                self.terminals.iter_mut().for_each(Terminal::clear_wait);
-                self.notes.remove_passing();
+                for terminal in &mut self.terminals {
+                    terminal.discard_queued();
+                    terminal.clear_wait();
+                }
+                self.notes.remove_transient();
             }
-            // What was said about the editor no longer holds.
-            Input::File(_) => self.notes.remove_passing(),
-            // Its program was interrupted or undone in the meantime.
+            // The notice that the editor is open is now out of date.
+            Input::File(_) => self.notes.remove_transient(),
+            // The program was interrupted or undone while its job was running.
             Input::Job(ref job, _) if !self.waits_for(id, job) => return,
-            // A terminal driver drops what was typed ahead, too.
-            Input::Interrupt => self.with_terminal(id, Terminal::drop_waiting),
+            // Like a terminal driver, Ctrl-C discards type-ahead.
+            Input::Interrupt => self.with_terminal(id, Terminal::discard_queued),
             _ => {}
         }
         self.apply(micros, id, input);
     }
 
     fn waits_for(&self, id: TerminalId, job: &Job) -> bool {
-        self.terminals
-            .iter()
-            .any(|terminal| terminal.id == id && terminal.job().is_some_and(|own| **own == *job))
+        self.terminals.iter().any(|terminal| {
+            terminal.id == id && terminal.job().is_some_and(|awaited| **awaited == *job)
+        })
     }
 
-    /// Shows the next hint.
     pub(super) fn hint(&mut self, micros: u64, id: TerminalId) {
-        self.hints.climb(&self.lab.hints(self.shown));
+        self.hints.climb(&self.lab.hints(self.active_terminal));
         self.apply(micros, id, Input::Hint);
     }
 
-    /// Shows what is missing of the current step.
+    /// Checks the current step at the learner's request.
     pub(super) fn check(&mut self, micros: u64, id: TerminalId) {
         self.apply(micros, id, Input::Check);
-        self.asks = true;
+        self.is_check_requested = true;
     }
 
-    /// Wakes the programs that are due next, at the time they asked for. The timer may be early, because the learner
-    /// chooses how long to wait.
+    /// Advances the lab's clock to the earliest wake time and wakes the programs that are due then.
+    ///
+    /// Less real time may have passed, because the learner can shorten simulated delays.
     pub(super) fn wake(&mut self, micros: u64) {
         if self.terminals.iter().any(Terminal::is_ready) {
             return;
         }
         let Some(due) = self.due() else { return };
-        let waiting = self
+        let due_terminals: Vec<_> = self
             .terminals
             .iter()
-            .filter(|terminal| terminal.due() == Some(due));
-        for id in waiting.map(|terminal| terminal.id).collect::<Vec<_>>() {
+            .filter(|terminal| terminal.due() == Some(due))
+            .map(|terminal| terminal.id)
+            .collect();
+        for id in due_terminals {
             self.apply_at(due, micros, id, Input::Tick);
         }
     }
 
-    /// Undoes or redoes several commands, and restores the screens that belong to them.
+    /// Undoes commands if `steps` is negative or redoes them otherwise, and restores the screens to
+    /// match.
     pub(super) fn undo_redo(&mut self, micros: u64, id: TerminalId, steps: i32) {
-        // Waiting lines were meant for the state that is left.
-        self.terminals.iter_mut().for_each(Terminal::drop_waiting);
-        self.notes.remove_passing();
+        // The queued lines were meant for the state that the learner is leaving.
+        for terminal in &mut self.terminals {
+            terminal.discard_queued();
+        }
+        self.notes.remove_transient();
+
+        let is_undo = steps < 0;
         for _ in 0..steps.unsigned_abs() {
-            let is_undo = steps < 0;
-            let (input, snapshot) = match is_undo {
-                true => (Input::Undo, self.lab.last_snapshot()),
-                false => (Input::Redo, self.lab.next_snapshot()),
+            let (input, snapshot) = if is_undo {
+                (Input::Undo, self.lab.last_snapshot())
+            } else {
+                (Input::Redo, self.lab.next_snapshot())
             };
-            let present = self.screens();
-            self.terminals.iter_mut().for_each(Terminal::clear_wait);
+            let current = self.screens();
+            for terminal in &mut self.terminals {
+                terminal.clear_wait();
+            }
             self.apply(micros, id, input);
+
             if let Some(snapshot) = snapshot {
-                let screens = match is_undo {
-                    true => self.snapshot_screens.undo(snapshot, present),
-                    false => self.snapshot_screens.redo(snapshot, present),
+                let screens = if is_undo {
+                    self.snapshot_screens.undo(snapshot, current)
+                } else {
+                    self.snapshot_screens.redo(snapshot, current)
                 };
                 self.sync_terminals(screens);
             }
         }
     }
 
+    /// Applies an input after advancing the lab's clock by the real time since the last input.
     pub(super) fn apply(&mut self, micros: u64, id: TerminalId, input: Input) {
-        let at = self
-            .lab
-            .world()
-            .clock
-            .plus_micros(micros.saturating_sub(self.micros));
+        let elapsed = micros.saturating_sub(self.last_input_micros);
+        let at = self.lab.world().clock.plus_micros(elapsed);
         self.apply_at(at, micros, id, input);
     }
 
     fn apply_at(&mut self, at: LabTime, micros: u64, id: TerminalId, input: Input) {
-        let (step, snapshot) = (
-            self.current_step().map(|step| step.id.clone()),
-            self.lab.last_snapshot(),
-        );
-        self.micros = micros;
-        self.asks &= matches!(input, Input::Hint);
+        let previous_step = self.current_step().map(|step| step.id.clone());
+        let previous_snapshot = self.lab.last_snapshot();
+        self.last_input_micros = micros;
+        if !matches!(input, Input::Hint) {
+            self.is_check_requested = false;
+        }
         self.with_terminal(id, Terminal::clear_wait);
+
         let effects = self.lab_mut().apply(at, id, input);
-        self.inputs += 1;
-        self.keep_ends_since(snapshot);
+        self.change_count += 1;
+        self.record_new_snapshot(previous_snapshot);
         if effects.contains(&Effect::Clear) {
-            self.keep_cleared();
+            self.back_up_screens();
         }
         for effect in &effects {
             self.show_effect(id, effect);
@@ -137,38 +150,42 @@ impl Model {
                 self.lab_mut().close_shell(id);
             }
         }
+
         if self.terminals.len() != self.lab.terminals().count() {
             self.sync_terminals(self.screens());
         }
-        if self.current_step().map(|step| &step.id) != step.as_ref() {
+        if self.current_step().map(|step| &step.id) != previous_step.as_ref() {
             self.hints = HintLadder::default();
         }
     }
 
-    /// Keeps where the present screens end for a snapshot that is newer than `before`. Called before the effects of the
-    /// input are applied: the screens are those with which the snapshot was taken.
-    fn keep_ends_since(&mut self, before: Option<u64>) {
-        let newer = |number: &u64| before.is_none_or(|before| *number > before);
-        if let Some(number) = self.lab.last_snapshot().filter(newer) {
+    /// Records where the screens end if the lab has taken an undo snapshot since `previous`.
+    ///
+    /// Call this before applying the input's effects, while the screens still match the snapshot.
+    fn record_new_snapshot(&mut self, previous: Option<u64>) {
+        if let Some(number) = self.lab.last_snapshot()
+            && previous.is_none_or(|previous| number > previous)
+        {
             self.snapshot_screens
-                .keep(&self.lab, number, ends(&self.screens()));
+                .record(&self.lab, number, end_positions(&self.screens()));
         }
     }
 
-    /// Keeps the screens for an undo, before one of them is cleared.
-    pub(super) fn keep_cleared(&mut self) {
+    /// Copies the screens before one of them is cleared, so that undo can restore it.
+    pub(super) fn back_up_screens(&mut self) {
         if let Some(number) = self.lab.last_snapshot() {
-            self.snapshot_screens.keep_cleared(number, &self.screens());
+            self.snapshot_screens.back_up(number, &self.screens());
         }
     }
 
-    /// Shows an effect on the page.
+    /// Updates the notes, the cluster panel, and the terminal for one of the lab's effects.
     pub(super) fn show_effect(&mut self, id: TerminalId, effect: &Effect) {
         match effect {
             Effect::Notice(text) | Effect::NotSimulated(text) => self.notes.notify(text),
             Effect::Coach(note) => {
                 if let Some(note) = self.lab.lesson().and_then(|lesson| lesson.note(note)) {
-                    let (text, mistake) = (self.lab.filled(&note.text, id), note.teaches.is_some());
+                    let text = self.lab.filled(&note.text, id);
+                    let mistake = note.teaches.is_some();
                     self.notes.add(NoteKind::Coach {
                         text,
                         mistake,
@@ -177,9 +194,10 @@ impl Model {
                 }
             }
             Effect::Edit(Editing { path, .. }) => {
-                self.dock.apply(DockChange::Tab(DockTab::Files));
+                self.panel.apply(DockChange::Tab(DockTab::Files));
                 self.notes.notify(format!(
-                    "{path} is open in the Files tab. Save or discard your changes there to return to the terminal."
+                    "{path} is open in the Files tab. Save or discard your changes there to return \
+                     to the terminal."
                 ));
             }
             Effect::Exit(_) if id == FIRST_TERMINAL => {

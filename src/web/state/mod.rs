@@ -1,5 +1,11 @@
-//! The state of one lab page: plain values, and one reducer that changes them. It depends on no component and no
-//! storage.
+//! The state of the lab page.
+//!
+//! [`Model`] holds the lab along with the UI state around it: a [`Terminal`] for each session, the
+//! [`Notes`], any running [`Demonstration`], and the cluster panel's selections. Components reach
+//! it through a [`LabHandle`] and change it only by dispatching an [`Action`].
+//!
+//! Everything here is plain data with a pure reducer. This module doesn't depend on any component
+//! or on storage.
 
 mod action;
 mod demonstration;

@@ -1,7 +1,7 @@
-//! The state of a lab page in one value, which one reducer changes.
+//! The lab page's model and its reducer.
 //!
-//! The reducer is pure: the time comes with each action. Saving, timers and the focus are hooks that look at the model
-//! after it has been drawn.
+//! The reducer is pure, so each action carries its own timestamp. Saving, timers, and focus are
+//! handled by hooks that inspect the model after each render.
 
 use std::rc::Rc;
 
@@ -21,106 +21,111 @@ use crate::{
     view::{History, Pulses},
 };
 
-/// Shown where output of an earlier visit has masks in it.
-const MASKED: &str = "Your terminal output has been restored. Passwords that you typed in an HSM tool appear as ********.";
+const PASSWORDS_MASKED: &str = "Your terminal output has been restored. Passwords that you typed \
+    in an HSM tool appear as ********.";
 
-/// The state of a lab page.
+/// The complete state of a lab page: the lab itself and the UI around it.
+///
+/// The reducer clones the model for every action, so the lab is shared and copied only on write.
 #[derive(Clone)]
 pub struct Model {
     pub(super) lab: Rc<Lab>,
     pub(super) terminals: Vec<Terminal>,
-    pub(super) shown: TerminalId,
+    pub(super) active_terminal: TerminalId,
     pub(super) snapshot_screens: SnapshotScreens,
     pub(super) notes: Notes,
     pub(super) hints: HintLadder,
-    /// The learner has said that the current step is done.
-    pub(super) asks: bool,
+    pub(super) is_check_requested: bool,
     pub(super) demonstration: Option<Demonstration>,
-    /// A demonstration that waits for an entry of the learner.
-    pub(super) paused: Option<Demonstration>,
-    pub(super) terminal_requests: u64,
-    pub(super) inputs: u64,
+    /// A demonstration that's waiting for the learner to answer a password prompt.
+    pub(super) paused_demonstration: Option<Demonstration>,
+    pub(super) reveal_requests: u64,
+    pub(super) change_count: u64,
     pub(super) pending: Pending,
-    /// Time of the last input, in microseconds since the page was opened.
-    pub(super) micros: u64,
-    pub(super) dock: DockState,
+    /// The time of the last input, in microseconds since the page was opened.
+    pub(super) last_input_micros: u64,
+    pub(super) panel: DockState,
     pulses: Pulses,
+    /// The number of actions that have been dispatched.
     revision: u64,
     takeovers: u64,
 }
 
 impl PartialEq for Model {
-    /// Models of one page are equal when no action lies between them.
+    /// Compares only the revisions, so the result is meaningful only for models of the same page.
     fn eq(&self, other: &Self) -> bool {
         self.revision == other.revision
     }
 }
 
 impl Model {
-    /// Returns the model of a lab and its screens as they were left, with warnings about that.
+    /// Creates the model for a new or restored lab, and shows each of `warnings` as a note.
+    ///
+    /// `micros` is the current time in microseconds since the page was opened.
     pub fn open(
         lab: Lab,
         screens: Screens,
-        left: &ScreenHistory,
+        history: &ScreenHistory,
         warnings: Vec<String>,
         micros: u64,
     ) -> Self {
-        let snapshot_screens = SnapshotScreens::restored(&lab, left);
+        let snapshot_screens = SnapshotScreens::from_history(&lab, history);
         let mut model = Self {
             lab: Rc::new(lab),
             terminals: Vec::new(),
-            shown: left.shown,
+            active_terminal: history.shown,
             snapshot_screens,
             notes: Notes::default(),
             hints: HintLadder::default(),
-            asks: false,
+            is_check_requested: false,
             demonstration: None,
-            paused: None,
-            terminal_requests: 0,
-            inputs: 0,
+            paused_demonstration: None,
+            reveal_requests: 0,
+            change_count: 0,
             pending: Pending::default(),
-            micros,
-            dock: DockState::default(),
+            last_input_micros: micros,
+            panel: DockState::default(),
             pulses: Pulses::default(),
             revision: 0,
             takeovers: 0,
         };
-        if model
-            .lab
-            .lesson()
-            .is_some_and(|lesson| lesson.shows.as_deref() == Some("audit"))
+
+        if let Some(lesson) = model.lab.lesson()
+            && lesson.shows.as_deref() == Some("audit")
         {
-            model.dock.tab = DockTab::Audit;
+            model.panel.tab = DockTab::Audit;
         }
-        warnings
-            .into_iter()
-            .for_each(|warning| model.notes.add(NoteKind::Warning(warning)));
+        for warning in warnings {
+            model.notes.add(NoteKind::Warning(warning));
+        }
         if screens.iter().any(|(_, screen)| screen.has_secrets()) {
-            model.notes.notify(MASKED);
+            model.notes.notify(PASSWORDS_MASKED);
         }
+
         model.sync_terminals(screens);
         model.restore_histories();
         model
     }
 
-    /// Returns the lab.
+    /// Returns the simulator's state. To change it, dispatch an [`Action`].
     pub fn lab(&self) -> &Lab {
         &self.lab
     }
 
-    /// Returns the terminals, in the order of their numbers.
+    /// Returns the open terminals, ordered by ID. There's always at least one.
     pub fn terminals(&self) -> &[Terminal] {
         &self.terminals
     }
 
-    /// Returns the number of the terminal that is shown.
+    /// Returns the ID of the terminal that's currently displayed.
     pub fn shown(&self) -> TerminalId {
-        self.shown
+        self.active_terminal
     }
 
-    /// Returns what is saved beside the screens.
+    /// Returns the data that's saved with the screens so that undo and redo work after a reload.
     pub fn left(&self) -> ScreenHistory {
-        self.snapshot_screens.left(&self.lab, self.shown)
+        self.snapshot_screens
+            .to_history(&self.lab, self.active_terminal)
     }
 
     /// Returns the notes, oldest first.
@@ -128,48 +133,50 @@ impl Model {
         self.notes.list()
     }
 
-    /// Returns the hint ladder of the current step.
+    /// Returns the record of which hints have been revealed for the current step.
     pub fn hints(&self) -> &HintLadder {
         &self.hints
     }
 
-    /// Returns true if the last thing the learner has done is to say that the current step is done.
+    /// Returns `true` if the learner has asked to check the current step and, apart from requesting
+    /// hints, has done nothing since.
     pub fn asks(&self) -> bool {
-        self.asks
+        self.is_check_requested
     }
 
-    /// Returns the hints that hold now, for the shown terminal.
+    /// Returns the hints that currently apply to the active terminal.
     pub fn holding_hints(&self) -> Hints<'_> {
-        self.lab.hints(self.shown)
+        self.lab.hints(self.active_terminal)
     }
 
-    /// Returns the demonstration that is under way.
+    /// Returns the running demonstration, or `None` if there isn't one or it's paused.
     pub fn demonstration(&self) -> Option<&Demonstration> {
         self.demonstration.as_ref()
     }
 
-    /// Returns true while a demonstration waits for an entry of the learner.
+    /// Returns `true` while a demonstration is waiting for the learner to answer a password prompt.
     pub fn is_paused(&self) -> bool {
-        self.paused.is_some()
+        self.paused_demonstration.is_some()
     }
 
-    /// Returns a number that rises when the learner should look at the terminal.
+    /// Returns a counter that increases whenever the terminal should be brought into view.
     pub fn terminal_requests(&self) -> u64 {
-        self.terminal_requests
+        self.reveal_requests
     }
 
-    /// Returns the last events in the cluster.
+    /// Returns the latest cluster events, which the diagram animates.
     pub fn pulses(&self) -> &Pulses {
         &self.pulses
     }
 
-    /// Returns what the cluster pane shows.
+    /// Returns the cluster panel's UI state.
     pub fn dock(&self) -> &DockState {
-        &self.dock
+        &self.panel
     }
 
-    /// Returns the lab time in microseconds until a program has to be woken: 0 when something waits that can be carried
-    /// out now, `None` when all programs wait for a line.
+    /// Returns the simulated time, in microseconds, until the next [`Action::Wake`] is needed.
+    ///
+    /// This is 0 if queued work can run now, and `None` if nothing is waiting on a timer.
     pub fn micros_to_wake(&self) -> Option<u64> {
         if self.is_waiting_for_chunk() {
             return self.pending.can_retry().then_some(0);
@@ -177,69 +184,66 @@ impl Model {
         if self.terminals.iter().any(Terminal::is_ready) {
             return Some(0);
         }
-        Some(
-            self.due()?
-                .micros()
-                .saturating_sub(self.lab.world().clock.micros()),
-        )
+        let due = self.due()?;
+        Some(due.micros().saturating_sub(self.lab.world().clock.micros()))
     }
 
-    /// Returns true while a program waits for a cryptographic job that could not be run so far.
+    /// Returns `true` while a program is waiting for a job that the web worker has failed to run.
     pub fn is_stuck(&self) -> bool {
         self.terminals.iter().any(Terminal::is_stuck)
     }
 
-    /// Returns a number that rises with every input that the lab has handled, and with whatever else is saved.
+    /// Returns a counter that increases with every lab input and any other change that needs to be
+    /// saved.
     pub fn inputs(&self) -> u64 {
-        self.inputs
+        self.change_count
     }
 
-    /// Returns a number that rises each time this tab takes the lab over from another one.
+    /// Returns how many times this browser tab has taken the lab over from another tab.
     pub fn takeovers(&self) -> u64 {
         self.takeovers
     }
 
-    /// Returns the step to do next.
+    /// Returns the step that the learner should do next, if any.
     pub fn current_step(&self) -> Option<&course::Step> {
         self.lab.current_step()
     }
 
-    /// Returns true when the first terminal has reached the client instance.
+    /// Returns `true` if the first terminal is connected to the client instance.
     pub fn is_connected(&self) -> bool {
         self.lab
             .session(FIRST_TERMINAL)
             .is_some_and(|session| session.is_connected())
     }
 
+    /// Returns the earliest time at which any program needs to be woken.
     pub(super) fn due(&self) -> Option<LabTime> {
         self.terminals.iter().filter_map(Terminal::due).min()
     }
 
-    /// Returns the lab, to be changed.
+    /// Returns the lab for modification, first cloning it if an earlier model still shares it.
     pub(super) fn lab_mut(&mut self) -> &mut Lab {
         Rc::make_mut(&mut self.lab)
     }
 
-    /// Handles an action. One that changes nothing but the input line, the notes or the cluster pane needs no lab.
-    fn handle(
-        &mut self,
-        TimedAction {
-            micros,
-            terminal: id,
-            action,
-        }: TimedAction,
-    ) {
-        if action.is_learner_move() {
+    /// Handles UI-only actions immediately, and passes the rest on to be run when their programs
+    /// have loaded.
+    fn handle(&mut self, timed: TimedAction) {
+        if timed.action.is_learner_move() {
             self.stop_demonstration();
             self.pending.discard_demonstration();
-            self.paused
-                .take_if(|_| !matches!(action, Action::Submit(_)));
+            // A paused demonstration resumes once the learner submits their password.
+            if !matches!(timed.action, Action::Submit(_)) {
+                self.paused_demonstration = None;
+            }
         }
-        match action {
+
+        let id = timed.terminal;
+        match timed.action {
             Action::Fill(text) => self.fill(id, text),
-            Action::Older(written) => {
+            Action::Older(current_line) => {
                 self.with_terminal(id, |terminal| {
-                    terminal.recall(|history| history.older(&written))
+                    terminal.recall(|history| history.older(&current_line));
                 });
             }
             Action::Newer => self.with_terminal(id, |terminal| terminal.recall(History::newer)),
@@ -251,38 +255,27 @@ impl Model {
                 self.notes.remove(|kind| *kind == NoteKind::OtherTab);
                 self.takeovers += 1;
             }
-            Action::Dismiss(id) => self.notes.dismiss(id),
-            Action::Dock(change) => self.dock.apply(change),
+            Action::Dismiss(note_id) => self.notes.dismiss(note_id),
+            Action::Dock(change) => self.panel.apply(change),
             Action::ShowTerminal => {
-                self.shown = id;
-                // It is saved.
-                self.inputs += 1;
+                self.active_terminal = id;
+                // The choice of terminal is saved, so this counts as a change.
+                self.change_count += 1;
             }
             Action::StopDemonstration => {}
-            action => self.carry_out_when_loaded(TimedAction {
-                micros,
-                terminal: id,
-                action,
-            }),
+            _ => self.run_when_loaded(timed),
         }
     }
 
-    /// Carries out an action in the lab.
-    pub(super) fn carry_out(&mut self, timed: TimedAction) {
+    /// Runs an action that involves the lab, and records the cluster events that it causes.
+    pub(super) fn run(&mut self, timed: TimedAction) {
         let before = Rc::clone(&self.lab);
-        self.act(timed);
+        self.apply_action(timed.micros, timed.terminal, timed.action);
         self.pulses
             .update(&before.world().cluster, &self.lab.world().cluster);
     }
 
-    fn act(
-        &mut self,
-        TimedAction {
-            micros,
-            terminal: id,
-            action,
-        }: TimedAction,
-    ) {
+    fn apply_action(&mut self, micros: u64, id: TerminalId, action: Action) {
         match action {
             Action::Submit(lines) => {
                 self.with_terminal(id, |terminal| terminal.submit(lines));
@@ -290,15 +283,19 @@ impl Model {
             }
             Action::Input(input) => self.input(micros, id, input),
             Action::Wake => self.wake(micros),
-            Action::JobsFailed => self.terminals.iter_mut().for_each(Terminal::note_stuck),
+            Action::JobsFailed => {
+                for terminal in &mut self.terminals {
+                    terminal.mark_job_failed();
+                }
+            }
             Action::UndoRedo(steps) => self.undo_redo(micros, id, steps),
             Action::ClearScreen => {
-                self.keep_cleared();
+                self.back_up_screens();
                 self.with_terminal(id, |terminal| terminal.screen.apply(&Effect::Clear));
             }
             Action::Draft(text) => {
                 self.lab_mut().keep_draft(id, text);
-                self.inputs += 1;
+                self.change_count += 1;
             }
             Action::OpenTerminal => self.open_terminal(),
             Action::CloseTerminal => self.close_terminal(id),
@@ -309,8 +306,9 @@ impl Model {
             Action::SetCertificates(certificates) => self.lab_mut().set_certificates(certificates),
             _ => {}
         }
+
         for id in self.lab.terminals().collect::<Vec<_>>() {
-            self.submit_waiting(micros, id);
+            self.submit_queued(micros, id);
         }
         self.continue_demonstration();
     }

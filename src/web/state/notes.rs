@@ -1,51 +1,52 @@
-//! The notes beside the terminal: what the simulator and the coach say, apart from the output of the tools.
+//! Notices, warnings, and coach notes, which are shown separately from the terminal's output.
 
 use crate::course::Document;
 
-/// Maximum number of notes shown; the oldest is removed first.
+/// The number of notes at which adding another removes the oldest transient one.
 const NOTES_MAX: usize = 4;
 
-/// One note.
+/// A message that's shown next to the terminal.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// Tells notes apart.
+    /// Identifies the note for [`Notes::dismiss`]. IDs are never reused on a page.
     pub id: u64,
-    /// What it says.
+    /// The note's type and text.
     pub kind: NoteKind,
 }
 
-/// What a note says. How it is drawn and announced follows from this.
+/// A note's type and text. The type determines how it's styled and announced to screen readers.
 #[derive(Clone, Debug, PartialEq)]
 pub enum NoteKind {
-    /// The simulator did something, or did not.
+    /// A message from the simulator itself, such as that a feature isn't simulated.
     Notice(String),
-    /// A demonstration types the solution of the step with this title.
+    /// A demonstration is running for the step with this title.
     Demonstrating(String),
-    /// Something needs attention, until it is dismissed.
+    /// A problem that stays on screen until it's dismissed.
     Warning(String),
-    /// Another tab has taken this lab over; the learner decides which one counts.
+    /// Another browser tab has saved this lab, and the learner has to choose a version.
     OtherTab,
-    /// A demonstration cannot go on in this terminal, for this reason. It is said also where the coach is off.
+    /// Explains why a demonstration can't continue in this terminal. It's shown even if the coach
+    /// is turned off.
     NoWay(Document),
-    /// The coach explains something.
+    /// An explanation from the lesson's coach.
     Coach {
-        /// What the coach says. It held when it was said.
+        /// The text, with its placeholders filled in from the lab's state when the note was added.
         text: Document,
-        /// It is about a mistake.
+        /// Whether the note is about a mistake that the learner made.
         mistake: bool,
-        /// No line leads further.
+        /// Whether the learner has reached a state that no command can recover from.
         dead_end: bool,
     },
 }
 
 impl NoteKind {
-    /// Returns true for a note that stays until it is dismissed. Others go with the next line.
-    const fn stays(&self) -> bool {
+    /// Returns `true` if the note stays until it's dismissed. The next line removes all others.
+    const fn is_persistent(&self) -> bool {
         matches!(self, Self::Warning(_) | Self::OtherTab)
     }
 }
 
-/// The notes, oldest first.
+/// The notes that are currently on screen.
 #[derive(Clone, Debug, Default)]
 pub struct Notes {
     list: Vec<Note>,
@@ -58,11 +59,12 @@ impl Notes {
         &self.list
     }
 
-    /// Adds a note. It replaces an equal one.
+    /// Appends a note, removing any identical one. If the list is full, this also removes the
+    /// oldest transient note.
     pub fn add(&mut self, kind: NoteKind) {
         self.remove(|other| *other == kind);
         if self.list.len() >= NOTES_MAX
-            && let Some(oldest) = self.list.iter().position(|note| !note.kind.stays())
+            && let Some(oldest) = self.list.iter().position(|note| !note.kind.is_persistent())
         {
             self.list.remove(oldest);
         }
@@ -73,26 +75,26 @@ impl Notes {
         self.next_id += 1;
     }
 
-    /// Adds a notice of the simulator.
+    /// Adds a [`NoteKind::Notice`].
     pub fn notify(&mut self, text: impl Into<String>) {
         self.add(NoteKind::Notice(text.into()));
     }
 
-    /// Removes the note with this id. All that the coach says about a line goes together.
+    /// Removes the note with this ID. Dismissing any coach note dismisses all of them.
     pub fn dismiss(&mut self, id: u64) {
         let is_coach = |note: &Note| matches!(note.kind, NoteKind::Coach { .. });
-        let with_coach = self.list.iter().any(|note| note.id == id && is_coach(note));
+        let dismisses_coach = self.list.iter().any(|note| note.id == id && is_coach(note));
         self.list
-            .retain(|note| note.id != id && !(with_coach && is_coach(note)));
+            .retain(|note| note.id != id && !(dismisses_coach && is_coach(note)));
     }
 
-    /// Removes the notes of some kind.
-    pub fn remove(&mut self, is_meant: impl Fn(&NoteKind) -> bool) {
-        self.list.retain(|note| !is_meant(&note.kind));
+    /// Removes every note that matches `predicate`.
+    pub fn remove(&mut self, predicate: impl Fn(&NoteKind) -> bool) {
+        self.list.retain(|note| !predicate(&note.kind));
     }
 
-    /// Removes the notes about the last line.
-    pub fn remove_passing(&mut self) {
-        self.remove(|kind| !kind.stays());
+    /// Removes the notes about the previous line, keeping only those that have to be dismissed.
+    pub fn remove_transient(&mut self) {
+        self.remove(|kind| !kind.is_persistent());
     }
 }

@@ -1,12 +1,12 @@
 //! Holds back actions until the programs that they need have loaded.
 //!
-//! Each action is tried on a copy of the model. If it needs a missing program, the copy is discarded and the action
-//! waits, along with every later one. The lab therefore never sees which chunks have loaded, and neither do its goals,
-//! its recording or its saved state.
+//! Each action is tried on a copy of the model. If it needs a missing program, the copy is
+//! discarded and the action waits, along with every later one. The lab therefore never sees which
+//! chunks have loaded, and neither do its goals, its recording, or its saved state.
 
 use std::collections::VecDeque;
 
-use super::{Action, Model, TimedAction};
+use super::{Action, Model, Terminal, TimedAction};
 use crate::{
     host::registry,
     lab::{Input, TerminalId},
@@ -17,7 +17,7 @@ use crate::{
 pub(super) struct Pending {
     actions: VecDeque<TimedAction>,
     /// The number of program groups that had loaded when the first action was last tried.
-    tried_with: usize,
+    groups_at_last_try: usize,
 }
 
 impl Pending {
@@ -25,20 +25,21 @@ impl Pending {
         match timed.action {
             // While actions are waiting, the timer fires only to retry them.
             Action::Wake if !self.actions.is_empty() => return,
-            // Like a terminal driver, Ctrl-C discards type-ahead. It also stops the command that's waiting to continue.
+            // Like a terminal driver, Ctrl-C discards type-ahead. It also stops the command that's
+            // waiting to continue.
             Action::Input(Input::Interrupt) => {
-                self.discard_input(|terminal| terminal == timed.terminal)
+                self.discard_input(|terminal| terminal == timed.terminal);
             }
             // The queued input was meant for the state that the learner is leaving.
             Action::UndoRedo(_) | Action::Input(Input::Undo | Input::Redo | Input::Reset) => {
-                self.discard_input(|_| true)
+                self.discard_input(|_| true);
             }
             _ => {}
         }
         self.actions.push_back(timed);
     }
 
-    /// Discards what was queued for the programs in some terminals.
+    /// Discards queued wake-ups, and queued program input for the affected terminals.
     fn discard_input(&mut self, is_affected: impl Fn(TerminalId) -> bool) {
         self.actions.retain(|timed| match timed.action {
             Action::Wake => false,
@@ -61,26 +62,28 @@ impl Pending {
 
     /// Returns `true` if more programs have loaded since the first action was last tried.
     pub fn can_retry(&self) -> bool {
-        self.tried_with != registry::loaded_groups()
+        self.groups_at_last_try != registry::loaded_groups()
     }
 }
 
 impl Model {
-    /// Carries out an action in the lab, or holds it back until that's possible.
-    pub(super) fn carry_out_when_loaded(&mut self, timed: TimedAction) {
+    /// Runs an action that involves the lab, or queues it until the programs it needs have loaded.
+    pub(super) fn run_when_loaded(&mut self, timed: TimedAction) {
         let mut pending = std::mem::take(&mut self.pending);
         pending.push(timed);
+
         while let Some(first) = pending.actions.front() {
             let attempt = registry::if_loaded(|| {
                 let mut copy = self.clone();
-                copy.carry_out(first.clone());
+                copy.run(first.clone());
                 copy
             });
             let Some(next) = attempt else { break };
             *self = next;
             pending.actions.pop_front();
         }
-        pending.tried_with = registry::loaded_groups();
+
+        pending.groups_at_last_try = registry::loaded_groups();
         self.pending = pending;
     }
 
@@ -91,12 +94,17 @@ impl Model {
 
     /// Returns how many lines were typed in a terminal but haven't reached its program yet.
     pub fn waiting_lines(&self, id: TerminalId) -> usize {
-        let lines = |timed: &TimedAction| match &timed.action {
-            Action::Submit(lines) if timed.terminal == id => lines.len(),
-            _ => 0,
-        };
         let terminal = self.terminals.iter().find(|terminal| terminal.id == id);
-        terminal.map_or(0, |terminal| terminal.waiting())
-            + self.pending.actions.iter().map(lines).sum::<usize>()
+        let queued_in_terminal = terminal.map_or(0, Terminal::waiting);
+        let waiting_for_chunk: usize = self
+            .pending
+            .actions
+            .iter()
+            .map(|timed| match &timed.action {
+                Action::Submit(lines) if timed.terminal == id => lines.len(),
+                _ => 0,
+            })
+            .sum();
+        queued_in_terminal + waiting_for_chunk
     }
 }

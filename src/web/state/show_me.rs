@@ -1,4 +1,4 @@
-//! `Show me`: starts, continues and stops a demonstration.
+//! Starts, advances, and stops a **Show me** demonstration.
 
 use super::{Demonstration, END_OF_INPUT, Model, NoteKind, Terminal};
 use crate::{
@@ -6,35 +6,35 @@ use crate::{
     lab::{Input, TerminalId},
 };
 
-/// Shown where only the learner can type the next line.
-const YOUR_TURN: &str = "Your turn. \"Show me\" doesn't know your password, so replace the placeholder in angle \
-    brackets with the password you chose.";
+const FILL_IN_PASSWORD: &str = "Your turn. \"Show me\" doesn't know your password, so replace the \
+    placeholder in angle brackets with the password you chose.";
 
-/// Shown where only the learner can answer a hidden prompt.
-const YOUR_ENTRY: &str =
+const ENTER_PASSWORD: &str =
     "Your turn. Enter the password or passphrase you chose, and \"Show me\" will continue.";
 
-/// Shown where the whole solution was typed and the goal was not reached.
-const NOT_REACHED: &str = "\"Show me\" couldn't complete this step. Check the terminal output, then try again, get a \
-    hint, or undo your last few commands.";
+const STEP_NOT_COMPLETED: &str = "\"Show me\" couldn't complete this step. Check the terminal \
+    output, then try again, get a hint, or undo your last few commands.";
 
 impl Model {
     pub(super) fn start_demonstration(&mut self, id: TerminalId) {
         let Some(step) = self.current_step() else {
             return;
         };
-        let (demonstration, title) = (Demonstration::new(id, step), step.title.clone());
-        self.notes.remove_passing();
-        if self.explain_no_way(id) {
+        let demonstration = Demonstration::new(id, step);
+        let title = step.title.clone();
+
+        self.notes.remove_transient();
+        if self.explain_if_blocked(id) {
             return;
         }
         self.demonstration = Some(demonstration);
         self.notes.add(NoteKind::Demonstrating(title));
-        self.terminal_requests += 1;
+        self.reveal_requests += 1;
     }
 
-    /// Returns true where no line in this terminal leads further, and says what does. That may be another terminal.
-    fn explain_no_way(&mut self, id: TerminalId) -> bool {
+    /// If no command in this terminal can make progress, shows the lesson's advice (such as using
+    /// another terminal) and returns `true`.
+    fn explain_if_blocked(&mut self, id: TerminalId) -> bool {
         let Some(situation) = self
             .lab
             .situation(id)
@@ -47,9 +47,13 @@ impl Model {
         true
     }
 
-    /// Goes on with a demonstration that has waited for the learner's entry in this terminal.
+    /// Resumes a demonstration that was paused in this terminal. One that was paused in another
+    /// terminal is discarded.
     pub(super) fn resume_demonstration(&mut self, id: TerminalId) {
-        self.demonstration = self.paused.take().filter(|paused| paused.terminal == id);
+        self.demonstration = self
+            .paused_demonstration
+            .take()
+            .filter(|paused| paused.terminal == id);
     }
 
     /// Stops the demonstration and removes its note.
@@ -60,19 +64,22 @@ impl Model {
         }
     }
 
-    /// Enters the line of this number. The learner did not write it, so it does not join the history.
+    /// Submits the demonstration's current line, unless `number` refers to an earlier one.
+    ///
+    /// The learner didn't type the line, so it isn't added to the command history.
     pub(super) fn enter_demonstrated(&mut self, micros: u64, number: u64) {
-        let Some(current) = self
-            .demonstration
-            .as_mut()
-            .filter(|current| current.number == number)
-        else {
+        let Some(current) = &mut self.demonstration else {
             return;
         };
-        let (id, Some(line)) = (current.terminal, current.line.take()) else {
+        if current.number != number {
+            return;
+        }
+        let Some(line) = current.line.take() else {
             return;
         };
-        self.with_terminal(id, Terminal::note_entered);
+
+        let id = current.terminal;
+        self.with_terminal(id, Terminal::count_demonstrated_line);
         let input = if &*line == END_OF_INPUT {
             Input::EndOfInput
         } else {
@@ -81,76 +88,84 @@ impl Model {
         self.apply(micros, id, input);
     }
 
-    /// Takes up the next line when the terminal asks for one.
+    /// Picks the demonstration's next line once its terminal is prompting for one.
     pub(super) fn continue_demonstration(&mut self) {
         let Some(current) = &mut self.demonstration else {
             return;
         };
-        let (id, home) = (current.terminal, current.home);
-        let waits = self
+        let id = current.terminal;
+        let home = current.home;
+        let is_prompting = self
             .terminals
             .iter()
             .any(|terminal| terminal.id == id && terminal.screen.prompt().is_some());
-        if current.line.is_some() || !waits {
+        if current.line.is_some() || !is_prompting {
             return;
         }
-        // The answers of the solution are left out after that, because no program waits for them.
+
+        // Once the learner has entered their own passphrase, the solution's passphrase is skipped,
+        // because no program is waiting for it.
         if self.lab.asks_own_passphrase(id) && current.number > 0 {
-            return self.leave_entry_to_learner(id);
+            return self.pause_for_password(id);
         }
-        let Some(marked) = self.lab.guided_line(home, &mut current.guide) else {
+        let Some(solution_line) = self.lab.guided_line(home, &mut current.guide) else {
             return self.end_demonstration(home);
         };
-        let Some((id, line)) = self.lab_mut().place_line(home, &marked) else {
+        let Some((id, line)) = self.lab_mut().place_line(home, &solution_line) else {
             return self.continue_demonstration();
         };
+
         self.show_terminal(id);
         if line == course::YOURS {
-            return self.leave_entry_to_learner(id);
+            return self.pause_for_password(id);
         }
         if line.contains(course::YOURS) {
             return self.leave_line_to_learner(id, line.to_owned());
         }
         if let Some(current) = &mut self.demonstration {
-            (current.terminal, current.line, current.number) =
-                (id, Some(line.into()), current.number + 1);
+            current.terminal = id;
+            current.line = Some(line.into());
+            current.number += 1;
         }
     }
 
-    /// Waits until the learner has answered a hidden prompt.
-    fn leave_entry_to_learner(&mut self, terminal: TerminalId) {
-        self.paused = self.demonstration.clone().map(|current| Demonstration {
+    /// Pauses the demonstration until the learner has answered a password prompt.
+    fn pause_for_password(&mut self, terminal: TerminalId) {
+        self.paused_demonstration = self.demonstration.clone().map(|current| Demonstration {
             terminal,
             ..current
         });
         self.stop_demonstration();
-        self.terminal_requests += 1;
-        self.notes.notify(YOUR_ENTRY);
+        self.reveal_requests += 1;
+        self.notes.notify(ENTER_PASSWORD);
     }
 
-    /// Puts a line with a password that only the learner knows into the input, and stops.
+    /// Stops the demonstration and puts `line` in the input field, so the learner can fill in a
+    /// password that only they know.
     fn leave_line_to_learner(&mut self, id: TerminalId, line: String) {
         self.stop_demonstration();
-        self.terminal_requests += 1;
-        self.with_terminal(id, |terminal| terminal.put(line));
-        self.notes.notify(YOUR_TURN);
+        self.reveal_requests += 1;
+        self.with_terminal(id, |terminal| terminal.fill_input(line));
+        self.notes.notify(FILL_IN_PASSWORD);
     }
 
-    /// Stops after the last line, and says so where the goal was not reached.
+    /// Ends the demonstration after its last line. If the step is still incomplete, this either
+    /// confirms it on the learner's behalf or explains the problem.
     fn end_demonstration(&mut self, id: TerminalId) {
         let demonstrated = self
             .demonstration
             .as_ref()
             .map(|current| current.guide.step().to_owned());
         self.stop_demonstration();
-        self.terminal_requests += 1;
+        self.reveal_requests += 1;
+
         if self.current_step().map(|step| &step.id) != demonstrated.as_ref() {
             return;
         }
         if self.lab.waits_for_word(id) {
-            self.apply(self.micros, id, Input::Check);
-        } else if !self.explain_no_way(id) {
-            self.notes.notify(NOT_REACHED);
+            self.apply(self.last_input_micros, id, Input::Check);
+        } else if !self.explain_if_blocked(id) {
+            self.notes.notify(STEP_NOT_COMPLETED);
         }
     }
 }

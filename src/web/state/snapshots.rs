@@ -1,4 +1,4 @@
-//! The screens that belong to the lab's undo snapshots, so that an undo restores what was visible.
+//! Tracks the terminal output for each undo snapshot, so that undo and redo restore the screens.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,67 +7,69 @@ use crate::{
     view::{SAVED_LINES, Screen},
 };
 
-/// Snapshots whose screens are saved.
+/// How many undo snapshots, and how many redo snapshots, have their screens saved.
 const SAVED_MAX: usize = 12;
 
-/// The screens of all terminals, with their numbers.
+/// How many copies of cleared screens are kept for undo.
+const CLEARED_MAX: usize = 10;
+
+/// The screen of each terminal, with the terminal's ID.
 pub type Screens = Vec<(TerminalId, Screen)>;
 
-/// What is saved beside the screens.
+/// The data that's saved with a lab's screens so that undo and redo work after a reload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ScreenHistory {
-    /// The terminal that is shown; 0 in records of earlier versions.
+    /// The terminal that was displayed. It's 0 in records that were saved without this field.
     #[serde(default)]
     pub shown: TerminalId,
-    /// Where the screens ended at the next snapshots for undo, each as a list of terminal, block and line.
+    /// Where the screens ended at each undo snapshot, starting with the next one to restore. Each
+    /// entry is a flat list of `terminal, block, line` triples.
     #[serde(default)]
     pub undo: Vec<Vec<usize>>,
-    /// The same for redo.
+    /// Where the screens ended at each redo snapshot, in the same form as [`Self::undo`].
     #[serde(default)]
     pub redo: Vec<Vec<usize>>,
-    /// The screens before everything was undone that can be redone; empty where there is nothing to redo.
+    /// The screens after the last saved redo step, or an empty list if there's nothing to redo.
+    /// Truncating them gives the screens for the other redo steps.
     #[serde(default)]
     pub undone: Screens,
 }
 
 impl ScreenHistory {
-    /// Returns true if it says no more than no record would.
-    pub fn is_nothing(&self) -> bool {
+    /// Returns `true` if every field has its default value, so there's nothing to save.
+    pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// Cleared screens that an undo can bring back.
-const CLEARED_MAX: usize = 10;
-
-/// Where the screens of the lab's snapshots ended.
+/// The screens that go with each of the lab's undo snapshots.
 ///
-/// The present screens have what the earlier ones had, so an end is enough for most snapshots. What was dropped since
-/// is not kept for them.
+/// Output is normally only appended, so most snapshots just record where each screen ended, and
+/// undo truncates the current screens. Lines that have left the scrollback aren't restored.
 #[derive(Clone, Default)]
-pub struct SnapshotScreens(Vec<SnapshotScreen>);
+pub struct SnapshotScreens(Vec<Entry>);
 
-/// The screens of one snapshot.
+/// The screens for one snapshot.
 #[derive(Clone)]
-struct SnapshotScreen {
-    /// The number of the snapshot.
+struct Entry {
+    /// The snapshot's number in the lab.
     number: u64,
-    /// Where they ended: terminal, block and line of each.
+    /// Where the screens ended, as returned by [`end_positions`].
     ends: Vec<usize>,
-    /// The screens, where the present ones do not have them: those of a redo, and those before a clear. Otherwise
-    /// empty.
+    /// A copy of the screens if they can't be recovered from the current ones, which is the case
+    /// after an undo or a clear. Otherwise, this is empty.
     screens: Screens,
 }
 
 impl SnapshotScreens {
-    /// Keeps where the screens ended when a snapshot was taken, and drops what belongs to snapshots that the lab has
-    /// dropped.
+    /// Records where the screens ended when snapshot `number` was taken, and forgets the snapshots
+    /// that the lab no longer has.
     ///
-    /// A snapshot that a redo has restored is known already.
-    pub fn keep(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
-        self.0.retain(|kept| lab.has_snapshot(kept.number));
-        if self.find(number).is_none() {
-            self.0.push(SnapshotScreen {
+    /// A snapshot that was just redone keeps its existing entry.
+    pub fn record(&mut self, lab: &Lab, number: u64, ends: Vec<usize>) {
+        self.0.retain(|entry| lab.has_snapshot(entry.number));
+        if self.find_mut(number).is_none() {
+            self.0.push(Entry {
                 number,
                 ends,
                 screens: Screens::new(),
@@ -75,118 +77,133 @@ impl SnapshotScreens {
         }
     }
 
-    /// Keeps the last lines of screens that are about to be cleared, for the undo of the last snapshot.
-    pub fn keep_cleared(&mut self, number: u64, present: &Screens) {
-        if let Some(kept) = self.find(number).filter(|kept| kept.screens.is_empty()) {
-            let seen = cut(present, &kept.ends);
-            kept.screens = seen
+    /// Copies the last lines of screens that are about to be cleared, so that undoing snapshot
+    /// `number` can restore them.
+    pub fn back_up(&mut self, number: u64, current: &Screens) {
+        if let Some(entry) = self.find_mut(number)
+            && entry.screens.is_empty()
+        {
+            entry.screens = truncate(current, &entry.ends)
                 .iter()
                 .map(|(id, screen)| (*id, screen.tail(SAVED_LINES)))
                 .collect();
         }
-        let cleared = self
+
+        let backups = self
             .0
             .iter_mut()
-            .filter(|kept| kept.number <= number && !kept.screens.is_empty());
-        cleared
-            .rev()
-            .skip(CLEARED_MAX)
-            .for_each(|kept| kept.screens = Screens::new());
+            .filter(|entry| entry.number <= number && !entry.screens.is_empty());
+        for entry in backups.rev().skip(CLEARED_MAX) {
+            entry.screens = Screens::new();
+        }
     }
 
-    /// Returns the screens of a snapshot that is undone, and keeps the present ones for its redo.
-    pub fn undo(&mut self, number: u64, present: Screens) -> Screens {
-        let Some(kept) = self.find(number) else {
-            return present;
+    /// Returns the screens to show after undoing snapshot `number`, and keeps `current` for redo.
+    pub fn undo(&mut self, number: u64, current: Screens) -> Screens {
+        let Some(entry) = self.find_mut(number) else {
+            return current;
         };
-        let ends = std::mem::replace(&mut kept.ends, ends(&present));
-        let cleared = std::mem::replace(&mut kept.screens, present);
-        cut(
-            if cleared.is_empty() {
-                &kept.screens
-            } else {
-                &cleared
-            },
-            &ends,
-        )
+
+        let ends = std::mem::replace(&mut entry.ends, end_positions(&current));
+        let backup = std::mem::replace(&mut entry.screens, current);
+        if backup.is_empty() {
+            truncate(&entry.screens, &ends)
+        } else {
+            truncate(&backup, &ends)
+        }
     }
 
-    /// Returns the screens of a snapshot that is redone, and keeps where the present ones end for its undo.
-    pub fn redo(&mut self, number: u64, present: Screens) -> Screens {
-        let Some(kept) = self.find(number).filter(|kept| !kept.screens.is_empty()) else {
-            return present;
+    /// Returns the screens to show after redoing snapshot `number`, and records where `current`
+    /// ends for the next undo.
+    pub fn redo(&mut self, number: u64, current: Screens) -> Screens {
+        let Some(entry) = self.find_mut(number) else {
+            return current;
         };
-        kept.ends = ends(&present);
-        let screens = std::mem::take(&mut kept.screens);
-        let goes_on = |(id, screen): &(TerminalId, Screen)| {
-            screens
+        if entry.screens.is_empty() {
+            return current;
+        }
+
+        entry.ends = end_positions(&current);
+        let redone = std::mem::take(&mut entry.screens);
+        let extends_current = current.iter().all(|(id, screen)| {
+            redone
                 .iter()
-                .any(|(of, later)| of == id && later.continues(screen))
-        };
-        if !present.iter().all(goes_on) {
-            self.keep_cleared(number, &present);
+                .any(|(redone_id, later)| redone_id == id && later.continues(screen))
+        });
+        if !extends_current {
+            self.back_up(number, &current);
         }
-        screens
+        redone
     }
 
-    fn find(&mut self, number: u64) -> Option<&mut SnapshotScreen> {
-        self.0.iter_mut().find(|kept| kept.number == number)
+    fn find(&self, number: u64) -> Option<&Entry> {
+        self.0.iter().find(|entry| entry.number == number)
     }
 
-    /// Returns what is saved of them, without masks.
-    pub fn left(&self, lab: &Lab, shown: TerminalId) -> ScreenHistory {
-        let [undo, redo] = lab.snapshot_numbers();
-        let kept = |number: &u64| self.0.iter().find(|kept| kept.number == *number);
-        let ends = |number: &u64| kept(number).map_or_else(Vec::new, |kept| kept.ends.clone());
-        let undone = redo.iter().take(SAVED_MAX).next_back().and_then(kept);
-        let undone = undone.map_or_else(Screens::new, |kept| kept.screens.clone());
-        let [undo, redo] =
-            [undo, redo].map(|numbers| numbers.iter().take(SAVED_MAX).map(ends).collect());
+    fn find_mut(&mut self, number: u64) -> Option<&mut Entry> {
+        self.0.iter_mut().find(|entry| entry.number == number)
+    }
+
+    /// Returns the data to save. Passwords in it haven't been masked yet.
+    pub fn to_history(&self, lab: &Lab, active_terminal: TerminalId) -> ScreenHistory {
+        let [mut undo, mut redo] = lab.snapshot_numbers();
+        undo.truncate(SAVED_MAX);
+        redo.truncate(SAVED_MAX);
+
+        let ends = |number: &u64| {
+            self.find(*number)
+                .map_or_else(Vec::new, |entry| entry.ends.clone())
+        };
+        let last_redo = redo.last().and_then(|number| self.find(*number));
         ScreenHistory {
-            shown,
-            undo,
-            redo,
-            undone,
+            shown: active_terminal,
+            undo: undo.iter().map(ends).collect(),
+            redo: redo.iter().map(ends).collect(),
+            undone: last_redo.map_or_else(Screens::new, |entry| entry.screens.clone()),
         }
     }
 
-    /// Returns the screens of the snapshots of a lab that was just opened.
-    pub fn restored(lab: &Lab, left: &ScreenHistory) -> Self {
+    /// Rebuilds the entries for a lab that was just opened.
+    pub fn from_history(lab: &Lab, history: &ScreenHistory) -> Self {
         let [undo, redo] = lab.snapshot_numbers();
-        let of = |(number, ends): (u64, &Vec<usize>), longest: &Screens| SnapshotScreen {
-            number,
-            ends: ends.clone(),
-            screens: cut(longest, ends),
-        };
-        let undo = undo
+        let undo_entries = undo
             .into_iter()
-            .zip(&left.undo)
-            .map(|kept| of(kept, &Screens::new()));
-        Self(
-            undo.chain(
-                redo.into_iter()
-                    .zip(&left.redo)
-                    .map(|kept| of(kept, &left.undone)),
-            )
-            .collect(),
-        )
+            .zip(&history.undo)
+            .map(|(number, ends)| Entry {
+                number,
+                ends: ends.clone(),
+                screens: Screens::new(),
+            });
+        let redo_entries = redo
+            .into_iter()
+            .zip(&history.redo)
+            .map(|(number, ends)| Entry {
+                number,
+                ends: ends.clone(),
+                screens: truncate(&history.undone, ends),
+            });
+        Self(undo_entries.chain(redo_entries).collect())
     }
 }
 
-/// Returns where screens end: terminal, block and line of each.
-pub fn ends(screens: &Screens) -> Vec<usize> {
-    let end = |(id, screen): &(TerminalId, Screen)| {
-        let [block, line] = screen.end();
-        [*id as usize, block, line]
-    };
-    screens.iter().flat_map(end).collect()
+/// Returns where each screen ends, as a flat list of `terminal, block, line` triples.
+pub fn end_positions(screens: &Screens) -> Vec<usize> {
+    screens
+        .iter()
+        .flat_map(|(id, screen)| {
+            let [block, line] = screen.end();
+            [*id as usize, block, line]
+        })
+        .collect()
 }
 
-/// Returns the screens as they were when they ended there. A terminal that was not there then is left out.
-fn cut(screens: &Screens, ends: &[usize]) -> Screens {
-    let cut = |(id, screen): &(TerminalId, Screen)| {
-        let end = ends.chunks_exact(3).find(|end| end[0] == *id as usize)?;
-        Some((*id, screen.up_to([end[1], end[2]])))
-    };
-    screens.iter().filter_map(cut).collect()
+/// Truncates each screen to its position in `ends`. Terminals that aren't in `ends` are omitted.
+fn truncate(screens: &Screens, ends: &[usize]) -> Screens {
+    screens
+        .iter()
+        .filter_map(|(id, screen)| {
+            let end = ends.chunks_exact(3).find(|end| end[0] == *id as usize)?;
+            Some((*id, screen.up_to([end[1], end[2]])))
+        })
+        .collect()
 }

@@ -1,4 +1,4 @@
-//! One terminal: its screen, its history, and the lines that wait to be handed over.
+//! The UI state of one terminal: its screen, command history, and queued lines.
 
 use std::{collections::VecDeque, rc::Rc};
 
@@ -9,32 +9,33 @@ use crate::{
     view::{History, Screen},
 };
 
-/// A request to put a text into a terminal's input. A new number is a new request.
+/// A request to put text in a terminal's input field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fill {
-    /// Number of the request.
+    /// Increases with each request, so that the same text can be requested twice in a row.
     pub number: u64,
-    /// The text.
+    /// The text that replaces the field's contents.
     pub text: String,
-    /// Selects the placeholder in the text, if it has one, so that typing replaces it.
+    /// Whether to select the text's placeholder, if it has one, so that typing replaces it.
     pub select: bool,
 }
 
-/// Whose history a line joins: the name of a program, and whether it runs on the client instance.
-pub type Owner = (&'static str, bool);
+/// Identifies a command history by program name and whether it runs on the client instance.
+pub type HistoryKey = (&'static str, bool);
 
-/// One terminal.
+/// The front end's state for one of the lab's terminals.
 #[derive(Clone, Default)]
 pub struct Terminal {
-    /// Its number.
+    /// The ID of the corresponding terminal in the lab.
     pub id: TerminalId,
-    /// Its screen.
+    /// The output so far, and the current prompt.
     pub screen: Screen,
-    /// The histories of its programs: a shell and a tool have one each, as in real life.
-    histories: Rc<Vec<(Owner, History)>>,
-    /// The program that reads its lines now.
-    owner: Owner,
-    waiting: VecDeque<String>,
+    /// A separate command history for each shell and tool, as on a real system.
+    histories: Rc<Vec<(HistoryKey, History)>>,
+    /// Selects the history of the program that's currently reading input.
+    history_key: HistoryKey,
+    /// Submitted lines that the program hasn't prompted for yet.
+    queued: VecDeque<String>,
     due: Option<LabTime>,
     job: Option<Rc<Job>>,
     is_stuck: bool,
@@ -43,7 +44,7 @@ pub struct Terminal {
 }
 
 impl Terminal {
-    /// Returns a terminal into which nothing was typed.
+    /// Creates a terminal with an empty screen and no history.
     pub fn new(id: TerminalId) -> Self {
         Self {
             id,
@@ -51,79 +52,81 @@ impl Terminal {
         }
     }
 
-    /// Returns the time at which its program asked to be woken.
+    /// Returns the time at which the program needs to be woken, if it's sleeping.
     pub fn due(&self) -> Option<LabTime> {
         self.due
     }
 
-    /// Returns the cryptographic job that its program waits for.
+    /// Returns the cryptographic job that the program is waiting for, if any.
     pub fn job(&self) -> Option<&Rc<Job>> {
         self.job.as_ref()
     }
 
-    /// Returns true if that job could not be run so far.
+    /// Returns `true` if the program is waiting for a job that the web worker has failed to run.
     pub fn is_stuck(&self) -> bool {
         self.is_stuck
     }
 
-    /// Notes that the job it waits for could not be run, if it waits for one.
-    pub fn note_stuck(&mut self) {
+    /// Records a web worker failure. Has no effect unless the program is waiting for a job.
+    pub fn mark_job_failed(&mut self) {
         self.is_stuck = self.job.is_some();
     }
 
-    /// Returns the last request to fill its input.
+    /// Returns the most recent request to put text in the input field.
     pub fn fill(&self) -> &Fill {
         &self.fill
     }
 
-    /// Returns how many lines wait until the program asks for them.
+    /// Returns the number of lines that are queued until the program prompts for them.
     pub fn waiting(&self) -> usize {
-        self.waiting.len()
+        self.queued.len()
     }
 
-    /// Returns the lines that were submitted at the command prompts of its present program.
+    /// Returns the command history of the program that's currently reading input.
     pub fn history(&self) -> &History {
-        let own = self
-            .histories
+        self.histories
             .iter()
-            .find(|(owner, _)| *owner == self.owner);
-        own.map_or(const { &History::NEW }, |(_, history)| history)
+            .find(|(key, _)| *key == self.history_key)
+            .map_or(const { &History::NEW }, |(_, history)| history)
     }
 
     pub(super) fn history_mut(&mut self) -> &mut History {
         let histories = Rc::make_mut(&mut self.histories);
-        let known = histories.iter().position(|(owner, _)| *owner == self.owner);
-        let index = known.unwrap_or_else(|| {
-            histories.push((self.owner, History::NEW));
+        let existing = histories
+            .iter()
+            .position(|(key, _)| *key == self.history_key);
+        let index = existing.unwrap_or_else(|| {
+            histories.push((self.history_key, History::NEW));
             histories.len() - 1
         });
         &mut histories[index].1
     }
 
-    /// Notes which program reads its lines now.
-    pub fn set_owner(&mut self, owner: Owner) {
-        self.owner = owner;
+    /// Switches to a program's command history.
+    pub fn select_history(&mut self, key: HistoryKey) {
+        self.history_key = key;
     }
 
-    /// Returns a number that rises with every line that was handed over.
+    /// Returns how many lines have been passed to the lab, including demonstrated ones.
     pub fn entered(&self) -> u64 {
         self.entered
     }
 
-    /// Returns true when a line waits and the program asks for one.
+    /// Returns `true` if a line is queued and the program is prompting for one.
     pub fn is_ready(&self) -> bool {
-        !self.waiting.is_empty() && self.screen.prompt().is_some()
+        !self.queued.is_empty() && self.screen.prompt().is_some()
     }
 
-    /// Adds lines to those that wait.
+    /// Appends lines to the queue.
     pub fn submit(&mut self, lines: Vec<String>) {
-        self.waiting.extend(lines);
+        self.queued.extend(lines);
     }
 
-    /// Takes the next waiting line when the program asks for one. A command joins the history.
+    /// Takes the next queued line if the program is prompting. A valid line at a command prompt is
+    /// also added to the history.
     pub fn next_line(&mut self) -> Option<String> {
         let kind = self.screen.prompt()?.kind;
-        let line = self.waiting.pop_front()?;
+        let line = self.queued.pop_front()?;
         if kind == PromptKind::Command && LineError::of(&line).is_none() {
             self.history_mut().submit(&line);
         }
@@ -131,17 +134,20 @@ impl Terminal {
         Some(line)
     }
 
-    /// Drops the lines that wait.
-    pub fn drop_waiting(&mut self) {
-        self.waiting.clear();
+    /// Discards the lines that the program hasn't read yet.
+    pub fn discard_queued(&mut self) {
+        self.queued.clear();
     }
 
-    /// Forgets what its program waits for. Called before an input, which sets it again.
+    /// Forgets the timer or job that the program was waiting for. Call this before each input,
+    /// because the input's effects report what the program is waiting for next.
     pub fn clear_wait(&mut self) {
-        (self.due, self.job, self.is_stuck) = (None, None, false);
+        self.due = None;
+        self.job = None;
+        self.is_stuck = false;
     }
 
-    /// Applies an effect of the lab.
+    /// Applies an effect to the screen, and records any timer or job that it requests.
     pub fn apply(&mut self, effect: &Effect) {
         match effect {
             Effect::WakeAt(due) => self.due = Some(*due),
@@ -151,8 +157,8 @@ impl Terminal {
         self.screen.apply(effect);
     }
 
-    /// Requests a text in the input, with its placeholder selected.
-    pub fn put(&mut self, text: String) {
+    /// Puts `text` in the input field, with its placeholder selected.
+    pub fn fill_input(&mut self, text: String) {
         self.fill = Fill {
             number: self.fill.number + 1,
             text,
@@ -160,12 +166,13 @@ impl Terminal {
         };
     }
 
-    /// Notes that a line was entered without the learner.
-    pub fn note_entered(&mut self) {
+    /// Counts a line that a demonstration submitted, which bypasses the queue.
+    pub fn count_demonstrated_line(&mut self) {
         self.entered += 1;
     }
 
-    /// Requests a line of the history in the input.
+    /// Moves through the command history with `step`, and puts the line it returns in the input
+    /// field.
     pub fn recall(&mut self, step: impl FnOnce(&mut History) -> Option<String>) {
         if let Some(text) = step(self.history_mut()) {
             self.fill = Fill {

@@ -1,4 +1,4 @@
-//! Opening and closing terminals, and keeping them in step with the lab.
+//! Opens and closes terminals, and keeps them in sync with the lab's sessions.
 
 use super::{Model, Terminal, snapshots::Screens};
 use crate::{
@@ -7,12 +7,11 @@ use crate::{
     view::Screen,
 };
 
-/// Shown where a text cannot be put into the terminal.
-const HIDDEN_PROMPT: &str =
+const WAITING_FOR_PASSWORD: &str =
     "The terminal is waiting for a password. Enter the password first, or press Ctrl-D to cancel.";
 
 impl Model {
-    /// Returns the screens of all terminals.
+    /// Returns a copy of every terminal's screen.
     pub fn screens(&self) -> Screens {
         self.terminals
             .iter()
@@ -20,36 +19,37 @@ impl Model {
             .collect()
     }
 
-    pub(super) fn with_terminal(&mut self, id: TerminalId, act: impl FnOnce(&mut Terminal)) {
+    /// Calls `update` on the terminal with this ID, if it's open.
+    pub(super) fn with_terminal(&mut self, id: TerminalId, update: impl FnOnce(&mut Terminal)) {
         if let Some(terminal) = self.terminals.iter_mut().find(|terminal| terminal.id == id) {
-            act(terminal);
+            update(terminal);
         }
     }
 
-    /// Notes which program reads the lines of a terminal.
-    pub(super) fn note_owner(&mut self, id: TerminalId) {
-        let owner = self
+    /// Switches a terminal to the command history of the program that's currently reading it.
+    pub(super) fn sync_history(&mut self, id: TerminalId) {
+        let key = self
             .lab
             .session(id)
             .map(|session| (session.program(), session.is_connected()));
-        self.with_terminal(id, |terminal| terminal.set_owner(owner.unwrap_or_default()));
+        self.with_terminal(id, |terminal| {
+            terminal.select_history(key.unwrap_or_default());
+        });
     }
 
-    /// Lets the arrow keys recall the lines that the shells have saved.
+    /// Loads the shells' saved histories so that the arrow keys can recall them after a reload.
     pub(super) fn restore_histories(&mut self) {
         for terminal in &mut self.terminals {
-            for (machine, line) in self
-                .lab
-                .session(terminal.id)
-                .into_iter()
-                .flat_map(|session| session.history())
-            {
-                terminal.set_owner(("shell", machine == MachineId::Instance));
+            let Some(session) = self.lab.session(terminal.id) else {
+                continue;
+            };
+            for (machine, line) in session.history() {
+                terminal.select_history(("shell", machine == MachineId::Instance));
                 terminal.history_mut().submit(line);
             }
         }
         for id in self.lab.terminals().collect::<Vec<_>>() {
-            self.note_owner(id);
+            self.sync_history(id);
         }
     }
 
@@ -58,45 +58,44 @@ impl Model {
         self.show_terminal(opened);
     }
 
-    /// Shows a terminal of the lab, which may be new.
+    /// Switches to one of the lab's terminals, which may have just been opened.
     pub(super) fn show_terminal(&mut self, id: TerminalId) {
-        if self.shown != id {
-            self.shown = id;
+        if self.active_terminal != id {
+            self.active_terminal = id;
             self.sync_terminals(self.screens());
-            self.inputs += 1;
+            self.change_count += 1;
         }
     }
 
     pub(super) fn close_terminal(&mut self, id: TerminalId) {
         self.lab_mut().close_shell(id);
         self.sync_terminals(self.screens());
-        self.inputs += 1;
+        self.change_count += 1;
     }
 
-    /// Puts a text into a terminal's input, unless a password is asked for there.
+    /// Puts text in a terminal's input field. At a password prompt, this shows a notice instead.
     pub(super) fn fill(&mut self, id: TerminalId, text: String) {
-        let prompt = |terminal: &Terminal| terminal.screen.prompt().map(|prompt| prompt.kind);
-        let kind = self
+        let prompt = self
             .terminals
             .iter()
             .find(|terminal| terminal.id == id)
-            .and_then(prompt);
-        if kind == Some(PromptKind::Hidden) {
-            return self.notes.notify(HIDDEN_PROMPT);
+            .and_then(|terminal| terminal.screen.prompt());
+        if prompt.is_some_and(|prompt| prompt.kind == PromptKind::Hidden) {
+            return self.notes.notify(WAITING_FOR_PASSWORD);
         }
-        self.with_terminal(id, |terminal| terminal.put(text));
-        self.terminal_requests += 1;
+        self.with_terminal(id, |terminal| terminal.fill_input(text));
+        self.reveal_requests += 1;
     }
 
-    /// Makes one terminal for each terminal of the lab. Each gets its screen of `screens`, or keeps its own.
+    /// Adds and removes terminals to match the lab's. Each terminal takes its screen from
+    /// `screens`, or keeps its current one if it isn't listed.
     pub(super) fn sync_terminals(&mut self, mut screens: Screens) {
-        let mut left = std::mem::take(&mut self.terminals);
+        let mut previous = std::mem::take(&mut self.terminals);
         for id in self.lab.terminals().collect::<Vec<_>>() {
-            let known = left
-                .iter()
-                .position(|terminal| terminal.id == id)
-                .map(|index| left.swap_remove(index));
-            let mut terminal = known.unwrap_or_else(|| Terminal::new(id));
+            let mut terminal = match previous.iter().position(|terminal| terminal.id == id) {
+                Some(index) => previous.swap_remove(index),
+                None => Terminal::new(id),
+            };
             if let Some(screen) = take_screen(&mut screens, id) {
                 terminal.screen = screen;
             }
@@ -105,12 +104,13 @@ impl Model {
                 self.show_effect(id, &effect);
             }
         }
+
         if !self
             .terminals
             .iter()
-            .any(|terminal| terminal.id == self.shown)
+            .any(|terminal| terminal.id == self.active_terminal)
         {
-            self.shown = FIRST_TERMINAL;
+            self.active_terminal = FIRST_TERMINAL;
         }
     }
 }
@@ -118,6 +118,6 @@ impl Model {
 fn take_screen(screens: &mut Screens, id: TerminalId) -> Option<Screen> {
     screens
         .iter_mut()
-        .find(|(of, _)| *of == id)
+        .find(|(screen_id, _)| *screen_id == id)
         .map(|(_, screen)| std::mem::take(screen))
 }

@@ -1,57 +1,63 @@
 //! Stores each attempt at a lesson in its own record.
 //!
-//! A record is only ever replaced by the same attempt with more inputs, so nothing that happens to a lab can remove an
-//! attempt. If two tabs or an older file continue the same attempt differently, both branches are kept.
+//! A record is only ever replaced by the same attempt with more inputs, so nothing that happens to
+//! a lab can remove an attempt. If two tabs or an older file continue the same attempt differently,
+//! both branches are kept.
 //!
-//! When a lab is opened, it's matched to its attempt by its start, clock, counts and steps. If there's no match, a new
-//! attempt begins with a gap in its inputs and can't be replayed.
+//! When a lab is opened, it's matched to its attempt by its start, clock, counts, and steps. If
+//! there's no match, a new attempt starts with a gap in its inputs and can't be replayed.
 
 use std::rc::Rc;
 
-use super::{BrowserStorage, StorageError, eviction::write_important, keys::ATTEMPT, shelf};
+use super::{
+    BrowserStorage, StorageError, eviction::write_with_eviction, fallback_store,
+    keys::ATTEMPT_PREFIX,
+};
 use crate::{
     lab::{Attempt, Lab},
     results::{Dated, VERSION},
     web::{addresses::LabAddress, browser},
 };
 
-/// Returns the attempts at a lesson by its id, and the number of their records that cannot be read.
-pub fn attempts(id: &str) -> (Vec<Dated>, usize) {
-    let keys = shelf::keys(&format!("{ATTEMPT}{id}."));
-    let read: Vec<Dated> = keys.iter().filter_map(|key| shelf::read(key)).collect();
-    let unread = keys.len() - read.len();
-    (read, unread)
+/// Returns the stored attempts at a lesson, and the number of its records that couldn't be read.
+pub fn attempts(lesson_id: &str) -> (Vec<Dated>, usize) {
+    let keys = fallback_store::keys(&format!("{ATTEMPT_PREFIX}{lesson_id}."));
+    let attempts: Vec<Dated> = keys
+        .iter()
+        .filter_map(|key| fallback_store::read(key))
+        .collect();
+    let unreadable = keys.len() - attempts.len();
+    (attempts, unreadable)
 }
 
-/// Returns the attempts that were made in a lab.
+/// Returns the stored attempts that were made in `lab`, meaning those with the same start and seed.
 pub fn attempts_in(lab: &Lab) -> Vec<Dated> {
-    let mut all = lab
-        .start()
-        .lesson
-        .as_deref()
-        .map(|id| attempts(id).0)
-        .unwrap_or_default();
-    all.retain(|dated| dated.attempt.start == *lab.start());
-    all
+    let Some(lesson_id) = lab.start().lesson.as_deref() else {
+        return Vec::new();
+    };
+    let (mut stored, _) = attempts(lesson_id);
+    stored.retain(|dated| dated.attempt.start == *lab.start());
+    stored
 }
 
-/// Writes the attempts of a lab, but for those that are `written` as they are.
+/// Saves a lab's attempts, skipping those that are unchanged from `already_saved`.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. They stay in memory then.
+///
+/// Fails if storage is blocked or full, in which case the attempts are kept in memory.
 pub fn save_attempts(
     address: LabAddress,
     lab: &Lab,
-    written: &[Rc<Attempt>],
+    already_saved: &[Rc<Attempt>],
 ) -> Result<(), StorageError> {
-    let is_new = |attempt: &&Rc<Attempt>| !written.iter().any(|other| Rc::ptr_eq(attempt, other));
-    // Who has seen an examination has begun it.
-    for attempt in lab
-        .attempts()
-        .iter()
-        .filter(is_new)
-        .filter(|attempt| !attempt.inputs.is_empty() || lab.is_exam())
-    {
+    for attempt in lab.attempts() {
+        let is_saved = already_saved.iter().any(|saved| Rc::ptr_eq(attempt, saved));
+        // An exam counts as started once the learner has seen it, even without any input.
+        let has_started = !attempt.inputs.is_empty() || lab.is_exam();
+        if is_saved || !has_started {
+            continue;
+        }
+
         let now = browser::now();
         add_attempt(Dated {
             began: now.clone(),
@@ -60,49 +66,52 @@ pub fn save_attempts(
             attempt: Rc::clone(attempt),
         });
     }
+
     let storage = BrowserStorage::open()?;
-    write_important(&storage, address, &mut || shelf::retry(&storage, ATTEMPT))
+    write_with_eviction(&storage, address, &mut || {
+        fallback_store::retry(&storage, ATTEMPT_PREFIX)
+    })
 }
 
-/// Writes an attempt, unless a record has it already. A second tab, or a lab from an older file, may go on from an
-/// earlier place of it; then both ways are kept.
+/// Stores an attempt, unless an identical one is already stored.
+///
+/// If `new` continues a stored branch of the attempt, it replaces that branch. Otherwise, it's
+/// stored as another branch.
 pub fn add_attempt(mut new: Dated) {
     let Attempt { start, number, .. } = &*new.attempt;
     let stem = format!(
-        "{ATTEMPT}{}.{}.{number}",
+        "{ATTEMPT_PREFIX}{}.{}.{number}",
         start.lesson.as_deref().unwrap_or_default(),
         start.seed
     );
-    let mut began = None;
-    for way in 1.. {
-        let key = format!("{stem}.{way}");
-        match shelf::text(&key).map(|text| shelf::parse::<Dated>(&text)) {
-            Some(Some(old)) if old.attempt == new.attempt => return,
-            Some(Some(old)) if new.attempt.continues(&old.attempt) => {
-                let is_known = old.version.ends_with(&new.version);
-                new.version = if is_known {
-                    old.version
-                } else {
-                    format!("{}, {}", old.version, new.version)
-                };
-                return shelf::write(
-                    &key,
-                    &Dated {
-                        began: old.began,
-                        ..new
-                    },
-                );
+
+    // A new branch inherits its start time from the first readable branch.
+    let mut first_start_time = None;
+    for branch in 1.. {
+        let key = format!("{stem}.{branch}");
+        let Some(text) = fallback_store::read_text(&key) else {
+            if let Some(start_time) = first_start_time {
+                new.began = start_time;
             }
-            Some(old) => began = began.or(old.map(|old| old.began)),
-            None => {
-                return shelf::write(
-                    &key,
-                    &Dated {
-                        began: began.unwrap_or(new.began),
-                        ..new
-                    },
-                );
-            }
+            return fallback_store::write(&key, &new);
+        };
+        let Some(old) = fallback_store::parse::<Dated>(&text) else {
+            continue;
+        };
+
+        if old.attempt == new.attempt {
+            return;
         }
+        if new.attempt.continues(&old.attempt) {
+            // The record lists each version of HSM Dojo that the attempt has run on.
+            new.version = if old.version.ends_with(&new.version) {
+                old.version
+            } else {
+                format!("{}, {}", old.version, new.version)
+            };
+            new.began = old.began;
+            return fallback_store::write(&key, &new);
+        }
+        first_start_time.get_or_insert(old.began);
     }
 }

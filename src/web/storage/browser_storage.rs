@@ -12,45 +12,47 @@ use js_sys::{JsString, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Storage;
 
-use super::{keys::is_of_app, unsaved::drop_unsaved};
+use super::{keys::is_app_key, unsaved::drop_unsaved};
 use crate::web::browser;
 
-/// This page must not use the storage any more.
+/// Set by [`close`] to keep this page from using storage again.
 static CLOSED: AtomicBool = AtomicBool::new(false);
 
-/// Why the browser does not store something.
+/// The reason that a storage operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StorageError {
-    /// This page may not use the storage.
+    /// The browser doesn't allow storage for this site, or the app has called [`close`].
     Blocked,
-    /// The storage has no room.
+    /// The site has used up its storage quota.
     Full,
 }
 
 impl StorageError {
-    /// Returns the cause and what helps, as the end of a sentence and another one without its full stop.
+    /// Returns the cause and a suggested fix, worded to follow a colon. There's no final period.
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Blocked => {
-                "your browser is blocking storage for this site. Allow cookies and site data to turn on saving"
+                "your browser is blocking storage for this site. Allow cookies and site data to \
+                 turn on saving"
             }
             Self::Full => {
-                "browser storage for this site is full. To free up space, go to Settings and delete recovery copies, \
-                 or choose \"Export everything\" and then \"Erase everything\""
+                "browser storage for this site is full. To free up space, go to Settings and \
+                 delete recovery copies, or choose \"Export everything\" and then \"Erase \
+                 everything\""
             }
         }
     }
 
-    /// Returns what the learner is told in a lab.
+    /// Returns the warning to show when this error keeps a lab from being saved.
     pub fn warning(self) -> String {
         format!(
-            "Your work isn't being saved: {}. You can keep working, but export this lab from Settings before you \
-             close or reload the page.",
+            "Your work isn't being saved: {}. You can keep working, but export this lab from \
+             Settings before you close or reload the page.",
             self.advice()
         )
     }
 
-    fn of(exception: JsValue) -> Self {
+    fn from_exception(exception: JsValue) -> Self {
         let name = Reflect::get(&exception, &JsValue::from_str("name")).unwrap_or_default();
         if name == "QuotaExceededError" {
             Self::Full
@@ -60,83 +62,98 @@ impl StorageError {
     }
 }
 
-/// The storage of this page.
+/// A handle to the browser's local storage.
+///
+/// Open a new handle for each operation, because [`Self::cached_keys`] is never refreshed.
 pub struct BrowserStorage {
     storage: Storage,
-    listed: OnceCell<BTreeSet<String>>,
+    cached_keys: OnceCell<BTreeSet<String>>,
 }
 
 impl BrowserStorage {
-    /// Opens the storage.
+    /// Opens this site's local storage.
     ///
     /// # Errors
-    /// [`StorageError`] where the browser blocks it, or this page has closed it.
+    ///
+    /// Returns [`StorageError::Blocked`] if the browser blocks storage or [`close`] was called.
     pub fn open() -> Result<Self, StorageError> {
         if CLOSED.load(Ordering::Relaxed) {
             return Err(StorageError::Blocked);
         }
+
         let storage = web_sys::window()
-            .ok_or(StorageError::Blocked)?
-            .local_storage();
-        let storage = storage.ok().flatten().ok_or(StorageError::Blocked)?;
+            .and_then(|window| window.local_storage().ok().flatten())
+            .ok_or(StorageError::Blocked)?;
         Ok(Self {
             storage,
-            listed: OnceCell::new(),
+            cached_keys: OnceCell::new(),
         })
     }
 
-    /// Returns the text under a key.
+    /// Returns the value stored under `key`, or `None` if there isn't one.
     ///
     /// # Errors
-    /// [`StorageError`] where the browser blocks it.
+    ///
+    /// Fails if the browser blocks access to storage.
     pub fn read(&self, key: &str) -> Result<Option<String>, StorageError> {
-        self.storage.get_item(key).map_err(StorageError::of)
+        self.storage
+            .get_item(key)
+            .map_err(StorageError::from_exception)
     }
 
-    /// Writes text under a key.
+    /// Stores `text` under `key`, replacing any previous value.
     ///
     /// # Errors
-    /// [`StorageError`] where there is no room. The text that was there before stays.
+    ///
+    /// Fails if storage is full or blocked, in which case the previous value is kept.
     pub fn write(&self, key: &str, text: &str) -> Result<(), StorageError> {
-        self.storage.set_item(key, text).map_err(StorageError::of)
+        self.storage
+            .set_item(key, text)
+            .map_err(StorageError::from_exception)
     }
 
-    /// Writes several texts under their keys.
+    /// Writes `(key, value)` records in order.
     ///
     /// # Errors
-    /// [`StorageError`] at the first one for which there is no room.
+    ///
+    /// Stops at the first write that fails. Earlier writes aren't rolled back.
     pub fn write_all(&self, records: &[(String, String)]) -> Result<(), StorageError> {
-        records
-            .iter()
-            .try_for_each(|(key, text)| self.write(key, text))
+        for (key, text) in records {
+            self.write(key, text)?;
+        }
+        Ok(())
     }
 
-    /// Removes a key with its text.
+    /// Removes the record under `key`, if there is one.
     ///
     /// # Errors
-    /// [`StorageError`] where the browser blocks it.
+    ///
+    /// Fails if the browser blocks access to storage.
     pub fn remove(&self, key: &str) -> Result<(), StorageError> {
-        self.storage.remove_item(key).map_err(StorageError::of)
+        self.storage
+            .remove_item(key)
+            .map_err(StorageError::from_exception)
     }
 
-    /// Returns the keys of this app.
+    /// Returns HSM Dojo's keys, ignoring those of other apps on the same site.
     pub fn keys(&self) -> Vec<String> {
         let length = self.storage.length().unwrap_or(0);
         let keys = (0..length).filter_map(|index| self.storage.key(index).ok().flatten());
-        keys.filter(|key| is_of_app(key)).collect()
+        keys.filter(|key| is_app_key(key)).collect()
     }
 
-    /// Returns the keys of this app as they were when this was first called. A save lists them once.
-    pub fn listed(&self) -> &BTreeSet<String> {
-        self.listed.get_or_init(|| {
-            // To collect them would bring one more sort into the page.
+    /// Returns [`BrowserStorage::keys`] as of the first call to this method, so that a save has to
+    /// list the keys only once.
+    pub fn cached_keys(&self) -> &BTreeSet<String> {
+        self.cached_keys.get_or_init(|| {
+            // `collect` sorts first, which would add another sort routine to the download.
             let mut keys = BTreeSet::new();
             keys.extend(self.keys());
             keys
         })
     }
 
-    /// Returns the keys of this app with their texts.
+    /// Returns all of HSM Dojo's records as `(key, value)` pairs.
     pub fn all(&self) -> Vec<(String, String)> {
         self.keys()
             .into_iter()
@@ -144,52 +161,63 @@ impl BrowserStorage {
             .collect()
     }
 
-    /// Returns the length of a text in characters. The text may be long and stays with the browser.
+    /// Returns the length of a value in UTF-16 code units, or 0 if there is none. The value isn't
+    /// copied into WebAssembly memory, so this is cheap even for large records.
     pub fn length(&self, key: &str) -> u32 {
         let text = Reflect::get(&self.storage, &JsValue::from_str(key)).unwrap_or_default();
         text.dyn_into::<JsString>().map_or(0, |text| text.length())
     }
 
-    /// Restores what [`BrowserStorage::all`] returned before.
-    pub fn put_back(&self, before: &[(String, String)]) {
-        // New texts are removed first: then there is room for everything that was there.
-        for entry in self.all().iter().filter(|entry| !before.contains(entry)) {
-            _ = self.remove(&entry.0);
+    /// Restores storage to `snapshot`, which is an earlier result of [`BrowserStorage::all`].
+    pub fn roll_back(&self, snapshot: &[(String, String)]) {
+        // Remove new and changed records first, which leaves room for all of the old ones.
+        for record in self.all() {
+            if !snapshot.contains(&record) {
+                _ = self.remove(&record.0);
+            }
         }
-        for (key, text) in before.iter().filter(|(key, _)| self.read(key) == Ok(None)) {
-            _ = self.write(key, text);
+        for (key, text) in snapshot {
+            if self.read(key) == Ok(None) {
+                _ = self.write(key, text);
+            }
         }
     }
 }
 
-/// Asks the browser not to remove the storage when the disk is nearly full. It asks once while the page is open,
-/// because Firefox passes the question on to the learner.
-pub fn ask_to_persist() {
-    static ASKED: AtomicBool = AtomicBool::new(false);
-    let Some(window) = web_sys::window().filter(|_| !ASKED.swap(true, Ordering::Relaxed)) else {
+/// Asks the browser not to delete this site's storage when disk space is low.
+///
+/// The request is made only once per page load, because Firefox prompts the learner about it.
+pub fn request_persistence() {
+    static REQUESTED: AtomicBool = AtomicBool::new(false);
+    let Some(window) = web_sys::window() else {
         return;
     };
-    // A page without HTTPS has no such function. A refusal changes nothing.
-    if let Ok(answer) = window.navigator().storage().persist() {
-        browser::when_settled(answer, drop);
+    if REQUESTED.swap(true, Ordering::Relaxed) {
+        return;
+    }
+
+    // The API doesn't exist without HTTPS. If the request is denied, there's nothing more to do.
+    if let Ok(promise) = window.navigator().storage().persist() {
+        browser::when_settled(promise, drop);
     }
 }
 
-/// Erases everything that this app has stored, quarantined texts too. After that the storage is closed to this page, or
-/// it would save again what it has in memory.
+/// Erases everything that HSM Dojo has stored, including recovery copies.
+///
+/// This also calls [`close`], because the page would otherwise save its open lab again.
 pub fn erase() {
     drop_unsaved();
     let Ok(storage) = BrowserStorage::open() else {
         return;
     };
     for key in storage.keys() {
-        // A text that the browser does not remove cannot be removed from here.
+        // Keep going after a failure so that as much as possible is erased.
         _ = storage.remove(&key);
     }
     close();
 }
 
-/// Closes the storage to this page. What it has stored stays as it is.
+/// Disables storage until the page is reloaded. Existing records aren't affected.
 pub fn close() {
     CLOSED.store(true, Ordering::Relaxed);
 }

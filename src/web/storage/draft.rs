@@ -4,48 +4,55 @@
 
 use dojo_base::saved::Value;
 
-use super::{keys::DRAFT, shelf};
+use super::{fallback_store, keys::DRAFT_PREFIX};
 use crate::{
     authoring::Draft,
     lab::{Lab, SavedLab},
     web::addresses::LabAddress,
 };
 
-/// How a task begins: a lab, and its saved screens.
+/// The state that learners will start a task from.
 #[derive(Clone, Debug)]
 pub struct TaskStart {
-    /// The lab.
+    /// The sandbox as it was when the instructor chose the starting point.
     pub lab: Lab,
-    /// Its screens.
+    /// The terminal output at that point, in its saved JSON form.
     pub screens: Value,
 }
 
-fn keys(address: LabAddress) -> [String; 2] {
-    ["text", "start"].map(|part| format!("{DRAFT}{}.{part}", address.name()))
+fn text_key(address: LabAddress) -> String {
+    format!("{DRAFT_PREFIX}{}.text", address.name())
 }
 
-/// Returns the draft of a sandbox.
+fn start_key(address: LabAddress) -> String {
+    format!("{DRAFT_PREFIX}{}.start", address.name())
+}
+
+/// Returns a sandbox's task draft and starting point, or `None` if either is missing or unreadable.
 pub fn read_draft(address: LabAddress) -> Option<(Draft, TaskStart)> {
-    let [text, start] = keys(address);
-    let (lab, screens): (String, Value) = shelf::read(&start)?;
-    let lab = SavedLab::read(&lab)
-        .ok()
-        .filter(|lab| address.owns(lab.start()))?
-        .open(None);
-    Some((shelf::read(&text)?, TaskStart { lab, screens }))
+    let (lab_text, screens): (String, Value) = fallback_store::read(&start_key(address))?;
+    let saved_lab = SavedLab::read(&lab_text).ok()?;
+    if !address.owns(saved_lab.start()) {
+        return None;
+    }
+
+    let lab = saved_lab.open(None);
+    let draft = fallback_store::read(&text_key(address))?;
+    Some((draft, TaskStart { lab, screens }))
 }
 
-/// Writes what an instructor has written.
+/// Saves what the instructor has entered in the task editor.
 pub fn save_draft(address: LabAddress, draft: &Draft) {
-    shelf::replace(&keys(address)[0], draft);
+    fallback_store::replace(&text_key(address), draft);
 }
 
-/// Writes how the task begins.
+/// Saves the starting point for a sandbox's task draft.
 pub fn save_task_start(address: LabAddress, TaskStart { lab, screens }: &TaskStart) {
-    shelf::replace(&keys(address)[1], &(lab.save(), screens.clone()));
+    fallback_store::replace(&start_key(address), &(lab.save(), screens.clone()));
 }
 
-/// Removes the draft of a sandbox.
+/// Removes a sandbox's task draft along with its starting point.
 pub fn remove_draft(address: LabAddress) {
-    keys(address).iter().for_each(|key| shelf::remove(key));
+    fallback_store::remove(&text_key(address));
+    fallback_store::remove(&start_key(address));
 }

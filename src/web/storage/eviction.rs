@@ -1,60 +1,65 @@
 //! Frees up space when browser storage is full.
 //!
-//! Records are removed one at a time until the write succeeds: first the undo histories and screens of other drills,
-//! then the current lab's undo history, and finally its screens. If the write still fails, they're all put back. Labs
-//! and progress are never evicted, and evicted records aren't quarantined.
+//! Records are removed one at a time until the write succeeds: first the undo histories and screens
+//! of other drills, then the current lab's undo history, and finally its screens. If the write
+//! still fails, they're all put back. Labs and progress are never evicted, and evicted records
+//! don't get recovery copies.
 
 use super::{
     BrowserStorage, StorageError,
-    keys::{SCREENS, UNDO, screens_key, undo_key},
-    parts::own_parts,
+    chunks::owned_chunks,
+    keys::{SCREENS_PREFIX, UNDO_PREFIX, screens_key, undo_key},
 };
 use crate::{course::drill::DrillId, web::addresses::LabAddress};
 
-/// Writes something important. Where there is no room, less important records are removed, unless even that does not
-/// help.
-pub fn write_important(
+/// Calls `write`, evicting less important records and retrying for as long as it fails.
+pub fn write_with_eviction(
     storage: &BrowserStorage,
     address: LabAddress,
     write: &mut dyn FnMut() -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
-    let mut done = write();
-    if done.is_ok() {
-        return done;
+    let mut result = write();
+    if result.is_ok() {
+        return result;
     }
-    let mut removed = Vec::new();
-    for key in least_important_first(storage, address) {
-        if done.is_err()
-            && let Some(text) = storage.read(&key)?
-        {
-            let mut records = own_parts(storage, &key);
-            records.push((key, text));
-            records
-                .iter()
-                .try_for_each(|(key, _)| storage.remove(key))?;
-            removed.append(&mut records);
-            done = write();
+
+    let mut evicted = Vec::new();
+    for key in eviction_order(storage, address) {
+        let Some(text) = storage.read(&key)? else {
+            continue;
+        };
+        let mut records = owned_chunks(storage, &key);
+        records.push((key, text));
+        for (key, _) in &records {
+            storage.remove(key)?;
+        }
+        evicted.append(&mut records);
+
+        result = write();
+        if result.is_ok() {
+            return result;
         }
     }
-    if done.is_err() {
-        storage.write_all(&removed)?;
-    }
-    done
+
+    storage.write_all(&evicted)?;
+    result
 }
 
-/// Returns the keys that are removed to make room for a lab: first the undo histories and screens of other drills,
-/// because every drill has records of its own, then those of the lab itself. Labs stay.
-fn least_important_first(storage: &BrowserStorage, address: LabAddress) -> Vec<String> {
-    let own = [undo_key(address), screens_key(address)];
-    let is_of_drill = |key: &String| {
-        let name = [UNDO, SCREENS]
-            .iter()
-            .find_map(|prefix| key.strip_prefix(prefix));
-        name.is_some_and(|name| DrillId::find(name).is_some())
-    };
-    let others = storage
-        .keys()
-        .into_iter()
-        .filter(|key| is_of_drill(key) && !own.contains(key));
-    others.chain(own.clone()).collect()
+/// Returns the keys that can be evicted to make room for a lab, least important first.
+///
+/// Other drills come first because each drill has its own records, so they accumulate.
+fn eviction_order(storage: &BrowserStorage, address: LabAddress) -> Vec<String> {
+    let current_lab_keys = [undo_key(address), screens_key(address)];
+    let mut keys = storage.keys();
+    keys.retain(|key| is_drill_history_key(key) && !current_lab_keys.contains(key));
+    keys.extend(current_lab_keys);
+    keys
+}
+
+/// Returns `true` for the key of a drill's undo history or screens.
+fn is_drill_history_key(key: &str) -> bool {
+    [UNDO_PREFIX, SCREENS_PREFIX]
+        .iter()
+        .find_map(|prefix| key.strip_prefix(prefix))
+        .is_some_and(|name| DrillId::find(name).is_some())
 }

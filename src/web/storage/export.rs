@@ -1,8 +1,8 @@
 //! Exports saved work as plain JSON files that include the program name and a format version.
 //!
-//! A *lab file* is a self-contained lab with added `screens` and `attempts` fields, so the `hsm-dojo` command can open
-//! it too. A *records file* (`RecordsFile`, from "Export everything") contains this browser's records as they're
-//! stored.
+//! A *lab file* is a self-contained lab with added `screens` and `attempts` fields, so the
+//! `hsm-dojo` command can open it too. A *records file* (`RecordsFile`, from "Export everything")
+//! contains this browser's records as they're stored.
 
 use dojo_base::saved;
 use serde::{Serialize, Serializer};
@@ -13,11 +13,10 @@ use crate::{
     lab::{Lab, SAVE_FORMAT},
 };
 
-/// Said wherever a lab can be saved to a file.
-pub const READABLE: &str = "Anyone who has the exported file can read the files in your lab and everything you typed \
-    in a shell, so use only made-up passwords.";
+/// The privacy warning to show wherever saved work can be exported.
+pub const READABLE: &str = "Anyone who has the exported file can read the files in your lab and \
+    everything you typed in a shell, so use only made-up passwords.";
 
-/// The file of several records.
 #[derive(Serialize)]
 struct RecordsFile<'a> {
     program: &'static str,
@@ -33,8 +32,9 @@ fn serialize_as_map<T: Serialize, S: Serializer>(
     serializer.collect_map(pairs.iter().map(|(name, value)| (name, value)))
 }
 
-/// Returns the file of a lab: its text, with the text of its screens as one more field. A text that is not JSON stays
-/// as it is.
+/// Builds a lab file by adding a `screens` field to a serialized lab.
+///
+/// Returns `lab` unchanged if there are no screens or either argument isn't valid JSON.
 pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
     let with_screens = || {
         let mut file = saved::parse(lab).ok()?;
@@ -45,7 +45,7 @@ pub fn lab_file(lab: &str, screens: Option<&str>) -> String {
     with_screens().unwrap_or_else(|| lab.to_owned())
 }
 
-/// Returns the file of a lab with its attempts as one more field, so that they go on where it is opened.
+/// Adds the lab's stored attempts to a lab file, so they can be continued wherever it's imported.
 pub fn with_attempts(file: String, lab: &Lab) -> String {
     let attempts = attempts_in(lab);
     match saved::parse(&file) {
@@ -57,17 +57,22 @@ pub fn with_attempts(file: String, lab: &Lab) -> String {
     }
 }
 
-/// Returns the file of everything that this browser stores. `more` replaces records with the same keys.
-pub fn everything_file(more: Vec<(String, String)>) -> String {
+/// Builds a records file of everything in storage plus `overrides`, which replace any stored
+/// records that have the same keys.
+pub fn everything_file(overrides: Vec<(String, String)>) -> String {
     let mut records: Vec<_> = BrowserStorage::open()
         .map(|storage| storage.all())
         .unwrap_or_default();
-    records.retain(|(key, _)| !more.iter().any(|(other, _)| other == key));
-    records.extend(more);
+    records.retain(|(key, _)| {
+        !overrides
+            .iter()
+            .any(|(override_key, _)| override_key == key)
+    });
+    records.extend(overrides);
     records_file(&records)
 }
 
-/// Returns the file of these records.
+/// Builds a records file from `(key, value)` pairs.
 pub fn records_file(records: &[(String, String)]) -> String {
     saved::write(&RecordsFile {
         program: PROGRAM,

@@ -2,25 +2,27 @@
 
 use dojo_base::{saved, saved::Value};
 
-/// Version of the form of progress, and of screens in one text.
+/// The format version of every record that this module defines, except screens stored in pieces.
 pub const FORMAT: u32 = 1;
 
-/// Checks the format version first, because everything else may look different in a later one.
+/// Checks a record's `format` field. Call this before reading any other field, because a newer
+/// format could have changed all of them.
 ///
 /// # Errors
-/// Why the record cannot be read.
-pub fn check_format(tree: &Value, known: u32) -> Result<(), String> {
+///
+/// Returns a message for the learner if the version is missing or newer than `supported`.
+pub fn check_format(tree: &Value, supported: u32) -> Result<(), String> {
     match tree["format"].as_u64() {
-        Some(format) if format > known.into() => Err(format!(
-            "it was saved by a newer version of HSM Dojo (it uses format {format}, and this version supports up to \
-             format {known})"
+        Some(format) if format > supported.into() => Err(format!(
+            "it was saved by a newer version of HSM Dojo (it uses format {format}, and this \
+             version supports up to format {supported})"
         )),
         Some(_) => Ok(()),
         None => Err("the data is corrupted (the format number is missing)".to_owned()),
     }
 }
 
-/// Returns in words that a record is damaged.
-pub fn damaged(error: saved::Error) -> String {
+/// Turns a parse error into a message for the learner.
+pub fn corrupted_message(error: saved::Error) -> String {
     format!("the data is corrupted ({error})")
 }

@@ -1,4 +1,7 @@
-//! Imports exported files. A file could come from anywhere, so it's fully validated before anything changes.
+//! Imports exported files.
+//!
+//! A file could come from anywhere, so [`read_file`] validates all of it before [`import`] changes
+//! anything.
 
 use dojo_base::{
     saved,
@@ -8,91 +11,99 @@ use dojo_base::{
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
     attempts::add_attempt,
+    custom_lessons::keep_handout,
     export::records_file,
+    fallback_store,
     format::check_format,
     is_stored,
     keys::{
-        ATTEMPT, DRAFT, LAB, LEARNER, LOG, OUTPUT, OWN, PLATFORM, PROGRESS, SCREENS, SITTING,
-        is_of_app, is_part, lab_key, lab_name, screens_key, undo_key,
+        ATTEMPT_PREFIX, CHUNK_PREFIX, CUSTOM_LESSON_PREFIX, DRAFT_PREFIX, EXAM_PREFIX, LAB_PREFIX,
+        LEARNER, OUTPUT_PREFIX, PLATFORM, PROGRESS, SCREENS_PREFIX, is_app_key, is_chunk_key,
+        lab_key, lab_name, screens_key, undo_key,
     },
     lab_record::{LabRecords, replace_lab},
-    own::keep_handout,
     progress::{add_progress, parse_progress},
-    quarantine::is_quarantined,
-    screens::{screens_of, screens_text},
-    shelf,
+    recovery::is_recovery_key,
+    screens::{screens_from_tree, screens_text},
     unsaved::{all_unsaved, set_unsaved, unsaved_lab},
 };
 use crate::{
     authoring::Handout,
     handed::PROGRAM,
-    lab::{ChunkKey, ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
+    lab::{ChunkReader, ChunkWriter, LoadError, SAVE_FORMAT, SavedLab},
     results::Dated,
     web::addresses::LabAddress,
 };
 
-/// Records with their keys.
+/// Storage records as `(key, value)` pairs.
 type Records = Vec<(String, String)>;
 
-/// Maximum number of records in a file. Browsers have room for 5 million characters, and a record with its key has
-/// more than 500.
+/// The most records that a file can contain. Browsers store about 5 million characters, and a
+/// record with its key takes more than 500.
 const RECORDS_MAX: usize = 10_000;
 
-/// What a file has in it.
+/// The validated contents of an exported file, ready to pass to [`import()`].
 pub enum Contents {
-    /// A lab.
+    /// A single lab, from **Export this lab** or the `hsm-dojo` command.
     Lab {
-        /// The address to which it belongs.
+        /// Where the lab will be stored.
         address: LabAddress,
-        /// The head of the lab.
+        /// The lab's head record, which refers to `chunks`.
         lab: String,
-        /// The lab's chunks, under their storage keys.
+        /// The lab's chunks, with their storage keys.
         chunks: Records,
-        /// Its screens in one text.
+        /// The terminal output as a single JSON document, if the file has any.
         screens: Option<String>,
-        /// The task or the lesson that it carries.
-        carried: Option<Handout>,
-        /// The attempts that were made in it.
+        /// The task or custom lesson that's embedded in the lab, if any.
+        handout: Option<Handout>,
+        /// The attempts that were made in this lab.
         attempts: Vec<Dated>,
     },
-    /// A task, or a lesson that is not in the catalogue.
+    /// A task or custom lesson.
     Task(Handout),
-    /// Records of a browser. Each is checked separately, so that a damaged record does not affect the others.
+    /// A browser's records, from **Export everything**. Each one is checked separately during the
+    /// import, so a corrupted record doesn't affect the others.
     Everything(Records),
 }
 
-/// Reads the text of a file.
+/// Parses and validates an exported file without changing storage.
 ///
 /// # Errors
-/// Why the file is not opened, in words for the learner.
+///
+/// Returns a message for the learner if the file is corrupted, is from a newer version, or isn't
+/// something that can be imported.
 pub fn read_file(text: &str) -> Result<Contents, String> {
-    let file = saved::parse(text).map_err(|error| not_json(text, &error))?;
+    let file = saved::parse(text).map_err(|error| parse_error_message(text, &error))?;
     if file["program"].as_str() != Some(PROGRAM) {
         return Err("it isn't an HSM Dojo file".to_owned());
     }
-    match &file["records"] {
-        _ if file["kind"] == "task" => Handout::read(text).map(Contents::Task),
-        _ if file["kind"] == "result" => Err(
+    if file["kind"] == "task" {
+        return Handout::read(text).map(Contents::Task);
+    }
+    if file["kind"] == "result" {
+        return Err(
             "it's a result file. To open results, choose \"For instructors\" on the home page"
                 .to_owned(),
-        ),
-        Value::Null => read_lab(&file),
-        records => {
-            check_format(&file, SAVE_FORMAT)?;
-            if records
-                .as_object()
-                .is_some_and(|records| records.len() > RECORDS_MAX)
-            {
-                return Err(format!(
-                    "it contains more than {RECORDS_MAX} records, which is more than a browser can store. Choose a \
-                     different file"
-                ));
-            }
-            read_records(records).ok_or_else(|| {
-                "the data is corrupted (one of the records isn't a string)".to_owned()
-            })
-        }
+        );
     }
+
+    let records = &file["records"];
+    if matches!(records, Value::Null) {
+        return read_lab(&file);
+    }
+
+    check_format(&file, SAVE_FORMAT)?;
+    if records
+        .as_object()
+        .is_some_and(|records| records.len() > RECORDS_MAX)
+    {
+        return Err(format!(
+            "it contains more than {RECORDS_MAX} records, which is more than a browser can store. \
+             Choose a different file"
+        ));
+    }
+    read_records(records)
+        .ok_or_else(|| "the data is corrupted (one of the records isn't a string)".to_owned())
 }
 
 fn read_lab(file: &Value) -> Result<Contents, String> {
@@ -101,26 +112,30 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
     {
         return Err(error.to_string());
     }
-    if let Some(id) = file["start"]["lesson"]
-        .as_str()
-        .filter(|id| LabAddress::lesson(id).is_none())
+    if let Some(id) = file["start"]["lesson"].as_str()
+        && LabAddress::lesson(id).is_none()
     {
         return Err(format!(
             "it's for the lesson {id:?}, which isn't in this version of HSM Dojo"
         ));
     }
+
     let lab = SavedLab::read_tree(file).map_err(|error| error.to_string())?;
     let address = LabAddress::of(lab.start())
         .ok_or("the lab doesn't match any lesson or scenario in this version of HSM Dojo")?;
     if address.exam().is_some() && is_stored(address) {
-        return Err("this exam is already saved in this browser, and you can't replace an exam with an imported copy"
-            .to_owned());
+        return Err(
+            "this exam is already saved in this browser, and you can't replace an exam \
+            with an imported copy"
+                .to_owned(),
+        );
     }
+
     let screens = match &file["screens"] {
         Value::Null => None,
         screens => {
-            let (screens, left) = screens_of(screens, |_| None)?;
-            Some(screens_text(&screens, left))
+            let (screens, history) = screens_from_tree(screens, |_| None)?;
+            Some(screens_text(&screens, history))
         }
     };
     let attempts: Option<Vec<Dated>> = saved::read_tree(&file["attempts"])
@@ -130,201 +145,224 @@ fn read_lab(file: &Value) -> Result<Contents, String> {
         .flatten()
         .filter(|dated| dated.attempt.start == *lab.start())
         .collect();
-    let carried = lab.own().cloned().map(|own| Handout {
+    let handout = lab.own().cloned().map(|own| Handout {
         own,
         exam: address.exam(),
     });
-    // In one text, a lab that this browser had room for might no longer fit.
+
+    // Store the lab in chunks. As one document, it might not fit even if it did before the export.
     let mut writer = ChunkWriter::default();
-    let parts = lab.save_parts(&mut writer);
-    let record = |key: &ChunkKey| {
-        Some((
-            format!("{LOG}{}.{}", address.name(), key.as_str()),
-            writer.text(key)?,
-        ))
-    };
-    let chunks = parts.chunks.iter().filter_map(record).collect();
+    let chunked = lab.save_parts(&mut writer);
+    let chunks = chunked
+        .chunks
+        .iter()
+        .filter_map(|key| {
+            let storage_key = format!("{CHUNK_PREFIX}{}.{}", address.name(), key.as_str());
+            Some((storage_key, writer.text(key)?))
+        })
+        .collect();
+
     Ok(Contents::Lab {
         address,
-        lab: parts.head,
+        lab: chunked.head,
         chunks,
         screens,
-        carried,
+        handout,
         attempts,
     })
 }
 
-fn read_records(records: &Value) -> Option<Contents> {
-    let mut texts = Vec::new();
-    for (key, text) in records
-        .as_object()?
-        .iter()
-        .filter(|(key, _)| is_of_app(key))
-    {
-        texts.push((key.clone(), text.as_str()?.to_owned()));
+/// Collects the records that have HSM Dojo keys. Returns `None` unless they're all strings.
+fn read_records(tree: &Value) -> Option<Contents> {
+    let mut records = Vec::new();
+    for (key, value) in tree.as_object()? {
+        if is_app_key(key) {
+            records.push((key.clone(), value.as_str()?.to_owned()));
+        }
     }
-    Some(Contents::Everything(texts))
+    Some(Contents::Everything(records))
 }
 
-fn not_json(text: &str, error: &Error) -> String {
+fn parse_error_message(text: &str, error: &Error) -> String {
     match error {
         Error::NotJson(_) if text.trim_start().starts_with('{') => {
             format!("the file is corrupted or incomplete ({error}). Export or copy it again")
         }
-        Error::NotJson(_) => {
-            format!(
-                "it isn't valid JSON, so it can't be an HSM Dojo file ({error}). Choose a different file"
-            )
-        }
+        Error::NotJson(_) => format!(
+            "it isn't valid JSON, so it can't be an HSM Dojo file ({error}). Choose a different \
+             file"
+        ),
         _ => format!("{error}. Choose a different file"),
     }
 }
 
-/// Stores what a file has in it. Returns the address of the lab to show, if it is the file of one lab.
+/// Stores a file's contents. Returns the lab to open next, or `None` for a records file.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. Then nothing has changed.
+///
+/// Fails if storage is blocked or full, in which case all changes are rolled back.
 pub fn import(contents: &Contents) -> Result<Option<LabAddress>, StorageError> {
     if let Contents::Task(handout) = contents {
         return Ok(Some(keep_handout(handout)));
     }
+
     let storage = BrowserStorage::open()?;
-    let (before, unsaved) = (storage.all(), all_unsaved());
-    let done = match contents {
+    let stored_before = storage.all();
+    let unsaved_before = all_unsaved();
+    let result = match contents {
         Contents::Lab {
             address,
             lab,
             chunks,
             screens,
-            carried,
+            handout,
             attempts,
         } => {
             let records = LabRecords {
                 lab,
                 screens: screens.as_deref(),
                 undo: None,
-                parts: chunks,
+                chunks,
             };
             replace_lab(&storage, *address, &records).map(|()| {
-                carried.iter().for_each(|handout| _ = keep_handout(handout));
-                attempts.iter().cloned().for_each(add_attempt);
+                if let Some(handout) = handout {
+                    keep_handout(handout);
+                }
+                for attempt in attempts {
+                    add_attempt(attempt.clone());
+                }
                 Some(*address)
             })
         }
         Contents::Task(_) => Ok(None),
         Contents::Everything(records) => restore(&storage, records).map(|()| None),
     };
-    if done.is_err() {
-        storage.put_back(&before);
-        set_unsaved(unsaved);
+
+    if result.is_err() {
+        storage.roll_back(&stored_before);
+        set_unsaved(unsaved_before);
     }
-    done
+    result
 }
 
-/// Stores the records of a file. Progress is added to the present progress. A lab goes into
-/// quarantine before another one takes its place; so does a lab from the file that cannot be opened. Other unreadable
-/// records are reported when they are used.
+/// Stores the contents of a records file, merging its progress with the existing progress.
+///
+/// A stored lab gets a recovery copy before it's replaced, and a lab in the file that can't be
+/// opened is stored only as a recovery copy. Other unreadable records are reported on first use.
 fn restore(storage: &BrowserStorage, records: &Records) -> Result<(), StorageError> {
-    let addresses: Vec<_> = records
+    let readable_labs: Vec<_> = records
         .iter()
-        .filter_map(|(key, text)| address_in_file(records, key, text))
+        .filter_map(|(key, text)| readable_lab_address(records, key, text))
         .collect();
-    records
-        .iter()
-        .try_for_each(|(key, text)| restore_one(storage, records, &addresses, key, text))
+    for (key, text) in records {
+        restore_record(storage, records, &readable_labs, key, text)?;
+    }
+    Ok(())
 }
 
-/// Returns the address of a lab in a file, if the lab can be opened there.
-fn address_in_file(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
-    let name = key.strip_prefix(LAB)?;
-    let chunk = |chunk: &str| find(records, &format!("{LOG}{name}.{chunk}")).map(str::to_owned);
-    let lab = SavedLab::read_parts(text, &mut ChunkReader::new(|key| chunk(key.as_str()))).ok()?;
+/// Returns the lab's address if the record is a readable lab that's stored under the right key.
+fn readable_lab_address(records: &Records, key: &str, text: &str) -> Option<LabAddress> {
+    let name = key.strip_prefix(LAB_PREFIX)?;
+    let mut chunks = ChunkReader::new(|chunk| {
+        find(records, &format!("{CHUNK_PREFIX}{name}.{}", chunk.as_str())).map(str::to_owned)
+    });
+    let lab = SavedLab::read_parts(text, &mut chunks).ok()?;
     LabAddress::of(lab.start()).filter(|address| address.name() == name)
 }
 
 fn find<'a>(records: &'a Records, key: &str) -> Option<&'a str> {
     records
         .iter()
-        .find(|(of, _)| of == key)
+        .find(|(record_key, _)| record_key == key)
         .map(|(_, text)| text.as_str())
 }
 
-fn restore_one(
+fn restore_record(
     storage: &BrowserStorage,
     records: &Records,
-    addresses: &[LabAddress],
+    readable_labs: &[LabAddress],
     key: &str,
     text: &str,
 ) -> Result<(), StorageError> {
-    // Parts come with their records. A learning platform has told another browser who learns there.
-    if is_part(key) || key == LEARNER || key.starts_with(PLATFORM) {
+    // Chunks are restored with the records that refer to them. A learning platform's records
+    // identify the learner in the browser that exported them, so they don't carry over.
+    if is_chunk_key(key) || key == LEARNER || key.starts_with(PLATFORM) {
         return Ok(());
     }
-    let present = storage.read(key)?;
+
+    let existing = storage.read(key)?;
+    let is_unchanged = existing.as_deref() == Some(text);
     if let Some(name) = lab_name(key) {
-        return match addresses.iter().find(|address| address.name() == name) {
-            Some(address) if key.starts_with(LAB) => restore_lab(storage, records, *address, text),
-            // It comes with its lab.
+        return match readable_labs.iter().find(|address| address.name() == name) {
+            Some(address) if key.starts_with(LAB_PREFIX) => {
+                restore_lab(storage, records, *address, text)
+            }
+            // Screens and undo history are restored with their lab.
             Some(_) => Ok(()),
-            None if present.as_deref() == Some(text) => Ok(()),
-            None => quarantine_from_file(storage, records, key, text),
+            None if is_unchanged => Ok(()),
+            None => back_up_unreadable_record(storage, records, key, text),
         };
     }
-    match present {
-        Some(present) if present == text => Ok(()),
-        _ if key == PROGRESS => match parse_progress(text) {
-            Ok(more) => add_progress(storage, more),
-            Err(_) => storage
-                .quarantine_text(key, text, QuarantineReason::Unreadable)
-                .map(drop),
-        },
-        _ if key.starts_with(ATTEMPT) => match shelf::parse(text) {
-            Some(attempt) => {
-                add_attempt(attempt);
-                Ok(())
-            }
-            None => storage
-                .quarantine_text(key, text, QuarantineReason::Unreadable)
-                .map(drop),
-        },
-        // An examination that is over stays over.
-        Some(_) if key.starts_with(SITTING) || key.starts_with(OWN) => Ok(()),
-        Some(present) if key.starts_with(DRAFT) => storage
-            .quarantine_text(key, &present, QuarantineReason::Replaced)
-            .and_then(|_| storage.write(key, text)),
-        Some(_) if is_quarantined(key) => storage
-            .quarantine_text(key, text, QuarantineReason::Replaced)
-            .map(drop),
-        _ => storage.write(key, text),
+    if is_unchanged {
+        return Ok(());
     }
+
+    let back_up = |text: &str, reason| storage.save_recovery_copy(key, text, reason).map(drop);
+    if key == PROGRESS {
+        return match parse_progress(text) {
+            Ok(imported) => add_progress(storage, imported),
+            Err(_) => back_up(text, QuarantineReason::Unreadable),
+        };
+    }
+    if key.starts_with(ATTEMPT_PREFIX) {
+        let Some(attempt) = fallback_store::parse(text) else {
+            return back_up(text, QuarantineReason::Unreadable);
+        };
+        add_attempt(attempt);
+        return Ok(());
+    }
+
+    if let Some(existing) = existing {
+        // Existing exams and tasks are kept, so an import can't reopen an exam that has ended.
+        if key.starts_with(EXAM_PREFIX) || key.starts_with(CUSTOM_LESSON_PREFIX) {
+            return Ok(());
+        }
+        if is_recovery_key(key) {
+            return back_up(text, QuarantineReason::Replaced);
+        }
+        if key.starts_with(DRAFT_PREFIX) {
+            back_up(&existing, QuarantineReason::Replaced)?;
+        }
+    }
+    storage.write(key, text)
 }
 
-/// Puts a record of a lab that cannot be opened into quarantine, with its parts.
-fn quarantine_from_file(
+/// Saves a record that belongs to an unreadable lab as a recovery copy, along with its chunks.
+fn back_up_unreadable_record(
     storage: &BrowserStorage,
     records: &Records,
     key: &str,
     text: &str,
 ) -> Result<(), StorageError> {
     let name = lab_name(key).unwrap_or_default();
-    let prefix = if key.starts_with(SCREENS) {
-        OUTPUT
+    let prefix = if key.starts_with(SCREENS_PREFIX) {
+        OUTPUT_PREFIX
     } else {
-        LOG
+        CHUNK_PREFIX
     };
-    let mut kept = parts_of(records, prefix, name);
-    kept.insert(0, (key.to_owned(), text.to_owned()));
-    let text = if kept.len() == 1 {
+    let mut related = chunks_in_file(records, prefix, name);
+    let copy = if related.is_empty() {
         text.to_owned()
     } else {
-        records_file(&kept)
+        related.insert(0, (key.to_owned(), text.to_owned()));
+        records_file(&related)
     };
     storage
-        .quarantine_text(key, &text, QuarantineReason::Unreadable)
+        .save_recovery_copy(key, &copy, QuarantineReason::Unreadable)
         .map(drop)
 }
 
-/// Stores a lab and what belongs to it, unless it is there already.
+/// Stores a lab with its screens, undo history, and chunks, unless it's already stored.
 fn restore_lab(
     storage: &BrowserStorage,
     records: &Records,
@@ -332,38 +370,37 @@ fn restore_lab(
     lab: &str,
 ) -> Result<(), StorageError> {
     let screens = find(records, &screens_key(address));
-    let is_there = unsaved_lab(address).is_none()
+    let is_unchanged = unsaved_lab(address).is_none()
         && storage.read(&lab_key(address))?.as_deref() == Some(lab)
         && (screens.is_none() || storage.read(&screens_key(address))?.as_deref() == screens);
-    // An examination has no undo.
-    if is_there || address.exam().is_some() && is_stored(address) {
+    if is_unchanged {
         return Ok(());
     }
-    let mut parts = parts_of(records, LOG, &address.name());
-    parts.extend(parts_of(records, OUTPUT, &address.name()));
-    let undo = find(records, &undo_key(address));
-    replace_lab(
-        storage,
-        address,
-        &LabRecords {
-            lab,
-            screens,
-            undo,
-            parts: &parts,
-        },
-    )
+    // Exams don't allow undo, and replacing one with an earlier export would get around that.
+    if address.exam().is_some() && is_stored(address) {
+        return Ok(());
+    }
+
+    let mut chunks = chunks_in_file(records, CHUNK_PREFIX, &address.name());
+    chunks.extend(chunks_in_file(records, OUTPUT_PREFIX, &address.name()));
+    let lab_records = LabRecords {
+        lab,
+        screens,
+        undo: find(records, &undo_key(address)),
+        chunks: &chunks,
+    };
+    replace_lab(storage, address, &lab_records)
 }
 
-/// Returns the parts of a lab in a file.
-fn parts_of(records: &Records, prefix: &str, name: &str) -> Records {
+/// Returns the records whose keys have the form `<prefix><name>.<digest>`.
+fn chunks_in_file(records: &Records, prefix: &str, name: &str) -> Records {
     let prefix = format!("{prefix}{name}.");
-    let is_own = |key: &str| {
-        key.strip_prefix(&prefix)
-            .is_some_and(|rest| !rest.contains('.'))
-    };
     records
         .iter()
-        .filter(|(key, _)| is_own(key))
+        .filter(|(key, _)| {
+            key.strip_prefix(&prefix)
+                .is_some_and(|digest| !digest.contains('.'))
+        })
         .cloned()
         .collect()
 }

@@ -1,106 +1,99 @@
 //! The browser storage keys.
 //!
-//! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill, task, exam or sandbox.
-//! `docs/saving.md` lists the format versions. Chunks and pieces are named by their content and have no version, and
-//! neither does `learner`.
+//! Every key in this table starts with `hsm-dojo.1.`, and `<name>` identifies a lesson, drill,
+//! task, exam, or sandbox. `docs/saving.md` lists the format versions. Chunks and pieces are named
+//! by their content and have no version, and neither does `learner`.
 //!
 //! | Key | Contents | Type |
 //! | --- | --- | --- |
-//! | `lab.<name>` | A lab, or its head if it has chunks | `Saved` in `lab/save.rs`, `Head` in `lab/parts.rs` |
+//! | `lab.<name>` | A lab, or its head if it has chunks | See `lab/save.rs` and `lab/parts.rs` |
 //! | `trail.<name>` | Its undo history | Same as the lab |
 //! | `log.<name>.<digest>` | A chunk of either one | See `lab/chunks/` |
 //! | `screen.<name>` | Its terminal output | `SavedScreens` in `screens.rs` |
 //! | `output.<name>.<digest>` | A piece of that output | A list of `view::Block` |
 //! | `progress` | Progress in all lessons | `ProgressBook` in `progress.rs` |
 //! | `attempt.<lesson>.<seed>.<number>.<branch>` | An attempt | `Dated` in `results/file.rs` |
-//! | `exam.<name>` | An exam's start time and status | `Sitting` in `sitting.rs` |
-//! | `own.<id>` | A task or custom lesson (also in its lab's `own` field) | `Own` in `lab/own.rs` |
+//! | `exam.<name>` | An exam's start time and status | `ExamSession` in `exam_session.rs` |
+//! | `own.<id>` | A task or custom lesson (also saved in its lab) | `CustomLesson` |
 //! | `draft.<name>.text` | A task draft | `Draft` in `authoring/task.rs` |
 //! | `draft.<name>.start` | The draft's starting point | A lab with its screens |
-//! | `platform.<name>` | What is reported to a learning platform | `Record` in `platform/record.rs` |
+//! | `platform.<name>` | Data for a learning platform | `Record` in `platform/record.rs` |
 //! | `learner` | The platform's learner | A digest |
 //! | `settings` | The settings | `SavedSettings` in `view/settings.rs` |
 //!
-//! [Quarantined](super::quarantine) records start with `hsm-dojo.aside.` instead.
+//! The keys of [recovery copies](super::recovery) start with `hsm-dojo.aside.` instead.
 
 use crate::web::addresses::LabAddress;
 
-/// What every key of this app begins with.
-const APP: &str = "hsm-dojo.";
+/// The prefix of every HSM Dojo key, including recovery copies.
+const APP_PREFIX: &str = "hsm-dojo.";
 
-/// What the key of every record begins with.
-pub const RECORD: &str = "hsm-dojo.1.";
+/// The prefix of every key in the module's table.
+pub const RECORD_PREFIX: &str = "hsm-dojo.1.";
 
-/// What the key of every quarantined text begins with.
-pub const QUARANTINE: &str = "hsm-dojo.aside.";
+pub const RECOVERY_PREFIX: &str = "hsm-dojo.aside.";
 
-/// The key of the progress in all lessons.
+/// The storage key for the learner's progress in all lessons.
 pub const PROGRESS: &str = "hsm-dojo.1.progress";
 
-/// The key of the settings.
-pub const SETTINGS: &str = "hsm-dojo.1.settings";
+pub const SETTINGS_KEY: &str = "hsm-dojo.1.settings";
 
-/// Precedes the name of a lab in the key of its record.
-pub const LAB: &str = "hsm-dojo.1.lab.";
+pub const LAB_PREFIX: &str = "hsm-dojo.1.lab.";
 
-/// Precedes the name of a lab in the key of the output of its terminals.
-pub const SCREENS: &str = "hsm-dojo.1.screen.";
+pub const SCREENS_PREFIX: &str = "hsm-dojo.1.screen.";
 
-/// Precedes the name of a lab in the key of its undo history.
-pub const UNDO: &str = "hsm-dojo.1.trail.";
+pub const UNDO_PREFIX: &str = "hsm-dojo.1.trail.";
 
-/// Precedes the name of a lab in the keys of the sealed chunks of its audit logs.
-pub const LOG: &str = "hsm-dojo.1.log.";
+/// The prefix for the chunks of a lab and its undo history.
+pub const CHUNK_PREFIX: &str = "hsm-dojo.1.log.";
 
-/// Precedes the name of a lab in the keys of the sealed pieces of its output.
-pub const OUTPUT: &str = "hsm-dojo.1.output.";
+/// The prefix for the pieces of a lab's terminal output.
+pub const OUTPUT_PREFIX: &str = "hsm-dojo.1.output.";
 
-/// The key of the learner to whom these records belong, as a digest. Only a learning platform names one.
+/// The storage key for a digest that identifies whose work is stored. It's set only on a learning
+/// platform.
 pub const LEARNER: &str = "hsm-dojo.1.learner";
 
-/// Precedes the name of a lab in the key of what a learning platform is told about it.
+/// The key prefix for what's reported to a learning platform. The lab's name follows it.
 pub const PLATFORM: &str = "hsm-dojo.1.platform.";
 
-/// Precedes the id of a lesson in the keys of the attempts at it.
-pub const ATTEMPT: &str = "hsm-dojo.1.attempt.";
+pub const ATTEMPT_PREFIX: &str = "hsm-dojo.1.attempt.";
 
-/// Precedes the name of a lab in the key of the times of its examination.
-pub const SITTING: &str = "hsm-dojo.1.exam.";
+pub const EXAM_PREFIX: &str = "hsm-dojo.1.exam.";
 
-/// Precedes the id of a task or a lesson that is not in the catalogue.
-pub const OWN: &str = "hsm-dojo.1.own.";
+pub const CUSTOM_LESSON_PREFIX: &str = "hsm-dojo.1.own.";
 
-/// Precedes the name of a sandbox in the keys of the task that is being made there.
-pub const DRAFT: &str = "hsm-dojo.1.draft.";
+pub const DRAFT_PREFIX: &str = "hsm-dojo.1.draft.";
 
-/// Returns the key of a lab.
+/// Returns the storage key for a lab's head record.
 pub fn lab_key(address: LabAddress) -> String {
-    LAB.to_owned() + &address.name()
+    LAB_PREFIX.to_owned() + &address.name()
 }
 
-/// Returns the key of the output of a lab's terminals.
+/// Returns the storage key for a lab's terminal output.
 pub fn screens_key(address: LabAddress) -> String {
-    SCREENS.to_owned() + &address.name()
+    SCREENS_PREFIX.to_owned() + &address.name()
 }
 
-/// Returns the key of the undo history of a lab.
+/// Returns the storage key for a lab's undo history.
 pub fn undo_key(address: LabAddress) -> String {
-    UNDO.to_owned() + &address.name()
+    UNDO_PREFIX.to_owned() + &address.name()
 }
 
-/// Returns the name of the lab to whose record this key belongs; `None` for the key of a part, or of no lab.
+/// Extracts the lab's name from the key of a lab, its screens, or its undo history. Returns `None`
+/// for any other key, including a chunk's.
 pub fn lab_name(key: &str) -> Option<&str> {
-    [LAB, SCREENS, UNDO]
+    [LAB_PREFIX, SCREENS_PREFIX, UNDO_PREFIX]
         .iter()
         .find_map(|prefix| key.strip_prefix(prefix))
 }
 
-/// Returns true for the key of a part of a lab's records.
-pub fn is_part(key: &str) -> bool {
-    key.starts_with(LOG) || key.starts_with(OUTPUT)
+/// Returns `true` for the key of a lab's chunk or of a piece of its terminal output.
+pub fn is_chunk_key(key: &str) -> bool {
+    key.starts_with(CHUNK_PREFIX) || key.starts_with(OUTPUT_PREFIX)
 }
 
-/// Returns true for a key of this app.
-pub fn is_of_app(key: &str) -> bool {
-    key.starts_with(APP)
+/// Returns `true` if the key belongs to HSM Dojo and not to another app on the same site.
+pub fn is_app_key(key: &str) -> bool {
+    key.starts_with(APP_PREFIX)
 }

@@ -2,119 +2,116 @@
 
 use super::{
     BrowserStorage, QuarantineReason, StorageError,
-    eviction::write_important,
+    chunks::{ChunkStore, owned_chunks},
+    eviction::write_with_eviction,
     export::{lab_file, records_file},
     keys::{
-        LAB, LEARNER, LOG, SCREENS, SETTINGS, is_part, lab_key, lab_name, screens_key, undo_key,
+        CHUNK_PREFIX, LAB_PREFIX, LEARNER, SCREENS_PREFIX, SETTINGS_KEY, is_chunk_key, lab_key,
+        lab_name, screens_key, undo_key,
     },
-    parts::{Parts, own_parts},
-    quarantine::is_quarantined,
-    screens::{complete_screens, screens_text},
+    recovery::is_recovery_key,
+    screens::{assemble_screens, screens_text},
     unsaved::{drop_unsaved_lab, unsaved_lab},
 };
 use crate::{
     lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, SavedLab, TerminalId, is_in_parts},
     view::Screen,
-    web::{
-        addresses::LabAddress,
-        deferred::{self, SavedLabs},
-        state::ScreenHistory,
-    },
+    web::{addresses::LabAddress, deferred, state::ScreenHistory},
 };
 
-/// Returns the head of a lab's record.
-///
-/// # Errors
-/// [`StorageError`] where the browser blocks it.
+/// Returns a lab's head record, or `None` if the lab isn't stored.
 pub fn stored_head(address: LabAddress) -> Result<Option<String>, StorageError> {
     BrowserStorage::open()?.read(&lab_key(address))
 }
 
-/// Saves a lab: first the chunks that are not stored yet, then the head. Returns the head.
+/// Saves any of the lab's chunks that aren't stored yet, then its head record. Returns the head.
 ///
 /// # Errors
-/// [`StorageError`] if the storage is full. It is then exactly as it was before.
+///
+/// Fails if storage is blocked or full, in which case storage is left unchanged.
 pub fn save_lab(
     address: LabAddress,
     lab: &Lab,
     chunk_writer: &mut ChunkWriter,
 ) -> Result<String, StorageError> {
     let storage = BrowserStorage::open()?;
-    let (parts, log) = (
-        lab.save_parts(chunk_writer),
-        Parts::of_log(&storage, &address.name()),
-    );
-    write_important(&storage, address, &mut || {
-        log.write_missing(&parts.chunks, |key| chunk_writer.text(key))
-            .and_then(|()| storage.write(&lab_key(address), &parts.head))
-            .inspect_err(|_| log.remove_new(&parts.chunks))
+    let chunked = lab.save_parts(chunk_writer);
+    let chunk_store = ChunkStore::for_lab(&storage, &address.name());
+    write_with_eviction(&storage, address, &mut || {
+        chunk_store
+            .write_missing(&chunked.chunks, |key| chunk_writer.text(key))
+            .and_then(|()| storage.write(&lab_key(address), &chunked.head))
+            .inspect_err(|_| chunk_store.remove_new(&chunked.chunks))
     })?;
-    Ok(parts.head)
+    Ok(chunked.head)
 }
 
-/// The records of a lab that comes from a file.
+/// The serialized records of a lab that's being imported.
 pub struct LabRecords<'a> {
-    /// The head, or the lab in one text.
+    /// The head record, or the whole lab as a single document.
     pub lab: &'a str,
-    /// The screens.
     pub screens: Option<&'a str>,
-    /// What can be taken back.
     pub undo: Option<&'a str>,
-    /// The parts of these records, with their keys.
-    pub parts: &'a [(String, String)],
+    /// The chunks that the other records refer to, with their storage keys.
+    pub chunks: &'a [(String, String)],
 }
 
-/// Replaces the records of a lab. The lab that was stored goes into quarantine.
+/// Replaces a lab's records, after making recovery copies of its stored and unsaved versions.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. Some records may be new then; the caller puts back what was there.
+///
+/// Fails if storage is full. Some records may have been replaced by then, so the caller has to roll
+/// storage back.
 pub fn replace_lab(
     storage: &BrowserStorage,
     address: LabAddress,
     records: &LabRecords<'_>,
 ) -> Result<(), StorageError> {
-    quarantine_stored_lab(&address.name(), QuarantineReason::Replaced)?;
+    back_up_stored_lab(&address.name(), QuarantineReason::Replaced)?;
     if let Some(unsaved) = unsaved_lab(address) {
-        quarantine_lab(
+        back_up_lab(
             address,
             &unsaved.lab,
             &unsaved.screens,
             QuarantineReason::Replaced,
         )?;
     }
-    let (key, mut chunks) = (lab_key(address), records.parts.to_vec());
-    chunks.retain(|(key, _)| key.starts_with(LOG));
-    storage.write_all(&chunks)?;
+
+    let key = lab_key(address);
+    let mut lab_chunks = records.chunks.to_vec();
+    lab_chunks.retain(|(key, _)| key.starts_with(CHUNK_PREFIX));
+    storage.write_all(&lab_chunks)?;
     storage.write(&key, records.lab)?;
-    for stale in own_parts(storage, &key)
-        .iter()
-        .filter(|part| !chunks.contains(part))
-    {
-        storage.remove(&stale.0)?;
+    for chunk in owned_chunks(storage, &key) {
+        if !lab_chunks.contains(&chunk) {
+            storage.remove(&chunk.0)?;
+        }
     }
+
     replace_screens_and_undo(storage, address, records)?;
     drop_unsaved_lab(address);
     Ok(())
 }
 
-/// Replaces the less important records of a lab. Those of another lab are removed in any case.
+/// Removes the previous lab's screens and undo history, and writes the new ones if they fit.
 fn replace_screens_and_undo(
     storage: &BrowserStorage,
     address: LabAddress,
     records: &LabRecords<'_>,
 ) -> Result<(), StorageError> {
-    remove_with_parts(storage, &screens_key(address))?;
+    remove_with_chunks(storage, &screens_key(address))?;
     storage.remove(&undo_key(address))?;
-    let output: Vec<_> = records
-        .parts
-        .iter()
-        .filter(|(key, _)| !key.starts_with(LOG))
-        .cloned()
-        .collect();
+
+    // The lab is usable without these records, so write errors are ignored.
     if let Some(screens) = records.screens {
-        // Without room for the output, the lab is complete nevertheless.
+        let pieces: Vec<_> = records
+            .chunks
+            .iter()
+            .filter(|(key, _)| !key.starts_with(CHUNK_PREFIX))
+            .cloned()
+            .collect();
         _ = storage
-            .write_all(&output)
+            .write_all(&pieces)
             .and_then(|()| storage.write(&screens_key(address), screens));
     }
     if let Some(undo) = records.undo {
@@ -123,85 +120,85 @@ fn replace_screens_and_undo(
     Ok(())
 }
 
-fn remove_with_parts(storage: &BrowserStorage, key: &str) -> Result<(), StorageError> {
+fn remove_with_chunks(storage: &BrowserStorage, key: &str) -> Result<(), StorageError> {
     storage.remove(key)?;
-    own_parts(storage, key)
-        .iter()
-        .try_for_each(|(key, _)| storage.remove(key))
+    for (chunk_key, _) in owned_chunks(storage, key) {
+        storage.remove(&chunk_key)?;
+    }
+    Ok(())
 }
 
-/// Puts a copy of the stored lab with this name into quarantine, as the file of that lab. Returns its new name; `None`
-/// if there is no such lab.
-///
-/// # Errors
-/// [`StorageError`] where there is no room.
-pub fn quarantine_stored_lab(
+/// Makes a recovery copy of the stored lab called `name`. Returns the copy's key, or `None` if
+/// there's no such lab.
+pub fn back_up_stored_lab(
     name: &str,
     reason: QuarantineReason,
 ) -> Result<Option<String>, StorageError> {
-    let (storage, key) = (BrowserStorage::open()?, LAB.to_owned() + name);
+    let storage = BrowserStorage::open()?;
+    let key = LAB_PREFIX.to_owned() + name;
     let Some(head) = storage.read(&key)? else {
         return Ok(None);
     };
+
     let file = stored_lab_file(&storage, name, &head)?;
-    storage.quarantine_text(&key, &file, reason).map(Some)
+    storage.save_recovery_copy(&key, &file, reason).map(Some)
 }
 
-/// Returns the file of a stored lab. Where the records cannot be put together, the file has all of them as they are.
+/// Exports a stored lab as a lab file. If the lab can't be read, or the code to read it hasn't
+/// loaded, this returns a records file with the lab's raw records instead.
 fn stored_lab_file(
     storage: &BrowserStorage,
     name: &str,
     head: &str,
 ) -> Result<String, StorageError> {
-    let screens_key = SCREENS.to_owned() + name;
+    let screens_key = SCREENS_PREFIX.to_owned() + name;
     let screens = storage.read(&screens_key)?;
-    let complete = |saved_labs: &SavedLabs| {
-        (saved_labs.complete_file)(storage, name, head, screens.as_deref())
-    };
-    if let Some(file) = deferred::saved_labs().and_then(complete) {
+    if let Some(saved_labs) = deferred::saved_labs()
+        && let Some(file) = (saved_labs.complete_file)(storage, name, head, screens.as_deref())
+    {
         return Ok(file);
     }
-    let mut records = vec![(LAB.to_owned() + name, head.to_owned())];
-    records.extend(screens.map(|text| (screens_key.clone(), text)));
-    records.extend(own_parts(storage, &(LAB.to_owned() + name)));
-    records.extend(own_parts(storage, &screens_key));
+
+    let head_key = LAB_PREFIX.to_owned() + name;
+    let mut records = vec![(head_key.clone(), head.to_owned())];
+    if let Some(screens) = screens {
+        records.push((screens_key.clone(), screens));
+    }
+    records.extend(owned_chunks(storage, &head_key));
+    records.extend(owned_chunks(storage, &screens_key));
     Ok(records_file(&records))
 }
 
-/// Returns the file of a stored lab from its name, its head and its screens.
+/// Builds a lab file from a stored lab's head and screens records, reading their chunks from
+/// storage. Returns `None` if the lab or its screens can't be reassembled.
 pub fn complete_file(
     storage: &BrowserStorage,
     name: &str,
     head: &str,
     screens: Option<&str>,
 ) -> Option<String> {
-    let lab = complete_lab(storage, name, head)?;
-    match screens {
-        Some(screens) => Some(lab_file(
-            &lab,
-            Some(&complete_screens(storage, name, screens)?),
-        )),
-        None => Some(lab_file(&lab, None)),
-    }
+    let lab = assemble_lab(storage, name, head)?;
+    let screens = match screens {
+        Some(screens) => Some(assemble_screens(storage, name, screens)?),
+        None => None,
+    };
+    Some(lab_file(&lab, screens.as_deref()))
 }
 
-/// Returns a stored lab in one text; `None` where that cannot be put together.
-fn complete_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
-    let log = Parts::of_log(storage, name);
-    // A head that cannot be read may have chunks nevertheless.
-    if !is_in_parts(head) && log.records().is_empty() {
+/// Combines a lab's head and chunks into one document, or returns `None` if they're unreadable.
+fn assemble_lab(storage: &BrowserStorage, name: &str, head: &str) -> Option<String> {
+    let chunk_store = ChunkStore::for_lab(storage, name);
+    // Check storage too, because a corrupted head might not reveal that it has chunks.
+    if !is_in_parts(head) && chunk_store.records().is_empty() {
         return Some(head.to_owned());
     }
-    SavedLab::read_parts(head, &mut ChunkReader::new(|key| log.read(key)))
+    SavedLab::read_parts(head, &mut ChunkReader::new(|key| chunk_store.read(key)))
         .ok()
         .map(|lab| lab.save())
 }
 
-/// Puts a lab that is not stored into quarantine, as a file.
-///
-/// # Errors
-/// [`StorageError`] where there is no room.
-pub fn quarantine_lab(
+/// Makes a recovery copy of a lab that exists only in memory.
+pub fn back_up_lab(
     address: LabAddress,
     lab: &Lab,
     screens: &[(TerminalId, Screen)],
@@ -212,60 +209,74 @@ pub fn quarantine_lab(
         Some(&screens_text(screens, ScreenHistory::default())),
     );
     BrowserStorage::open()?
-        .quarantine_text(&lab_key(address), &file, reason)
+        .save_recovery_copy(&lab_key(address), &file, reason)
         .map(drop)
 }
 
-/// Puts the stored lab of an address into quarantine and removes its records, so that a new lab begins there.
+/// Removes a stored lab after making a recovery copy, so that the address opens a new lab.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room. Then it stays.
+///
+/// Fails if storage is blocked or has no room for the copy, in which case the lab isn't removed.
 pub fn clear_lab(address: LabAddress, reason: QuarantineReason) -> Result<(), StorageError> {
-    quarantine_stored_lab(&address.name(), reason)?;
+    back_up_stored_lab(&address.name(), reason)?;
     remove_lab(address)
 }
 
-/// Removes the records of a lab.
-///
-/// # Errors
-/// [`StorageError`] where the browser blocks it.
+/// Removes a lab's records, chunks, and unsaved version without making a recovery copy.
 pub fn remove_lab(address: LabAddress) -> Result<(), StorageError> {
     drop_unsaved_lab(address);
     let storage = BrowserStorage::open()?;
-    let keys = [lab_key(address), screens_key(address), undo_key(address)];
-    keys.iter()
-        .try_for_each(|key| remove_with_parts(&storage, key))
+    for key in [lab_key(address), screens_key(address), undo_key(address)] {
+        remove_with_chunks(&storage, &key)?;
+    }
+    Ok(())
 }
 
-/// Puts everything but the settings into quarantine and removes it, so that another learner begins.
+/// Clears storage for a new learner, making recovery copies of the previous learner's work. The
+/// settings are kept.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room for a record. Then it stays, with those after it.
+///
+/// Fails if storage is blocked or has no room for a copy. That record and the ones after it are
+/// left in place.
 pub fn clear_all(reason: QuarantineReason) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
-    // If there is not enough room, the rest still belongs to the learner before.
-    let is_own =
-        |key: &&String| !is_quarantined(key) && ![SETTINGS, LEARNER].contains(&key.as_str());
-    for key in storage.keys().iter().filter(is_own) {
-        match key.strip_prefix(LAB) {
-            Some(name) => _ = quarantine_stored_lab(name, reason)?,
-            // These belong to a lab.
-            None if lab_name(key).is_some() || is_part(key) => continue,
-            None => {
-                _ = storage.quarantine_text(key, &storage.read(key)?.unwrap_or_default(), reason)?
-            }
-        }
-        remove_with_parts(&storage, key)?;
-    }
-    storage
+    for key in storage
         .keys()
-        .iter()
-        .filter(is_own)
-        .try_for_each(|key| storage.remove(key))
+        .into_iter()
+        .filter(|key| is_learner_work(key))
+    {
+        if let Some(name) = key.strip_prefix(LAB_PREFIX) {
+            back_up_stored_lab(name, reason)?;
+        } else if lab_name(&key).is_some() || is_chunk_key(&key) {
+            // The lab's recovery copy may still need this record, so it's removed below.
+            continue;
+        } else {
+            let text = storage.read(&key)?.unwrap_or_default();
+            storage.save_recovery_copy(&key, &text, reason)?;
+        }
+        remove_with_chunks(&storage, &key)?;
+    }
+
+    for key in storage
+        .keys()
+        .into_iter()
+        .filter(|key| is_learner_work(key))
+    {
+        storage.remove(&key)?;
+    }
+    Ok(())
 }
 
-/// Removes the chunks that neither a lab nor its undo record names. `undo_chunks` are those of the undo record.
-pub fn remove_other_chunks(
+/// Returns `true` for the keys that [`clear_all`] removes. The learner's ID isn't one of them, so
+/// any records that are left after a failure still belong to the previous learner.
+fn is_learner_work(key: &str) -> bool {
+    !is_recovery_key(key) && ![SETTINGS_KEY, LEARNER].contains(&key)
+}
+
+/// Removes a lab's stored chunks, except those that the lab uses and those in `undo_chunks`.
+pub fn remove_unused_chunks(
     storage: &BrowserStorage,
     address: LabAddress,
     lab: &Lab,
@@ -275,5 +286,5 @@ pub fn remove_other_chunks(
     let mut chunks = lab.save_parts(chunk_writer).chunks;
     chunks.extend(undo_chunks);
     chunk_writer.retain(&chunks);
-    Parts::of_log(storage, &address.name()).keep_only(&chunks);
+    ChunkStore::for_lab(storage, &address.name()).retain(&chunks);
 }

@@ -1,55 +1,61 @@
-//! Saves work between visits, in browser storage and in exported files. `docs/saving.md` describes this for users.
+//! Saves work between visits, in browser storage and in exported files. `docs/saving.md` describes
+//! this for users.
 //!
-//! Each kind of data has its own record under a versioned key ([`keys`] lists them). A lab has three records: the lab
-//! itself, its terminal output ("screens") and its undo history. Data that only grows is split into [`parts`] that are
-//! written once, so the cost of a save doesn't depend on how many commands have run. The exception is the current
-//! attempt at a lesson, which is always written in full.
+//! Each kind of data has its own record under a versioned key (`keys.rs` lists them). A lab has
+//! three records: the lab itself, its terminal output ("screens"), and its undo history. Data that
+//! only grows is split into chunks that are written once, so the cost of a save doesn't depend on
+//! how many commands have run. The exception is the current attempt at a lesson, which is always
+//! written in full.
 //!
-//! A save either succeeds completely or leaves the storage unchanged, so the last saved lab always opens. [`saver`]
-//! decides when to write, [`eviction`] frees space when the storage is full, and [`quarantine`] keeps records that
-//! can't be read or are about to be replaced. Anything that the browser won't store stays in memory ([`unsaved`] and
-//! [`shelf`]), and the browser asks for confirmation before the page closes.
+//! [`open_lab()`] restores a lab, and the component that [`saving()`] renders saves it after every
+//! input. All access to local storage goes through [`BrowserStorage`].
+//!
+//! A save either succeeds completely or leaves storage unchanged, so the last saved lab always
+//! opens. `saver.rs` decides when to write, `eviction.rs` frees space when storage is full, and
+//! `recovery.rs` keeps copies of records that can't be read or are about to be replaced. Anything
+//! that the browser won't store stays in memory (`unsaved.rs` and `fallback_store.rs`), and the
+//! browser asks for confirmation before the page closes.
 
 mod attempts;
 mod browser_storage;
+mod chunks;
+mod custom_lessons;
 mod draft;
 mod eviction;
+mod exam_session;
 mod export;
+mod fallback_store;
 mod format;
 mod import;
 mod keys;
 mod lab_record;
 mod open_lab;
-mod own;
-mod parts;
 mod progress;
-mod quarantine;
+mod recovery;
 mod saver;
 mod saving;
 mod screens;
 mod settings;
-mod shelf;
-mod sitting;
 mod undo;
 mod unsaved;
 
 pub use attempts::attempts;
 pub use browser_storage::{BrowserStorage, StorageError, close, erase};
+pub use custom_lessons::{address_of, all_own, exam_of, keep_handout, own, remove_own};
 pub use draft::{TaskStart, read_draft, remove_draft, save_draft, save_task_start};
+pub use exam_session::Sitting;
 pub use export::{READABLE, everything_file, lab_file, with_attempts};
+pub use fallback_store::in_memory;
 pub use import::{Contents, import, read_file};
 pub use keys::{LEARNER, PLATFORM, PROGRESS, lab_key, screens_key, undo_key};
 pub(super) use lab_record::complete_file;
 pub use lab_record::{clear_all, clear_lab, save_lab};
 pub(super) use open_lab::was_used;
 pub use open_lab::{OpenedLab, OpenedRecord, is_stored, open_lab, open_next};
-pub use own::{address_of, all_own, exam_of, keep_handout, own, remove_own};
 pub use progress::{Attempt, LessonRecord, ProgressBook, read_progress, save_progress};
-pub use quarantine::{QuarantineReason, Quarantined};
+pub use recovery::{QuarantineReason, Quarantined};
 pub use saving::{follow_saves, hand_over, save_now, saving, use_unload_question};
 pub use screens::{save_screens, screens_text};
 pub use settings::{save_settings, settings};
-pub use shelf::in_memory;
-pub use sitting::Sitting;
 pub use undo::save_undo;
 pub use unsaved::drop_unsaved;

@@ -1,4 +1,4 @@
-//! Restores a saved lab, and quarantines any record that can't be used.
+//! Restores a saved lab, and turns any record that can't be used into a recovery copy.
 //!
 //! An undo history that is older than its lab is ignored, because undoing would skip commands.
 
@@ -7,13 +7,13 @@ use std::{cell::RefCell, rc::Rc};
 use super::{
     BrowserStorage,
     attempts::attempts_in,
+    chunks::ChunkStore,
+    custom_lessons::own,
     keys::{lab_key, screens_key, undo_key},
     lab_record::stored_head,
-    own::own,
-    parts::Parts,
     progress::read_progress,
-    quarantine::quarantine_record,
-    screens::{read_screens, screens_of},
+    recovery::set_aside_unreadable,
+    screens::{read_screens, screens_from_tree},
     unsaved::unsaved_lab,
 };
 use crate::{
@@ -23,105 +23,109 @@ use crate::{
     web::{addresses::LabAddress, browser, deferred, state::ScreenHistory},
 };
 
-/// A lab as it was left, or a new one.
+/// A restored or newly created lab, with everything that the lab page needs to show and save it.
 pub struct OpenedLab {
-    /// The lab.
+    /// The lab, which is already recording its attempt.
     pub lab: Lab,
-    /// The screens of its terminals.
+    /// Each terminal's restored output. A terminal that isn't listed starts out empty.
     pub screens: Vec<(TerminalId, Screen)>,
-    /// What was saved beside the screens.
+    /// The data that lets undo and redo restore the screens.
     pub left: ScreenHistory,
-    /// What to tell the learner.
+    /// Problems to report to the learner, such as a record that couldn't be read.
     pub warnings: Vec<String>,
-    /// Its record.
+    /// The state of the lab's stored record, to pass to [`saving()`](super::saving()).
     pub record: OpenedRecord,
 }
 
-/// What this page knows of the record of a lab that it has opened.
+/// The state of a lab's stored record at the time the lab was opened.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct OpenedRecord {
-    /// It may be written.
+    /// Whether the lab may be saved. This is `false` if the lab is too large to store, or if saving
+    /// would overwrite data that has no recovery copy.
     pub may_save: bool,
-    /// Its head; `None` where there was none, or none that could be read.
-    pub known: Option<Rc<str>>,
-    /// It has to be written even without an input.
+    /// The stored head record, which is used to detect writes from other tabs. This is `None` if
+    /// there was no readable record.
+    pub last_seen_head: Option<Rc<str>>,
+    /// Whether the lab has to be saved even if the learner enters nothing.
     pub is_outdated: bool,
 }
 
 thread_local! {
-    /// A saved lab that is opened next at its address.
+    /// The lab that was passed to [`open_next`].
     static NEXT: RefCell<Option<(LabAddress, SavedLab)>> = const { RefCell::new(None) };
 }
 
-/// Has a lab opened next at its address although the browser does not store it.
+/// Makes the next [`open_lab()`] call for `address` open `lab`. Use this for a lab that couldn't be
+/// stored.
 pub fn open_next(address: LabAddress, lab: SavedLab) {
     NEXT.set(Some((address, lab)));
 }
 
-/// Returns true if something is left of a lab: stored, or in memory.
+/// Returns `true` if the lab has earlier state to restore, either in storage or in memory.
 pub fn was_used(address: LabAddress) -> bool {
     is_stored(address) || unsaved_lab(address).is_some()
 }
 
-/// Returns true if something is stored of a lab.
+/// Returns `true` if storage has any of the lab's records: its head, screens, or undo history.
 pub fn is_stored(address: LabAddress) -> bool {
     let keys = [lab_key(address), screens_key(address), undo_key(address)];
     BrowserStorage::open().is_ok_and(|storage| keys.iter().any(|key| storage.read(key) != Ok(None)))
 }
 
-/// Opens the lab of an address as it was left, with its lesson. If there is none, or it cannot be read, the lab is new.
-/// A lab that [`was_used`] must wait until all parts of the program have come. The browser must have the task of an
-/// address that names one.
+/// Restores the lab at `address`, or creates a new one if there's no readable saved lab.
+///
+/// For a lab that has saved state, call this only after every program has loaded. For a task or
+/// custom lesson, the lesson must already be stored in this browser.
 pub fn open_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> OpenedLab {
     if let Some(saved_labs) = deferred::saved_labs() {
         return (saved_labs.restore)(address, lesson);
     }
-    // Another tab may have just saved this lab. Reading it without its programs would report it as damaged.
-    OpenedLab::new(address, Lab::new(start(address), lesson))
+
+    // Don't look in storage. Another tab may have just saved this lab, and reading it before its
+    // programs have loaded would report it as corrupted.
+    OpenedLab::new(address, Lab::new(new_start(address), lesson))
 }
 
-fn start(address: LabAddress) -> Start {
+/// Returns a [`Start`] with a random seed and the current date.
+fn new_start(address: LabAddress) -> Start {
     address
         .start(browser::seed())
         .on(browser::now_millis() / 1_000)
 }
 
-/// Returns a new lab.
-fn at_start(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
-    let start = start(address);
-    match own(address) {
-        Some(own) => Lab::of_own(
-            Start {
-                exam: start.exam,
-                ..own.start(start.seed)
-            }
-            .on(browser::now_millis() / 1_000),
-            own,
-        ),
-        None => Lab::new(start, lesson),
-    }
+fn new_lab(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Lab {
+    let start = new_start(address);
+    let Some(custom_lesson) = own(address) else {
+        return Lab::new(start, lesson);
+    };
+
+    let start = Start {
+        exam: start.exam,
+        ..custom_lesson.start(start.seed)
+    };
+    Lab::of_own(start.on(browser::now_millis() / 1_000), custom_lesson)
 }
 
-/// Opens a saved lab, and goes on with the attempt that has led to it.
-fn resumed(lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
-    let mut lab = lab.open(lesson);
-    lab.record_after(
-        attempts_in(&lab)
-            .into_iter()
-            .map(|dated| dated.attempt)
-            .collect(),
-    );
+/// Opens a saved lab and continues recording the attempt that led to it.
+fn resume(saved_lab: SavedLab, lesson: Option<Rc<Lesson>>) -> Lab {
+    let mut lab = saved_lab.open(lesson);
+    let attempts = attempts_in(&lab)
+        .into_iter()
+        .map(|dated| dated.attempt)
+        .collect();
+    lab.record_after(attempts);
     lab
 }
 
 impl OpenedLab {
     fn new(address: LabAddress, mut lab: Lab) -> Self {
         lab.record_from_start();
+        let (_, progress_warning) = read_progress();
         Self {
             lab,
             screens: Vec::new(),
             left: ScreenHistory::default(),
-            warnings: read_progress().1.into_iter().collect(),
+            warnings: progress_warning.into_iter().collect(),
             record: OpenedRecord {
                 may_save: address.is_stored(),
                 ..OpenedRecord::default()
@@ -129,36 +133,45 @@ impl OpenedLab {
         }
     }
 
-    /// Opens the lab of an address as it was left.
+    /// Opens the lab at `address` from the first source that has it: an unsaved lab in memory, the
+    /// lab passed to [`open_next`], or storage. If none does, the lab is new.
     pub fn restore(address: LabAddress, lesson: Option<Rc<Lesson>>) -> Self {
-        let mut opened = Self::new(address, at_start(address, lesson.clone()));
-        let screens = opened
-            .lab
-            .own()
-            .and_then(|own| screens_of(own.screens()?, |_| None).ok());
-        opened.screens = screens.map(|(screens, _)| screens).unwrap_or_default();
-        // Otherwise a reload would begin another attempt.
+        let mut opened = Self::new(address, new_lab(address, lesson.clone()));
+        // A task can start with output already on screen.
+        if let Some(custom_lesson) = opened.lab.own()
+            && let Some(tree) = custom_lesson.screens()
+            && let Ok((screens, _)) = screens_from_tree(tree, |_| None)
+        {
+            opened.screens = screens;
+        }
+        // Save a new exam right away, or reloading the page would start another attempt.
         opened.record.is_outdated = address.exam().is_some() && !is_stored(address);
         opened.read(address, lesson.clone());
-        if let Some((_, lab)) =
-            NEXT.with_borrow_mut(|next| next.take_if(|(next, _)| *next == address))
-        {
-            (opened.lab, opened.screens, opened.left) =
-                (resumed(lab, lesson), Vec::new(), ScreenHistory::default());
-            // There was no room for a copy of the stored lab.
+
+        let next = NEXT.with_borrow_mut(|next| next.take_if(|(target, _)| *target == address));
+        if let Some((_, saved_lab)) = next {
+            opened.lab = resume(saved_lab, lesson);
+            opened.screens = Vec::new();
+            opened.left = ScreenHistory::default();
+            // If a lab is still stored here, there was no room for its recovery copy.
             opened.record.may_save &= !is_stored(address);
         }
-        let mut known = stored_head(address).ok().flatten();
+
+        let mut last_seen_head = stored_head(address).ok().flatten();
         if let Some(unsaved) = unsaved_lab(address) {
-            (opened.lab, opened.screens, opened.left) =
-                (unsaved.lab, unsaved.screens, ScreenHistory::default());
-            known = unsaved.known;
+            opened.lab = unsaved.lab;
+            opened.screens = unsaved.screens;
+            opened.left = ScreenHistory::default();
+            last_seen_head = unsaved.last_seen_head;
         }
+
         if let Some(notice) = opened.lab.take_mask_notice() {
             opened.warnings.push(notice);
             opened.record.is_outdated = true;
         }
-        opened.record.known = known.filter(|_| opened.record.may_save).map(Into::into);
+        if opened.record.may_save {
+            opened.record.last_seen_head = last_seen_head.map(Into::into);
+        }
         opened
     }
 
@@ -166,8 +179,8 @@ impl OpenedLab {
         let Ok(storage) = BrowserStorage::open() else {
             return;
         };
-        let log = Parts::of_log(&storage, &address.name());
-        let mut chunks = ChunkReader::new(|key| log.read(key));
+        let chunk_store = ChunkStore::for_lab(&storage, &address.name());
+        let mut chunks = ChunkReader::new(|key| chunk_store.read(key));
         self.read_lab(&storage, address, lesson, &mut chunks);
         self.read_screens(&storage, address);
         self.read_undo(&storage, address, &mut chunks);
@@ -186,19 +199,21 @@ impl OpenedLab {
         };
         match SavedLab::read_parts(&text, chunks) {
             Ok(lab) if address.owns(lab.start()) => {
-                (self.lab, self.screens) = (resumed(lab, lesson), Vec::new())
+                self.lab = resume(lab, lesson);
+                self.screens = Vec::new();
             }
-            Ok(_) => self.quarantine(
+            Ok(_) => self.set_aside(
                 storage,
                 &key,
                 "the saved lab",
                 "it belongs to a different lesson or scenario",
             ),
-            Err(error) => self.quarantine(storage, &key, "the saved lab", &error.to_string()),
+            Err(error) => self.set_aside(storage, &key, "the saved lab", &error.to_string()),
         }
     }
 
-    /// Output without its lab would show what never happened in the new lab, so it goes into quarantine, too.
+    /// Restores the terminal output. Output whose lab is missing becomes a recovery copy, because
+    /// it would show commands that never ran in the new lab.
     fn read_screens(&mut self, storage: &BrowserStorage, address: LabAddress) {
         let key = screens_key(address);
         let Ok(Some(text)) = storage.read(&key) else {
@@ -210,16 +225,17 @@ impl OpenedLab {
                 .is_ok_and(|lab| lab.is_some())
         };
         match read_screens(storage, &address.name(), &text) {
-            Ok((screens, left)) if has_lab() && self.record.may_save => {
-                (self.screens, self.left) = (screens, left)
+            Ok((screens, history)) if has_lab() && self.record.may_save => {
+                self.screens = screens;
+                self.left = history;
             }
-            Ok(_) => self.quarantine(
+            Ok(_) => self.set_aside(
                 storage,
                 &key,
                 "the saved terminal output",
                 "the lab it belongs to is missing",
             ),
-            Err(why) => self.quarantine(storage, &key, "the saved terminal output", &why),
+            Err(cause) => self.set_aside(storage, &key, "the saved terminal output", &cause),
         }
     }
 
@@ -234,13 +250,15 @@ impl OpenedLab {
             return;
         };
         if let Err(error) = self.lab.load_undo_parts(&text, chunks) {
-            self.quarantine(storage, &key, "this lab's undo history", &error.to_string());
+            self.set_aside(storage, &key, "this lab's undo history", &error.to_string());
         }
     }
 
-    fn quarantine(&mut self, storage: &BrowserStorage, key: &str, what: &str, why: &str) {
-        let (warning, is_free) = quarantine_record(storage, key, what, why);
+    /// Moves an unusable record to a recovery copy and warns the learner. If the record can't be
+    /// moved, saving is disabled so that it isn't overwritten.
+    fn set_aside(&mut self, storage: &BrowserStorage, key: &str, description: &str, cause: &str) {
+        let (warning, was_moved) = set_aside_unreadable(storage, key, description, cause);
         self.warnings.push(warning);
-        self.record.may_save &= is_free;
+        self.record.may_save &= was_moved;
     }
 }

@@ -1,4 +1,6 @@
-//! Stores progress in all lessons. The record is small and important, so entries are only ever added.
+//! Stores the learner's progress in all lessons.
+//!
+//! The record is small and important, so entries are only ever added.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,195 +12,191 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
-    eviction::write_important,
-    format::{FORMAT, check_format, damaged},
+    eviction::write_with_eviction,
+    format::{FORMAT, check_format, corrupted_message},
     keys::PROGRESS,
-    quarantine::quarantine_record,
+    recovery::set_aside_unreadable,
 };
 use crate::{course::Counter, lab::Lab, web::addresses::LabAddress};
 
-/// Progress in all lessons.
+/// The learner's progress in every lesson and drill, keyed by ID.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProgressBook {
     format: u32,
     lessons: BTreeMap<String, LessonRecord>,
 }
 
-/// Progress in one lesson, over all attempts.
+/// The learner's progress in one lesson, combined across all attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LessonRecord {
-    /// Every step that is not optional was reached in one attempt.
+    /// Whether any single attempt completed all of the required steps.
     pub complete: bool,
-    /// Ids of the steps that were reached.
+    /// The IDs of the steps that were completed in any attempt.
     pub done: BTreeSet<String>,
-    /// The last complete attempt. Records of versions before it have none.
+    /// The most recent completed attempt. Older saved data may lack this even if `complete` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<Attempt>,
 }
 
-/// What a complete attempt took.
+/// Statistics for a completed attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
-    /// Its number among all complete attempts, from 1.
+    /// The attempt's position among completed attempts at all lessons, starting at 1.
     pub number: usize,
-    /// Lab time, in milliseconds.
+    /// The simulated time that the attempt took, in milliseconds.
     pub millis: usize,
-    /// Commands that the learner entered.
+    /// The number of commands that the learner entered.
     pub commands: usize,
-    /// Hints that were asked for.
+    /// The number of hints that the learner requested.
     pub hints: usize,
-    /// Lines of the solution were typed for the learner.
+    /// Whether **Show me** typed any part of the solution.
     pub shown: bool,
 }
 
 impl Attempt {
-    /// Returns the attempt that a complete lab holds.
-    fn of(lab: &Lab, number: usize) -> Self {
-        let of = |counter| lab.tally().of(counter);
+    fn from_lab(lab: &Lab, number: usize) -> Self {
+        let count = |counter| lab.tally().of(counter);
         let shown = lab
             .steps()
             .iter()
-            .any(|(step, _)| of(Counter::Shown(&step.id)) > 0);
-        let (millis, commands, hints) = (
-            of(Counter::Millis),
-            of(Counter::Commands),
-            of(Counter::Hints),
-        );
+            .any(|(step, _)| count(Counter::Shown(&step.id)) > 0);
         Self {
             number,
-            millis,
-            commands,
-            hints,
+            millis: count(Counter::Millis),
+            commands: count(Counter::Commands),
+            hints: count(Counter::Hints),
             shown,
         }
     }
 }
 
 impl ProgressBook {
-    /// Returns the progress in a lesson or a drill.
+    /// Returns the progress in a lesson or drill, which is empty if it hasn't been started.
     pub fn lesson(&self, id: &str) -> LessonRecord {
         self.lessons.get(id).cloned().unwrap_or_default()
     }
 
-    /// Adds what was reached in a lab. Returns true when that was new.
+    /// Merges in a lab's progress. Returns `true` if anything changed.
     fn add_lab(&mut self, lab: &Lab) -> bool {
-        let (Some(lesson), Some(progress)) = (lab.lesson(), lab.progress()) else {
+        let Some(lesson) = lab.lesson() else {
             return false;
         };
-        let last = self
+        let Some(progress) = lab.progress() else {
+            return false;
+        };
+        let latest_number = self
             .results()
             .next()
             .map_or(0, |(_, attempt)| attempt.number);
+
         let record = self.lessons.entry(lesson.id.clone()).or_default();
         let before = record.clone();
         record.done.extend(progress.done().iter().cloned());
         if lab.is_complete() {
             record.complete = true;
-            // The same attempt is saved again and again.
-            let same = before.result.as_ref().map_or(0, |attempt| attempt.number);
-            let is_same = before.result == Some(Attempt::of(lab, same));
-            record.result = Some(Attempt::of(lab, if is_same { same } else { last + 1 }));
+            // A completed lab is saved repeatedly, and must keep its number unless it has changed.
+            let saved_number = before.result.as_ref().map_or(0, |attempt| attempt.number);
+            let mut attempt = Attempt::from_lab(lab, saved_number);
+            if before.result.as_ref() != Some(&attempt) {
+                attempt.number = latest_number + 1;
+            }
+            record.result = Some(attempt);
         }
         *record != before
     }
 
-    /// Returns the complete attempts with the ids of their lessons and drills, the latest first.
+    /// Returns each lesson's or drill's ID and its latest completed attempt, newest first.
     pub fn results(&self) -> impl Iterator<Item = (&str, &Attempt)> {
-        let all = || {
+        let all_results = || {
             self.lessons
                 .iter()
                 .filter_map(|(id, record)| Some((id.as_str(), record.result.as_ref()?)))
         };
-        let mut before = usize::MAX;
-        // There are few, so no sort is worth its code.
+
+        // There are only a few results, so repeated scans beat adding a sort to the download.
+        let mut previous_number = usize::MAX;
         iter::from_fn(move || {
-            let earlier = all().filter(|(_, attempt)| attempt.number < before);
-            let latest = earlier.max_by_key(|(_, attempt)| attempt.number)?;
-            before = latest.1.number;
+            let latest = all_results()
+                .filter(|(_, attempt)| attempt.number < previous_number)
+                .max_by_key(|(_, attempt)| attempt.number)?;
+            previous_number = latest.1.number;
             Some(latest)
         })
     }
 
-    /// Adds the progress of another book.
-    fn add_book(&mut self, other: Self) {
-        for (id, more) in other.lessons {
+    /// Merges in `other`. If both have a result for a lesson, the existing result is kept.
+    fn merge(&mut self, other: Self) {
+        for (id, other_record) in other.lessons {
             let record = self.lessons.entry(id).or_default();
-            record.done.extend(more.done);
-            record.complete |= more.complete;
-            record.result = record.result.take().or(more.result);
+            record.done.extend(other_record.done);
+            record.complete |= other_record.complete;
+            record.result = record.result.take().or(other_record.result);
         }
     }
 }
 
-/// Reads the progress in all lessons, with a warning where that went wrong.
+/// Reads the stored progress. If it can't be read, this returns empty progress and a warning.
+///
+/// A corrupted record is moved to a recovery copy.
 pub fn read_progress() -> (ProgressBook, Option<String>) {
-    let Ok(storage) = BrowserStorage::open() else {
-        return (
-            ProgressBook::default(),
-            Some(StorageError::Blocked.warning()),
-        );
-    };
-    match storage
-        .read(PROGRESS)
-        .map(|text| text.map(|text| parse_progress(&text)))
-    {
-        Ok(None) => (ProgressBook::default(), None),
-        Ok(Some(Ok(book))) => (book, None),
-        Ok(Some(Err(why))) => {
-            let what = "your lesson progress";
-            (
-                ProgressBook::default(),
-                Some(quarantine_record(&storage, PROGRESS, what, &why).0),
-            )
-        }
-        Err(error) => (ProgressBook::default(), Some(error.warning())),
+    match try_read_progress() {
+        Ok(book) => (book, None),
+        Err(warning) => (ProgressBook::default(), Some(warning)),
     }
 }
 
-/// Adds what was reached in a lab to the record, which another tab may have changed.
+fn try_read_progress() -> Result<ProgressBook, String> {
+    let storage = BrowserStorage::open().map_err(StorageError::warning)?;
+    let Some(text) = storage.read(PROGRESS).map_err(StorageError::warning)? else {
+        return Ok(ProgressBook::default());
+    };
+    parse_progress(&text).map_err(|cause| {
+        let (warning, _) = set_aside_unreadable(&storage, PROGRESS, "your lesson progress", &cause);
+        warning
+    })
+}
+
+/// Merges a lab's progress into the stored record, which is read again first because another tab
+/// may have changed it.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room, or where an unreadable record could not be quarantined.
+///
+/// Fails if storage is blocked or full, or if the stored record is unreadable and there's no room
+/// for a recovery copy.
 pub fn save_progress(address: LabAddress, lab: &Lab) -> Result<(), StorageError> {
     let storage = BrowserStorage::open()?;
     let (mut book, warning) = read_progress();
     if !book.add_lab(lab) {
         return Ok(());
     }
-    write_important(&storage, address, &mut || {
+    write_with_eviction(&storage, address, &mut || {
         write_progress(&storage, book.clone(), warning.is_some())
     })
 }
 
-/// Adds progress from a file to the record.
-///
-/// # Errors
-/// [`StorageError`], as [`save_progress`].
-pub fn add_progress(storage: &BrowserStorage, more: ProgressBook) -> Result<(), StorageError> {
+/// Merges imported progress into the stored record.
+pub fn add_progress(storage: &BrowserStorage, imported: ProgressBook) -> Result<(), StorageError> {
     let (mut book, warning) = read_progress();
-    book.add_book(more);
+    book.merge(imported);
     write_progress(storage, book, warning.is_some())
 }
 
-/// Writes the record. With a warning, the old record was unreadable; if it is still there, it is not overwritten.
+/// Writes the progress record, unless that would overwrite one that couldn't be read.
 fn write_progress(
     storage: &BrowserStorage,
     mut book: ProgressBook,
-    has_warning: bool,
+    read_failed: bool,
 ) -> Result<(), StorageError> {
-    if has_warning && storage.read(PROGRESS)?.is_some() {
+    if read_failed && storage.read(PROGRESS)?.is_some() {
         return Err(StorageError::Full);
     }
     book.format = FORMAT;
     storage.write(PROGRESS, &saved::write(&book))
 }
 
-/// Reads a record of progress.
-///
-/// # Errors
-/// Why it cannot be read.
+/// Parses a progress record. The error is a message for the learner.
 pub fn parse_progress(text: &str) -> Result<ProgressBook, String> {
-    let tree = saved::parse(text).map_err(damaged)?;
+    let tree = saved::parse(text).map_err(corrupted_message)?;
     check_format(&tree, FORMAT)?;
-    saved::read_tree(&tree).map_err(damaged)
+    saved::read_tree(&tree).map_err(corrupted_message)
 }

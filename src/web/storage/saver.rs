@@ -1,23 +1,22 @@
-//! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are handled in
-//! [`saving`](super::saving).
+//! Decides when to write a lab and whether this tab is allowed to. Browser events and timers are
+//! handled in [`saving`](mod@super::saving).
 //!
-//! Attempts, progress and the lab are written immediately, with progress ahead of the lab. Screens, undo history and
-//! large labs are written 300 ms after the input, or as soon as the page is hidden or closed. The first save also asks
-//! the browser to make the storage persistent.
+//! Attempts, progress, and the lab are written immediately, with progress ahead of the lab.
+//! Screens, undo history, and large labs are written 300 ms after the input, or as soon as the page
+//! is hidden or closed. The first save also asks the browser to make storage persistent.
 //!
-//! A tab may write a lab's records only if it was the last tab to read or write them. If another tab has changed them,
-//! this tab stops saving and asks the learner which version to keep. Work that exists only in the other version is
-//! quarantined, and so is this tab's unsaved work if the learner leaves without choosing.
+//! A tab may write a lab's records only if it was the last tab to read or write them. If another
+//! tab has changed them, this tab stops saving and asks the learner which version to keep. Work
+//! that exists only in the other version gets a recovery copy, and so does this tab's unsaved work
+//! if the learner leaves without choosing.
 
 use std::rc::Rc;
 
 use super::{
     BrowserStorage, OpenedRecord, QuarantineReason, StorageError,
     attempts::save_attempts,
-    browser_storage::ask_to_persist,
-    lab_record::{
-        quarantine_lab, quarantine_stored_lab, remove_other_chunks, save_lab, stored_head,
-    },
+    browser_storage::request_persistence,
+    lab_record::{back_up_lab, back_up_stored_lab, remove_unused_chunks, save_lab, stored_head},
     progress::save_progress,
     screens::save_screens,
     undo::{save_undo, stored_undo_chunks},
@@ -28,297 +27,334 @@ use crate::{
     web::state::{Action, LabHandle},
 };
 
-/// Bytes from which a lab is too large to be written while the learner waits for an answer.
-const LARGE: usize = 200_000;
+/// A lab whose head record is larger than this is written on a timer, so that saving doesn't delay
+/// a command's output.
+const LARGE_HEAD_BYTES: usize = 200_000;
 
-const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the other tab's work, so your work in this \
-    tab still isn't being saved. Export this lab from Settings, or free up storage for this site and try again.";
+const NO_ROOM_FOR_BOTH: &str = "There isn't enough space to keep a copy of the other tab's work, \
+    so your work in this tab still isn't being saved. Export this lab from Settings, or free up \
+    storage for this site and try again.";
 
-const ERASED: &str = "Another tab erased or replaced this lab's saved data, so your work in this tab is no longer \
-    being saved. To keep your work, export this lab from Settings and then import the file.";
+const ERASED: &str = "Another tab erased or replaced this lab's saved data, so your work in this \
+    tab is no longer being saved. To keep your work, export this lab from Settings and then import \
+    the file.";
 
-/// Who may write the records of a lab.
+/// Which browser tab may write a lab's records.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TabOwnership {
-    /// This tab.
-    Own,
-    /// Another tab, which has written last.
+    ThisTab,
+    /// Another tab has written the lab since this tab last did.
     OtherTab,
-    /// No tab: an unreadable record is under its key.
-    Unreadable,
-    /// No tab: another tab has erased the record, and it must not be written again.
+    /// No tab may write, because [`OpenedRecord::may_save`] was `false`.
+    ReadOnly,
+    /// Another tab has erased the lab, so this tab must not write it back.
     Erased,
 }
 
-/// What is saved of a lab, and what still has to be.
+/// Tracks what has been saved for the open lab, and writes what hasn't.
+///
+/// Methods that return [`Action`]s leave it to the caller to dispatch them. They're messages for
+/// the learner, such as a warning that storage is full.
 pub struct Saver {
     handle: LabHandle,
     ownership: TabOwnership,
-    /// The head of the lab's record as this tab last read or wrote it.
-    known: Option<String>,
+    /// The lab's head record as this tab last read or wrote it.
+    last_seen_head: Option<String>,
     chunk_writer: ChunkWriter,
-    /// The attempts as they were written last.
-    attempts: Vec<Rc<Attempt>>,
+    /// The lab's attempts as of the last write.
+    saved_attempts: Vec<Rc<Attempt>>,
+    /// The model's takeover count at the last save.
     takeovers: u64,
-    /// The learner was told that the browser stores nothing.
-    told: bool,
-    /// The last attempt to write the lab failed.
-    has_failed: bool,
-    /// The lab still has to be written.
-    lab_due: bool,
-    /// Output and undo still have to be written.
-    rest_due: bool,
-    /// No record has the present state of the lab.
-    unsaved: bool,
-    /// The present state was handed to an import as an unsaved lab.
-    handed_over: bool,
+    /// Whether the learner has been warned that saving isn't working.
+    has_warned: bool,
+    /// Whether the most recent write of the lab failed.
+    last_write_failed: bool,
+    /// Whether the lab's record needs to be written.
+    is_lab_dirty: bool,
+    /// Whether the screens and undo history need to be written.
+    is_history_dirty: bool,
+    /// Whether the current state is in neither the lab's record nor a recovery copy.
+    has_unsaved_work: bool,
+    /// Whether [`Saver::prepare_for_import`] put the current state among the unsaved labs.
+    is_held_for_import: bool,
 }
 
 impl Saver {
-    /// Returns the saver of a lab that was opened.
     pub fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
-        let unsaved = record.is_outdated || unsaved_lab(handle.address()).is_some();
+        let needs_save = record.is_outdated || unsaved_lab(handle.address()).is_some();
         Self {
             handle: handle.clone(),
             ownership: if record.may_save {
-                TabOwnership::Own
+                TabOwnership::ThisTab
             } else {
-                TabOwnership::Unreadable
+                TabOwnership::ReadOnly
             },
-            known: record.known.as_deref().map(str::to_owned),
+            last_seen_head: record.last_seen_head.as_deref().map(str::to_owned),
             chunk_writer: ChunkWriter::default(),
-            attempts: Vec::new(),
+            saved_attempts: Vec::new(),
             takeovers: 0,
-            told: false,
-            has_failed: false,
-            lab_due: unsaved,
-            rest_due: unsaved,
-            unsaved,
-            handed_over: false,
+            has_warned: false,
+            last_write_failed: false,
+            is_lab_dirty: needs_save,
+            is_history_dirty: needs_save,
+            has_unsaved_work: needs_save,
+            is_held_for_import: false,
         }
     }
 
-    /// Returns the handle of the lab as it is.
+    /// Returns the most recent handle that the saver was given.
     pub fn handle(&self) -> &LabHandle {
         &self.handle
     }
 
-    /// Returns true while output and undo have to be written later.
-    pub fn has_late_writes(&self) -> bool {
-        self.rest_due
+    /// Returns `true` if there are writes waiting for [`Saver::flush`].
+    pub fn has_deferred_writes(&self) -> bool {
+        self.is_history_dirty
     }
 
-    /// Saves what the last input has changed. Returns what to tell the learner.
+    /// Performs the immediate writes for the latest change, leaving the rest to [`Saver::flush`].
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
-        let takes_over =
-            std::mem::replace(&mut self.takeovers, model.takeovers()) != model.takeovers();
-        if model.inputs() == 0 && !takes_over {
-            // Another tab may have written before this part of the program had come.
+        let wants_takeover = self.takeovers != model.takeovers();
+        self.takeovers = model.takeovers();
+        if model.inputs() == 0 && !wants_takeover {
+            // There's nothing to save yet, but another tab may have written the lab before this one
+            // started listening.
             return self.check_other_tab().into_iter().collect();
         }
-        (self.lab_due, self.rest_due, self.unsaved, self.handed_over) = (true, true, true, false);
-        let news = self.check_other_tab();
-        let erased = self.ownership == TabOwnership::Erased;
-        let failed = self.write_attempts();
-        let failed = if erased {
-            None
-        } else {
-            save_progress(handle.address(), model.lab())
-                .err()
-                .or(failed)
-        };
-        if let Some(news) = news {
-            return vec![news];
+
+        self.is_lab_dirty = true;
+        self.is_history_dirty = true;
+        self.has_unsaved_work = true;
+        self.is_held_for_import = false;
+
+        let conflict = self.check_other_tab();
+        let mut error = self.write_attempts();
+        if self.ownership != TabOwnership::Erased
+            && let Err(progress_error) = save_progress(handle.address(), model.lab())
+        {
+            error = Some(progress_error);
         }
-        // The note with the button stays: there may be room later.
-        if takes_over && !self.take_over() {
+        if let Some(conflict) = conflict {
+            return vec![conflict];
+        }
+
+        if wants_takeover && !self.take_over() {
+            // Offer the choice again, because there may be room later.
             return vec![Action::OtherTabTookOver, Action::Notify(NO_ROOM_FOR_BOTH)];
         }
-        let is_large = self.known.as_ref().is_some_and(|head| head.len() > LARGE);
+
+        let is_large = self
+            .last_seen_head
+            .as_ref()
+            .is_some_and(|head| head.len() > LARGE_HEAD_BYTES);
         let warning = if is_large { None } else { self.write_lab() };
         warning
-            .or_else(|| self.warn_once(failed))
+            .or_else(|| self.warn_once(error))
             .into_iter()
             .collect()
     }
 
-    /// Writes the attempts that have changed. They count also where another tab has the lab.
+    /// Writes the attempts that have changed, even if another tab owns the lab.
     fn write_attempts(&mut self) -> Option<StorageError> {
         let lab = self.handle.model().lab();
         if self.ownership == TabOwnership::Erased || lab.attempts().is_empty() {
             return None;
         }
-        let written = std::mem::replace(&mut self.attempts, lab.attempts().to_vec());
-        save_attempts(self.handle.address(), lab, &written).err()
+        let already_saved = std::mem::replace(&mut self.saved_attempts, lab.attempts().to_vec());
+        save_attempts(self.handle.address(), lab, &already_saved).err()
     }
 
-    /// Makes this tab the one that writes. What the other tab has written goes into quarantine. Returns false where
-    /// there is no room for that.
+    /// Takes ownership of the lab after making a recovery copy of the other tab's version. Returns
+    /// `false` if the copy couldn't be made.
     fn take_over(&mut self) -> bool {
         let address = self.handle.address();
-        let done = quarantine_stored_lab(&address.name(), QuarantineReason::Tabs).is_ok();
-        if done {
-            self.ownership = TabOwnership::Own;
-            self.known = stored_head(address).ok().flatten();
+        if back_up_stored_lab(&address.name(), QuarantineReason::Tabs).is_err() {
+            return false;
         }
-        done
+        self.ownership = TabOwnership::ThisTab;
+        self.last_seen_head = stored_head(address).ok().flatten();
+        true
     }
 
-    /// Writes the lab if this tab may. Called right after [`Saver::check_other_tab`]. Returns a warning.
+    /// Writes the lab if this tab owns it. Check for writes from other tabs before calling this.
     fn write_lab(&mut self) -> Option<Action> {
-        if self.ownership != TabOwnership::Own {
+        if self.ownership != TabOwnership::ThisTab {
             return None;
         }
-        let written = save_lab(
+
+        let result = save_lab(
             self.handle.address(),
             self.handle.model().lab(),
             &mut self.chunk_writer,
         );
-        let failed = written.as_ref().err().copied();
-        if let Ok(head) = written {
-            self.known = Some(head);
-            // Once saving has recovered, the next failure is news again.
-            self.told &= !self.has_failed;
-            self.lab_due = false;
-            self.mark_saved();
-            ask_to_persist();
+        match result {
+            Ok(head) => {
+                self.last_seen_head = Some(head);
+                if self.last_write_failed {
+                    // Saving has recovered, so the next failure deserves a new warning.
+                    self.has_warned = false;
+                }
+                self.last_write_failed = false;
+                self.is_lab_dirty = false;
+                self.mark_saved();
+                request_persistence();
+                None
+            }
+            Err(error) => {
+                self.last_write_failed = true;
+                self.warn_once(Some(error))
+            }
         }
-        self.has_failed = failed.is_some();
-        self.warn_once(failed)
     }
 
     fn mark_saved(&mut self) {
-        self.unsaved = false;
+        self.has_unsaved_work = false;
         drop_unsaved_lab(self.handle.address());
     }
 
-    fn warn_once(&mut self, failed: Option<StorageError>) -> Option<Action> {
-        failed
-            .filter(|_| !std::mem::replace(&mut self.told, true))
-            .map(|error| Action::Warn(error.warning()))
-    }
-
-    /// Compares the stored head with the one that this tab knows. The browser's message about another tab may come
-    /// later than an input. Returns what to tell the learner.
-    pub fn check_other_tab(&mut self) -> Option<Action> {
-        // A storage that cannot be read says nothing about another tab.
-        let stored = stored_head(self.handle.address()).ok()?;
-        self.compare(stored.as_deref())
-    }
-
-    /// Gives the lab up where the stored head was written or erased elsewhere. Returns what to tell the learner.
-    fn compare(&mut self, stored: Option<&str>) -> Option<Action> {
-        let (ownership, news) = match (self.ownership, stored) {
-            _ if stored == self.known.as_deref() => return None,
-            (TabOwnership::Own, Some(_)) => (TabOwnership::OtherTab, Action::OtherTabTookOver),
-            (TabOwnership::Own | TabOwnership::OtherTab, None) => {
-                (TabOwnership::Erased, Action::Warn(ERASED.to_owned()))
-            }
-            _ => return None,
-        };
-        self.ownership = ownership;
-        Some(news)
-    }
-
-    /// Writes everything that is late. Returns what to tell the learner.
-    pub fn flush(&mut self) -> Option<Action> {
-        if !self.lab_due && !self.rest_due {
+    fn warn_once(&mut self, error: Option<StorageError>) -> Option<Action> {
+        let error = error?;
+        if self.has_warned {
             return None;
         }
+        self.has_warned = true;
+        Some(Action::Warn(error.warning()))
+    }
+
+    /// Checks whether another tab has written or erased the lab, and gives up ownership if so.
+    ///
+    /// Saving calls this too, because the browser's `storage` event can arrive after an input.
+    pub fn check_other_tab(&mut self) -> Option<Action> {
+        // A read error isn't evidence of another tab.
+        let stored = stored_head(self.handle.address()).ok()?;
+        self.update_ownership(stored.as_deref())
+    }
+
+    /// Gives up ownership if the `stored` head isn't the one that this tab last saw.
+    fn update_ownership(&mut self, stored: Option<&str>) -> Option<Action> {
+        if stored == self.last_seen_head.as_deref() {
+            return None;
+        }
+        match (self.ownership, stored) {
+            (TabOwnership::ThisTab, Some(_)) => {
+                self.ownership = TabOwnership::OtherTab;
+                Some(Action::OtherTabTookOver)
+            }
+            (TabOwnership::ThisTab | TabOwnership::OtherTab, None) => {
+                self.ownership = TabOwnership::Erased;
+                Some(Action::Warn(ERASED.to_owned()))
+            }
+            _ => None,
+        }
+    }
+
+    /// Performs the deferred writes, and retries the lab if an earlier write failed.
+    pub fn flush(&mut self) -> Option<Action> {
+        if !self.is_lab_dirty && !self.is_history_dirty {
+            return None;
+        }
+
         let stored = stored_head(self.handle.address());
-        let mut is_current = stored.as_ref().is_ok_and(|stored| *stored == self.known);
+        let mut is_current = stored
+            .as_ref()
+            .is_ok_and(|stored| *stored == self.last_seen_head);
         let mut message = None;
-        if self.lab_due {
-            message = stored
-                .ok()
-                .and_then(|stored| self.compare(stored.as_deref()));
+        if self.is_lab_dirty {
+            if let Ok(stored) = stored {
+                message = self.update_ownership(stored.as_deref());
+            }
             if message.is_none() {
                 self.write_attempts();
                 message = self.write_lab();
-                is_current |= !self.lab_due;
+                is_current |= !self.is_lab_dirty;
             }
         }
-        // Output and undo are useful only together with their lab.
-        if self.rest_due && !self.unsaved && is_current {
-            self.rest_due = false;
-            self.write_rest();
+
+        // Screens and undo history are useful only if they match the stored lab.
+        if self.is_history_dirty && !self.has_unsaved_work && is_current {
+            self.is_history_dirty = false;
+            self.write_screens_and_undo();
         }
         message
     }
 
-    /// Writes output and undo, and removes chunks that nothing names any more. No warning is shown if there is no room,
-    /// because these are the least important records.
-    fn write_rest(&mut self) {
+    /// Writes the screens and undo history, and removes unused chunks. These are the least
+    /// important records, so failures aren't reported.
+    fn write_screens_and_undo(&mut self) {
         let Ok(storage) = BrowserStorage::open() else {
             return;
         };
-        let (address, model) = (self.handle.address(), self.handle.model());
+        let address = self.handle.address();
+        let model = self.handle.model();
         _ = save_screens(&storage, address, &model.screens(), model.left());
-        // Without room, the chunks of the earlier undo record stay with it. Others go, so that there is room later.
-        let named = save_undo(&storage, address, model.lab(), &mut self.chunk_writer)
+
+        // If the new undo history doesn't fit, the stored one still needs its chunks. The others
+        // are removed either way, to make room for the next save.
+        let undo_chunks = save_undo(&storage, address, model.lab(), &mut self.chunk_writer)
             .ok()
             .or_else(|| stored_undo_chunks(&storage, address));
-        if let Some(chunks) = named {
-            remove_other_chunks(
+        if let Some(undo_chunks) = undo_chunks {
+            remove_unused_chunks(
                 &storage,
                 address,
                 model.lab(),
-                chunks,
+                undo_chunks,
                 &mut self.chunk_writer,
             );
         }
     }
 
-    /// Writes everything that is late, and puts into quarantine what only this tab has. Returns true when nothing would
-    /// be lost now.
-    pub fn leave(&mut self) -> bool {
+    /// Flushes, and makes a recovery copy of any unsaved work if another tab owns the lab. Returns
+    /// `true` if the learner can now leave without losing work.
+    pub fn prepare_to_leave(&mut self) -> bool {
         _ = self.flush();
-        if self.unsaved && self.ownership == TabOwnership::OtherTab && self.quarantine() {
+        if self.has_unsaved_work
+            && self.ownership == TabOwnership::OtherTab
+            && self.back_up().is_ok()
+        {
             self.mark_saved();
         }
-        !self.unsaved
+        !self.has_unsaved_work
     }
 
-    /// Puts what only this tab has into quarantine. Returns true if there was room.
-    fn quarantine(&self) -> bool {
+    /// Makes a recovery copy of this tab's version of the lab.
+    fn back_up(&self) -> Result<(), StorageError> {
         let model = self.handle.model();
-        quarantine_lab(
+        back_up_lab(
             self.handle.address(),
             model.lab(),
             &model.screens(),
             QuarantineReason::Tabs,
         )
-        .is_ok()
     }
 
-    /// Hands what no record has to an import, which treats it as any unsaved lab: it goes into quarantine where another
-    /// lab takes its place.
-    pub fn hand_over(&mut self) {
-        self.handed_over = self.unsaved;
-        if self.unsaved {
+    /// Adds any unsaved work to the unsaved labs in memory, so that an import that replaces this
+    /// lab makes a recovery copy of it.
+    pub fn prepare_for_import(&mut self) {
+        self.is_held_for_import = self.has_unsaved_work;
+        if self.has_unsaved_work {
             self.keep_in_memory();
         }
     }
 
-    /// Closes the lab while the page stays. What no record has is kept in memory, unless it is in quarantine since it
-    /// was handed over.
+    /// Closes the lab when the learner goes to another page in the app. Work that can't be saved is
+    /// kept in memory, unless an import has already replaced the lab.
     pub fn close(&mut self) {
-        let is_replaced = self.handed_over && unsaved_lab(self.handle.address()).is_none();
-        if !is_replaced && !self.leave() {
+        let is_replaced = self.is_held_for_import && unsaved_lab(self.handle.address()).is_none();
+        if !is_replaced && !self.prepare_to_leave() {
             self.keep_in_memory();
         }
     }
 
     fn keep_in_memory(&self) {
-        let (address, model) = (self.handle.address(), self.handle.model());
-        let (lab, screens, known) = (model.lab().clone(), model.screens(), self.known.clone());
+        let model = self.handle.model();
         keep_unsaved(UnsavedLab {
-            address,
-            lab,
-            screens,
-            known,
+            address: self.handle.address(),
+            lab: model.lab().clone(),
+            screens: model.screens(),
+            last_seen_head: self.last_seen_head.clone(),
         });
     }
 }

@@ -1,5 +1,5 @@
-//! Connects the [saver](super::saver) to the browser. Saves the open lab after every input and when the page is hidden
-//! or closed, and watches for changes from other tabs.
+//! Connects the [saver](super::saver) to the browser. Saves the open lab after every input and when
+//! the page is hidden or closed, and watches for changes from other tabs.
 
 use std::{
     cell::{Cell, RefCell},
@@ -15,91 +15,90 @@ use wasm_bindgen::JsCast;
 use web_sys::{Event, EventTarget, StorageEvent};
 use yew::prelude::*;
 
-use super::{OpenedRecord, keys::lab_key, saver::Saver, shelf, unsaved::has_unsaved};
+use super::{OpenedRecord, fallback_store, keys::lab_key, saver::Saver, unsaved::has_unsaved};
 use crate::web::{
     browser,
     state::{Action, LabHandle},
 };
 
-/// Milliseconds for which late writes are collected.
-const DELAY: u32 = 300;
+/// How long deferred writes are batched before they're flushed.
+const FLUSH_DELAY_MILLIS: u32 = 300;
 
-/// A saver with its timer, shared by the hook and the listeners.
+/// A saver and its flush timer, shared by the component and the event listeners.
 #[derive(Clone)]
-struct OpenLab {
+struct SharedSaver {
     saver: Rc<RefCell<Saver>>,
     timer: Rc<RefCell<Option<Timeout>>>,
-    /// The timer runs.
-    is_armed: Rc<Cell<bool>>,
+    is_flush_scheduled: Rc<Cell<bool>>,
 }
 
 thread_local! {
-    /// The lab that is open, for what is saved from outside of its page.
-    static OPEN: RefCell<Option<OpenLab>> = const { RefCell::new(None) };
+    /// The open lab's saver, so that code outside the lab page can trigger a save.
+    static CURRENT: RefCell<Option<SharedSaver>> = const { RefCell::new(None) };
 }
 
-/// Takes note of a lab each time that it is saved, and when it is opened.
-type Follower = fn(&LabHandle);
+type SaveObserver = fn(&LabHandle);
 
-static FOLLOWER: OnceLock<Follower> = OnceLock::new();
+static OBSERVER: OnceLock<SaveObserver> = OnceLock::new();
 
-/// Has a function take note of each lab when it is opened, and each time that it is saved.
-pub fn follow_saves(follower: Follower) {
-    _ = FOLLOWER.set(follower);
+/// Registers a function to call whenever a lab is opened or saved. Only the first call has any
+/// effect.
+pub fn follow_saves(observer: SaveObserver) {
+    _ = OBSERVER.set(observer);
 }
 
-/// The properties of what saves a lab.
 #[derive(Clone, PartialEq, Properties)]
-pub struct SavingProps {
-    /// The lab.
-    pub handle: LabHandle,
-    /// How the lab was opened.
-    pub record: OpenedRecord,
+struct SavingProps {
+    handle: LabHandle,
+    record: OpenedRecord,
 }
 
-/// Returns an element that shows nothing, and saves the lab for as long as it is there.
+/// Renders an invisible component that saves the lab for as long as it's mounted.
 pub fn saving(handle: &LabHandle, record: &OpenedRecord) -> Html {
     html! { <Saving handle={handle.clone()} record={record.clone()} /> }
 }
 
 #[function_component]
 fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
-    let open = use_mut_ref(|| OpenLab::new(handle, record))
+    let shared = use_mut_ref(|| SharedSaver::new(handle, record))
         .borrow()
         .clone();
-    let (handle, lab) = (handle.clone(), open.clone());
-    use_effect_with(
-        (handle.model().inputs(), handle.model().takeovers()),
+
+    use_effect_with((handle.model().inputs(), handle.model().takeovers()), {
+        let handle = handle.clone();
+        let shared = shared.clone();
         move |_| {
-            let news = lab.saver.borrow_mut().save(&handle);
-            news.into_iter().for_each(|action| handle.act(action));
-            lab.start_timer();
-            FOLLOWER
-                .get()
-                .into_iter()
-                .for_each(|follow| follow(&handle));
-        },
-    );
+            let actions = shared.saver.borrow_mut().save(&handle);
+            for action in actions {
+                handle.act(action);
+            }
+            shared.schedule_flush();
+            if let Some(observer) = OBSERVER.get() {
+                observer(&handle);
+            }
+        }
+    });
+
     use_effect_with((), move |()| {
-        OPEN.set(Some(open.clone()));
-        let listeners = open.listen();
+        CURRENT.set(Some(shared.clone()));
+        let listeners = shared.listen();
         move || {
             drop(listeners);
-            open.close();
+            shared.close();
         }
     });
     Html::default()
 }
 
-/// Makes the browser ask, on every page, before what no record has is lost.
+/// Has the browser ask for confirmation before the page is closed or reloaded with unsaved work.
 #[hook]
 pub fn use_unload_question() {
     use_effect_with((), |()| {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&window, "beforeunload", options, |event| {
-                if !leave() {
-                    // The browser asks in its own words.
+                if !prepare_to_leave() {
+                    // This shows the browser's own confirmation dialog.
                     event.prevent_default();
                 }
             })
@@ -108,105 +107,113 @@ pub fn use_unload_question() {
     });
 }
 
-/// Writes what is late of the open lab, and returns its handle.
+/// Flushes the open lab's deferred writes. Returns its handle, or `None` if no lab is open.
 pub fn save_now() -> Option<LabHandle> {
-    let open = OPEN.with_borrow(Clone::clone)?;
-    open.flush();
-    let handle = open.saver.borrow().handle().clone();
+    let shared = CURRENT.with_borrow(Clone::clone)?;
+    shared.flush();
+    let handle = shared.saver.borrow().handle().clone();
     Some(handle)
 }
 
-/// Writes what is late of the open lab, and hands what cannot be written to an import.
+/// Saves the open lab before an import. Work that can't be saved is set aside in memory, so that
+/// the import makes a recovery copy of it if it replaces the lab.
 pub fn hand_over() {
     _ = save_now();
-    if let Some(open) = OPEN.with_borrow(Clone::clone) {
-        open.saver.borrow_mut().hand_over();
+    if let Some(shared) = CURRENT.with_borrow(Clone::clone) {
+        shared.saver.borrow_mut().prepare_for_import();
     }
 }
 
-/// Writes what is late. Returns true when nothing would be lost now.
-fn leave() -> bool {
-    let is_saved = OPEN
+/// Saves what it can, and returns `true` if the page can be closed without losing any work.
+fn prepare_to_leave() -> bool {
+    let is_saved = CURRENT
         .with_borrow(Clone::clone)
-        .is_none_or(|open| open.saver.borrow_mut().leave());
-    is_saved && !has_unsaved() && shelf::in_memory().is_empty() && !browser::has_draft()
+        .is_none_or(|shared| shared.saver.borrow_mut().prepare_to_leave());
+    is_saved && !has_unsaved() && fallback_store::in_memory().is_empty() && !browser::has_draft()
 }
 
-impl OpenLab {
+impl SharedSaver {
     fn new(handle: &LabHandle, record: &OpenedRecord) -> Self {
-        let saver = Rc::new(RefCell::new(Saver::new(handle, record)));
         Self {
-            saver,
+            saver: Rc::new(RefCell::new(Saver::new(handle, record))),
             timer: Rc::default(),
-            is_armed: Rc::default(),
+            is_flush_scheduled: Rc::default(),
         }
     }
 
-    /// Starts the timer for late writes. More input does not delay a running timer.
-    fn start_timer(&self) {
-        if self.saver.borrow().has_late_writes() && !self.is_armed.replace(true) {
-            let open = self.clone();
-            // The earlier timer has ended, and is dropped here.
-            *self.timer.borrow_mut() = Some(Timeout::new(DELAY, move || open.flush()));
+    /// Starts the timer for deferred writes. Further input doesn't postpone a scheduled flush.
+    fn schedule_flush(&self) {
+        if !self.saver.borrow().has_deferred_writes() || self.is_flush_scheduled.get() {
+            return;
         }
+
+        self.is_flush_scheduled.set(true);
+        let shared = self.clone();
+        // This drops the previous timer, whose writes have already been flushed.
+        *self.timer.borrow_mut() = Some(Timeout::new(FLUSH_DELAY_MILLIS, move || shared.flush()));
     }
 
     fn flush(&self) {
-        self.is_armed.set(false);
-        let news = self.saver.borrow_mut().flush();
-        self.tell(news);
+        self.is_flush_scheduled.set(false);
+        let action = self.saver.borrow_mut().flush();
+        self.dispatch(action);
     }
 
-    fn tell(&self, news: Option<Action>) {
+    fn dispatch(&self, action: Option<Action>) {
         let handle = self.saver.borrow().handle().clone();
-        news.into_iter().for_each(|action| handle.act(action));
+        if let Some(action) = action {
+            handle.act(action);
+        }
     }
 
     fn close(&self) {
         _ = self.timer.take();
         self.saver.borrow_mut().close();
-        OPEN.with_borrow_mut(|open| {
-            if open
+        CURRENT.with_borrow_mut(|current| {
+            if current
                 .as_ref()
-                .is_some_and(|open| Rc::ptr_eq(&open.saver, &self.saver))
+                .is_some_and(|shared| Rc::ptr_eq(&shared.saver, &self.saver))
             {
-                *open = None;
+                *current = None;
             }
         });
     }
 
-    /// Listens for the page being hidden or left, and for what other tabs write.
+    /// Returns listeners for the page being hidden or closed, and for writes from other tabs.
     fn listen(&self) -> Vec<EventListener> {
         let Some(window) = web_sys::window() else {
             return Vec::new();
         };
-        let on = |target: &EventTarget, name: &'static str, act: fn(&Self, &Event)| {
-            let open = self.clone();
-            EventListener::new(target, name, move |event| act(&open, event))
+        let on = |target: &EventTarget, event_type: &'static str, handler: fn(&Self, &Event)| {
+            let shared = self.clone();
+            EventListener::new(target, event_type, move |event| handler(&shared, event))
         };
+
         let mut listeners = vec![
-            on(&window, "pagehide", |open, _| {
-                _ = open.saver.borrow_mut().leave()
+            on(&window, "pagehide", |shared, _| {
+                _ = shared.saver.borrow_mut().prepare_to_leave();
             }),
             on(&window, "storage", Self::on_storage_event),
         ];
-        // A page on a telephone may be hidden and never come back.
-        listeners.extend(
-            window
-                .document()
-                .map(|document| on(&document, "visibilitychange", |open, _| open.flush())),
-        );
+        if let Some(document) = window.document() {
+            // On a phone, a hidden page may never run again.
+            listeners.push(on(&document, "visibilitychange", |shared, _| {
+                shared.flush();
+            }));
+        }
         listeners
     }
 
-    /// Checks whether another tab has written or erased this lab. The browser reports only what other tabs do, and
-    /// names no key when everything was erased.
+    /// Checks whether another tab has written or erased this lab.
+    ///
+    /// The browser fires this event only for other tabs' changes. It has no key if all of storage
+    /// was cleared.
     fn on_storage_event(&self, event: &Event) {
-        let changed = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
-        let own = lab_key(self.saver.borrow().handle().address());
-        if changed.is_none_or(|key| key == own) {
-            let news = self.saver.borrow_mut().check_other_tab();
-            self.tell(news);
+        let changed_key = event.dyn_ref::<StorageEvent>().and_then(StorageEvent::key);
+        let watched_key = lab_key(self.saver.borrow().handle().address());
+        if changed_key.is_none_or(|key| key == watched_key) {
+            let action = self.saver.borrow_mut().check_other_tab();
+            self.dispatch(action);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Stores a lab's terminal output, with passwords masked.
 //!
-//! The output of a finished command never changes, so it's written once, in pieces of 16 commands. The main record
-//! lists those pieces and holds the remaining output.
+//! The output of a finished command never changes, so it's written once, in pieces of 16 commands.
+//! The main record lists those pieces and holds the remaining output.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -13,9 +13,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     BrowserStorage, StorageError,
-    format::{FORMAT, check_format, damaged},
+    chunks::ChunkStore,
+    format::{FORMAT, check_format, corrupted_message},
     keys::screens_key,
-    parts::Parts,
 };
 use crate::{
     lab::{ChunkKey, FIRST_TERMINAL, TerminalId},
@@ -23,27 +23,28 @@ use crate::{
     web::{addresses::LabAddress, state::ScreenHistory},
 };
 
-/// Version of the form with sealed pieces.
+/// The format version of a record that refers to separately stored pieces.
 const PIECES_FORMAT: u32 = FORMAT + 1;
 
-/// Commands whose numbers, divided by this, are equal belong to one piece.
-const PIECE_COMMANDS: u64 = 16;
+const COMMANDS_PER_PIECE: u64 = 16;
 
-/// The saved form of the screens.
+/// The main record for a lab's terminal output.
 #[derive(Serialize, Deserialize)]
 struct SavedScreens {
     format: u32,
-    /// The screen of the first terminal.
+    /// The first terminal's screen.
     screen: Screen,
-    /// The screens of the other terminals.
-    #[serde(default)]
-    further: Vec<(TerminalId, Screen)>,
-    /// The pieces in front of what the screens have themselves, by terminal.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    sealed: BTreeMap<TerminalId, Vec<ChunkKey>>,
-    /// What else is saved.
-    #[serde(default, skip_serializing_if = "ScreenHistory::is_nothing")]
-    left: ScreenHistory,
+    #[serde(rename = "further", default)]
+    other_screens: Vec<(TerminalId, Screen)>,
+    /// For each terminal, the pieces that come before the output in its screen, oldest first.
+    #[serde(rename = "sealed", default, skip_serializing_if = "BTreeMap::is_empty")]
+    pieces: BTreeMap<TerminalId, Vec<ChunkKey>>,
+    #[serde(
+        rename = "left",
+        default,
+        skip_serializing_if = "ScreenHistory::is_empty"
+    )]
+    history: ScreenHistory,
 }
 
 impl SavedScreens {
@@ -55,25 +56,26 @@ impl SavedScreens {
         Self {
             format,
             screen: first.unwrap_or_default(),
-            further: screens,
-            sealed: BTreeMap::new(),
-            left: ScreenHistory::default(),
+            other_screens: screens,
+            pieces: BTreeMap::new(),
+            history: ScreenHistory::default(),
         }
     }
 }
 
-/// Returns the last lines of the screens, and what else is saved, in one text, as files have it.
-pub fn screens_text(screens: &[(TerminalId, Screen)], left: ScreenHistory) -> String {
+/// Serializes the last lines of each screen, with passwords masked, as the single JSON document
+/// that exported files use.
+pub fn screens_text(screens: &[(TerminalId, Screen)], history: ScreenHistory) -> String {
     saved::write(&SavedScreens {
-        left: masked(left),
+        history: masked_history(history),
         ..SavedScreens::new(FORMAT, masked_tails(screens))
     })
 }
 
-fn masked(left: ScreenHistory) -> ScreenHistory {
+fn masked_history(history: ScreenHistory) -> ScreenHistory {
     ScreenHistory {
-        undone: masked_tails(&left.undone),
-        ..left
+        undone: masked_tails(&history.undone),
+        ..history
     }
 }
 
@@ -84,124 +86,130 @@ fn masked_tails(screens: &[(TerminalId, Screen)]) -> Vec<(TerminalId, Screen)> {
         .collect()
 }
 
-/// Saves the last lines of the screens: first the pieces that are not stored yet, then the record. Pieces that it does
-/// not name are removed.
+/// Saves the last lines of each screen, with passwords masked.
+///
+/// New pieces are written before the main record, and unused pieces are removed after it.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room.
+///
+/// Fails if storage is full, in which case the previously saved output can still be read.
 pub fn save_screens(
     storage: &BrowserStorage,
     address: LabAddress,
     screens: &[(TerminalId, Screen)],
-    left: ScreenHistory,
+    history: ScreenHistory,
 ) -> Result<(), StorageError> {
-    let output = Parts::of_output(storage, &address.name());
     let mut tails = masked_tails(screens);
-    let (mut sealed, mut pieces) = (BTreeMap::new(), Vec::new());
+    let mut keys_by_terminal = BTreeMap::new();
+    let mut pieces = Vec::new();
     for (id, screen) in &mut tails {
-        let own = seal(screen);
-        if !own.is_empty() {
-            sealed.insert(*id, own.iter().map(|(key, _)| key.clone()).collect());
+        let finished = take_finished_pieces(screen);
+        if !finished.is_empty() {
+            keys_by_terminal.insert(*id, finished.iter().map(|(key, _)| key.clone()).collect());
         }
-        pieces.extend(own);
+        pieces.extend(finished);
     }
-    let format = if sealed.is_empty() {
+
+    let format = if keys_by_terminal.is_empty() {
         FORMAT
     } else {
         PIECES_FORMAT
     };
     let record = SavedScreens {
-        sealed,
-        left: masked(left),
+        pieces: keys_by_terminal,
+        history: masked_history(history),
         ..SavedScreens::new(format, tails)
     };
+
+    let chunk_store = ChunkStore::for_output(storage, &address.name());
     let keys: Vec<ChunkKey> = pieces.iter().map(|(key, _)| key.clone()).collect();
-    output.write_missing(&keys, |key| {
+    chunk_store.write_missing(&keys, |key| {
         pieces
             .iter()
-            .find(|(own, _)| own == key)
+            .find(|(piece_key, _)| piece_key == key)
             .map(|(_, text)| text.clone())
     })?;
     storage.write(&screens_key(address), &saved::write(&record))?;
-    output.keep_only(&keys);
+    chunk_store.retain(&keys);
     Ok(())
 }
 
-/// Takes the closed pieces off the front of a screen, and returns their texts with their keys.
-fn seal(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
+/// Removes all but the last piece from a screen, and returns the removed pieces' keys and JSON.
+fn take_finished_pieces(screen: &mut Screen) -> Vec<(ChunkKey, String)> {
     let blocks = screen.take_blocks();
-    let mut groups =
-        blocks.chunk_by(|one, other| one.id / PIECE_COMMANDS == other.id / PIECE_COMMANDS);
-    screen.put_front(groups.next_back().unwrap_or_default().to_vec());
-    let piece = |blocks| {
-        let text = saved::write(&blocks);
-        (ChunkKey::of(&text), text)
-    };
-    groups.map(piece).collect()
+    let mut pieces = blocks.chunk_by(|a, b| a.id / COMMANDS_PER_PIECE == b.id / COMMANDS_PER_PIECE);
+    screen.put_front(pieces.next_back().unwrap_or_default().to_vec());
+    pieces
+        .map(|piece| {
+            let text = saved::write(&piece);
+            (ChunkKey::of(&text), text)
+        })
+        .collect()
 }
 
-/// Reads a stored record with its pieces.
-///
-/// # Errors
-/// Why it cannot be read.
+/// Parses a stored main record and loads its pieces. The error is a message for the learner.
 pub fn read_screens(
     storage: &BrowserStorage,
     name: &str,
     text: &str,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
-    let output = Parts::of_output(storage, name);
-    screens_of(&saved::parse(text).map_err(damaged)?, |key| {
-        output.read(key)
-    })
+    let chunk_store = ChunkStore::for_output(storage, name);
+    let tree = saved::parse(text).map_err(corrupted_message)?;
+    screens_from_tree(&tree, |key| chunk_store.read(key))
 }
 
-/// Returns a stored record in one text; `None` where it cannot be put together.
-pub fn complete_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
-    read_screens(storage, name, text)
-        .ok()
-        .map(|(screens, left)| screens_text(&screens, left))
+/// Combines a main record and its pieces into a single document, or returns `None` if they're
+/// unreadable.
+pub fn assemble_screens(storage: &BrowserStorage, name: &str, text: &str) -> Option<String> {
+    let (screens, history) = read_screens(storage, name, text).ok()?;
+    Some(screens_text(&screens, history))
 }
 
-/// Returns the screens of a record, and what else it has; `piece` returns the text of a piece.
+/// Validates a main record and rebuilds its screens, calling `read_piece` to get each piece's JSON.
 ///
 /// # Errors
-/// Why it cannot be read.
-pub fn screens_of(
+///
+/// Returns a message for the learner if the record is corrupted, is in a newer format, or refers to
+/// a piece that's missing or altered.
+pub fn screens_from_tree(
     tree: &Value,
-    piece: impl Fn(&ChunkKey) -> Option<String>,
+    read_piece: impl Fn(&ChunkKey) -> Option<String>,
 ) -> Result<(Vec<(TerminalId, Screen)>, ScreenHistory), String> {
     check_format(tree, PIECES_FORMAT)?;
-    let saved: SavedScreens = saved::read_tree(tree).map_err(damaged)?;
-    let mut screens = saved.further;
-    screens.insert(0, (FIRST_TERMINAL, saved.screen));
-    // A small record must not grow large by naming the same piece again and again.
-    let repeats_a_piece =
-        |keys: &Vec<ChunkKey>| has_repeats(keys.iter().map(|key| key.as_str().to_owned()));
-    if has_repeats(screens.iter().map(|(id, _)| id.to_string()))
-        || saved.sealed.values().any(repeats_a_piece)
-    {
+    let record: SavedScreens = saved::read_tree(tree).map_err(corrupted_message)?;
+    let mut screens = record.other_screens;
+    screens.insert(0, (FIRST_TERMINAL, record.screen));
+
+    // Reject duplicates, or a small record could expand enormously by repeating one piece.
+    let repeats_a_terminal = has_duplicates(screens.iter().map(|(id, _)| id.to_string()));
+    let repeats_a_piece = record
+        .pieces
+        .values()
+        .any(|keys| has_duplicates(keys.iter().map(|key| key.as_str().to_owned())));
+    if repeats_a_terminal || repeats_a_piece {
         return Err("the data is corrupted (a section is listed twice)".to_owned());
     }
+
     for (id, screen) in &mut screens {
-        for key in saved.sealed.get(id).into_iter().flatten().rev() {
-            let missing = || "the data is corrupted (a section is missing)".to_owned();
-            let text = piece(key)
+        for key in record.pieces.get(id).into_iter().flatten().rev() {
+            let text = read_piece(key)
                 .filter(|text| ChunkKey::of(text) == *key)
-                .ok_or_else(missing)?;
-            screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(damaged)?);
+                .ok_or("the data is corrupted (a section is missing)")?;
+            screen.put_front(saved::read::<Vec<Rc<Block>>>(&text).map_err(corrupted_message)?);
         }
     }
-    match screens
+
+    let is_in_order = screens
         .iter()
-        .chain(&saved.left.undone)
-        .all(|(_, screen)| screen.is_sound())
-    {
-        true => Ok((screens, saved.left)),
-        false => Err("the data is corrupted (the output is out of order)".to_owned()),
+        .chain(&record.history.undone)
+        .all(|(_, screen)| screen.is_sound());
+    if !is_in_order {
+        return Err("the data is corrupted (the output is out of order)".to_owned());
     }
+    Ok((screens, record.history))
 }
 
-fn has_repeats(names: impl IntoIterator<Item = String>) -> bool {
+fn has_duplicates(names: impl IntoIterator<Item = String>) -> bool {
     let mut seen = BTreeSet::new();
     !names.into_iter().all(|name| seen.insert(name))
 }

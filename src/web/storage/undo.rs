@@ -1,21 +1,23 @@
 //! Stores a lab's undo history. This is the least important record, so its size is capped.
 
-use super::{BrowserStorage, StorageError, keys::undo_key, parts::Parts};
+use super::{BrowserStorage, StorageError, chunks::ChunkStore, keys::undo_key};
 use crate::{
     lab::{ChunkKey, ChunkReader, ChunkWriter, Lab, named_chunks},
     web::addresses::LabAddress,
 };
 
-/// Commands that can be undone after a reload.
+/// How many commands can still be undone after a reload.
 const STEPS_MAX: usize = 12;
 
-/// Maximum size of the record in bytes: a few large files in a lab must not fill the storage.
+/// The size limit for the head record, so that a few large files in a lab can't fill storage.
 const BYTES_MAX: usize = 256_000;
 
-/// Saves the undo history of a lab, as far as it fits. Returns the chunks that the record names.
+/// Saves as much of a lab's undo history as fits within the size limit. Returns the chunks that the
+/// record refers to.
 ///
 /// # Errors
-/// [`StorageError`] where there is no room.
+///
+/// Fails if storage is full, in which case the previous record is kept.
 pub fn save_undo(
     storage: &BrowserStorage,
     address: LabAddress,
@@ -23,23 +25,24 @@ pub fn save_undo(
     chunk_writer: &mut ChunkWriter,
 ) -> Result<Vec<ChunkKey>, StorageError> {
     let mut steps = STEPS_MAX;
-    let mut parts = lab.save_undo_parts(steps, chunk_writer);
-    while parts.head.len() > BYTES_MAX && steps > 0 {
-        // About as many as fit, and fewer in any case.
-        steps = steps * BYTES_MAX / parts.head.len();
-        parts = lab.save_undo_parts(steps, chunk_writer);
+    let mut chunked = lab.save_undo_parts(steps, chunk_writer);
+    while chunked.head.len() > BYTES_MAX && steps > 0 {
+        // Estimate how many steps fit. The result is always smaller, so the loop terminates.
+        steps = steps * BYTES_MAX / chunked.head.len();
+        chunked = lab.save_undo_parts(steps, chunk_writer);
     }
-    let log = Parts::of_log(storage, &address.name());
-    log.write_missing(&parts.chunks, |key| chunk_writer.text(key))?;
-    storage.write(&undo_key(address), &parts.head)?;
-    Ok(parts.chunks)
+
+    let chunk_store = ChunkStore::for_lab(storage, &address.name());
+    chunk_store.write_missing(&chunked.chunks, |key| chunk_writer.text(key))?;
+    storage.write(&undo_key(address), &chunked.head)?;
+    Ok(chunked.chunks)
 }
 
-/// Returns the chunks that the stored undo record of a lab names; `None` where it cannot be read.
+/// Returns the chunks that a lab's stored undo history refers to, or `None` if it's unreadable.
 pub fn stored_undo_chunks(storage: &BrowserStorage, address: LabAddress) -> Option<Vec<ChunkKey>> {
     let Some(head) = storage.read(&undo_key(address)).ok()? else {
         return Some(Vec::new());
     };
-    let log = Parts::of_log(storage, &address.name());
-    named_chunks(&head, &mut ChunkReader::new(|key| log.read(key))).ok()
+    let chunk_store = ChunkStore::for_lab(storage, &address.name());
+    named_chunks(&head, &mut ChunkReader::new(|key| chunk_store.read(key))).ok()
 }

@@ -2,64 +2,61 @@
 
 use std::cell::RefCell;
 
-use super::{own, shelf};
+use super::{custom_lessons, fallback_store};
 use crate::{
     lab::{Lab, TerminalId},
     view::Screen,
     web::addresses::LabAddress,
 };
 
-/// A lab that the browser did not store.
+/// A lab whose latest state exists only in memory.
 #[derive(Clone)]
 pub struct UnsavedLab {
-    /// Its address.
     pub address: LabAddress,
-    /// The lab.
     pub lab: Lab,
-    /// The screens of its terminals.
     pub screens: Vec<(TerminalId, Screen)>,
-    /// The record under its key when this page last read or wrote it.
-    pub known: Option<String>,
+    /// The lab's head record as this tab last read or wrote it.
+    pub last_seen_head: Option<String>,
 }
 
 thread_local! {
     static UNSAVED: RefCell<Vec<UnsavedLab>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Keeps a lab in memory.
+/// Keeps a lab in memory, replacing any earlier one at the same address.
 pub fn keep_unsaved(lab: UnsavedLab) {
     drop_unsaved_lab(lab.address);
-    UNSAVED.with_borrow_mut(|all| all.push(lab));
+    UNSAVED.with_borrow_mut(|labs| labs.push(lab));
 }
 
-/// Returns the lab of an address that is kept in memory.
+/// Returns a copy of the in-memory lab at `address`, if there is one.
 pub fn unsaved_lab(address: LabAddress) -> Option<UnsavedLab> {
-    UNSAVED.with_borrow(|all| all.iter().find(|lab| lab.address == address).cloned())
+    UNSAVED.with_borrow(|labs| labs.iter().find(|lab| lab.address == address).cloned())
 }
 
-/// Returns true while labs are kept in memory only.
+/// Returns `true` if any lab exists only in memory.
 pub fn has_unsaved() -> bool {
-    UNSAVED.with_borrow(|all| !all.is_empty())
+    UNSAVED.with_borrow(|labs| !labs.is_empty())
 }
 
-/// Drops the lab of an address, because it is stored now.
+/// Discards the in-memory lab at `address`, once it has been saved, replaced, or removed.
 pub fn drop_unsaved_lab(address: LabAddress) {
-    UNSAVED.with_borrow_mut(|all| all.retain(|lab| lab.address != address));
+    UNSAVED.with_borrow_mut(|labs| labs.retain(|lab| lab.address != address));
 }
 
-/// Drops all labs and other records that are kept in memory.
+/// Discards every lab and other record that exists only in memory.
 pub fn drop_unsaved() {
-    shelf::drop_from_memory();
-    own::forget_last_own();
+    fallback_store::clear_memory();
+    custom_lessons::clear_cache();
     UNSAVED.with_borrow_mut(Vec::clear);
 }
 
-/// Returns all labs that are kept in memory, to restore them with [`set_unsaved`].
+/// Returns a copy of every in-memory lab, which [`set_unsaved`] can restore.
 pub fn all_unsaved() -> Vec<UnsavedLab> {
     UNSAVED.with_borrow(Clone::clone)
 }
 
-/// Replaces the labs that are kept in memory.
+/// Replaces all of the in-memory labs, to roll back a failed import.
 pub fn set_unsaved(labs: Vec<UnsavedLab>) {
     UNSAVED.set(labs);
 }

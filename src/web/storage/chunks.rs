@@ -1,0 +1,116 @@
+//! Stores the write-once chunks of a record, each named by a digest of its content.
+//!
+//! A lab and its undo history share one set of chunks, and the lab's terminal output has another
+//! (its "pieces"). A chunk is removed once no record refers to it.
+
+use std::collections::BTreeSet;
+
+use super::{
+    BrowserStorage, StorageError,
+    keys::{CHUNK_PREFIX, LAB_PREFIX, OUTPUT_PREFIX, SCREENS_PREFIX},
+};
+use crate::lab::ChunkKey;
+
+/// One set of chunks for one lab.
+pub struct ChunkStore<'a> {
+    storage: &'a BrowserStorage,
+    /// The part of each storage key that comes before the digest.
+    prefix: String,
+}
+
+impl<'a> ChunkStore<'a> {
+    /// Opens the chunks that the lab called `name` shares with its undo history.
+    pub fn for_lab(storage: &'a BrowserStorage, name: &str) -> Self {
+        Self {
+            storage,
+            prefix: format!("{CHUNK_PREFIX}{name}."),
+        }
+    }
+
+    /// Opens the pieces of terminal output for the lab called `name`.
+    pub fn for_output(storage: &'a BrowserStorage, name: &str) -> Self {
+        Self {
+            storage,
+            prefix: format!("{OUTPUT_PREFIX}{name}."),
+        }
+    }
+
+    fn storage_key(&self, chunk: &ChunkKey) -> String {
+        self.prefix.clone() + chunk.as_str()
+    }
+
+    /// Returns `true` if a storage key belongs to this set of chunks.
+    fn owns(&self, key: &str) -> bool {
+        key.strip_prefix(&self.prefix)
+            .is_some_and(|digest| !digest.contains('.'))
+    }
+
+    /// Returns every stored chunk as a `(storage key, value)` pair.
+    pub fn records(&self) -> Vec<(String, String)> {
+        self.storage
+            .keys()
+            .into_iter()
+            .filter(|key| self.owns(key))
+            .filter_map(|key| Some((key.clone(), self.storage.read(&key).ok()??)))
+            .collect()
+    }
+
+    pub fn read(&self, chunk: &ChunkKey) -> Option<String> {
+        self.storage.read(&self.storage_key(chunk)).ok().flatten()
+    }
+
+    /// Writes the chunks that aren't stored yet, calling `contents` to get each one's text.
+    ///
+    /// # Errors
+    ///
+    /// Fails if storage is full or `contents` returns `None`. Earlier writes aren't rolled back.
+    pub fn write_missing(
+        &self,
+        chunks: &[ChunkKey],
+        contents: impl Fn(&ChunkKey) -> Option<String>,
+    ) -> Result<(), StorageError> {
+        for chunk in chunks {
+            let key = self.storage_key(chunk);
+            if !self.storage.cached_keys().contains(&key) {
+                let text = contents(chunk).ok_or(StorageError::Full)?;
+                self.storage.write(&key, &text)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Undoes [`Self::write_missing`], so that a failed save doesn't use up the remaining space.
+    pub fn remove_new(&self, chunks: &[ChunkKey]) {
+        for chunk in chunks {
+            let key = self.storage_key(chunk);
+            if !self.storage.cached_keys().contains(&key) {
+                _ = self.storage.remove(&key);
+            }
+        }
+    }
+
+    /// Removes every stored chunk that isn't in `chunks`.
+    pub fn retain(&self, chunks: &[ChunkKey]) {
+        let mut in_use = BTreeSet::new();
+        in_use.extend(chunks.iter().map(|chunk| self.storage_key(chunk)));
+        for key in self.storage.cached_keys() {
+            if self.owns(key) && !in_use.contains(key) {
+                // A leftover chunk only wastes space.
+                _ = self.storage.remove(key);
+            }
+        }
+    }
+}
+
+/// Returns the chunks that the record under `key` owns, as `(storage key, value)` pairs.
+///
+/// An undo history owns none, because the chunks that it refers to belong to its lab.
+pub fn owned_chunks(storage: &BrowserStorage, key: &str) -> Vec<(String, String)> {
+    if let Some(name) = key.strip_prefix(LAB_PREFIX) {
+        ChunkStore::for_lab(storage, name).records()
+    } else if let Some(name) = key.strip_prefix(SCREENS_PREFIX) {
+        ChunkStore::for_output(storage, name).records()
+    } else {
+        Vec::new()
+    }
+}

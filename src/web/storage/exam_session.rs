@@ -1,0 +1,72 @@
+//! Records when an exam started and whether it has ended.
+
+use serde::{Deserialize, Serialize};
+
+use super::{fallback_store, keys::EXAM_PREFIX};
+use crate::web::{addresses::LabAddress, browser};
+
+/// The timing of an exam that the learner has started.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sitting {
+    /// When the exam started, as Unix time in milliseconds.
+    pub began: u64,
+    /// Whether the learner has submitted the exam or run out of time.
+    pub is_over: bool,
+}
+
+fn key(address: LabAddress) -> String {
+    EXAM_PREFIX.to_owned() + &address.name()
+}
+
+/// Extracts the time limit in minutes from an exam's storage key.
+fn minutes_in_key(key: &str) -> Option<u32> {
+    let name = key.strip_prefix(EXAM_PREFIX)?.strip_prefix("exam-")?;
+    name.split('.').next()?.parse().ok()
+}
+
+impl Sitting {
+    /// Returns the session for the exam at `address`, or `None` if the exam hasn't started.
+    pub fn of(address: LabAddress) -> Option<Self> {
+        fallback_store::read(&key(address))
+    }
+
+    /// Returns the address of each exam that was started for this lesson, whatever its time limit.
+    pub fn all(address: LabAddress) -> Vec<LabAddress> {
+        let keys = fallback_store::keys(EXAM_PREFIX);
+        keys.iter()
+            .map(|key| address.with_exam(minutes_in_key(key)))
+            .filter(|exam| keys.contains(&key(*exam)))
+            .collect()
+    }
+
+    /// Returns the exam's remaining time, which is 0 once it has ended and `None` before it starts.
+    pub fn seconds_left(address: LabAddress) -> Option<u64> {
+        let session = Self::of(address)?;
+        let limit = u64::from(address.exam()?) * 60;
+        if session.is_over {
+            return Some(0);
+        }
+
+        let elapsed = browser::now_millis().saturating_sub(session.began) / 1_000;
+        Some(limit.saturating_sub(elapsed))
+    }
+
+    /// Starts the exam's clock, unless another tab already has.
+    pub fn begin(address: LabAddress) {
+        if Self::of(address).is_none() {
+            let session = Self {
+                began: browser::now_millis(),
+                is_over: false,
+            };
+            fallback_store::replace(&key(address), &session);
+        }
+    }
+
+    /// Marks the exam as over. Does nothing if it hasn't started.
+    pub fn end(address: LabAddress) {
+        if let Some(mut session) = Self::of(address) {
+            session.is_over = true;
+            fallback_store::write(&key(address), &session);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! Keeps recovery copies of records that can't be read or are about to be replaced.
+//!
+//! A lab or the progress record is copied here before it's removed or replaced, unless the learner
+//! erases everything. The copy's key is `hsm-dojo.aside.<key>.<number>`, plus a suffix for the
+//! [`QuarantineReason`]: `.replaced`, `.tabs`, `.failure`, `.platform`, or none if the record was
+//! unreadable. Settings lists the copies, but the app never overwrites or reopens one. If there's
+//! no room for a copy, the original stays under its own key and isn't overwritten.
+//!
+//! An unreadable record is copied unchanged. A readable lab is copied with its screens but without
+//! its undo history, in one of the [export](super::export) formats: a lab file normally, or a
+//! records file if the app hasn't finished loading.
+
+use super::{
+    BrowserStorage, StorageError,
+    chunks::owned_chunks,
+    export::records_file,
+    keys::{RECORD_PREFIX, RECOVERY_PREFIX},
+};
+
+/// The reason that a recovery copy was made. It's stored as a suffix of the copy's key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum QuarantineReason {
+    /// The record was corrupted or came from a newer version.
+    Unreadable,
+    /// An import replaced the record.
+    Replaced,
+    /// Two browser tabs changed the same lab, and this version wasn't chosen.
+    Tabs,
+    /// The learner reset the lab from the crash page.
+    Failure,
+    /// A learning platform launched the app for a different learner or a new enrollment.
+    Platform,
+}
+
+/// A recovery copy's entry in the list in Settings. It doesn't include the copied data.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Quarantined {
+    /// The copy's storage key.
+    pub name: String,
+    /// The reason that the copy was made.
+    pub reason: QuarantineReason,
+    /// The size of the copy in UTF-16 code units.
+    pub length: u32,
+}
+
+impl QuarantineReason {
+    /// In the order that suffixes are matched. The empty suffix matches every key, so it's last.
+    const ALL: [Self; 5] = [
+        Self::Replaced,
+        Self::Tabs,
+        Self::Failure,
+        Self::Platform,
+        Self::Unreadable,
+    ];
+
+    const fn suffix(self) -> &'static str {
+        match self {
+            Self::Unreadable => "",
+            Self::Replaced => ".replaced",
+            Self::Tabs => ".tabs",
+            Self::Failure => ".failure",
+            Self::Platform => ".platform",
+        }
+    }
+
+    /// Returns the reason as it's shown in Settings, such as "replaced by an import".
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Unreadable => "couldn't be opened",
+            Self::Replaced => "replaced by an import",
+            Self::Tabs => "edited in two tabs at once",
+            Self::Failure => "saved after a crash",
+            Self::Platform => "saved before the learning platform started a new attempt",
+        }
+    }
+}
+
+impl Quarantined {
+    /// Returns the key without its common prefixes, such as `progress.1`, for display.
+    pub fn title(&self) -> &str {
+        let rest = self
+            .name
+            .strip_prefix(RECOVERY_PREFIX)
+            .unwrap_or(&self.name);
+        rest.strip_prefix(RECORD_PREFIX).unwrap_or(rest)
+    }
+}
+
+pub fn is_recovery_key(key: &str) -> bool {
+    key.starts_with(RECOVERY_PREFIX)
+}
+
+impl BrowserStorage {
+    /// Lists the recovery copies without reading their contents.
+    pub fn quarantined(&self) -> Vec<Quarantined> {
+        self.keys()
+            .into_iter()
+            .filter(|key| is_recovery_key(key))
+            .map(|key| Quarantined {
+                reason: QuarantineReason::ALL
+                    .into_iter()
+                    .find(|reason| key.ends_with(reason.suffix()))
+                    .unwrap_or(QuarantineReason::Unreadable),
+                length: self.length(&key),
+                name: key,
+            })
+            .collect()
+    }
+
+    /// Stores `text` as a new recovery copy of the record under `key`, and returns the copy's key.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there's no room for the copy.
+    pub fn save_recovery_copy(
+        &self,
+        key: &str,
+        text: &str,
+        reason: QuarantineReason,
+    ) -> Result<String, StorageError> {
+        let prefix = if is_recovery_key(key) {
+            ""
+        } else {
+            RECOVERY_PREFIX
+        };
+        let suffix = reason.suffix();
+
+        let mut number = 1_u32;
+        loop {
+            let copy_key = format!("{prefix}{key}.{number}{suffix}");
+            if self.read(&copy_key)?.is_none() {
+                self.write(&copy_key, text)?;
+                return Ok(copy_key);
+            }
+            number += 1;
+        }
+    }
+
+    /// Moves an unreadable record to a recovery copy, and returns the copy's key.
+    ///
+    /// If the record owns chunks, they're moved too, and the copy is a records file. An undo
+    /// history's chunks stay in place because they belong to its lab.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there's no room for the copy, in which case the record isn't removed.
+    pub fn move_to_recovery(&self, key: &str) -> Result<String, StorageError> {
+        let text = self.read(key)?.unwrap_or_default();
+        let mut records = owned_chunks(self, key);
+        records.insert(0, (key.to_owned(), text.clone()));
+        let copy = if records.len() == 1 {
+            text
+        } else {
+            records_file(&records)
+        };
+        let copy_key = self.save_recovery_copy(key, &copy, QuarantineReason::Unreadable)?;
+
+        self.remove(key)?;
+        for (chunk_key, _) in &records[1..] {
+            // A leftover chunk only wastes space.
+            _ = self.remove(chunk_key);
+        }
+        Ok(copy_key)
+    }
+}
+
+/// Tries to move an unreadable record to a recovery copy. Returns a warning for the learner, and
+/// whether the record was moved.
+///
+/// The warning starts with "Couldn't open `description`: `cause`."
+pub fn set_aside_unreadable(
+    storage: &BrowserStorage,
+    key: &str,
+    description: &str,
+    cause: &str,
+) -> (String, bool) {
+    let result = storage.move_to_recovery(key);
+    let warning = match &result {
+        Ok(copy_key) => format!(
+            "Couldn't open {description}: {cause}. An unmodified copy is saved in browser storage \
+             as {copy_key}. If the data came from a newer version of HSM Dojo, reload the page to \
+             get the latest version. If you report this problem, attach the copy."
+        ),
+        Err(_) => format!(
+            "Couldn't open {description}: {cause}. There wasn't enough space to make a recovery \
+             copy, so the original data is still in browser storage as {key}. To avoid \
+             overwriting that data, HSM Dojo won't save your new work. Free up storage for this \
+             site, then reload the page."
+        ),
+    };
+    (warning, result.is_ok())
+}
