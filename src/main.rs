@@ -1,4 +1,4 @@
-//! Starts the browser app on wasm32, and the native terminal everywhere else.
+//! Starts the web app on wasm32, and the `hsm-dojo` command on every other target.
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
@@ -8,30 +8,32 @@ fn main() -> std::process::ExitCode {
 #[cfg(target_arch = "wasm32")]
 fn main() {
     #[cfg(in_parts)]
-    hsm_dojo::web::loading::fetch_with(parts::fetch);
+    hsm_dojo::web::loading::set_fetcher(chunks::fetch);
     hsm_dojo::web::run();
 }
 
-/// Where the page that ships is divided. The first call of each function fetches its files.
+/// The split points of the release build (see `docs/loading.md`).
+///
+/// The first call to each `wasm_split` function downloads the files of its chunk.
 #[cfg(in_parts)]
-mod parts {
+mod chunks {
     use hsm_dojo::{
         host::Flavour,
         web::deferred::{self, Part},
     };
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-    pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
+    pub fn fetch(chunk: Part, on_done: Box<dyn FnOnce()>) {
         wasm_bindgen_futures::spawn_local(async move {
-            // The page sees for itself whether the part is there.
-            _ = match part {
+            // The caller detects a failed download with `deferred::has`.
+            _ = match chunk {
                 Part::Shell(Flavour::Linux) => linux().await,
                 Part::Shell(Flavour::Windows) => windows().await,
                 Part::Tools => tools().await,
                 Part::Rest => rest().await,
                 Part::Teaching => teaching().await,
             };
-            then();
+            on_done();
         });
     }
 

@@ -1,4 +1,4 @@
-//! The frame of every page, and the choice of the page by the address.
+//! The root component, which renders the header and the page that the URL selects.
 
 use std::rc::Rc;
 
@@ -21,129 +21,163 @@ use crate::{
     view::{SETTINGS, Settings, WIDTHS},
 };
 
-/// The properties of the app.
+/// Data that's fetched after startup and passed in to [`App`].
 #[derive(Clone, Default, PartialEq, Properties)]
 pub struct AppProps {
-    /// The texts of the devices' certificates; `None` until they have been fetched.
+    /// The HSM certificates for CMU's `getCert` command, or `None` until they've been fetched.
     pub certificates: Option<Rc<Certificates>>,
 }
 
-/// The whole app.
+/// The root component. It owns the settings and loads the chunks that the current page needs.
 #[function_component]
 pub fn App(AppProps { certificates }: &AppProps) -> Html {
     let route = use_route();
     let settings = use_state_eq(storage::settings);
-    use_root_marks(*settings);
-    // It stays the same, so that a change of the frame does not draw the lab again.
-    let choose = use_callback(settings.setter(), |chosen: Settings, settings| {
-        storage::save_settings(chosen);
-        settings.set(chosen);
+    use_root_attributes(*settings);
+    // Memoized so that rendering the header again doesn't also render the lab.
+    let choose = use_callback(settings.setter(), |new_settings: Settings, setter| {
+        storage::save_settings(new_settings);
+        setter.set(new_settings);
     });
-    // A link to #main would be an address of its own here.
-    let skip = Callback::from(|_| browser::focus("main"));
-    // What was last said about something that the learner has asked for.
-    let said = use_state(String::new);
-    use_title(&route, &said);
-    // A new number draws the page at the same address again, from the present records.
-    let opened = use_state_eq(|| 0_u32);
+    // This can't be a link to `#main`, because the URL fragment selects the page.
+    let skip_to_main = Callback::from(|_| browser::focus("main"));
+    // The outcome of the learner's last request, such as an import.
+    let status_message = use_state(String::new);
+    use_title(&route, &status_message);
+
+    // Incrementing this remounts the current page, which makes it read storage again.
+    let generation = use_state_eq(|| 0_u32);
     let reopen = {
-        let (opened, settings) = (opened.clone(), settings.setter());
+        let generation = generation.clone();
+        let settings = settings.setter();
         Callback::from(move |()| {
-            opened.set(opened.wrapping_add(1));
+            generation.set(generation.wrapping_add(1));
             settings.set(storage::settings());
             settings::close();
         })
     };
     storage::use_unload_question();
-    // A new lab is stored after its first command, and stays open.
-    let needs_all = use_memo((route.clone(), *opened), |(route, _)| {
-        loading::needs_all(route)
+
+    // Memoized so that a new lab stays open after its first command turns it into a saved lab.
+    let route_needs_rest = use_memo((route.clone(), *generation), |(route, _)| {
+        loading::needs_rest_chunk(route)
     });
     let lesson = network::use_lesson(&route);
-    let needs_all = *needs_all || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
-    let missing = loading::next_part(&route, needs_all);
-    let instead = loading::use_part(missing, needs_all || lesson.is_ok());
-    let waits = missing.is_some() && needs_all;
-    let news = network::use_offline(instead.is_none());
-    let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !waits;
+    let needs_rest =
+        *route_needs_rest || matches!(&lesson, Ok(Some(lesson)) if lesson.has_typed_lines());
+    let missing = loading::next_chunk(&route, needs_rest);
+    let placeholder = loading::use_chunk(missing, needs_rest || lesson.is_ok());
+    let is_waiting = missing.is_some() && needs_rest;
+    let offline_status = network::use_offline(placeholder.is_none());
+    let in_lab = matches!(route, Route::Lab(_)) && lesson.is_ok() && !is_waiting;
     let in_lesson = use_state_eq(|| false);
+
     let title = route.title();
     let dialog = SettingsDialog {
         settings: *settings,
         choose: &choose,
-        said: &said,
+        said: &status_message,
         in_lab,
         reopen: &reopen,
     };
+    let header = masthead(
+        network::notice(&offline_status, &status_message, *in_lesson),
+        settings_dialog(&dialog, &placeholder.clone().unwrap_or_default()),
+    );
+
+    let page = match (route, lesson) {
+        (_, Err(lesson_placeholder)) => lesson_placeholder,
+        _ if is_waiting => html! {
+            <main id="main" tabindex="-1" class="page">
+                { text_element("h1", "visually-hidden", &title) }
+                { placeholder }
+            </main>
+        },
+        (Route::Home, _) => html! { <Home key={*generation} /> },
+        (Route::Lab(address), Ok(lesson)) => {
+            let key = format!("{} {}", address.name(), *generation);
+            let workspace = html! {
+                <Workspace
+                    {key}
+                    {address}
+                    lesson={lesson.clone()}
+                    certificates={certificates.clone()}
+                    {missing}
+                    instead={placeholder.unwrap_or_default()}
+                    settings={*settings}
+                    {choose}
+                    in_lesson={in_lesson.setter()}
+                />
+            };
+            match deferred::learner_pages() {
+                Some(pages) => (pages.around_lab)(address, lesson, workspace),
+                None => workspace,
+            }
+        }
+        (Route::Unknown(hash), _) => not_found(&hash),
+        (Route::Instructors(path), _) => deferred::instructor_pages()
+            .map(|pages| (pages.page)(&path, certificates.clone()))
+            .unwrap_or_default(),
+        (route, Ok(lesson)) => deferred::learner_pages()
+            .map(|pages| (pages.page)(&route, lesson))
+            .unwrap_or_default(),
+    };
+
     html! {
         <div class={classes!("frame", in_lab.then_some("at-work"))}>
-            <button type="button" class="skip-link" onclick={skip}>{ "Skip to main content" }</button>
-            <header class="masthead">
-                <a class="brand" href={addresses::HOME}>
-                    <img src={browser::icon()} alt="" width="28" height="28" />{ "HSM Dojo" }
-                </a>
-                { network::notice(&news, &said, *in_lesson) }
-                <nav aria-label="Main">
-                    <a href={addresses::HOME}>{ "Lessons" }</a>
-                    <a href={addresses::SANDBOX}>{ "Sandbox" }</a>
-                </nav>
-                { settings_dialog(&dialog, &instead.clone().unwrap_or_default()) }
-            </header>
-            { match (route, lesson) {
-                (_, Err(instead)) => instead,
-                _ if waits => html! {
-                    <main id="main" tabindex="-1" class="page">
-                        { text_element("h1", "visually-hidden", &title) }
-                        { instead }
-                    </main>
-                },
-                (Route::Home, _) => html! { <Home key={*opened} /> },
-                (Route::Lab(address), Ok(lesson)) => {
-                    let key = format!("{} {}", address.name(), *opened);
-                    let certificates = certificates.clone();
-                    let instead = instead.unwrap_or_default();
-                    let workspace = html! {
-                        <Workspace {key} {address} lesson={lesson.clone()} {certificates} {missing} {instead}
-                            settings={*settings} {choose} in_lesson={in_lesson.setter()} />
-                    };
-                    match deferred::learner_pages() {
-                        Some(pages) => (pages.around_lab)(address, lesson, workspace),
-                        None => workspace,
-                    }
-                }
-                (Route::Unknown(address), _) => not_found(&address),
-                (Route::Instructors(page), _) => {
-                    let pages = deferred::instructor_pages();
-                    pages.map(|pages| (pages.page)(&page, certificates.clone())).unwrap_or_default()
-                }
-                (route, Ok(lesson)) => {
-                    deferred::learner_pages().map(|pages| (pages.page)(&route, lesson)).unwrap_or_default()
-                }
-            } }
+            <button type="button" class="skip-link" onclick={skip_to_main}>
+                { "Skip to main content" }
+            </button>
+            { header }
+            { page }
         </div>
     }
 }
 
-/// Gives the window the title of a page. What was said is forgotten on another page than that for which it was said.
-#[hook]
-fn use_title(route: &Route, said: &UseStateHandle<String>) {
-    let last = use_mut_ref(|| (String::new(), String::new()));
-    let setter = said.setter();
-    use_effect_with((route.clone(), (**said).clone()), move |(route, text)| {
-        browser::set_title(&route.title());
-        // A file is opened together with its address, before the page of that address is drawn.
-        let now = (text.clone(), browser::hash());
-        let before = last.replace(now.clone());
-        if !now.0.is_empty() && now.0 == before.0 && now.1 != before.1 {
-            setter.set(String::new());
-        }
-    });
+/// Renders the header at the top of every page.
+fn masthead(notice: Html, settings_dialog: Html) -> Html {
+    html! {
+        <header class="masthead">
+            <a class="brand" href={addresses::HOME}>
+                <img src={browser::icon()} alt="" width="28" height="28" />{ "HSM Dojo" }
+            </a>
+            { notice }
+            <nav aria-label="Main">
+                <a href={addresses::HOME}>{ "Lessons" }</a>
+                <a href={addresses::SANDBOX}>{ "Sandbox" }</a>
+            </nav>
+            { settings_dialog }
+        </header>
+    }
 }
 
-/// Writes the settings to the root element, where the styles look for them. It happens before the page is drawn,
-/// because what is drawn measures the layout.
+/// Sets the window title, and clears the status message when the learner goes to another page.
 #[hook]
-fn use_root_marks(settings: Settings) {
+fn use_title(route: &Route, status_message: &UseStateHandle<String>) {
+    let previous = use_mut_ref(|| (String::new(), String::new()));
+    let setter = status_message.setter();
+    use_effect_with(
+        (route.clone(), (**status_message).clone()),
+        move |(route, message)| {
+            browser::set_title(&route.title());
+
+            // An import sets its message and the URL together, before `route` catches up. Comparing
+            // URLs instead of routes keeps that message on the page that the import opens.
+            let hash = browser::hash();
+            let (previous_message, previous_hash) =
+                previous.replace((message.clone(), hash.clone()));
+            if !message.is_empty() && *message == previous_message && hash != previous_hash {
+                setter.set(String::new());
+            }
+        },
+    );
+}
+
+/// Copies the settings to the root element, where the style sheets read them.
+///
+/// This is a memo instead of an effect so that it runs before child components measure the layout.
+#[hook]
+fn use_root_attributes(settings: Settings) {
     use_memo(settings, |settings| {
         for setting in &SETTINGS {
             browser::mark_root(setting.id, settings.word(setting.id));

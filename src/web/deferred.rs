@@ -1,8 +1,9 @@
 //! The chunks that load after the first screen, and the entry points into them.
 //!
-//! A chunk holds either programs, which the lab finds through the [`registry`], or pages. `scripts/seal` follows the
-//! calls from each `register_` function and moves the code that only those functions reach into separate files. Calling
-//! an entry point directly from elsewhere still works, but it moves that page into the first download.
+//! A chunk holds either programs, which the lab finds through the [`registry`], or pages.
+//! `scripts/seal` follows the calls from each `register_` function and moves the code that only
+//! those functions reach into separate files. Calling an entry point directly from elsewhere still
+//! works, but it moves that page into the first download.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -24,16 +25,16 @@ use crate::{
     lab::Own,
 };
 
-/// A chunk of the app. Chunks load in this order.
+/// A separately downloaded part of the web app. Chunks load in the order of these variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The shell and the most common programs of one operating system.
     Shell(Flavour),
-    /// CMU, CloudHSM CLI and their configuration tools.
+    /// CMU, CloudHSM CLI, and their configuration tools.
     Tools,
-    /// All remaining programs, the [`LearnerPages`], and [`SavedLabs`].
+    /// All remaining programs and learner pages, and the code that reads saved labs.
     Rest,
-    /// Everything above, and the [`InstructorPages`]. It loads only on demand.
+    /// The instructor pages. This chunk loads only on demand and includes all the others.
     Teaching,
 }
 
@@ -53,7 +54,8 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
     connect_platform: platform::connect,
 };
 
-/// Everything that reads a saved lab. A saved lab can have any program running in it, so these need all of them.
+/// The entry points that read a saved lab. Any program can be running in a saved lab, so these need
+/// every program to be loaded.
 pub(super) struct SavedLabs {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
     pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
@@ -87,8 +89,8 @@ thread_local! {
 }
 
 /// Returns `true` if a chunk has loaded.
-pub fn has(part: Part) -> bool {
-    match part {
+pub fn has(chunk: Part) -> bool {
+    match chunk {
         Part::Shell(Flavour::Linux) => HAS_LINUX.get(),
         Part::Shell(Flavour::Windows) => HAS_WINDOWS.get(),
         Part::Tools => HAS_TOOLS.get(),

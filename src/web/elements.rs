@@ -1,5 +1,7 @@
-//! Small elements that the whole page uses. Text from outside goes through these functions, and not straight into
-//! `html!`: they show the characters that would change its direction.
+//! Small HTML elements shared by all pages.
+//!
+//! Pass untrusted text through these functions instead of putting it directly in `html!`. They
+//! escape bidirectional formatting characters, which could otherwise reorder the surrounding text.
 
 use std::rc::Rc;
 
@@ -8,17 +10,17 @@ use yew::{prelude::*, virtual_dom::VNode};
 
 use super::browser;
 
-/// Returns a text for an attribute or a node. Names from a file cannot change the direction of the text around them.
+/// Escapes bidirectional formatting characters so that `text` is safe in an attribute or text node.
 pub fn safe_text(text: &str) -> AttrValue {
     undirected(text).into_owned().into()
 }
 
-/// Returns an element with a class, if the class is not empty.
+/// Wraps `children` in a `tag` element. Pass an empty `class` for no class.
 pub fn group(tag: &'static str, class: &str, children: Vec<Html>) -> Html {
     html! { <@{tag} class={classes!(class.to_owned())}>{ for children }</@> }
 }
 
-/// Returns the same element with a key, which identifies it among its siblings.
+/// Sets the key that identifies an element among its siblings. Other kinds of nodes are unchanged.
 pub fn keyed(key: &str, element: Html) -> Html {
     match element {
         VNode::VTag(tag) => {
@@ -30,91 +32,118 @@ pub fn keyed(key: &str, element: Html) -> Html {
     }
 }
 
-/// Returns a text node.
+/// Renders a text node, escaped with [`safe_text`].
 pub fn text_node(text: &str) -> Html {
     safe_text(text).into()
 }
 
-/// Returns an element with a class and nothing but text.
+/// Renders a `tag` element that contains only text.
 pub fn text_element(tag: &'static str, class: &str, text: &str) -> Html {
     group(tag, class, vec![text_node(text)])
 }
 
-/// Returns a table from the heads of its columns and the cells of each row.
-pub fn table(heads: &[&str], rows: Vec<Vec<Html>>) -> Html {
-    let head = |head: &&str| html! { <th scope="col"><span>{ safe_text(head) }</span></th> };
+/// Renders a table. Each row is a list of complete cell elements, such as `<td>`.
+pub fn table(headers: &[&str], rows: Vec<Vec<Html>>) -> Html {
     let rows = rows
         .into_iter()
         .map(|cells| group("tr", "", cells))
         .collect();
-    let heads = heads.iter().map(head).collect();
-    group(
-        "table",
-        "",
-        vec![
-            group("thead", "", vec![group("tr", "", heads)]),
-            group("tbody", "", rows),
-        ],
-    )
+    let header_cells = headers
+        .iter()
+        .map(|header| html! { <th scope="col"><span>{ safe_text(header) }</span></th> })
+        .collect();
+
+    let head = group("thead", "", vec![group("tr", "", header_cells)]);
+    let body = group("tbody", "", rows);
+    group("table", "", vec![head, body])
 }
 
-/// Returns a button.
+/// Renders a button in the default style.
 pub fn button(label: &str, onclick: Callback<MouseEvent>) -> Html {
     html! { <button type="button" {onclick}>{ safe_text(label) }</button> }
 }
 
-/// Returns the button that is most likely wanted.
+/// Renders a highlighted button for the action that the learner most likely wants.
 pub fn primary_button(label: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! { <button type="button" class="primary" {onclick}>{ label }</button> }
 }
 
-/// Returns a small button. `name` is its accessible name, if that is more than the label.
+/// Renders a small, understated button. If `name` is set, screen readers use it instead of `label`.
 pub fn quiet_button(label: &str, name: Option<String>, onclick: Callback<MouseEvent>) -> Html {
     let name = name.as_deref().map(safe_text);
-    html! { <button type="button" class="quiet" aria-label={name} {onclick}>{ safe_text(label) }</button> }
+    html! {
+        <button type="button" class="quiet" aria-label={name} {onclick}>
+            { safe_text(label) }
+        </button>
+    }
 }
 
-/// Returns a link.
-pub fn link(class: &str, address: &str, label: &str) -> Html {
-    html! { <a class={classes!(class.to_owned())} href={safe_text(address)}>{ safe_text(label) }</a> }
+/// Renders a link to a URL or a `#` route.
+pub fn link(class: &str, url: &str, label: &str) -> Html {
+    html! { <a class={classes!(class.to_owned())} href={safe_text(url)}>{ safe_text(label) }</a> }
 }
 
-/// Returns a list without bullets, with its accessible name.
+/// Renders a list without bullets. `name` is its accessible name.
 pub fn list(tag: &'static str, class: &str, name: &str, items: Vec<Html>) -> Html {
-    html! { <@{tag} role="list" class={classes!(class.to_owned())} aria-label={safe_text(name)}>{ for items }</@> }
+    html! {
+        <@{tag} role="list" class={classes!(class.to_owned())} aria-label={safe_text(name)}>
+            { for items }
+        </@>
+    }
 }
 
-/// Returns a choice with its accessible name, from values, labels, and which one is selected. The selected option is
-/// marked itself: a value on the `select` would be lost when its options change.
+/// Renders a dropdown from `(value, label, selected)` options. `name` is its accessible name.
 pub fn select(name: &str, options: Vec<(String, String, bool)>, onchange: Callback<Event>) -> Html {
-    let option = |(value, label, selected): (String, String, bool)| html! { <option {value} {selected}>{ label }</option> };
-    html! { <select aria-label={name.to_owned()} {onchange}>{ for options.into_iter().map(option) }</select> }
+    // Mark the option itself, because a `value` on the `<select>` is lost when the options change.
+    let options = options
+        .into_iter()
+        .map(|(value, label, selected)| html! { <option {value} {selected}>{ label }</option> });
+    html! { <select aria-label={name.to_owned()} {onchange}>{ for options }</select> }
 }
 
-/// Returns a button that stays pressed.
+/// Renders a toggle button, which reports its state with `aria-pressed`.
 pub fn toggle(label: &str, pressed: bool, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button type="button" aria-pressed={bool_attribute(pressed)} {onclick}>{ safe_text(label) }</button> }
+    html! {
+        <button type="button" aria-pressed={bool_attribute(pressed)} {onclick}>
+            { safe_text(label) }
+        </button>
+    }
 }
 
-/// Returns a truth value as attributes spell it.
+/// Formats a `bool` as the value of an ARIA attribute.
 pub const fn bool_attribute(value: bool) -> &'static str {
     if value { "true" } else { "false" }
 }
 
-/// Returns a page of text.
+/// Renders the `<main>` element of a text page, which is the target of the skip link.
 pub fn page(class: &str, children: Vec<Html>) -> Html {
-    html! { <main id="main" tabindex="-1" class={classes!("page", class.to_owned())}>{ for children }</main> }
+    html! {
+        <main id="main" tabindex="-1" class={classes!("page", class.to_owned())}>
+            { for children }
+        </main>
+    }
 }
 
-/// Returns what has become of something that was asked for. The element is always there, so that it is announced.
+/// Renders the outcome of a request in a live region.
+///
+/// Render it even when `text` is empty, so that screen readers announce the next message.
 pub fn status(text: &str) -> Html {
     html! { <p role="status" class="outcome">{ text_node(text) }</p> }
 }
 
-/// Returns a field of one line with its label. It keeps its own text, and tells each change.
-pub fn field(label: &str, first: &str, on_change: Callback<String>) -> Html {
+/// Renders a labeled, single-line text input. The input keeps its own value and passes each edit to
+/// `on_change`.
+pub fn field(label: &str, initial_value: &str, on_change: Callback<String>) -> Html {
     let oninput = move |event: InputEvent| on_change.emit(browser::event_value(&event));
-    let input = html! { <input type="text" ~defaultValue={first} autocomplete="off" spellcheck="false" {oninput} /> };
+    let input = html! {
+        <input
+            type="text"
+            ~defaultValue={initial_value}
+            autocomplete="off"
+            spellcheck="false"
+            {oninput}
+        />
+    };
     group(
         "label",
         "field",
@@ -122,7 +151,7 @@ pub fn field(label: &str, first: &str, on_change: Callback<String>) -> Html {
     )
 }
 
-/// Returns a button that chooses files with these endings.
+/// Renders a button that opens a file picker. `accept` lists the allowed file extensions.
 pub fn file_button(
     label: &str,
     accept: &'static str,
@@ -135,34 +164,24 @@ pub fn file_button(
     group("label", "button", vec![input, text_node(label)])
 }
 
-/// Returns a list of texts.
+/// Renders a bulleted list of plain text items.
 pub fn points(items: impl IntoIterator<Item = String>) -> Html {
-    group(
-        "ul",
-        "points",
-        items
-            .into_iter()
-            .map(|item| text_element("li", "", &item))
-            .collect(),
-    )
+    let items = items
+        .into_iter()
+        .map(|item| text_element("li", "", &item))
+        .collect();
+    group("ul", "points", items)
 }
 
-/// Returns names with their values. Empty values are left out.
-pub fn facts(facts: &[(&str, String)]) -> Html {
-    let fact = |(name, value): &(&str, String)| {
-        group(
-            "div",
-            "",
-            vec![text_element("dt", "", name), text_element("dd", "", value)],
-        )
-    };
-    group(
-        "dl",
-        "result",
-        facts
-            .iter()
-            .filter(|(_, value)| !value.is_empty())
-            .map(fact)
-            .collect(),
-    )
+/// Renders `(name, value)` pairs as a description list, skipping pairs with an empty value.
+pub fn facts(entries: &[(&str, String)]) -> Html {
+    let rows = entries
+        .iter()
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| {
+            let children = vec![text_element("dt", "", name), text_element("dd", "", value)];
+            group("div", "", children)
+        })
+        .collect();
+    group("dl", "result", rows)
 }

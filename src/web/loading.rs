@@ -1,4 +1,4 @@
-//! Fetches the [parts](deferred) of the program one after the other, and says so where one does not arrive.
+//! Downloads the app's [chunks](deferred) one at a time, and reports and retries failed downloads.
 
 use std::sync::OnceLock;
 
@@ -12,46 +12,49 @@ use super::{
 };
 use crate::host::Flavour;
 
-/// Milliseconds until a part is fetched even though the first screen is not there.
-const PATIENCE: u32 = 500;
+/// How long a chunk's download is postponed while the first screen is still loading.
+const POSTPONE_MILLIS: u32 = 500;
 
-/// Milliseconds after which it is fetched again by itself.
-const DELAY_AGAIN: u32 = 60_000;
+/// How long to wait before automatically retrying a failed download.
+const RETRY_DELAY_MILLIS: u32 = 60_000;
 
-const FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're offline or the server isn't responding. Your \
-    saved work is safe. Try again, and if that doesn't help, reload the page.";
+const LOAD_FAILED: &str = "Couldn't load this part of HSM Dojo. Either you're offline or the \
+    server isn't responding. Your saved work is safe. Try again, and if that doesn't help, reload \
+    the page.";
 
-/// How the fetch of a part goes.
+/// The state of a chunk's download.
 #[derive(Clone, Copy, PartialEq)]
 enum Status {
-    Coming,
+    Loading,
     Failed,
-    /// The learner has asked for another try.
+    /// Another attempt is in progress after a failure.
     Retrying,
 }
 
-/// Fetches a part and registers it. Then it calls a function, also after a failure.
-pub type Fetch = fn(Part, then: Box<dyn FnOnce()>);
+/// A function that downloads and registers a chunk, then calls `on_done` even if that failed.
+pub type Fetch = fn(Part, on_done: Box<dyn FnOnce()>);
 
-/// Only a page in parts has this function (`src/main.rs`).
-static FETCH: OnceLock<Fetch> = OnceLock::new();
+/// Set by `src/main.rs`, and only in builds that are split into chunks.
+static FETCHER: OnceLock<Fetch> = OnceLock::new();
 
-/// Sets how parts are fetched.
-pub fn fetch_with(fetch: Fetch) {
-    _ = FETCH.set(fetch);
+/// Installs the function that downloads chunks. Only the first call has any effect.
+pub fn set_fetcher(fetcher: Fetch) {
+    _ = FETCHER.set(fetcher);
 }
 
-/// Calls a function when a part has come, or has failed to.
-pub fn fetch(part: Part, then: Box<dyn FnOnce()>) {
-    match FETCH.get() {
-        Some(fetch) => fetch(part, then),
-        None => then(),
+/// Downloads a chunk, then calls `on_done` whether or not the download succeeded.
+///
+/// In a build that isn't split into chunks, this calls `on_done` immediately.
+pub fn fetch(chunk: Part, on_done: Box<dyn FnOnce()>) {
+    match FETCHER.get() {
+        Some(fetcher) => fetcher(chunk, on_done),
+        None => on_done(),
     }
 }
 
-/// Returns `true` for a page that can't open until [`Part::Rest`] has loaded. Besides the pages in that chunk, this is
-/// any lab that starts from saved state, which can include any program.
-pub fn needs_all(route: &Route) -> bool {
+/// Returns `true` for a page that can't open until [`Part::Rest`] has loaded. Besides the pages in
+/// that chunk, this is any lab that starts from saved state, which can include any program.
+pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Own { .. }) => true,
         Route::Lab(address) => address.exam().is_some() || storage::was_used(*address),
@@ -60,68 +63,83 @@ pub fn needs_all(route: &Route) -> bool {
     }
 }
 
-/// Returns the part that a page needs next; `None` when all are there.
-pub fn next_part(route: &Route, needs_all: bool) -> Option<Part> {
+/// Returns the next chunk to download for a page, or `None` if all of its chunks have loaded.
+pub fn next_chunk(route: &Route, needs_rest: bool) -> Option<Part> {
     let flavour = if let Route::Lab(address) = route {
         address.start(0).flavour
     } else {
         Flavour::default()
     };
-    let order: &[Part] = match route {
-        Route::Instructors(_) => &[Part::Teaching],
-        _ if needs_all => &[Part::Rest],
-        _ => &[Part::Shell(flavour), Part::Tools, Part::Rest],
+    let order: &[Part] = if matches!(route, Route::Instructors(_)) {
+        &[Part::Teaching]
+    } else if needs_rest {
+        &[Part::Rest]
+    } else {
+        &[Part::Shell(flavour), Part::Tools, Part::Rest]
     };
-    order.iter().copied().find(|part| !deferred::has(*part))
+    order.iter().copied().find(|chunk| !deferred::has(*chunk))
 }
 
-/// Fetches a part: at once where the page waits for nothing else. Returns what is shown in its place.
+/// Downloads `chunk` and returns a placeholder to show in the meantime, or `None` if there's no
+/// chunk to download.
+///
+/// The download starts after a short delay unless `immediately` is set, and is retried if it fails.
 #[hook]
-pub fn use_part(part: Option<Part>, at_once: bool) -> Option<Html> {
-    // Each change of it draws the page again, which then asks for the next part.
-    let last = use_state(|| None);
-    let status = last
-        .filter(|(of, _)| Some(*of) == part)
-        .map_or(Status::Coming, |(_, status)| status);
-    let try_now = Callback::from(move |()| {
-        let (Some(part), last) = (part, last.setter()) else {
+pub fn use_chunk(chunk: Option<Part>, immediately: bool) -> Option<Html> {
+    // Setting this renders the caller again, which then requests the next chunk.
+    let last_attempt = use_state(|| None);
+    let status = match *last_attempt {
+        Some((attempted, status)) if Some(attempted) == chunk => status,
+        _ => Status::Loading,
+    };
+
+    let start_download = Callback::from(move |()| {
+        let Some(chunk) = chunk else {
             return;
         };
+        let setter = last_attempt.setter();
         if status == Status::Failed {
-            last.set(Some((part, Status::Retrying)));
+            setter.set(Some((chunk, Status::Retrying)));
         }
-        fetch(
-            part,
-            Box::new(move || last.set((!deferred::has(part)).then_some((part, Status::Failed)))),
-        );
+        let on_done = move || {
+            let has_failed = !deferred::has(chunk);
+            setter.set(has_failed.then_some((chunk, Status::Failed)));
+        };
+        fetch(chunk, Box::new(on_done));
     });
-    let by_itself = try_now.clone();
-    use_effect_with((part, status, at_once), move |_| {
+
+    let on_timeout = start_download.clone();
+    use_effect_with((chunk, status, immediately), move |_| {
         let delay = match status {
-            Status::Coming if at_once => Some(0),
-            Status::Coming => Some(PATIENCE),
-            Status::Failed => Some(DELAY_AGAIN),
+            Status::Loading if immediately => Some(0),
+            Status::Loading => Some(POSTPONE_MILLIS),
+            Status::Failed => Some(RETRY_DELAY_MILLIS),
             Status::Retrying => None,
         };
-        let timer = part
+        let timer = chunk
             .and(delay)
-            .map(|delay| Timeout::new(delay, move || by_itself.emit(())));
+            .map(|delay| Timeout::new(delay, move || on_timeout.emit(())));
         move || drop(timer)
     });
-    part.map(|_| placeholder(status, &try_now))
+
+    chunk.map(|_| placeholder(status, &start_download))
 }
 
-/// The elements stay during another try, so that the button keeps the focus.
-fn placeholder(status: Status, try_now: &Callback<()>) -> Html {
+fn placeholder(status: Status, retry: &Callback<()>) -> Html {
+    // `Failed` and `Retrying` render the same elements so that the button doesn't lose focus.
     let text = match status {
-        Status::Coming => return html! { <p class="loading late" role="status">{ "Loading…" }</p> },
-        Status::Failed => FAILED,
+        Status::Loading => {
+            return html! { <p class="loading late" role="status">{ "Loading…" }</p> };
+        }
+        Status::Failed => LOAD_FAILED,
         Status::Retrying => "Retrying…",
     };
     html! {
         <div>
             <p role="alert">{ text }</p>
-            <p class="row"><button type="button" onclick={try_now.reform(|_| ())}>{ "Try again" }</button></p>
+            <p class="row">
+                <button type="button" onclick={retry.reform(|_| ())}>{ "Try again" }</button>
+            </p>
         </div>
     }
 }

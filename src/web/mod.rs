@@ -1,10 +1,12 @@
-//! The browser app: Yew components, storage and effects. It knows no rule of the simulator.
+//! The web app: Yew components, browser storage, and the hooks that connect them to a lab.
 //!
-//! All state of a lab is in one [`Model`](state::Model), which changes in one reducer. Components draw it and dispatch
-//! [`Action`](state::Action)s through a [`LabHandle`](state::LabHandle). What touches the outside world (storage,
-//! timers, the window) is a hook that runs after drawing.
+//! An open lab's state is a single [`Model`](state::Model) with a single reducer. Components render
+//! the model and dispatch [`Action`](state::Action)s through a [`LabHandle`](state::LabHandle).
+//! Side effects, such as saving and timers, are hooks that run after rendering. Simulator rules
+//! don't belong here. Put them in [`crate::view`], where native tests cover them.
 //!
-//! Each module uses only those below it. `deferred` has the entry points into the pages that load later.
+//! Each module uses only the modules below it in this diagram. Code that loads in a later chunk is
+//! reached through [`deferred`].
 //!
 //! ```text
 //! app
@@ -38,9 +40,10 @@ pub mod storage;
 pub mod teaching;
 pub mod terminal;
 
-/// Starts the app in the element that the page has for it.
+/// Installs the crash page, connects to the learning platform if there is one, and mounts the app
+/// in the `#app` element.
 pub fn run() {
-    // What Trunk builds by itself is one file, and has everything from the start.
+    // A plain Trunk build is a single module, so everything is available from the start.
     #[cfg(not(in_parts))]
     {
         deferred::register_deferred();
@@ -48,18 +51,17 @@ pub fn run() {
     }
     panic_page::install();
     _ = panic_page::quarantine_if_asked();
-    platform::connect_first(loading::fetch, draw);
+    platform::connect_first(loading::fetch, mount);
 }
 
-/// Draws the app.
-fn draw() {
+fn mount() {
     if let Some(root) = browser::element("app") {
         browser::follow_keyboard();
         let mut app = yew::Renderer::<app::App>::with_root(root).render();
         network::fetch_later(move |certificates| {
             app.update(app::AppProps {
                 certificates: Some(certificates),
-            })
+            });
         });
     }
 }

@@ -1,6 +1,8 @@
-//! The page after a failure of the app itself: a message, the saved state as a download, and links to continue.
+//! The crash page, which replaces the app after a panic.
 //!
-//! Components may not work any more, so the page is built without them, and its download needs no code.
+//! The page lets the learner download their saved work, restart, or reset the lab that crashed.
+//! Yew may be unusable after a panic, so the page is built directly in the DOM, and its controls
+//! are plain links that don't run any code.
 
 use std::panic::PanicHookInfo;
 
@@ -13,47 +15,50 @@ use super::{
     storage::{self, QuarantineReason},
 };
 
-/// The query with which an address asks that its lab is quarantined before it is opened.
-const QUARANTINE: &str = "?aside";
+/// The query string that requests a reset of the URL's lab at startup.
+const RESET_QUERY: &str = "?aside";
 
-/// Key in the storage of this tab for the address that the page offered, until the next start. Any page may link to
-/// such an address, so only an offered one is obeyed.
-const OFFERED: &str = "hsm-dojo.offered";
+/// The session storage key for the route of the lab that the crash page offered to reset.
+///
+/// Any site can link to a URL with [`RESET_QUERY`], so a reset is honored only for this route.
+const OFFERED_RESET_KEY: &str = "hsm-dojo.offered";
 
-/// Arranges for the page to be shown when the app panics.
+/// Installs a panic hook that logs the panic to the console and shows the crash page.
 pub fn install() {
     yew::set_custom_panic_hook(Box::new(|info| {
         console::error_1(&JsValue::from_str(&info.to_string()));
-        // If even this fails, nothing more can be shown.
+        // If this fails too, there's no other way to tell the learner.
         _ = show(&summary(info));
     }));
 }
 
-/// Returns one line about what went wrong and where. The console has the rest.
+/// Returns the first line of the panic message, followed by the file name and line number.
 fn summary(info: &PanicHookInfo) -> String {
-    let what = info
+    let message = info
         .payload_as_str()
         .and_then(|text| text.lines().next())
         .unwrap_or("no message");
-    let file = |path: &str| {
-        path.rsplit(['/', '\\'])
+    let location = info.location().map(|location| {
+        let file_name = location
+            .file()
+            .rsplit(['/', '\\'])
             .next()
-            .unwrap_or_default()
-            .to_owned()
-    };
-    let location = info
-        .location()
-        .map(|location| format!(" ({}, line {})", file(location.file()), location.line()));
-    format!("{what}{}", location.unwrap_or_default())
+            .unwrap_or_default();
+        format!(" ({file_name}, line {})", location.line())
+    });
+    format!("{message}{}", location.unwrap_or_default())
 }
 
-/// Shows the page, with what went wrong.
-pub fn show(what: &str) -> Option<()> {
+/// Replaces the app with the crash page, which includes `summary` as the error details.
+///
+/// Returns `None` if the crash page is already showing or couldn't be built completely.
+pub fn show(summary: &str) -> Option<()> {
     let document = web_sys::window()?.document()?;
-    // Later failures of the same app add no information.
+    // Only the first panic is informative.
     if document.query_selector(".panic").ok()?.is_some() {
         return None;
     }
+
     let main = child(&document, document.body()?.as_ref(), "main", "")?;
     let page = child(&document, &main, "div", "")?;
     page.set_class_name("panic page");
@@ -63,68 +68,75 @@ pub fn show(what: &str) -> Option<()> {
         &document,
         &page,
         "p",
-        "You ran into a bug in the simulator. It wasn't anything you did wrong, and your saved work is still in this \
-         browser.",
+        "You ran into a bug in the simulator. It wasn't anything you did wrong, and your saved \
+         work is still in this browser.",
     )?;
     offer_download(&document, &page)?;
     link(&document, &page, "Restart HSM Dojo", ".")?;
-    child(&document, &page, "pre", what)?;
+    child(&document, &page, "pre", summary)?;
+
     if let Some(app) = document.get_element_by_id("app") {
         app.remove();
     }
-    offer_quarantine(&document, &page)
+    offer_reset(&document, &page)
 }
 
-/// Offers everything that is stored as a file.
+/// Adds a link that downloads all saved work.
 fn offer_download(document: &Document, page: &Element) -> Option<()> {
     child(document, page, "p", storage::READABLE)?;
     let url = browser::file_url(&storage::everything_file(Vec::new()));
-    let save = link(document, page, "Download saved work", &url)?;
-    // The file has to be there for as long as the page is open.
+    let download = link(document, page, "Download saved work", &url)?;
+    // Dropping the URL would revoke it, and the link has to work until the page is closed.
     std::mem::forget(url);
-    save.set_attribute("download", "hsm-dojo-everything.json")
+    download
+        .set_attribute("download", "hsm-dojo-everything.json")
         .ok()
 }
 
-/// Offers to put the lab of this address into quarantine and to start over.
-fn offer_quarantine(document: &Document, page: &Element) -> Option<()> {
+/// Adds a link that resets the open lab. Does nothing if the current page isn't a lab.
+fn offer_reset(document: &Document, page: &Element) -> Option<()> {
     let hash = browser::hash();
-    let Route::Lab(_) = Route::parse(&hash) else {
+    if !matches!(Route::parse(&hash), Route::Lab(_)) {
         return Some(());
-    };
-    tab_storage()?.set_item(OFFERED, &hash).ok()?;
+    }
+
+    session_storage()?.set_item(OFFERED_RESET_KEY, &hash).ok()?;
     child(
         document,
         page,
         "p",
-        "If this lab crashes every time you open it, reset it. A recovery copy of the lab will be kept in this \
-         browser.",
+        "If this lab crashes every time you open it, reset it. A recovery copy of the lab will be \
+         kept in this browser.",
     )?;
     link(
         document,
         page,
         "Save a copy and reset this lab",
-        &format!("{QUARANTINE}{hash}"),
+        &format!("{RESET_QUERY}{hash}"),
     )
     .map(drop)
 }
 
-/// Quarantines a lab where the address asks for that and the page has offered it, once.
+/// Resets a lab, keeping a recovery copy, if the learner followed the crash page's reset link.
+///
+/// Returns `None` if the URL doesn't request a reset or the request couldn't be removed from it.
 pub fn quarantine_if_asked() -> Option<()> {
     let window = web_sys::window()?;
-    let offered = take_offered();
-    if window.location().search().ok()? != QUARANTINE {
+    let offered = take_offered_reset();
+    if window.location().search().ok()? != RESET_QUERY {
         return None;
     }
+
     let hash = browser::hash();
     if let Route::Lab(address) = Route::parse(&hash)
         && offered.as_ref() == Some(&hash)
     {
-        // Where there is no room the lab stays, and the app reports that when it opens it.
+        // If there's no room for the recovery copy, the lab is left as it is.
         _ = storage::clear_lab(address, QuarantineReason::Failure);
     }
-    // The next reload must not ask again.
-    let address = format!(
+
+    // Remove the query so that reloading the page doesn't request another reset.
+    let url = format!(
         "{}{}",
         window.location().pathname().ok()?,
         if hash.is_empty() { HOME } else { &hash }
@@ -132,27 +144,27 @@ pub fn quarantine_if_asked() -> Option<()> {
     window
         .history()
         .ok()?
-        .replace_state_with_url(&JsValue::NULL, "", Some(&address))
+        .replace_state_with_url(&JsValue::NULL, "", Some(&url))
         .ok()
 }
 
-/// Takes the address that the page has offered. The offer is for one start only.
-fn take_offered() -> Option<String> {
-    let storage = tab_storage()?;
-    let offered = storage.get_item(OFFERED).ok()?;
-    storage.remove_item(OFFERED).ok()?;
+/// Removes and returns the route that the crash page offered to reset, so it's valid only once.
+fn take_offered_reset() -> Option<String> {
+    let storage = session_storage()?;
+    let offered = storage.get_item(OFFERED_RESET_KEY).ok()?;
+    storage.remove_item(OFFERED_RESET_KEY).ok()?;
     offered
 }
 
-/// Returns the storage of this tab. Where the browser has none, no lab is stored either.
-fn tab_storage() -> Option<Storage> {
+/// Returns `None` if the browser blocks storage, in which case there's no saved lab to reset.
+fn session_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok()?
 }
 
-fn link(document: &Document, page: &Element, text: &str, address: &str) -> Option<Element> {
+fn link(document: &Document, page: &Element, text: &str, url: &str) -> Option<Element> {
     let link = child(document, page, "a", text)?;
     link.set_class_name("button");
-    link.set_attribute("href", address).ok()?;
+    link.set_attribute("href", url).ok()?;
     Some(link)
 }
 
