@@ -56,7 +56,7 @@ pub fn App(AppProps { certificates }: &AppProps) -> Html {
             settings::close();
         })
     };
-    storage::use_unload_question();
+    storage::use_unload_confirmation();
 
     // Memoized so that a new lab stays open after its first command turns it into a saved lab.
     let route_needs_rest = use_memo((route.clone(), *generation), |(route, _)| {

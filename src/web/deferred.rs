@@ -58,13 +58,13 @@ static LEARNER_PAGES: LearnerPages = LearnerPages {
 /// every program to be loaded.
 pub(super) struct SavedLabs {
     pub restore: fn(LabAddress, Option<Rc<Lesson>>) -> OpenedLab,
-    pub complete_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
+    pub assemble_lab_file: fn(&BrowserStorage, &str, &str, Option<&str>) -> Option<String>,
     pub task_form: fn(&LabHandle) -> Html,
 }
 
 static SAVED_LABS: SavedLabs = SavedLabs {
     restore: OpenedLab::restore,
-    complete_file: storage::complete_file,
+    assemble_lab_file: storage::assemble_lab_file,
     task_form: lesson::task_form,
 };
 

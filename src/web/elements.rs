@@ -158,7 +158,7 @@ pub fn file_button(
     multiple: bool,
     on_files: Callback<Vec<web_sys::File>>,
 ) -> Html {
-    let onchange = move |event: Event| on_files.emit(browser::chosen_files(&event));
+    let onchange = move |event: Event| on_files.emit(browser::take_selected_files(&event));
     let input =
         html! { <input type="file" class="visually-hidden" {accept} {multiple} {onchange} /> };
     group("label", "button", vec![input, text_node(label)])

@@ -57,7 +57,7 @@ pub fn fetch(chunk: Part, on_done: Box<dyn FnOnce()>) {
 pub fn needs_rest_chunk(route: &Route) -> bool {
     match route {
         Route::Lab(LabAddress::Own { .. }) => true,
-        Route::Lab(address) => address.exam().is_some() || storage::was_used(*address),
+        Route::Lab(address) => address.exam().is_some() || storage::has_saved_state(*address),
         Route::Home | Route::Unknown(_) => false,
         _ => true,
     }

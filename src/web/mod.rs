@@ -56,7 +56,7 @@ pub fn run() {
 
 fn mount() {
     if let Some(root) = browser::element("app") {
-        browser::follow_keyboard();
+        browser::fit_above_keyboard();
         let mut app = yew::Renderer::<app::App>::with_root(root).render();
         network::fetch_later(move |certificates| {
             app.update(app::AppProps {

@@ -146,7 +146,7 @@ pub fn set_root_style(name: &str, value: &str) {
 }
 
 /// Returns `true` if animations are turned off, either in the app's settings or by the system.
-pub fn keeps_still(settings: Settings) -> bool {
+pub fn prefers_reduced_motion(settings: Settings) -> bool {
     let media_query = || {
         web_sys::window()?
             .match_media("(prefers-reduced-motion: reduce)")
@@ -195,7 +195,7 @@ pub fn field_value(field: &JsValue) -> String {
 }
 
 /// Returns `true` if the editor in the Files tab has changes that haven't been saved to the lab.
-pub fn has_draft() -> bool {
+pub fn has_unsaved_edits() -> bool {
     let editor = document()
         .and_then(|document| {
             document

@@ -15,7 +15,7 @@ pub type FileUrl = ObjectUrl;
 /// Returns the files selected in the file input that an event targets.
 ///
 /// This also clears the input, so that selecting the same files again fires another event.
-pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
+pub fn take_selected_files(event: &Event) -> Vec<web_sys::File> {
     let Some(input) = event
         .target()
         .and_then(|input| input.dyn_into::<HtmlInputElement>().ok())
@@ -31,9 +31,12 @@ pub fn chosen_files(event: &Event) -> Vec<web_sys::File> {
     files
 }
 
-/// Like [`chosen_files`], but returns only the first file.
+/// Like [`take_selected_files`], but returns only the first file.
 pub fn chosen_file(event: &Event) -> Option<File> {
-    chosen_files(event).into_iter().next().map(File::from)
+    take_selected_files(event)
+        .into_iter()
+        .next()
+        .map(File::from)
 }
 
 /// Reads a result, task, or lesson file as text.

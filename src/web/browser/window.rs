@@ -90,7 +90,7 @@ pub fn width() -> f64 {
 
 /// Installs a permanent listener that keeps the lab page from being covered by an on-screen
 /// keyboard.
-pub fn follow_keyboard() {
+pub fn fit_above_keyboard() {
     if let Some(viewport) = web_sys::window().and_then(|window| window.visual_viewport()) {
         EventListener::new(&viewport.clone(), "resize", move |_| {
             fit_to_viewport(&viewport);

@@ -39,7 +39,7 @@ impl Pace {
                 tick_millis: 0,
                 pause_ticks: 0,
             },
-            _ if browser::keeps_still(settings) => Self {
+            _ if browser::prefers_reduced_motion(settings) => Self {
                 chars_per_tick: usize::MAX,
                 tick_millis: 350,
                 pause_ticks: 1,
@@ -107,7 +107,7 @@ fn type_line(handle: LabHandle, terminal: TerminalId, number: u64, line: Rc<str>
             // The timer keeps running while the line waits for a chunk, so submit it only once.
             is_submitted = true;
             remove_typed(terminal, &line);
-            handle.act(Action::EnterDemonstrated(number));
+            handle.act(Action::SubmitDemonstratedLine(number));
         }
     })
 }

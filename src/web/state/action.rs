@@ -54,7 +54,7 @@ pub enum Action {
     /// Starts typing the current step's solution for the learner.
     StartDemonstration,
     /// Submits the demonstration's line with this number, once it has been fully typed.
-    EnterDemonstrated(u64),
+    SubmitDemonstratedLine(u64),
     /// Cancels the demonstration, if one is running or paused.
     StopDemonstration,
     /// Shows a notice with fixed text.
@@ -87,7 +87,7 @@ impl Action {
                 | Self::ClearScreen
                 | Self::Hint
                 | Self::Check
-                | Self::EnterDemonstrated(_)
+                | Self::SubmitDemonstratedLine(_)
                 | Self::Notify(_)
                 | Self::Tell(_)
                 | Self::Warn(_)

@@ -48,7 +48,7 @@ pub struct Model {
     pulses: Pulses,
     /// The number of actions that have been dispatched.
     revision: u64,
-    takeovers: u64,
+    takeover_count: u64,
 }
 
 impl PartialEq for Model {
@@ -87,7 +87,7 @@ impl Model {
             panel: DockState::default(),
             pulses: Pulses::default(),
             revision: 0,
-            takeovers: 0,
+            takeover_count: 0,
         };
 
         if let Some(lesson) = model.lab.lesson()
@@ -200,8 +200,8 @@ impl Model {
     }
 
     /// Returns how many times this browser tab has taken the lab over from another tab.
-    pub fn takeovers(&self) -> u64 {
-        self.takeovers
+    pub fn takeover_count(&self) -> u64 {
+        self.takeover_count
     }
 
     /// Returns the step that the learner should do next, if any.
@@ -253,7 +253,7 @@ impl Model {
             Action::OtherTabTookOver => self.notes.add(NoteKind::OtherTab),
             Action::TakeOver => {
                 self.notes.remove(|kind| *kind == NoteKind::OtherTab);
-                self.takeovers += 1;
+                self.takeover_count += 1;
             }
             Action::Dismiss(note_id) => self.notes.dismiss(note_id),
             Action::Dock(change) => self.panel.apply(change),
@@ -302,7 +302,7 @@ impl Model {
             Action::Hint => self.hint(micros, id),
             Action::Check => self.check(micros, id),
             Action::StartDemonstration => self.start_demonstration(id),
-            Action::EnterDemonstrated(number) => self.enter_demonstrated(micros, number),
+            Action::SubmitDemonstratedLine(number) => self.submit_demonstrated_line(micros, number),
             Action::SetCertificates(certificates) => self.lab_mut().set_certificates(certificates),
             _ => {}
         }

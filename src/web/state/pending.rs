@@ -55,7 +55,7 @@ impl Pending {
         self.actions.retain(|timed| {
             !matches!(
                 timed.action,
-                Action::StartDemonstration | Action::EnterDemonstrated(_)
+                Action::StartDemonstration | Action::SubmitDemonstratedLine(_)
             )
         });
     }

@@ -67,7 +67,7 @@ impl Model {
     /// Submits the demonstration's current line, unless `number` refers to an earlier one.
     ///
     /// The learner didn't type the line, so it isn't added to the command history.
-    pub(super) fn enter_demonstrated(&mut self, micros: u64, number: u64) {
+    pub(super) fn submit_demonstrated_line(&mut self, micros: u64, number: u64) {
         let Some(current) = &mut self.demonstration else {
             return;
         };

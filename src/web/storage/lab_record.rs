@@ -154,7 +154,7 @@ fn stored_lab_file(
     let screens_key = SCREENS_PREFIX.to_owned() + name;
     let screens = storage.read(&screens_key)?;
     if let Some(saved_labs) = deferred::saved_labs()
-        && let Some(file) = (saved_labs.complete_file)(storage, name, head, screens.as_deref())
+        && let Some(file) = (saved_labs.assemble_lab_file)(storage, name, head, screens.as_deref())
     {
         return Ok(file);
     }
@@ -171,7 +171,7 @@ fn stored_lab_file(
 
 /// Builds a lab file from a stored lab's head and screens records, reading their chunks from
 /// storage. Returns `None` if the lab or its screens can't be reassembled.
-pub fn complete_file(
+pub fn assemble_lab_file(
     storage: &BrowserStorage,
     name: &str,
     head: &str,

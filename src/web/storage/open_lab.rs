@@ -62,7 +62,7 @@ pub fn open_next(address: LabAddress, lab: SavedLab) {
 }
 
 /// Returns `true` if the lab has earlier state to restore, either in storage or in memory.
-pub fn was_used(address: LabAddress) -> bool {
+pub fn has_saved_state(address: LabAddress) -> bool {
     is_stored(address) || unsaved_lab(address).is_some()
 }
 

@@ -64,7 +64,7 @@ pub struct Saver {
     /// The lab's attempts as of the last write.
     saved_attempts: Vec<Rc<Attempt>>,
     /// The model's takeover count at the last save.
-    takeovers: u64,
+    takeover_count: u64,
     /// Whether the learner has been warned that saving isn't working.
     has_warned: bool,
     /// Whether the most recent write of the lab failed.
@@ -92,7 +92,7 @@ impl Saver {
             last_seen_head: record.last_seen_head.as_deref().map(str::to_owned),
             chunk_writer: ChunkWriter::default(),
             saved_attempts: Vec::new(),
-            takeovers: 0,
+            takeover_count: 0,
             has_warned: false,
             last_write_failed: false,
             is_lab_dirty: needs_save,
@@ -116,8 +116,8 @@ impl Saver {
     pub fn save(&mut self, handle: &LabHandle) -> Vec<Action> {
         self.handle = handle.clone();
         let model = handle.model();
-        let wants_takeover = self.takeovers != model.takeovers();
-        self.takeovers = model.takeovers();
+        let wants_takeover = self.takeover_count != model.takeover_count();
+        self.takeover_count = model.takeover_count();
         if model.inputs() == 0 && !wants_takeover {
             // There's nothing to save yet, but another tab may have written the lab before this one
             // started listening.

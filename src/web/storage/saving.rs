@@ -64,20 +64,23 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
         .borrow()
         .clone();
 
-    use_effect_with((handle.model().inputs(), handle.model().takeovers()), {
-        let handle = handle.clone();
-        let shared = shared.clone();
-        move |_| {
-            let actions = shared.saver.borrow_mut().save(&handle);
-            for action in actions {
-                handle.act(action);
+    use_effect_with(
+        (handle.model().inputs(), handle.model().takeover_count()),
+        {
+            let handle = handle.clone();
+            let shared = shared.clone();
+            move |_| {
+                let actions = shared.saver.borrow_mut().save(&handle);
+                for action in actions {
+                    handle.act(action);
+                }
+                shared.schedule_flush();
+                if let Some(observer) = OBSERVER.get() {
+                    observer(&handle);
+                }
             }
-            shared.schedule_flush();
-            if let Some(observer) = OBSERVER.get() {
-                observer(&handle);
-            }
-        }
-    });
+        },
+    );
 
     use_effect_with((), move |()| {
         CURRENT.set(Some(shared.clone()));
@@ -92,7 +95,7 @@ fn Saving(SavingProps { handle, record }: &SavingProps) -> Html {
 
 /// Has the browser ask for confirmation before the page is closed or reloaded with unsaved work.
 #[hook]
-pub fn use_unload_question() {
+pub fn use_unload_confirmation() {
     use_effect_with((), |()| {
         let listener = web_sys::window().map(|window| {
             let options = EventListenerOptions::enable_prevent_default();
@@ -129,7 +132,10 @@ fn prepare_to_leave() -> bool {
     let is_saved = CURRENT
         .with_borrow(Clone::clone)
         .is_none_or(|shared| shared.saver.borrow_mut().prepare_to_leave());
-    is_saved && !has_unsaved() && fallback_store::in_memory().is_empty() && !browser::has_draft()
+    is_saved
+        && !has_unsaved()
+        && fallback_store::in_memory().is_empty()
+        && !browser::has_unsaved_edits()
 }
 
 impl SharedSaver {
