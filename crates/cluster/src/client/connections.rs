@@ -1,4 +1,4 @@
-//! The connections of a tool: one for each server of its configuration, in the configured order.
+//! A tool's connections to individual HSMs, one for each configured server.
 
 use dojo_base::clock::LabTime;
 use serde::{Deserialize, Serialize};
@@ -9,29 +9,32 @@ use crate::{
     hsm::{Closing, Hsm, HsmError, Operation, Reply, Verdict},
 };
 
-/// Why a connection cannot be opened.
+/// An error from [`Connections::open`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OpenError {
-    /// The address does not answer.
+    /// The HSM is unreachable, or its security group blocks the port.
     TimedOut,
-    /// The address answers, and nothing listens on the port.
+    /// The HSM is reachable but isn't listening on the configured port.
     Refused,
 }
 
-/// How the encryption of a session went.
+/// The outcome of an attempt to enable end-to-end encryption on a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encryption {
     /// The session is encrypted end to end.
-    Done,
-    /// The certificate at the configured path is not the owner's.
-    Foreign,
+    Established,
+    /// The certificate at the configured path isn't the cluster's trust anchor.
+    WrongTrustAnchor,
     /// The file at the configured path is not a certificate.
     NotACertificate,
     /// There is no file at the configured path.
-    NoFile,
+    MissingFile,
 }
 
-/// The servers of a tool, each with the session that it has there.
+/// A tool's servers in configuration order, each with the tool's session on it.
+///
+/// Methods identify a server by its index, and panic if the index is out of range. A lost
+/// connection is closed and never reopened automatically (`docs/reference/errors.md` 4).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Connections {
@@ -39,67 +42,71 @@ pub struct Connections {
 }
 
 impl Connections {
-    /// Returns connections that are not open yet.
+    /// Creates a connection list without opening any sessions.
     pub fn new(servers: Vec<Server>) -> Self {
         Self { servers }
     }
 
-    /// Returns the servers in their order.
+    /// Returns the servers in configuration order.
     pub fn servers(&self) -> &[Server] {
         &self.servers
     }
 
-    /// Returns the number of servers.
+    /// Returns the number of servers, including any that aren't connected.
     pub fn len(&self) -> usize {
         self.servers.len()
     }
 
-    /// Returns true if there is no server.
+    /// Returns `true` if no servers are configured.
     pub fn is_empty(&self) -> bool {
         self.servers.is_empty()
     }
 
-    /// Returns the lab time at which an attempt to connect, started now, has succeeded or failed.
+    /// Returns the simulated time at which a connection attempt that starts now will succeed or
+    /// fail.
     pub fn opening_ends_at(&self, index: usize, network: &Network) -> LabTime {
-        let delay = network
-            .cluster
-            .opening_delay(&self.servers[index].hostname, self.servers[index].port);
+        let server = &self.servers[index];
+        let delay = network.cluster.opening_delay(&server.hostname, server.port);
         network
             .clock
             .plus_micros(MICROS_PER_SERVER.saturating_add(delay))
     }
 
-    /// Opens a session on a server. `port` is the one on which an HSM speaks with this tool.
+    /// Opens an unencrypted session on a server. `listening_port` is the port on which HSMs accept
+    /// connections from this tool.
     ///
     /// # Errors
-    /// [`OpenError`] if the address does not answer, or if nothing listens on the server's port.
+    /// Fails if the HSM is unreachable or the server is configured with a different port.
     pub fn open(
         &mut self,
         index: usize,
-        port: u16,
+        listening_port: u16,
         network: &mut Network,
     ) -> Result<(), OpenError> {
         let server = &mut self.servers[index];
         if !network.cluster.is_reached(&server.hostname, server.port) {
             return Err(OpenError::TimedOut);
         }
-        let listens = server.port == port;
-        let session = listens
-            .then(|| {
-                network
-                    .cluster
-                    .open_session(&server.hostname, network.client)
-            })
-            .flatten();
-        server.set_session(session.ok_or(OpenError::Refused)?);
+        if server.port != listening_port {
+            return Err(OpenError::Refused);
+        }
+
+        let session = network
+            .cluster
+            .open_session(&server.hostname, network.client)
+            .ok_or(OpenError::Refused)?;
+        server.set_session(session);
         Ok(())
     }
 
-    /// Encrypts the session with a server, if the file at its `owner_cert_path` holds the trust anchor of the cluster.
-    /// A session that is encrypted already stays encrypted, and the file does not matter.
+    /// Enables end-to-end encryption on a server's session, if `file` contains the cluster's trust
+    /// anchor.
+    ///
+    /// `file` is the content of the server's `owner_cert_path`, or `None` if that couldn't be read.
+    /// A session that's already encrypted stays encrypted regardless of the file.
     ///
     /// # Errors
-    /// [`HsmError::SessionLost`]; the connection is given up then.
+    /// Fails if the connection has been lost or the HSM rejects the client.
     pub fn encrypt(
         &mut self,
         index: usize,
@@ -107,21 +114,20 @@ impl Connections {
         network: &mut Network,
     ) -> Result<Encryption, HsmError> {
         let outcome = encrypt(&self.servers[index], file, network);
-        self.give_up_lost(index, network, outcome)
+        self.close_if_lost(index, network, outcome)
     }
 
-    /// Performs an operation on a server.
+    /// Performs an operation on a server, advancing the clock by one round trip.
     ///
     /// # Errors
-    /// Why the device refuses. A connection that is lost is given up: a tool does not connect again
-    /// (`docs/reference/errors.md` 4).
+    /// Fails if the HSM rejects the operation or the connection has been lost.
     pub fn perform(
         &mut self,
         index: usize,
         operation: &Operation,
         network: &mut Network,
     ) -> Result<Reply, HsmError> {
-        network.pass(MICROS_PER_SERVER);
+        network.advance_clock(MICROS_PER_SERVER);
         self.perform_now(index, operation, network)
     }
 
@@ -132,47 +138,50 @@ impl Connections {
         network: &mut Network,
     ) -> Result<Reply, HsmError> {
         let outcome = network.perform(&self.servers[index], operation);
-        self.give_up_lost(index, network, outcome)
+        self.close_if_lost(index, network, outcome)
     }
 
-    /// Performs an operation on several servers at once. Returns their answers in the same order.
+    /// Performs an operation on several servers in parallel, and returns their responses in the
+    /// same order.
     pub fn perform_on(
         &mut self,
         servers: &[usize],
         operation: &Operation,
         network: &mut Network,
     ) -> Vec<Result<Reply, HsmError>> {
-        network.pass(MICROS_PER_SERVER);
+        network.advance_clock(MICROS_PER_SERVER);
         servers
             .iter()
             .map(|index| self.perform_now(*index, operation, network))
             .collect()
     }
 
-    /// Returns the servers on which there is a session that was not given up.
+    /// Returns the indexes of the servers that the tool believes it's connected to. A lost
+    /// connection counts until an operation on it fails.
     pub fn connected(&self) -> Vec<usize> {
         (0..self.len())
             .filter(|index| self.servers[*index].session().is_some())
             .collect()
     }
 
-    /// Reads from the device of a server for a command.
+    /// Contacts a server for a read-only `command`, and returns its HSM for the caller to inspect.
     ///
     /// # Errors
-    /// As [`Connections::perform`].
+    /// Fails if a fault makes the HSM reject the command, or if the connection has been lost.
     pub fn read<'n>(
         &mut self,
         index: usize,
         command: &str,
         network: &'n mut Network,
     ) -> Result<&'n Hsm, HsmError> {
-        network.pass(MICROS_PER_SERVER);
+        network.advance_clock(MICROS_PER_SERVER);
         self.read_now(index, command, network)
     }
 
-    /// Reads from all connected servers at once for a command. Returns the refusals.
+    /// Contacts all connected servers in parallel for a read-only `command`, and returns any
+    /// errors.
     pub fn read_all(&mut self, command: &str, network: &mut Network) -> Vec<HsmError> {
-        network.pass(MICROS_PER_SERVER);
+        network.advance_clock(MICROS_PER_SERVER);
         self.connected()
             .into_iter()
             .filter_map(|index| self.read_now(index, command, network).err())
@@ -186,47 +195,48 @@ impl Connections {
         network: &'n mut Network,
     ) -> Result<&'n Hsm, HsmError> {
         let server = &self.servers[index];
-        let read = |session| {
-            network
+        let outcome = match server.session() {
+            Some(session) => network
                 .cluster
                 .read(&server.hostname, *network.clock, session, command)
-                .map(|_| ())
+                .map(drop),
+            None => Err(HsmError::SessionLost),
         };
-        let outcome = server.session().ok_or(HsmError::SessionLost).and_then(read);
-        self.give_up_lost(index, network, outcome)?;
+        self.close_if_lost(index, network, outcome)?;
+
         network
             .cluster
             .at(&self.servers[index].hostname)
             .ok_or(HsmError::SessionLost)
     }
 
-    /// Refuses if no user, or no officer, is logged in on a server. The tool knows that by itself, so the server is not
-    /// asked.
+    /// Checks, without contacting the HSM, that a user is logged in on a server. If `officer_only`
+    /// is set, the user must be a crypto officer.
     ///
     /// # Errors
-    /// [`HsmError::NotLoggedIn`], [`HsmError::NotPermitted`], or [`HsmError::SessionLost`]; the connection is given up
-    /// then.
+    /// Returns [`HsmError::NotLoggedIn`] if there's no user, [`HsmError::NotPermitted`] if it's the
+    /// wrong type of user, or [`HsmError::SessionLost`] if the connection has been lost.
     pub fn require_login(
         &mut self,
         index: usize,
-        officer: bool,
+        officer_only: bool,
         network: &mut Network,
     ) -> Result<(), HsmError> {
         let outcome = self.servers[index]
-            .device(network.cluster)
+            .hsm_and_session(network.cluster)
             .and_then(|(hsm, session)| {
                 let user = hsm.logged_in(session).ok_or(HsmError::NotLoggedIn)?;
-                if officer && !user.user_type().is_officer() {
+                if officer_only && !user.user_type().is_officer() {
                     Err(HsmError::NotPermitted)
                 } else {
                     Ok(())
                 }
             });
-        self.give_up_lost(index, network, outcome)
+        self.close_if_lost(index, network, outcome)
     }
 
-    /// Returns the lab time, in microseconds, that the answer of a server takes longer than usual. There is no wait for
-    /// a lost connection.
+    /// Returns how much longer than usual a server takes to respond, in microseconds. This is zero
+    /// if the server isn't connected.
     pub fn latency(&self, index: usize, network: &Network) -> u64 {
         let server = &self.servers[index];
         if server.is_connected(network.cluster) {
@@ -236,7 +246,7 @@ impl Connections {
         }
     }
 
-    /// Returns the longest latency of all servers.
+    /// Returns the [latency](Self::latency) of the slowest server, in microseconds.
     pub fn longest_latency(&self, network: &Network) -> u64 {
         (0..self.len())
             .map(|index| self.latency(index, network))
@@ -244,25 +254,28 @@ impl Connections {
             .unwrap_or(0)
     }
 
-    /// Lets the latency of a server pass at once.
+    /// Advances the clock by a server's latency, so that the caller doesn't have to wait on a
+    /// timer.
     pub fn wait(&self, index: usize, network: &mut Network) {
-        network.pass(self.latency(index, network));
+        network.advance_clock(self.latency(index, network));
     }
 
-    /// Returns true if a session is open that is not encrypted end to end.
-    pub fn has_plain(&self, cluster: &Cluster) -> bool {
-        self.servers.iter().any(|server| server.is_plain(cluster))
-    }
-
-    /// Closes all sessions.
-    pub fn close(&mut self, closing: Closing, network: &mut Network) {
+    /// Returns `true` if any open session isn't encrypted end to end.
+    pub fn has_unencrypted_session(&self, cluster: &Cluster) -> bool {
         self.servers
-            .iter_mut()
-            .for_each(|server| network.close(server, closing));
+            .iter()
+            .any(|server| server.is_unencrypted(cluster))
     }
 
-    /// Gives up a connection that was lost during an operation.
-    fn give_up_lost<T>(
+    /// Closes every session, passing `closing` to the HSMs as the reason.
+    pub fn close(&mut self, closing: Closing, network: &mut Network) {
+        for server in &mut self.servers {
+            network.close(server, closing);
+        }
+    }
+
+    /// Passes `outcome` through, closing the server's connection first if the session was lost.
+    fn close_if_lost<T>(
         &mut self,
         index: usize,
         network: &mut Network,
@@ -280,20 +293,20 @@ fn encrypt(
     file: Option<&[u8]>,
     network: &mut Network,
 ) -> Result<Encryption, HsmError> {
-    let (hsm, session) = server.device(network.cluster)?;
-    let refused = match file.map(|file| hsm.verify_trust_anchor(file)) {
-        _ if hsm.is_encrypted(session) => None,
-        Some(Verdict::Right) => None,
-        Some(Verdict::Foreign) => Some(Encryption::Foreign),
-        Some(Verdict::NotACertificate) => Some(Encryption::NotACertificate),
-        None => Some(Encryption::NoFile),
-    };
-    match refused {
-        Some(refused) => Ok(refused),
-        None => network
-            .perform(server, &Operation::Encrypt)
-            .map(|_| Encryption::Done),
+    let (hsm, session) = server.hsm_and_session(network.cluster)?;
+    if !hsm.is_encrypted(session) {
+        let Some(file) = file else {
+            return Ok(Encryption::MissingFile);
+        };
+        match hsm.verify_trust_anchor(file) {
+            Verdict::Right => {}
+            Verdict::Foreign => return Ok(Encryption::WrongTrustAnchor),
+            Verdict::NotACertificate => return Ok(Encryption::NotACertificate),
+        }
     }
+
+    network.perform(server, &Operation::Encrypt)?;
+    Ok(Encryption::Established)
 }
 
 #[cfg(test)]
@@ -330,8 +343,9 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_opens_encrypts_and_closes() {
-        let (mut cluster, mut clock) = (cluster(), LabTime::default());
+    fn opens_encrypts_and_closes_a_connection() {
+        let mut cluster = cluster();
+        let mut clock = LabTime::default();
         let network = &mut Network {
             cluster: &mut cluster,
             clock: &mut clock,
@@ -339,10 +353,11 @@ mod tests {
         };
         let mut connections = connections(PORT);
         connections.open(0, PORT, network).unwrap();
-        assert!(connections.has_plain(network.cluster));
+        assert!(connections.has_unencrypted_session(network.cluster));
+
         assert_eq!(
             connections.encrypt(0, None, network),
-            Ok(Encryption::NoFile)
+            Ok(Encryption::MissingFile)
         );
         assert_eq!(
             connections.encrypt(0, Some(b"text"), network),
@@ -351,13 +366,14 @@ mod tests {
         let anchor = assets::installed(assets::CUSTOMER_CA).map(str::as_bytes);
         assert_eq!(
             connections.encrypt(0, anchor, network),
-            Ok(Encryption::Done)
+            Ok(Encryption::Established)
         );
         assert_eq!(
             connections.encrypt(0, None, network),
-            Ok(Encryption::Done),
-            "it stays encrypted"
+            Ok(Encryption::Established),
+            "an encrypted session should stay encrypted"
         );
+
         assert_eq!(
             connections.require_login(0, false, network),
             Err(HsmError::NotLoggedIn)
@@ -366,17 +382,17 @@ mod tests {
             connections.read(0, "listUsers", network).map(Hsm::id),
             Ok("hsm-1")
         );
+
         connections.close(Closing::Quit, network);
-        assert!(
-            network.cluster.clients().is_empty()
-                && !connections.servers()[0].is_connected(network.cluster)
-        );
+        assert!(network.cluster.clients().is_empty());
+        assert!(!connections.servers()[0].is_connected(network.cluster));
         assert_eq!(*network.clock, LabTime::from_micros(MICROS_PER_SERVER));
     }
 
     #[test]
-    fn a_connection_that_cannot_be_opened_says_why() {
-        let (mut cluster, mut clock) = (cluster(), LabTime::default());
+    fn open_distinguishes_a_wrong_port_from_an_unreachable_hsm() {
+        let mut cluster = cluster();
+        let mut clock = LabTime::default();
         let network = &mut Network {
             cluster: &mut cluster,
             clock: &mut clock,
@@ -386,6 +402,7 @@ mod tests {
             connections(1).open(0, PORT, network),
             Err(OpenError::Refused)
         );
+
         network.cluster.set_fault(IP, Fault::Unreachable);
         assert_eq!(
             connections(PORT).open(0, PORT, network),
@@ -394,8 +411,9 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_connection_is_given_up_and_not_waited_for() {
-        let (mut cluster, mut clock) = (cluster(), LabTime::default());
+    fn lost_connection_stays_closed_and_has_no_latency() {
+        let mut cluster = cluster();
+        let mut clock = LabTime::default();
         let network = &mut Network {
             cluster: &mut cluster,
             clock: &mut clock,
@@ -403,12 +421,14 @@ mod tests {
         };
         let mut connections = connections(PORT);
         connections.open(0, PORT, network).unwrap();
+
         network.cluster.set_fault(IP, Fault::Unreachable);
         assert!(connections.latency(0, network) > 0);
         assert_eq!(
             connections.perform(0, &Operation::Logout, network),
             Err(HsmError::SessionLost)
         );
+
         network.cluster.set_fault(IP, Fault::Slow);
         assert_eq!(connections.latency(0, network), 0);
         assert_eq!(

@@ -1,12 +1,14 @@
-//! Client SDK 3, whose applications reach the cluster through the client daemon (`docs/reference/kmu.md` 2 and 6).
+//! Client SDK 3, whose applications reach the cluster through the client daemon
+//! (`docs/reference/kmu.md` 2 and 6).
 //!
-//! Unlike Client SDK 5, the daemon picks up new HSMs while an application is running, has no key availability check,
-//! and reports each HSM's result separately. A key operation succeeds if it succeeds on any HSM.
+//! Unlike Client SDK 5, the daemon picks up new HSMs while an application is running, has no key
+//! availability check, and reports each HSM's result separately. A key operation succeeds if it
+//! succeeds on any HSM.
 
 use dojo_base::console::Console;
 
 use super::{
-    Answered, ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, key_event,
+    ClientOptions, ClusterClient, Connections, Network, SDK_PORT, Server, ServerResults, key_event,
     number_keys, succeeded,
 };
 use crate::{
@@ -22,7 +24,8 @@ use crate::{
 pub enum Daemon {
     /// The daemon isn't running.
     Stopped,
-    /// The daemon is running, but its configured HSM doesn't respond or has a different trust anchor.
+    /// The daemon is running, but its configured HSM doesn't respond or has a different trust
+    /// anchor.
     Lost,
     /// The daemon is running and can reach its configured HSM.
     Connected,
@@ -48,11 +51,11 @@ pub struct CreatedKeys {
     pub nodes: NodeResults,
     /// The number of HSMs that were meant to receive them.
     pub targets: usize,
-    /// The keys reached too few HSMs and were deleted again.
+    /// Whether the keys were deleted because they reached too few HSMs.
     pub rolled_back: bool,
 }
 
-/// What Client SDK 3 does for any application. It prints nothing, so each tool words the results itself.
+/// A Client SDK 3 client, which reaches every HSM in a cluster through the client daemon.
 ///
 /// This only borrows the application's state, so create one for each call.
 pub struct DaemonClient<'a> {
@@ -62,7 +65,8 @@ pub struct DaemonClient<'a> {
 }
 
 impl<'a> DaemonClient<'a> {
-    /// Creates a client for `program`. `single` is `true` if the program was started for a single command.
+    /// Creates a client for `program`. `single` is `true` if the program was started to run a
+    /// single command.
     pub fn new(
         connections: &'a mut Connections,
         credentials: &'a mut Option<(String, Secret)>,
@@ -88,7 +92,8 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Updates the sessions to match the daemon, which has one on every HSM that responds and none once it stops.
+    /// Updates the sessions to match the daemon, which has a session on every HSM that responds,
+    /// and none once it stops.
     pub fn refresh(&mut self, daemon: Daemon) {
         let ClusterClient {
             connections,
@@ -132,18 +137,23 @@ impl<'a> DaemonClient<'a> {
                 && let Some((name, password)) = &self.credentials
             {
                 // If this fails, the next command reports it in this HSM's result.
-                _ = connections.perform(index, &login(UserType::Cu, name, password), network);
+                _ = connections.perform(
+                    index,
+                    &login_operation(UserType::Cu, name, password),
+                    network,
+                );
             }
         }
     }
 
     /// Logs a crypto user in on every HSM.
     ///
-    /// One HSM checks the password first. The HSMs take turns, based on `attempts`, which the application keeps between
-    /// logins. HSMs that don't have the user, or have locked the user out, are skipped if possible.
+    /// One HSM checks the password first. The HSMs take turns, based on `attempts`, which the
+    /// application keeps between logins. HSMs that don't have the user, or have locked the user
+    /// out, are skipped if possible.
     ///
     /// # Errors
-    /// The first HSM rejects the login, or the user isn't a crypto user.
+    /// Fails if the first HSM rejects the login or the user isn't a crypto user.
     pub fn log_in(
         &mut self,
         user_type: UserType,
@@ -152,7 +162,7 @@ impl<'a> DaemonClient<'a> {
         attempts: &mut usize,
     ) -> Result<NodeResults, DaemonError> {
         let can_log_in = |index: &usize| {
-            self.device(*index).is_ok_and(|(hsm, _)| {
+            self.hsm_and_session(*index).is_ok_and(|(hsm, _)| {
                 hsm.user(user_type, name)
                     .is_some_and(|user| !hsm.is_locked(user))
             })
@@ -167,20 +177,20 @@ impl<'a> DaemonClient<'a> {
         let first = candidates[*attempts % candidates.len()];
         *attempts = attempts.wrapping_add(1);
 
-        let operation = login(user_type, name, password);
+        let operation = login_operation(user_type, name, password);
         if user_type != UserType::Cu {
-            let (_, session) = self.device(first).map_err(DaemonError::Rejected)?;
+            let (_, session) = self.hsm_and_session(first).map_err(DaemonError::Rejected)?;
             let address = self.server(first).hostname.clone();
             let Network { cluster, clock, .. } = &mut self.client.network;
             cluster.change_device(&address, |hsm| {
-                hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied)
+                hsm.refuse(**clock, session, &operation, HsmError::UserTypeDenied);
             });
             return Err(DaemonError::Rejected(HsmError::UserTypeDenied));
         }
 
         self.perform(first, &operation)
             .map_err(DaemonError::Rejected)?;
-        let mut answers = vec![(first, Ok(()))];
+        let mut results = vec![(first, Ok(()))];
         for index in self
             .all_servers()
             .into_iter()
@@ -194,20 +204,20 @@ impl<'a> DaemonClient<'a> {
             {
                 _ = self.perform(index, &Operation::Logout);
             }
-            answers.push((index, self.perform(index, &operation)));
+            results.push((index, self.perform(index, &operation)));
         }
         *self.credentials = Some((name.to_owned(), password.clone()));
-        Ok(self.node_results(&answers))
+        Ok(self.node_results(&results))
     }
 
     /// Logs out on every HSM.
     ///
     /// # Errors
-    /// As [`DaemonClient::require_login`].
+    /// Fails if the daemon isn't connected or no user is logged in.
     pub fn log_out(&mut self) -> Result<NodeResults, DaemonError> {
         self.require_login()?;
-        let answers = self.perform_on_all(&Operation::Logout);
-        let nodes = self.node_results(&answers);
+        let results = self.perform_on_all(&Operation::Logout);
+        let nodes = self.node_results(&results);
         *self.credentials = None;
         Ok(nodes)
     }
@@ -215,7 +225,7 @@ impl<'a> DaemonClient<'a> {
     /// Checks, without contacting an HSM, that a user is logged in.
     ///
     /// # Errors
-    /// There's no connection or no login.
+    /// Fails if the daemon isn't connected or no user is logged in.
     pub fn require_login(&self) -> Result<(), DaemonError> {
         if self.client.connections.connected().is_empty() {
             Err(DaemonError::NotConnected)
@@ -226,18 +236,17 @@ impl<'a> DaemonClient<'a> {
         }
     }
 
-    /// Contacts every HSM for a read-only `command` that needs no login. Returns the responding HSM with the lowest
-    /// node ID, and its IP address.
+    /// Contacts every HSM for a read-only `command` that needs no login. Returns the responding HSM
+    /// with the lowest node ID, and its IP address.
     ///
     /// # Errors
-    /// An HSM rejected the command, or none responded.
+    /// Fails if an HSM rejects the command or none responds.
     pub fn read_first_hsm(&mut self, command: &str) -> Result<(&Hsm, &str), DaemonError> {
         self.read(command)?;
+
         let with_address = |index| {
-            Some((
-                self.device(index).ok()?.0,
-                self.server(index).hostname.as_str(),
-            ))
+            let (hsm, _) = self.hsm_and_session(index).ok()?;
+            Some((hsm, self.server(index).hostname.as_str()))
         };
         self.client
             .connections
@@ -247,23 +256,25 @@ impl<'a> DaemonClient<'a> {
             .ok_or(DaemonError::NotConnected)
     }
 
-    /// Contacts every HSM for a `command` that reads keys, after any key synchronization that's due.
+    /// Contacts every HSM for a `command` that reads keys, after any key synchronization that's
+    /// due.
     ///
     /// # Errors
-    /// No user is logged in, an HSM rejected the command, or none responded.
+    /// Fails if no user is logged in, an HSM rejects the command, or none responds.
     pub fn read_keys(&mut self, command: &str) -> Result<NodeResults, DaemonError> {
         self.require_login()?;
         let Network { cluster, clock, .. } = &mut self.client.network;
         cluster.synchronize_keys(**clock);
-        let answers = self.read(command)?;
-        Ok(self.node_results(&answers))
+        let results = self.read(command)?;
+        Ok(self.node_results(&results))
     }
 
-    /// Returns the handles of the user's keys that pass `filter`, in ascending order, without contacting an HSM.
+    /// Returns the handles of the user's keys that match `filter`, in ascending order, without
+    /// contacting an HSM.
     pub fn key_handles(&self, filter: impl Fn(&Hsm, &Key) -> bool) -> Vec<u32> {
         let mut keys = self.client.connections.keys(self.client.network.cluster);
         keys.retain(|found| {
-            self.device(found.servers()[0])
+            self.hsm_and_session(found.servers()[0])
                 .is_ok_and(|(hsm, _)| filter(hsm, found.key()))
         });
         keys.iter().map(|found| found.key().handle).collect()
@@ -272,7 +283,7 @@ impl<'a> DaemonClient<'a> {
     /// Returns the first copy of a key and the HSM that has it, without contacting an HSM.
     ///
     /// # Errors
-    /// No HSM has a copy that the user can use.
+    /// Fails if no HSM has a copy that the user can use.
     pub fn key(&self, handle: u32) -> Result<(&Hsm, &Key), DaemonError> {
         let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
         self.copy_on(index, handle).map_err(DaemonError::Rejected)
@@ -281,13 +292,13 @@ impl<'a> DaemonClient<'a> {
     /// Checks that a key is on every HSM that responds, or on one HSM if it's a session key.
     ///
     /// # Errors
-    /// An HSM doesn't have a copy that the user can use.
+    /// Fails if one of those HSMs doesn't have a copy that the user can use.
     pub fn check_key_everywhere(&self, handle: u32) -> Result<NodeResults, DaemonError> {
-        let answers = self.locate(handle);
-        let nodes = self.node_results(&answers);
-        match first_success(&answers)
+        let results = self.locate(handle);
+        let nodes = self.node_results(&results);
+        match first_success(&results)
             .err()
-            .or_else(|| first_rejection(&answers))
+            .or_else(|| first_rejection(&results))
         {
             Some(error) => Err(DaemonError::Failed(error, nodes)),
             None => Ok(nodes),
@@ -297,7 +308,7 @@ impl<'a> DaemonClient<'a> {
     /// Returns the index of the server that creates new keys.
     ///
     /// # Errors
-    /// No HSM responds.
+    /// Fails if no HSM responds.
     pub fn key_creator(&self) -> Result<usize, DaemonError> {
         let connections = &self.client.connections;
         let candidates = connections.makers(&connections.connected(), self.client.network.cluster);
@@ -310,16 +321,19 @@ impl<'a> DaemonClient<'a> {
     /// Returns the HSM behind a server, and the application's session on it.
     ///
     /// # Errors
-    /// [`HsmError::SessionLost`].
-    pub fn device(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
-        self.server(index).device(self.client.network.cluster)
+    /// Returns [`HsmError::SessionLost`] if the session isn't open.
+    pub fn hsm_and_session(&self, index: usize) -> Result<(&Hsm, SessionHandle), HsmError> {
+        self.server(index)
+            .hsm_and_session(self.client.network.cluster)
     }
 
-    /// Assigns handles to a new key or key pair, stores it on `creator`, and copies token keys to the other HSMs. If
-    /// the keys reach fewer than `min_copies` HSMs, and the cluster has more, they're deleted again.
+    /// Assigns handles to a new key or key pair, stores it on `creator`, and copies token keys to
+    /// the other HSMs.
+    ///
+    /// If the keys reach fewer than `min_copies` HSMs, and the cluster has more, they're deleted.
     ///
     /// # Errors
-    /// The creating HSM rejects the keys.
+    /// Fails if the HSM at `creator` rejects the keys.
     pub fn create_keys(
         &mut self,
         creator: usize,
@@ -330,13 +344,13 @@ impl<'a> DaemonClient<'a> {
         let operation = KeyOperation::Create(keys, Source::Generated);
         let origin = self.client.origin(creator);
         let event = self
-            .device(creator)
+            .hsm_and_session(creator)
             .ok()
             .and_then(|(hsm, _)| key_event(operation, hsm, &origin));
         self.perform(creator, &Operation::Key(operation))?;
 
-        let answers = if keys.iter().all(Key::is_token) {
-            self.client.connections.spread_keys(
+        let results = if keys.iter().all(Key::is_token) {
+            self.client.connections.distribute_keys(
                 keys.iter().map(|key| key.handle),
                 creator,
                 &mut self.client.network,
@@ -344,9 +358,9 @@ impl<'a> DaemonClient<'a> {
         } else {
             vec![(creator, Ok(()))]
         };
-        let nodes = self.node_results(&answers);
-        let copies = answers.iter().filter(|(_, answer)| answer.is_ok()).count();
-        let rolled_back = copies < min_copies.min(answers.len());
+        let nodes = self.node_results(&results);
+        let copies = results.iter().filter(|(_, result)| result.is_ok()).count();
+        let rolled_back = copies < min_copies.min(results.len());
         if rolled_back {
             for key in keys {
                 self.perform_on_all(&Operation::Key(KeyOperation::Delete(key.handle)));
@@ -356,7 +370,7 @@ impl<'a> DaemonClient<'a> {
         }
         Ok(CreatedKeys {
             nodes,
-            targets: answers.len(),
+            targets: results.len(),
             rolled_back,
         })
     }
@@ -364,96 +378,97 @@ impl<'a> DaemonClient<'a> {
     /// Turns a session key into a token key and copies it to the other HSMs.
     ///
     /// # Errors
-    /// The key doesn't exist, or its HSM rejects the change.
+    /// Fails if the key doesn't exist or its HSM rejects the change.
     pub fn persist_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
         let index = first_success(&self.locate(handle)).map_err(DaemonError::Rejected)?;
         let operation = Operation::Key(KeyOperation::Change(handle, &Change::Persist));
         self.perform(index, &operation)
             .map_err(DaemonError::Rejected)?;
-        let answers =
+        let results =
             self.client
                 .connections
-                .spread_keys([handle], index, &mut self.client.network);
-        Ok(self.node_results(&answers))
+                .distribute_keys([handle], index, &mut self.client.network);
+        Ok(self.node_results(&results))
     }
 
     /// Deletes every copy of a key that the user can use.
     ///
     /// # Errors
-    /// [`DaemonError::Failed`] if no HSM has the key, or [`DaemonError::Rejected`] if no HSM deletes it.
+    /// Returns [`DaemonError::Failed`] if no HSM has the key, or [`DaemonError::Rejected`] if no
+    /// HSM deletes it.
     pub fn delete_key(&mut self, handle: u32) -> Result<NodeResults, DaemonError> {
-        let mut answers = self.locate(handle);
-        if first_success(&answers) == Err(HsmError::BadObjectHandle) {
+        let mut results = self.locate(handle);
+        if first_success(&results) == Err(HsmError::BadObjectHandle) {
             return Err(DaemonError::Failed(
                 HsmError::BadObjectHandle,
-                self.node_results(&answers),
+                self.node_results(&results),
             ));
         }
+
         let operation = Operation::Key(KeyOperation::Delete(handle));
-        for (index, answer) in answers.iter_mut().filter(|(_, answer)| answer.is_ok()) {
-            *answer = succeeded(&self.client.perform_on(&[*index], &operation));
+        for (index, result) in results.iter_mut().filter(|(_, result)| result.is_ok()) {
+            *result = succeeded(&self.client.perform_on(&[*index], &operation));
         }
-        first_success(&answers).map_err(DaemonError::Rejected)?;
-        Ok(self.node_results(&answers))
+        first_success(&results).map_err(DaemonError::Rejected)?;
+        Ok(self.node_results(&results))
     }
 
     /// Returns the error for a request that every connected HSM rejects with `error`.
     pub fn rejected_everywhere(&self, error: HsmError) -> DaemonError {
-        let answers = self
+        let results = self
             .client
             .connections
             .connected()
             .into_iter()
             .map(|index| (index, Err(error)))
             .collect();
-        DaemonError::Failed(self.reported(error), self.node_results(&answers))
+        DaemonError::Failed(self.reported_error(error), self.node_results(&results))
     }
 
     /// Contacts each HSM in turn for a read-only `command`.
-    fn read(&mut self, command: &str) -> Result<Answered, DaemonError> {
+    fn read(&mut self, command: &str) -> Result<ServerResults, DaemonError> {
         let ClusterClient {
             connections,
             network,
             ..
         } = &mut self.client;
-        let answers: Answered = (0..connections.len())
+        let results: ServerResults = (0..connections.len())
             .map(|index| (index, connections.read(index, command, network).map(drop)))
             .collect();
         if connections.connected().is_empty() {
             return Err(DaemonError::NotConnected);
         }
-        match first_rejection(&answers) {
+        match first_rejection(&results) {
             Some(error) => Err(DaemonError::Rejected(error)),
-            None => Ok(answers),
+            None => Ok(results),
         }
     }
 
-    /// Checks each HSM for a key that the user can use. For a session key, only the HSM that has it is listed.
-    fn locate(&self, handle: u32) -> Answered {
-        let answer = |index| {
+    /// Checks each HSM for a key that the user can use. For a session key, only the HSM that has it
+    /// is listed.
+    fn locate(&self, handle: u32) -> ServerResults {
+        let check = |index| {
             self.copy_on(index, handle)
                 .map(drop)
-                .map_err(|error| self.reported(error))
+                .map_err(|error| self.reported_error(error))
         };
-        let answers: Answered = self
+        let results: ServerResults = self
             .all_servers()
             .into_iter()
-            .map(|index| (index, answer(index)))
+            .map(|index| (index, check(index)))
             .collect();
-        match first_success(&answers) {
-            Ok(index)
-                if self
-                    .copy_on(index, handle)
-                    .is_ok_and(|(_, key)| !key.is_token()) =>
-            {
-                vec![(index, Ok(()))]
-            }
-            _ => answers,
+
+        if let Ok(index) = first_success(&results)
+            && let Ok((_, key)) = self.copy_on(index, handle)
+            && !key.is_token()
+        {
+            return vec![(index, Ok(()))];
         }
+        results
     }
 
     fn copy_on(&self, index: usize, handle: u32) -> Result<(&Hsm, &Key), HsmError> {
-        let (hsm, session) = self.device(index)?;
+        let (hsm, session) = self.hsm_and_session(index)?;
         Ok((hsm, hsm.usable_key(session, handle)?))
     }
 
@@ -464,35 +479,39 @@ impl<'a> DaemonClient<'a> {
             .map(drop)
     }
 
-    fn perform_on_all(&mut self, operation: &Operation) -> Answered {
+    fn perform_on_all(&mut self, operation: &Operation) -> ServerResults {
         let servers = self.all_servers();
-        let answers =
+        let results =
             self.client
                 .connections
                 .perform_on(&servers, operation, &mut self.client.network);
-        answers
+        results
             .into_iter()
-            .map(|answer| answer.map(drop))
+            .map(|result| result.map(drop))
             .enumerate()
             .collect()
     }
 
     /// Converts server indexes to node IDs, skipping HSMs that no longer exist.
-    fn node_results(&self, answers: &Answered) -> NodeResults {
-        let node = |(index, answer): &(usize, Result<(), HsmError>)| {
+    fn node_results(&self, results: &ServerResults) -> NodeResults {
+        let node = |(index, result): &(usize, Result<(), HsmError>)| {
             let hsm = self
                 .client
                 .connections
                 .hsm(*index, self.client.network.cluster)?;
-            Some((hsm.node_id(), answer.map_err(|error| self.reported(error))))
+            Some((
+                hsm.node_id(),
+                result.map_err(|error| self.reported_error(error)),
+            ))
         };
-        let mut nodes: NodeResults = answers.iter().filter_map(node).collect();
+        let mut nodes: NodeResults = results.iter().filter_map(node).collect();
         nodes.sort_by_key(|(id, _)| *id);
         nodes
     }
 
-    /// Returns the error that the daemon reports. On an HSM that rejected the login, every command fails the same way.
-    fn reported(&self, error: HsmError) -> HsmError {
+    /// Maps an HSM's error to the one that the daemon reports. On an HSM that rejected the login,
+    /// every command fails with a login failure.
+    fn reported_error(&self, error: HsmError) -> HsmError {
         if error == HsmError::NotLoggedIn && self.credentials.is_some() {
             HsmError::LoginFailure
         } else {
@@ -519,7 +538,7 @@ impl<'a> DaemonClient<'a> {
     }
 }
 
-fn login<'a>(user_type: UserType, name: &'a str, password: &'a Secret) -> Operation<'a> {
+fn login_operation<'a>(user_type: UserType, name: &'a str, password: &'a Secret) -> Operation<'a> {
     Operation::Login {
         user_type,
         name,
@@ -529,22 +548,22 @@ fn login<'a>(user_type: UserType, name: &'a str, password: &'a Secret) -> Operat
 }
 
 /// Returns the first server that succeeded, or else the most specific error.
-fn first_success(answers: &Answered) -> Result<usize, HsmError> {
-    if let Some((index, _)) = answers.iter().find(|(_, answer)| answer.is_ok()) {
+fn first_success(results: &ServerResults) -> Result<usize, HsmError> {
+    if let Some((index, _)) = results.iter().find(|(_, result)| result.is_ok()) {
         return Ok(*index);
     }
-    let specific = errors(answers)
+    let specific = errors(results)
         .find(|error| !matches!(error, HsmError::SessionLost | HsmError::BadObjectHandle));
     Err(specific
-        .or_else(|| first_rejection(answers))
+        .or_else(|| first_rejection(results))
         .unwrap_or(HsmError::SessionLost))
 }
 
 /// Returns the first error from an HSM that's still reachable.
-fn first_rejection(answers: &Answered) -> Option<HsmError> {
-    errors(answers).find(|error| *error != HsmError::SessionLost)
+fn first_rejection(results: &ServerResults) -> Option<HsmError> {
+    errors(results).find(|error| *error != HsmError::SessionLost)
 }
 
-fn errors(answers: &Answered) -> impl Iterator<Item = HsmError> {
-    answers.iter().filter_map(|(_, answer)| answer.err())
+fn errors(results: &ServerResults) -> impl Iterator<Item = HsmError> {
+    results.iter().filter_map(|(_, result)| result.err())
 }

@@ -1,4 +1,4 @@
-//! Why a key operation or an approval fails.
+//! The error type for key operations and quorum approvals.
 
 use dojo_base::replay::Stop;
 
@@ -21,7 +21,7 @@ pub enum ClientError {
     TooFewApprovals {
         /// The number of approvals that were submitted.
         given: usize,
-        /// The quorum minimum value.
+        /// The number of approvals that the quorum requires.
         needed: u32,
     },
     /// The signer isn't authorized, signed the wrong data, or used a spent token.

@@ -1,4 +1,4 @@
-//! Finding, creating, changing and deleting keys, with the key availability check
+//! Finding, creating, changing, and deleting keys, with the key availability check
 //! (`docs/reference/cloudhsm-cli-keys.md` 3 and 4).
 
 use dojo_base::{
@@ -7,17 +7,17 @@ use dojo_base::{
 };
 
 use super::{
-    Approvals, ClientError, ClusterClient, FoundKey, KeyOrder, number_keys, quorum::Guard,
+    Approvals, ClientError, ClusterClient, FoundKey, KeyOrder, number_keys, quorum::GuardedKey,
     succeeded,
 };
 use crate::hsm::{Change, HsmError, Key, KeyOperation, Operation, Service, Source};
 
 /// The number of HSMs that must have a token key, unless the availability check is off.
-const AVAILABLE_ON: usize = 2;
+const MIN_TOKEN_KEY_COPIES: usize = 2;
 
 impl ClusterClient<'_> {
     fn require_copies(&self, copies: usize) -> Result<(), ClientError> {
-        if self.options.skips_availability || copies >= AVAILABLE_ON {
+        if self.options.skips_availability || copies >= MIN_TOKEN_KEY_COPIES {
             Ok(())
         } else {
             Err(ClientError::KeyUnavailable)
@@ -27,7 +27,7 @@ impl ClusterClient<'_> {
     /// Checks that a key is on enough HSMs to be used.
     ///
     /// # Errors
-    /// [`ClientError::KeyUnavailable`].
+    /// Returns [`ClientError::KeyUnavailable`] for a token key that has too few copies.
     pub fn require_available(&self, found: &FoundKey) -> Result<(), ClientError> {
         if found.key().is_token() {
             self.require_copies(found.servers().len())
@@ -36,21 +36,24 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Returns the keys that have a copy for which `fits` is true. With `admins`, an admin can search too.
+    /// Returns the keys that have at least one copy that matches `filter`. If `allow_admin` is set,
+    /// an admin can search too.
     ///
     /// # Errors
-    /// The right kind of user isn't logged in, or too few HSMs respond for token keys to be available.
+    /// Fails if the right type of user isn't logged in, or too few HSMs respond for token keys to
+    /// be available.
     pub fn find_keys(
         &mut self,
-        admins: bool,
-        fits: impl Fn(&Key) -> bool,
+        allow_admin: bool,
+        filter: impl Fn(&Key) -> bool,
     ) -> Result<Vec<FoundKey>, ClientError> {
         self.network.cluster.synchronize_keys(*self.network.clock);
         let servers = self.read("findKey")?;
         self.connections
-            .require_user(admins, self.network.cluster)?;
+            .require_user(allow_admin, self.network.cluster)?;
+
         let mut keys = self.connections.keys(self.network.cluster);
-        keys.retain(|found| found.copies().any(&fits));
+        keys.retain(|found| found.copies().any(&filter));
         if keys.is_empty() || keys.iter().any(|found| found.key().is_token()) {
             self.require_copies(servers.len())?;
         }
@@ -60,7 +63,7 @@ impl ClusterClient<'_> {
     /// Looks up a key that was found earlier, without contacting an HSM.
     ///
     /// # Errors
-    /// The key or the session is gone.
+    /// Fails if the key or the session no longer exists.
     pub fn key(&self, handle: u32) -> Result<FoundKey, HsmError> {
         let is_logged_in = self.connections.user(self.network.cluster).is_some();
         let error = if is_logged_in {
@@ -73,23 +76,25 @@ impl ClusterClient<'_> {
             .ok_or(error)
     }
 
-    /// Checks that the client can create a key, before any time is spent on it.
+    /// Checks that the client can create a key, before any time is spent generating it.
     ///
     /// # Errors
-    /// No crypto user is logged in, or a token key couldn't be available.
+    /// Fails if no crypto user is logged in, or too few HSMs are connected for a token key to be
+    /// available.
     pub fn check_new_key(&self, is_token: bool) -> Result<(), ClientError> {
-        let hsms = self
+        let hsm_count = self
             .connections
             .servers()
             .iter()
             .filter(|server| server.is_connected(self.network.cluster))
             .count();
-        if hsms == 0 {
+        if hsm_count == 0 {
             return Err(HsmError::SessionLost.into());
         }
+
         self.connections.require_user(false, self.network.cluster)?;
         if is_token {
-            self.require_copies(hsms)
+            self.require_copies(hsm_count)
         } else {
             Ok(())
         }
@@ -98,56 +103,53 @@ impl ClusterClient<'_> {
     /// Generates key material for [`ClusterClient::store`] from 32 random bytes.
     ///
     /// # Errors
-    /// The HSMs don't support such a key, or the call needs a job.
+    /// Fails if the HSMs don't support the requested key. Also returns early to wait for a job.
     pub fn generate<T>(
         &self,
-        order: KeyOrder,
+        spec: KeyOrder,
         seed: [u8; 32],
         replay: &mut Replay<Given<T>>,
     ) -> Result<Material, Stop<ClientError>> {
-        let servers = self.connections.connected();
-        let mut hsms = servers
-            .iter()
-            .filter_map(|index| self.connections.hsm(*index, self.network.cluster));
-        hsms.try_for_each(|hsm| order.check(hsm))
-            .map_err(ClientError::Hsm)?;
-        Ok(order
-            .make(seed, replay)?
-            .ok_or(ClientError::Hsm(HsmError::InvalidInput))?)
+        for index in self.connections.connected() {
+            if let Some(hsm) = self.connections.hsm(index, self.network.cluster) {
+                spec.check(hsm).map_err(ClientError::Hsm)?;
+            }
+        }
+
+        let material = spec.generate_material(seed, replay)?;
+        material.ok_or(ClientError::Hsm(HsmError::InvalidInput).into())
     }
 
     /// Stores a key or a key pair on one HSM, and copies token keys to the others.
     ///
     /// # Errors
-    /// The HSM rejects the keys, or they don't reach enough HSMs and are deleted again.
+    /// Fails if the HSM rejects the keys. Also fails, and deletes the keys, if they don't reach
+    /// enough HSMs.
     pub fn store(&mut self, keys: Vec<Key>, source: Source) -> Result<Vec<FoundKey>, ClientError> {
         self.store_on(&self.connections.connected(), keys, source, &[])
     }
 
-    /// Stores a key whose material came from [`ClusterClient::unwrap`] with the key `with`.
+    /// Stores a key whose material came from [`ClusterClient::unwrap`].
     ///
     /// # Errors
-    /// As [`ClusterClient::store`], or the unwrapping key's quorum isn't met.
+    /// Fails if the unwrapping key's quorum isn't met, or for the same reasons as
+    /// [`ClusterClient::store`].
     pub fn store_unwrapped(
         &mut self,
         key: Key,
-        with: &FoundKey,
+        unwrapping_key: &FoundKey,
         approvals: Option<&Approvals>,
     ) -> Result<FoundKey, ClientError> {
-        let guards = [Guard {
-            key: with.key(),
+        let guards = [GuardedKey {
+            key: unwrapping_key.key(),
             service: Service::KeyManagement,
             approvals,
         }];
         self.approve_keys(&guards)?;
-        Ok(self
-            .store_on(
-                &with.servers(),
-                vec![key],
-                Source::Unwrapped(with.key().handle),
-                &guards,
-            )?
-            .remove(0))
+
+        let source = Source::Unwrapped(unwrapping_key.key().handle);
+        let mut stored = self.store_on(&unwrapping_key.servers(), vec![key], source, &guards)?;
+        Ok(stored.remove(0))
     }
 
     fn store_on(
@@ -155,19 +157,21 @@ impl ClusterClient<'_> {
         servers: &[usize],
         mut keys: Vec<Key>,
         source: Source,
-        guards: &[Guard],
+        guards: &[GuardedKey],
     ) -> Result<Vec<FoundKey>, ClientError> {
         number_keys(&mut keys, self.network.cluster);
         let servers = self.connections.makers(servers, self.network.cluster);
-        let maker = self.perform_once(&servers, KeyOperation::Create(&keys, source), guards)?;
+        let creator = self.perform_once(&servers, KeyOperation::Create(&keys, source), guards)?;
         for key in keys.iter().filter(|key| key.is_token()) {
             self.connections
-                .spread_key(key.handle, maker, &mut self.network);
+                .distribute_key(key.handle, creator, &mut self.network);
         }
+
         let stored = keys
             .iter()
-            .map(|key| self.connections.key(key.handle, self.network.cluster));
-        let stored: Vec<_> = stored.collect::<Option<_>>().ok_or(HsmError::SessionLost)?;
+            .map(|key| self.connections.key(key.handle, self.network.cluster))
+            .collect::<Option<Vec<_>>>()
+            .ok_or(HsmError::SessionLost)?;
         if let Err(error) = stored
             .iter()
             .try_for_each(|found| self.require_available(found))
@@ -195,15 +199,16 @@ impl ClusterClient<'_> {
     /// Deletes every copy of a key.
     ///
     /// # Errors
-    /// The first HSM's error. The other copies are still deleted.
+    /// Returns the first error from any HSM. The other copies are still deleted.
     pub fn delete_key(&mut self, found: &FoundKey) -> Result<(), ClientError> {
         self.perform_everywhere(&found.servers(), KeyOperation::Delete(found.key().handle))
     }
 
-    /// Shares a key with a user, or stops sharing it. Calling this again finishes a change that reached only some HSMs.
+    /// Shares a key with a user, or stops sharing it. Calling this again finishes a change that
+    /// reached only some HSMs.
     ///
     /// # Errors
-    /// The key's quorum isn't met, or an HSM rejects the change.
+    /// Fails if the key's quorum isn't met or an HSM rejects the change.
     pub fn set_shared(
         &mut self,
         found: &FoundKey,
@@ -211,21 +216,24 @@ impl ClusterClient<'_> {
         is_shared: bool,
         approvals: Option<&Approvals>,
     ) -> Result<(), ClientError> {
-        self.approve_keys(&[Guard {
+        self.approve_keys(&[GuardedKey {
             key: found.key(),
             service: Service::KeyManagement,
             approvals,
         }])?;
-        let (all, key) = (found.servers(), found.key().handle);
-        let differing = all
+
+        let all_servers = found.servers();
+        let key = found.key().handle;
+        let outdated: Vec<_> = all_servers
             .iter()
             .zip(found.copies())
-            .filter(|(_, copy)| copy.is_shared_with(user) != is_shared);
-        let differing: Vec<_> = differing.map(|(server, _)| *server).collect();
-        let servers = if differing.is_empty() {
-            &all
+            .filter(|(_, copy)| copy.is_shared_with(user) != is_shared)
+            .map(|(server, _)| *server)
+            .collect();
+        let servers = if outdated.is_empty() {
+            &all_servers
         } else {
-            &differing
+            &outdated
         };
         self.perform_everywhere(
             servers,
@@ -235,9 +243,11 @@ impl ClusterClient<'_> {
                 begins: is_shared,
             },
         )?;
-        let others: Vec<_> = all
+
+        // The HSMs that didn't need the change still have to spend their quorum tokens.
+        let others: Vec<_> = all_servers
             .into_iter()
-            .filter(|server| !differing.contains(server))
+            .filter(|server| !outdated.contains(server))
             .collect();
         self.perform_on(
             &others,
@@ -249,19 +259,21 @@ impl ClusterClient<'_> {
     /// Checks that a change wouldn't turn a session key into a token key that isn't available.
     ///
     /// # Errors
-    /// [`ClientError::KeyUnavailable`].
+    /// Returns [`ClientError::KeyUnavailable`] if too few HSMs are connected.
     pub fn check_change(&self, found: &FoundKey, change: &Change) -> Result<(), ClientError> {
-        if persists(found, change) {
+        if becomes_token_key(found, change) {
             self.require_copies(self.connections.connected().len())
         } else {
             Ok(())
         }
     }
 
-    /// Changes an attribute of every copy of a key. A session key that becomes a token key is copied to the other HSMs.
+    /// Changes an attribute on every copy of a key. A session key that becomes a token key is
+    /// copied to the other HSMs.
     ///
     /// # Errors
-    /// As [`ClusterClient::check_change`], or the key's quorum isn't met, or an HSM rejects the change.
+    /// Fails if [`ClusterClient::check_change`] does, the key's quorum isn't met, or an HSM rejects
+    /// the change.
     pub fn change_key(
         &mut self,
         found: &FoundKey,
@@ -269,23 +281,27 @@ impl ClusterClient<'_> {
         approvals: Option<&Approvals>,
     ) -> Result<(), ClientError> {
         self.check_change(found, change)?;
-        self.approve_keys(&[Guard {
+        self.approve_keys(&[GuardedKey {
             key: found.key(),
             service: Service::KeyManagement,
             approvals,
         }])?;
+
         self.perform_everywhere(
             &found.servers(),
             KeyOperation::Change(found.key().handle, change),
         )?;
-        if persists(found, change) {
-            self.connections
-                .spread_key(found.key().handle, found.servers()[0], &mut self.network);
+        if becomes_token_key(found, change) {
+            self.connections.distribute_key(
+                found.key().handle,
+                found.servers()[0],
+                &mut self.network,
+            );
         }
         Ok(())
     }
 }
 
-fn persists(found: &FoundKey, change: &Change) -> bool {
+fn becomes_token_key(found: &FoundKey, change: &Change) -> bool {
     *change == Change::Persist && !found.key().is_token()
 }

@@ -1,5 +1,5 @@
-//! What every tool does alike with keys: it finds their copies, and makes a new one on one HSM and copies it to the
-//! others (`docs/reference/kmu.md` 6.8).
+//! Key handling that all tools share: finding a key's copies, generating key material, and copying
+//! a new key from the HSM that created it to the others (`docs/reference/kmu.md` 6.8).
 
 use std::{cmp::Reverse, ops::RangeInclusive, rc::Rc};
 
@@ -19,64 +19,69 @@ use crate::{
     hsm::{Change, Class, Flag, Hsm, HsmError, Key, KeyOperation, Operation, Reply, Source},
 };
 
-/// The smallest public exponent of a new RSA key, and the largest (`docs/reference/kmu.md` 6.10).
-const EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
+/// The public exponents allowed for a new RSA key (`docs/reference/kmu.md` 6.10).
+const RSA_EXPONENTS: RangeInclusive<u32> = 65_537..=0x7fff_ffff;
 
-/// The answers of some servers, each with its number.
-pub type Answered = Vec<(usize, Result<(), HsmError>)>;
+/// The result of an operation on each of several servers, paired with the server's index.
+pub type ServerResults = Vec<(usize, Result<(), HsmError>)>;
 
-/// A key with its copies, each with the number of its server. There is one at least.
+/// Every copy of one key in the cluster, each with the index of its server. Never empty.
 #[derive(Clone, Debug)]
 pub struct FoundKey(Vec<(usize, Rc<Key>)>);
 
 impl FoundKey {
-    /// Returns the first copy.
+    /// Returns the copy on the first server that has the key.
     pub fn key(&self) -> &Key {
         &self.0[0].1
     }
 
-    /// Returns the copies.
+    /// Returns each HSM's copy, in the same order as [`FoundKey::servers`].
     pub fn copies(&self) -> impl Iterator<Item = &Key> + Clone {
         self.0.iter().map(|(_, key)| &**key)
     }
 
-    /// Returns the servers that have a copy.
+    /// Returns the indexes of the servers that have a copy.
     pub fn servers(&self) -> Vec<usize> {
         self.0.iter().map(|(server, _)| *server).collect()
     }
 }
 
-/// What a new key is to be.
+/// The parameters of a key to generate.
 #[derive(Clone, Copy, Debug)]
 pub struct KeyOrder {
-    /// Its algorithm.
+    /// The key's algorithm, including the curve for an EC key.
     pub algorithm: Algorithm,
-    /// The bytes of a secret key, or the bits of a modulus.
+    /// The length of a secret key in bytes, or of an RSA modulus in bits.
     pub size: usize,
-    /// The public exponent of RSA.
+    /// The RSA public exponent. Ignored for other algorithms.
     pub exponent: u32,
 }
 
 impl KeyOrder {
-    /// Decides whether a device makes such a key.
+    /// Checks that `hsm` can generate this key.
     ///
     /// # Errors
-    /// As [`Hsm::offers`], also for an exponent.
+    /// Fails if [`Hsm::offers`] rejects the algorithm or size, or if an RSA exponent is even or out
+    /// of range.
     pub fn check(self, hsm: &Hsm) -> Result<(), HsmError> {
-        let is_odd = self.exponent % 2 == 1 && EXPONENTS.contains(&self.exponent);
         hsm.offers(self.algorithm, self.size)?;
-        if is_odd || self.algorithm != Algorithm::Rsa {
+
+        let is_valid_exponent = self.exponent % 2 == 1 && RSA_EXPONENTS.contains(&self.exponent);
+        if is_valid_exponent || self.algorithm != Algorithm::Rsa {
             Ok(())
         } else {
             Err(HsmError::InvalidInput)
         }
     }
 
-    /// Has the numbers of the key made. The program goes on with a search by itself, and records only its end.
+    /// Generates the key material from `seed`, or returns `None` if a job doesn't produce a key.
+    ///
+    /// The search for RSA primes can take several jobs. The calling program must run those itself
+    /// and record only the final output in `replay`.
     ///
     /// # Errors
-    /// The job that is waited for.
-    pub fn make<T>(
+    /// Returns a [`Need`] for each job that hasn't run yet.
+    pub fn generate_material<T>(
         self,
         seed: [u8; 32],
         replay: &mut Replay<Given<T>>,
@@ -94,46 +99,44 @@ impl KeyOrder {
             }
             algorithm => Task::Generate(algorithm, self.size, Bytes(seed.to_vec())),
         };
-        Ok(
-            if let Answer::Key(material) = replay.job((&task).into())?.into() {
-                Some(material)
-            } else {
-                None
-            },
-        )
+
+        match replay.job((&task).into())?.into() {
+            Answer::Key(material) => Ok(Some(material)),
+            _ => Ok(None),
+        }
     }
 }
 
 impl Connections {
-    /// Returns the keys that the user finds on the connected servers, in rising handle. No server is asked.
+    /// Returns the keys that the logged-in user can see on the connected servers, sorted by handle.
+    /// Doesn't contact any HSM.
     pub fn keys(&self, cluster: &Cluster) -> Vec<FoundKey> {
         let mut copies = Vec::new();
         for (index, server) in self.servers().iter().enumerate() {
             let found = server
-                .device(cluster)
+                .hsm_and_session(cluster)
                 .and_then(|(hsm, session)| hsm.keys_found(session));
-            copies.extend(
-                found
-                    .into_iter()
-                    .flatten()
-                    .map(|key| (index, Rc::clone(key))),
-            );
+            if let Ok(keys) = found {
+                copies.extend(keys.map(|key| (index, Rc::clone(key))));
+            }
         }
+
         copies.sort_by_key(|(_, key)| key.handle);
         copies
-            .chunk_by(|(_, one), (_, other)| one.handle == other.handle)
-            .map(|same| FoundKey(same.to_vec()))
+            .chunk_by(|(_, left), (_, right)| left.handle == right.handle)
+            .map(|group| FoundKey(group.to_vec()))
             .collect()
     }
 
-    /// Returns the one with this handle.
+    /// Returns the key with the given handle, if the logged-in user can see it.
     pub fn key(&self, handle: u32, cluster: &Cluster) -> Option<FoundKey> {
         self.keys(cluster)
             .into_iter()
             .find(|found| found.key().handle == handle)
     }
 
-    /// Returns these servers in the order in which they are asked to make a new key: the highest node id first.
+    /// Returns `servers` in the order in which they're tried when creating a key: highest node ID
+    /// first.
     pub fn makers(&self, servers: &[usize], cluster: &Cluster) -> Vec<usize> {
         let mut servers = servers.to_vec();
         servers.sort_by_key(|index| {
@@ -146,72 +149,80 @@ impl Connections {
         servers
     }
 
-    /// Copies several token keys from one server to the others. Returns every server's first failure, if it had one.
-    pub fn spread_keys(
+    /// Copies several token keys from one server to the others. Returns a result for every server,
+    /// which is the server's first error if it had any.
+    pub fn distribute_keys(
         &mut self,
         handles: impl IntoIterator<Item = u32>,
         from: usize,
         network: &mut Network,
-    ) -> Answered {
+    ) -> ServerResults {
         let connected = self.connected();
-        let reached = |index| {
-            (
-                index,
+        let mut results: ServerResults = (0..self.len())
+            .map(|index| {
                 if connected.contains(&index) {
-                    Ok(())
+                    (index, Ok(()))
                 } else {
-                    Err(HsmError::SessionLost)
-                },
-            )
-        };
-        let mut answers: Vec<_> = (0..self.len()).map(reached).collect();
+                    (index, Err(HsmError::SessionLost))
+                }
+            })
+            .collect();
+
         for handle in handles {
-            for (index, answer) in self.spread_key(handle, from, network) {
-                answers[index].1 = answers[index].1.and(answer);
+            for (index, result) in self.distribute_key(handle, from, network) {
+                let (_, combined) = &mut results[index];
+                *combined = combined.and(result);
             }
         }
-        answers
+        results
     }
 
-    /// Copies a token key from a server to the other connected ones that lack it. Returns their answers.
-    pub fn spread_key(&mut self, handle: u32, from: usize, network: &mut Network) -> Answered {
-        let lacks = |index: &usize| {
+    /// Copies a token key from one server to every connected server that doesn't have it, and
+    /// returns the results from those servers.
+    pub fn distribute_key(
+        &mut self,
+        handle: u32,
+        from: usize,
+        network: &mut Network,
+    ) -> ServerResults {
+        let lacks_key = |index: &usize| {
             network
                 .cluster
                 .at(&self.servers()[*index].hostname)
                 .is_some_and(|hsm| hsm.key(handle).is_none())
         };
-        let others: Vec<_> = self.connected().into_iter().filter(lacks).collect();
-        let answers = match self.perform(
-            from,
-            &Operation::Key(KeyOperation::Extract(handle)),
-            network,
-        ) {
-            Ok(Reply::MaskedKey(key)) => self.perform_on(
-                &others,
-                &Operation::Key(KeyOperation::Insert(&key)),
-                network,
-            ),
-            other => vec![other.and(Err(HsmError::InvalidInput)); others.len()],
+        let destinations: Vec<_> = self.connected().into_iter().filter(lacks_key).collect();
+
+        let extract = Operation::Key(KeyOperation::Extract(handle));
+        let responses = match self.perform(from, &extract, network) {
+            Ok(Reply::MaskedKey(key)) => {
+                let insert = Operation::Key(KeyOperation::Insert(&key));
+                self.perform_on(&destinations, &insert, network)
+            }
+            Ok(_) => vec![Err(HsmError::InvalidInput); destinations.len()],
+            Err(error) => vec![Err(error); destinations.len()],
         };
-        others
+        destinations
             .into_iter()
-            .zip(answers.into_iter().map(|answer| answer.map(|_| ())))
+            .zip(responses.into_iter().map(|response| response.map(drop)))
             .collect()
     }
 }
 
-/// Gives new keys their handles. A pair takes two, the public key first.
+/// Assigns the cluster's next free handles to new keys, in order. For a key pair, the public key
+/// comes first.
 pub fn number_keys(keys: &mut [Key], cluster: &Cluster) {
-    keys.iter_mut()
-        .zip(0..)
-        .for_each(|(key, offset)| key.handle = cluster.next_key().saturating_add(offset));
+    for (key, offset) in keys.iter_mut().zip(0..) {
+        key.handle = cluster.next_key().saturating_add(offset);
+    }
 }
 
-/// One of the [`HsmChange`] variants that are about a key.
+/// The constructor of an [`HsmChange`] variant that describes a key.
 type KeyChangeKind = fn(EventKey) -> HsmChange;
 
-/// Returns the event of an operation on keys that is about to succeed on a device; `None` for one that has none.
+/// Returns the event to report if a key operation succeeds on `hsm`, or `None` if it has no event.
+///
+/// Call this before performing the operation, because the event describes the key as it was.
 pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Option<ToolEvent> {
     let stored = |handle| hsm.key(handle).map(|key| &**key);
     let (change, key): (KeyChangeKind, _) = match operation {
@@ -243,7 +254,7 @@ pub fn key_event(operation: KeyOperation, hsm: &Hsm, origin: &EventOrigin) -> Op
     Some(event_about(change, key?, origin))
 }
 
-/// Returns an event about a key.
+/// Builds the event for a change to `key`, such as [`HsmChange::KeyDeleted`].
 pub fn event_about(change: KeyChangeKind, key: &Key, origin: &EventOrigin) -> ToolEvent {
     let class = match key.class {
         Class::Secret => "secret",

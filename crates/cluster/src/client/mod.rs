@@ -1,11 +1,16 @@
-//! The client side of a cluster, shared by all tools. Nothing here prints, because each tool has its own wording.
+//! The client side of a cluster, shared by all the HSM tools.
 //!
-//! [`Connections`] holds a session on each HSM and sends an operation to the ones it's told to. CMU, which addresses
-//! HSMs individually, works at this level. Two clients build on it to treat the cluster as one device. [`ClusterClient`]
-//! behaves like Client SDK 5: it logs in, finds, creates and uses keys, and enforces the rules for key availability, weak
-//! hashes and quorums. [`DaemonClient`] behaves like Client SDK 3 and its client daemon.
+//! [`Connections`] holds a session on each HSM and sends operations to the HSMs that the caller
+//! chooses. CMU, which addresses HSMs individually, works at this level. Two clients build on it to
+//! treat the cluster as a single HSM:
+//!
+//! - [`ClusterClient`] behaves like Client SDK 5. It logs in, manages and uses keys, and enforces
+//!   the rules for key availability, weak hashes, and quorums.
+//! - [`DaemonClient`] behaves like Client SDK 3 and its client daemon.
+//!
+//! A *server* is one entry in a tool's list of HSMs (see [`Server`]), and methods identify it by
+//! its index in that list. Nothing here prints, because each tool has its own wording.
 
-mod answers;
 mod connections;
 mod daemon;
 mod error;
@@ -13,18 +18,19 @@ mod key_management;
 mod key_use;
 mod keys;
 mod quorum;
+mod responses;
 mod server;
 mod session;
 
-pub use answers::{Answers, finished, succeeded};
 pub use connections::{Connections, Encryption, OpenError};
 pub use daemon::{CreatedKeys, Daemon, DaemonClient, DaemonError, NodeResults};
 use dojo_base::clock::LabTime;
 pub use dojo_base::event::EventOrigin;
 pub use error::ClientError;
 pub use key_use::Prepared;
-pub use keys::{Answered, FoundKey, KeyOrder, event_about, key_event, number_keys};
+pub use keys::{FoundKey, KeyOrder, ServerResults, event_about, key_event, number_keys};
 pub use quorum::Approvals;
+pub use responses::{Answers, finished, succeeded};
 pub use server::{PORT, SDK_PORT, Server, is_host};
 pub use session::{ClientOptions, ClusterClient, ConnectError, Factors, Login, LoginError};
 
@@ -33,16 +39,18 @@ use crate::{
     service::Clusters,
 };
 
-/// Lab time, in microseconds, that an operation takes on each server (`docs/reference/README.md`, "Data").
+/// The simulated time that one round trip to a server takes, in microseconds
+/// (`docs/reference/README.md`, "Data").
 pub const MICROS_PER_SERVER: u64 = 50_000;
 
-/// What a tool reaches of the world: the cluster, the time, and the process that holds its sessions.
+/// The parts of the world that a tool needs in order to contact HSMs.
 pub struct Network<'a> {
-    /// The lab's clusters. The selected one is the tool's, once it has called [`Network::select`].
+    /// The lab's clusters. Call [`Network::select`] to select the one that the tool is configured
+    /// for.
     pub cluster: &'a mut Clusters,
-    /// Lab time. Operations move it on.
+    /// The simulated clock, which advances as operations run.
     pub clock: &'a mut LabTime,
-    /// The process that runs the tool.
+    /// The tool's process, which owns the sessions that it opens.
     pub client: Client,
 }
 
@@ -56,7 +64,7 @@ impl Network<'_> {
         }
     }
 
-    /// Selects the cluster that these servers belong to.
+    /// Selects the cluster that the servers in `connections` belong to.
     pub fn select(&mut self, connections: &Connections) {
         self.cluster.select_by_address(
             connections
@@ -66,12 +74,11 @@ impl Network<'_> {
         );
     }
 
-    /// Moves lab time on.
-    fn pass(&mut self, micros: u64) {
+    fn advance_clock(&mut self, micros: u64) {
         *self.clock = self.clock.plus_micros(micros);
     }
 
-    /// Performs an operation on a server. Costs no time.
+    /// Performs an operation on a server without advancing the clock.
     fn perform(&mut self, server: &Server, operation: &Operation) -> Result<Reply, HsmError> {
         let session = server.session().ok_or(HsmError::SessionLost)?;
         self.cluster
@@ -80,7 +87,7 @@ impl Network<'_> {
 
     /// Closes the session on a server, if there is one.
     fn close(&mut self, server: &mut Server, closing: Closing) {
-        // A device that has lost the session has nothing to close.
+        // This fails if the HSM has already lost the session, which leaves nothing to close.
         let _ = self.perform(server, &Operation::Close(closing));
         server.forget_session();
     }

@@ -23,7 +23,7 @@ impl Approvals {
     /// Checks `signatures`, which are pairs of a username and a signature over `records`.
     ///
     /// # Errors
-    /// The next job to wait for.
+    /// Returns a [`Need`] for each signature verification job that hasn't run yet.
     pub fn check<T>(
         records: Vec<u8>,
         signatures: &[(&str, Vec<u8>)],
@@ -62,27 +62,28 @@ impl Approvals {
     }
 }
 
-/// A key whose use or management may require a quorum, along with any approvals that the caller has.
+/// A key whose use or management may require a quorum, along with any approvals that the caller
+/// has for it.
 #[derive(Clone, Copy)]
-pub(super) struct Guard<'a> {
+pub(super) struct GuardedKey<'a> {
     pub key: &'a Key,
     pub service: Service,
     pub approvals: Option<&'a Approvals>,
 }
 
 impl ClusterClient<'_> {
-    /// Submits approvals to every HSM. A command restarts after each job, so call this only once no job is left.
+    /// Submits approvals to every HSM. A command restarts after each job, so call this only after
+    /// its last job has finished.
     ///
     /// # Errors
-    /// There are too few approvals, one is invalid, or no HSM knows the token.
+    /// Fails if there are too few approvals, one is invalid, or no HSM has the token.
     pub fn approve(&mut self, checked: &Approvals) -> Result<(), ClientError> {
         let records = &checked.records;
-        let mut is_known = false;
+        let mut token_found = false;
         for (server, approvals) in &checked.by_server {
-            match succeeded(
-                &self.perform_on(&[*server], &Operation::ApproveToken { records, approvals }),
-            ) {
-                Ok(()) => is_known = true,
+            let operation = Operation::ApproveToken { records, approvals };
+            match succeeded(&self.perform_on(&[*server], &operation)) {
+                Ok(()) => token_found = true,
                 // An HSM that has already carried out the operation has spent its token.
                 Err(HsmError::NoSuchToken) => {}
                 Err(error) => {
@@ -90,10 +91,13 @@ impl ClusterClient<'_> {
                 }
             }
         }
-        match checked.approvers {
-            _ if is_known => Ok(()),
-            UserType::Cu => Err(ClientError::InvalidApproval(HsmError::NoSuchToken)),
-            _ => Err(HsmError::NoSuchToken.into()),
+
+        if token_found {
+            Ok(())
+        } else if checked.approvers == UserType::Cu {
+            Err(ClientError::InvalidApproval(HsmError::NoSuchToken))
+        } else {
+            Err(HsmError::NoSuchToken.into())
         }
     }
 
@@ -102,15 +106,18 @@ impl ClusterClient<'_> {
         error: HsmError,
         server: usize,
         records: &[u8],
-        given: usize,
+        submitted: usize,
     ) -> ClientError {
         match (error, self.connections.hsm(server, self.network.cluster)) {
             (HsmError::QuorumMissing, Some(hsm)) => {
-                let is_meant =
-                    |record: &[u8]| records.chunks(RECORD_LENGTH).any(|other| other == record);
-                let token = hsm.tokens().iter().find(|token| is_meant(token.record()));
+                let is_in_request =
+                    |record: &[u8]| records.chunks(RECORD_LENGTH).any(|chunk| chunk == record);
+                let token = hsm
+                    .tokens()
+                    .iter()
+                    .find(|token| is_in_request(token.record()));
                 ClientError::TooFewApprovals {
-                    given,
+                    given: submitted,
                     needed: token.map_or(0, |token| hsm.approvals_for(token)),
                 }
             }
@@ -122,8 +129,9 @@ impl ClusterClient<'_> {
     }
 
     /// Submits the approvals for the keys of one operation.
-    pub(super) fn approve_keys(&mut self, guards: &[Guard]) -> Result<(), ClientError> {
-        // A token stays approved after a failed operation, but it only counts if its approvals are presented again.
+    pub(super) fn approve_keys(&mut self, guards: &[GuardedKey]) -> Result<(), ClientError> {
+        // A token stays approved after a failed operation, but it only counts if its approvals are
+        // presented again.
         for guard in guards.iter().filter(|guard| guard.approvals.is_none()) {
             self.spend_tokens(guard, &self.connections.connected());
         }
@@ -133,7 +141,7 @@ impl ClusterClient<'_> {
             .try_for_each(|approvals| self.approve(approvals))
     }
 
-    fn spend_tokens(&mut self, &Guard { key, service, .. }: &Guard, servers: &[usize]) {
+    fn spend_tokens(&mut self, &GuardedKey { key, service, .. }: &GuardedKey, servers: &[usize]) {
         if key.approvals(service) > 1 {
             self.perform_on(
                 servers,
@@ -142,13 +150,13 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Performs an operation on the first of `servers` that responds, and returns that server. A token is good for only
-    /// one operation, so the other HSMs give theirs up.
+    /// Performs an operation on the first of `servers` that responds, and returns that server's
+    /// index. A token is good for only one operation, so the other HSMs' tokens are spent too.
     pub(super) fn perform_once(
         &mut self,
         servers: &[usize],
         operation: KeyOperation,
-        guards: &[Guard],
+        guards: &[GuardedKey],
     ) -> Result<usize, ClientError> {
         for server in servers {
             match succeeded(&self.perform_on(&[*server], &Operation::Key(operation))) {
@@ -164,11 +172,11 @@ impl ClusterClient<'_> {
                 }
             }
         }
-        Err(if servers.is_empty() {
-            HsmError::BadObjectHandle
+
+        if servers.is_empty() {
+            Err(HsmError::BadObjectHandle.into())
         } else {
-            HsmError::SessionLost
+            Err(HsmError::SessionLost.into())
         }
-        .into())
     }
 }

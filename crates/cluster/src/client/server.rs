@@ -1,4 +1,4 @@
-//! One server of a tool's configuration.
+//! A server from a tool's configuration file, and hostname validation.
 
 use std::net::IpAddr;
 
@@ -9,39 +9,49 @@ use crate::{
     hsm::{Hsm, HsmError, SessionHandle, User},
 };
 
-/// The port on which an HSM answers CMU (`docs/reference/cmu.md` 2.1).
+/// The port on which an HSM accepts connections from CMU (`docs/reference/cmu.md` 2.1).
 pub const PORT: u16 = 2225;
 
-/// The port on which an HSM answers the tools of Client SDK 5 (`docs/reference/cloudhsm-cli.md` 2.4).
+/// The port on which an HSM accepts connections from Client SDK 5
+/// (`docs/reference/cloudhsm-cli.md` 2.4).
 pub const SDK_PORT: u16 = 2223;
 
-/// One server of a configuration, with the session that the tool has on it.
+/// The maximum length of a hostname, in bytes.
+const MAX_HOSTNAME_LENGTH: usize = 253;
+
+/// The maximum length of each dot-separated label in a hostname, in bytes.
+const MAX_LABEL_LENGTH: usize = 63;
+
+/// An HSM as listed in a tool's configuration, along with the tool's session on it.
+///
+/// The methods that take a [`Cluster`] inspect the simulator's state directly. They don't contact
+/// the HSM, so they take no simulated time and don't trigger faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Server {
-    /// The configured `name`, by which a tool names the server to its user.
+    /// The name that the tool shows for this server in its output, such as `server1`.
     pub name: String,
-    /// The configured `hostname`: the address of the HSM.
+    /// The HSM's IP address or hostname.
     pub hostname: String,
-    /// The configured `port`.
+    /// The TCP port to connect to, normally [`PORT`] or [`SDK_PORT`].
     pub port: u16,
-    /// Path of the issuing certificate, the trust anchor of the cluster. Records of versions that did not read it have
-    /// none.
+    /// The path of the issuing certificate, which is the cluster's trust anchor. Defaults to
+    /// [`Server::OWNER_CERT_PATH`], because older saved labs don't have this field.
     #[serde(default = "Server::default_owner_cert_path")]
     pub owner_cert_path: String,
     session: Option<SessionHandle>,
 }
 
 impl Server {
-    /// The path of the issuing certificate on Linux, and where a configuration names none
-    /// (`docs/reference/cmu.md` 2.1).
+    /// The standard path of the issuing certificate on Linux, which is also the default if the
+    /// configuration doesn't specify one (`docs/reference/cmu.md` 2.1).
     pub const OWNER_CERT_PATH: &'static str = "/opt/cloudhsm/etc/customerCA.crt";
 
-    /// Returns [`Server::OWNER_CERT_PATH`], as a default of saved and configured servers.
+    /// Returns [`Server::OWNER_CERT_PATH`] as a `String`, for use as a serde default.
     pub fn default_owner_cert_path() -> String {
         Self::OWNER_CERT_PATH.to_owned()
     }
 
-    /// Returns a server without a session.
+    /// Creates a server that isn't connected yet.
     pub fn new(name: String, hostname: String, port: u16, owner_cert_path: String) -> Self {
         Self {
             name,
@@ -52,33 +62,36 @@ impl Server {
         }
     }
 
-    /// Returns the id of the HSM at the address, which the tool has from its connection; empty if there is no HSM. The
-    /// server is not asked.
+    /// Returns the ID of the HSM at this server's address, or an empty string if there's no HSM
+    /// there.
     pub fn hsm_id<'c>(&self, cluster: &'c Cluster) -> &'c str {
         cluster.at(&self.hostname).map_or("", Hsm::id)
     }
 
-    /// Returns the user who is logged in on the session. The server is not asked.
+    /// Returns the user who's logged in on this server's session, if any.
     pub fn logged_in<'c>(&self, cluster: &'c Cluster) -> Option<&'c User> {
         cluster.at(&self.hostname)?.logged_in(self.session?)
     }
 
-    /// Returns true if there is a session that the device takes for open.
+    /// Returns `true` if the tool has a session that the HSM still considers open.
     pub fn is_connected(&self, cluster: &Cluster) -> bool {
-        self.device(cluster).is_ok()
+        self.hsm_and_session(cluster).is_ok()
     }
 
-    /// Returns true if there is a session, and it is not encrypted end to end. A lost session is not one.
-    pub fn is_plain(&self, cluster: &Cluster) -> bool {
-        self.device(cluster)
+    /// Returns `true` if the session is open but isn't encrypted end to end.
+    pub fn is_unencrypted(&self, cluster: &Cluster) -> bool {
+        self.hsm_and_session(cluster)
             .is_ok_and(|(hsm, session)| !hsm.is_encrypted(session))
     }
 
-    /// Returns the device and the session on it. The server is not asked.
+    /// Returns the HSM behind this server, and the tool's session on it.
     ///
     /// # Errors
-    /// [`HsmError::SessionLost`] where the session is not open.
-    pub fn device<'c>(&self, cluster: &'c Cluster) -> Result<(&'c Hsm, SessionHandle), HsmError> {
+    /// Returns [`HsmError::SessionLost`] if the session isn't open.
+    pub fn hsm_and_session<'c>(
+        &self,
+        cluster: &'c Cluster,
+    ) -> Result<(&'c Hsm, SessionHandle), HsmError> {
         let hsm = cluster.at(&self.hostname).ok_or(HsmError::SessionLost)?;
         let session = self
             .session
@@ -87,7 +100,7 @@ impl Server {
         Ok((hsm, session))
     }
 
-    /// Returns the session, whether it is still open or not.
+    /// Returns the session handle, even if the HSM has since dropped the session.
     pub(super) fn session(&self) -> Option<SessionHandle> {
         self.session
     }
@@ -101,22 +114,20 @@ impl Server {
     }
 }
 
-/// Returns true for an address or a name that a host may have.
+/// Returns `true` if `text` is a syntactically valid IP address or hostname.
 pub fn is_host(text: &str) -> bool {
     let looks_like_address = |byte: u8| byte.is_ascii_digit() || byte == b'.';
     if text.contains(':') || text.bytes().all(looks_like_address) {
         return text.parse::<IpAddr>().is_ok();
     }
-    let labels: Vec<&str> = text.split('.').collect();
-    let is_label = |label: &&str| {
-        let permitted = label
+    text.len() <= MAX_HOSTNAME_LENGTH && text.split('.').all(is_valid_label)
+}
+
+fn is_valid_label(label: &str) -> bool {
+    (1..=MAX_LABEL_LENGTH).contains(&label.len())
+        && label
             .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-        permitted
-            && !label.is_empty()
-            && label.len() < 64
-            && !label.starts_with('-')
-            && !label.ends_with('-')
-    };
-    text.len() < 254 && labels.iter().all(is_label)
+            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+        && !label.starts_with('-')
+        && !label.ends_with('-')
 }

@@ -1,4 +1,4 @@
-//! A client's session on a whole cluster: connecting, logging in and sending operations to its HSMs.
+//! A client's session on a whole cluster: connecting, logging in, and sending operations.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +8,8 @@ use dojo_base::{
 };
 
 use super::{
-    Connections, Encryption, Network, SDK_PORT, Server,
-    answers::{Answers, succeeded},
-    key_event,
+    Connections, Encryption, Network, SDK_PORT, Server, key_event,
+    responses::{Answers, succeeded},
 };
 use crate::{
     cloud::Cluster,
@@ -21,31 +20,31 @@ use crate::{
 /// The settings from a client's configuration file that affect what it's allowed to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClientOptions {
-    /// Token keys can be created and used even if only one HSM has them.
+    /// Whether token keys can be created and used even if only one HSM has them.
     pub skips_availability: bool,
-    /// ECDSA can use a hash function that's weaker than its key.
+    /// Whether ECDSA can use a hash function that's weaker than its key.
     pub takes_weak_hashes: bool,
 }
 
-/// What Client SDK 5 does for any application. It prints nothing, so each tool words the errors itself.
+/// A Client SDK 5 client, which presents a whole cluster to an application as a single HSM.
 ///
 /// This only borrows the client's state, so create one for each call.
 pub struct ClusterClient<'a> {
     /// The client's sessions, one for each HSM.
     pub connections: &'a mut Connections,
-    /// The cluster and the clock.
+    /// Access to the cluster and the simulated clock.
     pub network: Network<'a>,
-    /// The client's settings.
+    /// The checks that the client's configuration file turns off.
     pub options: ClientOptions,
-    /// The program that events name.
+    /// The program name to report in events.
     pub program: &'static str,
-    /// The program was started for a single command.
+    /// Whether the program was started to run a single command, rather than interactively.
     pub single: bool,
     /// Receives an event for each key operation and approval.
     pub console: &'a mut Console,
 }
 
-/// Why a client can't connect to its cluster.
+/// An error from [`ClusterClient::connect`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConnectError {
     /// None of the configured HSMs responds.
@@ -59,19 +58,22 @@ pub enum ConnectError {
 /// The second-factor signatures for a login, by server index.
 pub type Factors = BTreeMap<usize, Proof>;
 
-/// A user's credentials.
+/// The credentials for [`ClusterClient::log_in`].
 pub struct Login<'a> {
-    /// The user's type.
+    /// The role to log in as, which must match the user's type on the HSM.
     pub user_type: UserType,
-    /// The username.
+    /// The username, as the user typed it.
     pub name: &'a str,
-    /// The password.
+    /// The salted digest of the password.
     pub password: &'a Secret,
-    /// Empty for a user without two-factor authentication.
+    /// The second-factor signatures. Empty for a user without two-factor authentication.
     pub factors: &'a Factors,
 }
 
-/// Why a login failed. A real client reports the last two as [`HsmError::LoginFailure`].
+/// An error from [`ClusterClient::log_in`].
+///
+/// A real client can't tell a missing second factor or a lockout from any other
+/// [`HsmError::LoginFailure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoginError {
     /// The client has to log out first.
@@ -80,15 +82,15 @@ pub enum LoginError {
     Inconsistent,
     /// An HSM rejected the login.
     Rejected(HsmError),
-    /// The password is right, but the user also needs a second factor.
+    /// The password is correct, but the user also needs a second factor.
     FactorMissing,
     /// The HSM that checked the password has locked the user out.
     LockedOut {
-        /// How the HSM responded.
+        /// The error that the HSM returned.
         error: HsmError,
-        /// No HSM had locked the user out before this attempt.
+        /// `true` if no HSM had locked the user out before this attempt.
         is_new: bool,
-        /// The password was right, but the second factor was missing.
+        /// `true` if the password was correct but the second factor was missing.
         lacks_factor: bool,
     },
 }
@@ -99,31 +101,30 @@ impl Connections {
         cluster.at(&self.servers()[index].hostname)
     }
 
-    /// Returns the kind of the connected HSMs.
+    /// Returns the type of the connected HSMs, or the default type if none is connected.
     pub fn device_kind(&self, cluster: &Cluster) -> DeviceKind {
-        let mut devices = self
-            .connected()
+        self.connected()
             .into_iter()
-            .filter_map(|index| self.hsm(index, cluster));
-        devices
-            .next()
+            .find_map(|index| self.hsm(index, cluster))
             .map_or_else(DeviceKind::default, |hsm| hsm.policy().kind)
     }
 
-    /// Returns the user who's logged in.
+    /// Returns the logged-in user from the first server that has one.
     pub fn user<'c>(&self, cluster: &'c Cluster) -> Option<&'c User> {
         self.servers()
             .iter()
             .find_map(|server| server.logged_in(cluster))
     }
 
-    /// Checks, without contacting an HSM, that a crypto user is logged in. With `admins`, an admin will do too.
+    /// Checks, without contacting an HSM, that a crypto user is logged in. If `allow_admin` is set,
+    /// an admin is accepted too.
     ///
     /// # Errors
-    /// [`HsmError::NotLoggedIn`] or [`HsmError::NotPermitted`].
-    pub fn require_user(&self, admins: bool, cluster: &Cluster) -> Result<(), HsmError> {
+    /// Returns [`HsmError::NotLoggedIn`] if there's no user, or [`HsmError::NotPermitted`] if it's
+    /// the wrong type of user.
+    pub fn require_user(&self, allow_admin: bool, cluster: &Cluster) -> Result<(), HsmError> {
         let user = self.user(cluster).ok_or(HsmError::NotLoggedIn)?;
-        if admins || !user.user_type().is_officer() {
+        if allow_admin || !user.user_type().is_officer() {
             Ok(())
         } else {
             Err(HsmError::NotPermitted)
@@ -141,7 +142,8 @@ impl Connections {
         count == 0 || count == servers.len()
     }
 
-    /// Returns unopened connections to every HSM of a cluster, which Client SDK 5 discovers by itself.
+    /// Creates unopened connections to every HSM in a cluster, as Client SDK 5 does after
+    /// discovery.
     pub fn to_every_hsm(cluster: &Cluster) -> Self {
         let server = |ip: &String| Server::new(ip.clone(), ip.clone(), SDK_PORT, String::new());
         Self::new(
@@ -155,11 +157,14 @@ impl Connections {
 }
 
 impl ClusterClient<'_> {
-    /// Uses the configured servers to discover the cluster, then opens an encrypted session on each of its HSMs.
+    /// Uses the configured servers to discover the cluster, then opens an encrypted session on each
+    /// of its HSMs.
+    ///
     /// `issuers` are the mutual TLS trust anchors that issued the client's certificate.
     ///
     /// # Errors
-    /// No session stays open after an error.
+    /// Fails if no HSM responds, or if an encrypted session can't be established with one that
+    /// does. No session stays open after an error.
     pub fn connect(&mut self, trust_anchor: &[u8], issuers: &[String]) -> Result<(), ConnectError> {
         let Self {
             connections,
@@ -167,14 +172,16 @@ impl ClusterClient<'_> {
             ..
         } = self;
         network.select(connections);
-        let is_found =
+
+        let is_reachable =
             (0..connections.len()).any(|index| connections.open(index, SDK_PORT, network).is_ok());
         connections.close(Closing::Quit, network);
-        **connections = if is_found {
+        **connections = if is_reachable {
             Connections::to_every_hsm(network.cluster)
         } else {
             Connections::default()
         };
+
         let mut failure = None;
         for index in 0..connections.len() {
             if connections.open(index, SDK_PORT, network).is_err() {
@@ -189,16 +196,16 @@ impl ClusterClient<'_> {
                 );
             }
             match connections.encrypt(index, Some(trust_anchor), network) {
-                Ok(Encryption::Done) => {}
+                Ok(Encryption::Established) => {}
                 Ok(_) => failure = Some(ConnectError::WrongTrustAnchor),
                 Err(_) => failure = Some(ConnectError::NotAdmitted),
             }
         }
-        let nobody = connections
-            .connected()
-            .is_empty()
-            .then_some(ConnectError::Unreachable);
-        let Some(failure) = failure.or(nobody) else {
+        if failure.is_none() && connections.connected().is_empty() {
+            failure = Some(ConnectError::Unreachable);
+        }
+
+        let Some(failure) = failure else {
             return Ok(());
         };
         connections.close(Closing::Quit, network);
@@ -207,11 +214,13 @@ impl ClusterClient<'_> {
 
     /// Logs a user in on every HSM.
     ///
-    /// One HSM checks the password first, so a wrong password counts against that HSM only. The HSMs take turns, based
-    /// on `attempts`, which the client keeps between logins (`docs/reference/cloudhsm-cli.md` 6.4).
+    /// One HSM checks the password first, so a wrong password counts against that HSM only. The
+    /// HSMs take turns, based on `attempts`, which the client keeps between logins
+    /// (`docs/reference/cloudhsm-cli.md` 6.4).
     ///
     /// # Errors
-    /// A login that fails on any HSM is undone on the others.
+    /// Fails if a user is already logged in, the user exists on only some HSMs, or any HSM rejects
+    /// the login. In the last case, the login is undone on the other HSMs.
     pub fn log_in(&mut self, login: &Login, attempts: &mut usize) -> Result<(), LoginError> {
         let Login {
             user_type,
@@ -228,13 +237,14 @@ impl ClusterClient<'_> {
         {
             return Err(LoginError::Inconsistent);
         }
+
         let mut others = self.connections.connected();
         if others.is_empty() {
             return Err(LoginError::Rejected(HsmError::SessionLost));
         }
         let was_locked = others
             .iter()
-            .any(|index| self.user_passes(*index, login, Hsm::is_locked));
+            .any(|index| self.user_matches(*index, login, Hsm::is_locked));
         let first = others.remove(*attempts % others.len());
         *attempts = attempts.wrapping_add(1);
 
@@ -245,7 +255,7 @@ impl ClusterClient<'_> {
             second_factor: factors.get(&index),
         };
         let mut outcome = succeeded(&self.perform_on(&[first], &operation(first)));
-        let is_locked = outcome.is_err() && self.user_passes(first, login, Hsm::is_locked);
+        let is_locked = outcome.is_err() && self.user_matches(first, login, Hsm::is_locked);
         if outcome.is_ok() && !others.is_empty() {
             outcome = if factors.is_empty() {
                 succeeded(&self.perform_on(&others, &operation(first)))
@@ -261,8 +271,9 @@ impl ClusterClient<'_> {
         }
 
         let Err(error) = outcome else { return Ok(()) };
+
         // A client doesn't reveal whether the username or the password was wrong.
-        let hidden = if error == HsmError::NoSuchUser {
+        let reported_error = if error == HsmError::NoSuchUser {
             HsmError::LoginFailure
         } else {
             error
@@ -272,37 +283,38 @@ impl ClusterClient<'_> {
         let lacks_factor = error == HsmError::LoginFailure
             && factors.is_empty()
             && !was_locked
-            && self.user_passes(first, login, needs_factor);
-        Err(if is_locked {
-            LoginError::LockedOut {
-                error: hidden,
+            && self.user_matches(first, login, needs_factor);
+        if is_locked {
+            Err(LoginError::LockedOut {
+                error: reported_error,
                 is_new: !was_locked,
                 lacks_factor,
-            }
+            })
         } else if lacks_factor {
-            LoginError::FactorMissing
+            Err(LoginError::FactorMissing)
         } else {
-            LoginError::Rejected(hidden)
-        })
+            Err(LoginError::Rejected(reported_error))
+        }
     }
 
-    fn user_passes(
+    /// Returns `true` if the user named in `login` exists on `server` and satisfies `predicate`.
+    fn user_matches(
         &self,
         server: usize,
         login: &Login,
-        test: impl FnOnce(&Hsm, &User) -> bool,
+        predicate: impl FnOnce(&Hsm, &User) -> bool,
     ) -> bool {
         let hsm = self.connections.hsm(server, self.network.cluster);
         hsm.is_some_and(|hsm| {
             hsm.user(login.user_type, login.name)
-                .is_some_and(|user| test(hsm, user))
+                .is_some_and(|user| predicate(hsm, user))
         })
     }
 
     /// Logs out on every HSM.
     ///
     /// # Errors
-    /// The first HSM's error.
+    /// Returns the first error from any HSM.
     pub fn log_out(&mut self) -> Result<(), HsmError> {
         succeeded(&self.perform_on(&self.connections.connected(), &Operation::Logout))
     }
@@ -310,7 +322,7 @@ impl ClusterClient<'_> {
     /// Contacts every HSM for a read-only `command`, and returns the servers that responded.
     ///
     /// # Errors
-    /// An HSM rejected the command, or none responded.
+    /// Fails if an HSM rejects the command or none responds.
     pub fn read(&mut self, command: &str) -> Result<Vec<usize>, HsmError> {
         let errors = self.connections.read_all(command, &mut self.network);
         let responding = self.connections.connected();
@@ -324,40 +336,43 @@ impl ClusterClient<'_> {
         }
     }
 
-    /// Performs an operation on several servers at once, and returns their responses in the same order.
+    /// Performs an operation on several servers in parallel, and returns their responses in the
+    /// same order.
     pub fn perform_on(&mut self, servers: &[usize], operation: &Operation) -> Answers {
         // An event describes its key as it was before the operation.
         let events: Vec<_> = servers
             .iter()
             .map(|index| self.event(*index, operation))
             .collect();
-        let answers = self
+        let responses = self
             .connections
             .perform_on(servers, operation, &mut self.network);
-        for (event, answer) in events.into_iter().zip(&answers) {
-            if let (Some(event), Ok(_)) = (event, answer) {
+
+        for (event, response) in events.into_iter().zip(&responses) {
+            if let (Some(event), Ok(_)) = (event, response) {
                 self.console.report(event);
             }
         }
-        answers
+        responses
     }
 
-    /// Describes the user and HSM of one server, for an event.
+    /// Returns the program, user, and HSM to attribute an event on the given server to.
     pub fn origin(&self, index: usize) -> EventOrigin {
         let server = &self.connections.servers()[index];
-        let by = server
+        let username = server
             .logged_in(self.network.cluster)
             .map_or("", User::name)
             .to_owned();
         EventOrigin {
             program: self.program,
-            by,
+            by: username,
             address: server.hostname.clone(),
             alone: false,
             single: self.single,
         }
     }
 
+    /// Returns the event to report if `operation` succeeds on the given server.
     fn event(&self, index: usize, operation: &Operation) -> Option<ToolEvent> {
         match *operation {
             Operation::Key(operation) => key_event(

@@ -182,7 +182,7 @@ impl Cmu {
     /// (`docs/reference/cmu.md` 4).
     pub fn mode(&self, cluster: &Cluster) -> &'static str {
         match self.server_mode {
-            _ if self.connections.has_plain(cluster) => "limited",
+            _ if self.connections.has_unencrypted_session(cluster) => "limited",
             Some(_) => "server",
             None => "global",
         }

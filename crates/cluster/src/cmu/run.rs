@@ -70,7 +70,7 @@ impl Cmu {
         let cluster = &*context.network.cluster;
         match self
             .targets()
-            .find(|index| !command.limited && self.servers()[*index].is_plain(cluster))
+            .find(|index| !command.limited && self.servers()[*index].is_unencrypted(cluster))
         {
             Some(index) => {
                 let reason = wording::failed(

@@ -64,7 +64,9 @@ impl Cmu {
     fn connect(&mut self, next: usize, context: &mut Context) -> Outcome {
         let Some(server) = self.servers().get(next) else {
             // During the start, a session that is not encrypted is one whose encryption has failed.
-            let failed = self.connections.has_plain(context.network.cluster);
+            let failed = self
+                .connections
+                .has_unencrypted_session(context.network.cluster);
             encryption::conclude(&Request::bare(&encryption::ENABLE_E2E), failed, context);
             context
                 .console

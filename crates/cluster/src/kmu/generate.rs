@@ -191,11 +191,11 @@ impl Kmu {
         let creator = client
             .key_creator()
             .map_err(|error| Failure::of(function, error))?;
-        let (hsm, _) = client.device(creator).map_err(rejected)?;
+        let (hsm, _) = client.hsm_and_session(creator).map_err(rejected)?;
         order.check(hsm).map_err(rejected)?;
         let shared = shares(request, hsm).map_err(rejected)?;
         let material = order
-            .make(seed, replay)?
+            .generate_material(seed, replay)?
             .ok_or_else(|| rejected(HsmError::InvalidInput))?;
 
         let classes: &[_] = if function == PAIR {

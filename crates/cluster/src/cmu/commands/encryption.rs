@@ -54,14 +54,14 @@ pub fn encrypt(
         .encrypt(target.index, file, &mut context.network)?;
     let (index, server) = (target.index, target.server());
     let lines = match encryption {
-        Encryption::Done => wording::encrypted(index, server),
-        Encryption::Foreign => {
+        Encryption::Established => wording::encrypted(index, server),
+        Encryption::WrongTrustAnchor => {
             wording::unencrypted(index, server, wording::FOREIGN_CERTIFICATE, false)
         }
         Encryption::NotACertificate => {
             wording::unencrypted(index, server, inferred::NOT_A_CERTIFICATE, true)
         }
-        Encryption::NoFile => {
+        Encryption::MissingFile => {
             wording::unencrypted(index, server, &wording::missing_certificate(server), true)
         }
     };
@@ -76,7 +76,7 @@ pub fn encrypt(
             .console
             .explain(file.and_then(|file| diagnosis::explain(path, file, Expected::Certificate)));
     }
-    Ok(encryption == Encryption::Done)
+    Ok(encryption == Encryption::Established)
 }
 
 /// Says, once and at the end, whether a server was left without encryption (`docs/reference/cmu.md` 3.4).

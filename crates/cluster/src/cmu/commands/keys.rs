@@ -216,7 +216,7 @@ fn read<'c>(
     context: &'c mut Context,
 ) -> Result<(&'c Hsm, SessionHandle), HsmError> {
     target.read(task.request.command.name, context)?;
-    target.server().device(context.network.cluster)
+    target.server().hsm_and_session(context.network.cluster)
 }
 
 fn is_last(target: &Target) -> bool {

@@ -102,7 +102,7 @@ fn server(cmu: &mut Cmu, task: &mut Task, context: &mut Context) -> Result<Next,
         return Ok(Next::Stop);
     };
     // A lost connection is reported by the next command.
-    let plain = server.is_plain(context.network.cluster);
+    let plain = server.is_unencrypted(context.network.cluster);
     let mode = if plain {
         inferred::SERVER_MODE_PLAIN
     } else {

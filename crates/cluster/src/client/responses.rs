@@ -1,0 +1,41 @@
+//! Combines the responses of several HSMs to one operation into a single result.
+
+use crate::hsm::{HsmError, Reply};
+
+/// One response from each HSM that an operation was sent to, in the order they were contacted.
+pub type Answers = Vec<Result<Reply, HsmError>>;
+
+/// Checks that an operation succeeded on every HSM.
+///
+/// # Errors
+/// Returns the first HSM error, or [`HsmError::SessionLost`] if no HSM was contacted.
+pub fn succeeded(responses: &Answers) -> Result<(), HsmError> {
+    if responses.is_empty() {
+        return Err(HsmError::SessionLost);
+    }
+    match responses
+        .iter()
+        .find_map(|response| response.as_ref().err())
+    {
+        Some(error) => Err(*error),
+        None => Ok(()),
+    }
+}
+
+/// Like [`succeeded`], but tolerates HSMs that return `already_applied` because an earlier attempt
+/// made the change there.
+///
+/// # Errors
+/// Returns the first other error, or `already_applied` itself if every HSM returned it.
+pub fn finished(responses: &Answers, already_applied: HsmError) -> Result<(), HsmError> {
+    let remaining: Answers = responses
+        .iter()
+        .filter(|response| **response != Err(already_applied))
+        .cloned()
+        .collect();
+    if remaining.is_empty() && !responses.is_empty() {
+        Err(already_applied)
+    } else {
+        succeeded(&remaining)
+    }
+}
